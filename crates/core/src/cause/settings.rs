@@ -94,7 +94,7 @@ impl Suspects<'_> {
         // Renewals matter only if the lease ran out while the client was running its program.
         let expired_while_running = ends.iter().any(|(at, cause)| {
             let activity = history.activity_at(client, *at);
-            matches!(cause, GrantEnd::Expiry | GrantEnd::Takeover)
+            matches!(cause, GrantEnd::Expiry | GrantEnd::Takeover | GrantEnd::IdleTimeout)
                 && activity.pause.is_none()
                 && matches!(
                     activity.status,
@@ -104,9 +104,13 @@ impl Suspects<'_> {
         let lease = self.run.plan.clients[client.index()].lease;
         let (deadline, loss) = (lease.deadline, lease.loss);
         let notes = || history.clients[client.index()].notes.iter().map(|entry| entry.note);
-        if let Some(ttl) = lease.ttl.duration().filter(|_| expired_while_running) {
+        let idle_timeout = self.run.plan.coordinator.lock().and_then(|lock| lock.idle_timeout());
+        if let Some(ttl) = idle_timeout.or(lease.ttl.duration()).filter(|_| expired_while_running) {
             let third_of_ttl = Duration::from_micros(ttl.micros() / 3);
             let predicate = match lease.renew_every {
+                None if is_fault_free && idle_timeout.is_some() => {
+                    Some(format!("left its connection idle for {}", duration(ttl)))
+                }
                 None if is_fault_free => Some(format!("did not renew its {} lease", duration(ttl))),
                 Some(interval) if interval.times(2) > ttl => {
                     Some(format!("renewed only every {}", duration(interval)))

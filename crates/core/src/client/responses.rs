@@ -5,7 +5,8 @@ use crate::client::lease::record_read_payload;
 use crate::client::request::Request;
 use crate::client::{Client, OpKind, WriteElse};
 use crate::protocol::{
-    ExitCause, LossSignal, MessageName, Note, Outcome, Payload, Reason, RenewsUntil, RequestKind,
+    DenialReason, ExitCause, LossSignal, MessageName, Note, Outcome, Payload, Reason, RenewsUntil,
+    RequestKind,
 };
 
 impl Client {
@@ -114,6 +115,15 @@ impl Client {
                 self.finish_step(cx, reason.is_none());
             }
             Payload::FencedOut { .. } => self.program.complete_step(cx),
+            Payload::Denied { reason: DenialReason::Done } => {
+                self.acquisition.record_failure(cx, &request);
+                match self.program.op(cx) {
+                    Some(OpKind::TryAcquire { on_failure }) => {
+                        self.fail_step(cx, *on_failure, ExitCause::NoWork)
+                    }
+                    _ => self.exit(cx, ExitCause::NoWork),
+                }
+            }
             Payload::HeldFor { remaining } => {
                 self.acquisition.set_retry_after(remaining);
                 self.handle_denial(cx, request);

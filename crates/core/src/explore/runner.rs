@@ -227,7 +227,8 @@ impl Observer<Payload, Note> for Observers {
                 self.progress.writers.insert(decision.client);
             }
             Note::Exited {
-                reason: ExitCause::NotGranted | ExitCause::GaveUp | ExitCause::Step,
+                reason:
+                    ExitCause::NotGranted | ExitCause::GaveUp | ExitCause::NoWork | ExitCause::Step,
             } => {
                 self.progress.gave_up.insert(record.process);
             }

@@ -2,24 +2,26 @@
 //! connection.
 
 use crate::id::{FencingToken, GrantId, IdentityId, ProcessId};
-use crate::kernel::{Effect, Wake};
+use crate::kernel::{Effect, Readings, Thread, Wake, When};
 use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::{
-    CodeLine, CodeValue, Description, Effects, Features, Machine, Node, Owner, Requester, Settings,
-    Vocabulary, notify_client,
+    CodeLine, CodeValue, Description, Effects, Features, IDLE_TIMEOUT, Machine, Node, Owner,
+    Requester, Settings, Vocabulary, notify_client,
 };
 use crate::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, RequestKind, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
+use crate::time::LocalTime;
 
 pub(super) const DESCRIPTION: Description = Description {
     keyword: "advisory-lock",
     name: "Advisory lock",
     title: "advisory lock in a database",
     server: Some("the database"),
-    description: "The lock belongs to a connection and never expires, so a paused client keeps it. \
+    description: "The lock belongs to a connection and has no TTL, so a paused client keeps it, \
+        unless the database closes the connection after `idle_timeout`. \
         When a client's process ends, the operating system closes the connection, and the next \
         waiter gets the lock. If a partition hides this from the database, the lock stays held. \
         TCP keepalive would notice after about two hours, but is not simulated. A database restart \
@@ -39,15 +41,28 @@ pub(super) const DESCRIPTION: Description = Description {
     errors: ErrorNames { held: "false", lost: "false", ..ErrorNames::NONE },
     client_defaults: LeaseSettings::plain,
     validate: |_| None,
-    settings: &[(
-        Setting {
-            key: "sequence",
-            kind: Kind::Keyword(|| vec!["no", "yes"]),
-            description: "Whether the holder takes a fencing token from a sequence (`nextval`), \
+    settings: &[
+        (
+            Setting {
+                key: "sequence",
+                kind: Kind::Keyword(|| vec!["no", "yes"]),
+                description: "Whether the holder takes a fencing token from a sequence (`nextval`), \
                 which never decreases",
-        },
-        Value::Keyword("no"),
-    )],
+            },
+            Value::Keyword("no"),
+        ),
+        (
+            Setting {
+                key: IDLE_TIMEOUT,
+                kind: Kind::POSITIVE_OR_NEVER,
+                description: "The time after which the database closes an idle connection and releases \
+                its lock: `idle_session_timeout` in PostgreSQL, or `wait_timeout` in MySQL. Lock \
+                requests, renewals, checks and `lock-key` writes count as activity. A client that \
+                is waiting for the lock is not idle",
+            },
+            Value::Never,
+        ),
+    ],
     faults: &[ADMIN_RELEASE],
     nodes: (1, 9),
     acquire_code: &[
@@ -58,11 +73,15 @@ pub(super) const DESCRIPTION: Description = Description {
     renew_code: &[],
     machine: || Box::new(AdvisoryLock::default()),
     vocabulary: Vocabulary {
-        ttl: None,
+        ttl: Some("idle timeout"),
+        renew: "Send a query on the lock's connection",
         own_store_advice: "Keep the data in PostgreSQL, and write on the connection that holds the lock",
         ..Vocabulary::with_token("a PostgreSQL sequence", &[("sequence", "yes")])
     },
 };
+
+/// The slot of the timer that closes an idle connection.
+const IDLE_TIMER: u8 = 0;
 
 #[derive(Clone, Debug, Default)]
 struct AdvisoryLock {
@@ -80,6 +99,8 @@ struct Holder {
     token: Option<FencingToken>,
     /// The reentrancy count.
     hold_count: u32,
+    /// The time of the last statement on the connection.
+    active_at: LocalTime,
     watch: bool,
 }
 
@@ -109,8 +130,10 @@ impl Machine for AdvisoryLock {
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
         match wake {
             Wake::Message { from, thread, label, payload } => {
+                self.record_activity(node.now, from, payload);
                 self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
+            Wake::Timer { slot: IDLE_TIMER } => self.check_idle_timeout(node, out),
             Wake::Fault { fault }
                 if node.settings.fault_keyword(fault) == ADMIN_RELEASE.keyword =>
             {
@@ -132,9 +155,42 @@ impl Machine for AdvisoryLock {
     fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
         self.holder.is_some_and(|holder| holder.grant == grant)
     }
+
+    /// A write that passes the `lock-key` check was sent on the holder's connection.
+    fn store_changed(&mut self, now: Readings) {
+        if let Some(holder) = &mut self.holder {
+            holder.active_at = now.monotonic;
+        }
+    }
 }
 
 impl AdvisoryLock {
+    /// Restarts the idle timeout if `request` arrived on the holder's connection.
+    fn record_activity(&mut self, now: Readings, client: ProcessId, request: Payload) {
+        if let Payload::Acquire { identity, .. }
+        | Payload::Renew { identity, .. }
+        | Payload::Release { identity, .. }
+        | Payload::Check { identity, .. } = request
+            && let Some(holder) = &mut self.holder
+            && (holder.client, holder.identity) == (client, identity)
+        {
+            holder.active_at = now.monotonic;
+        }
+    }
+
+    /// Closes the holder's connection if it has been idle for too long, or else checks again later.
+    fn check_idle_timeout(&mut self, node: &Node<'_>, out: &mut Effects) {
+        let Some((holder, timeout)) = self.holder.zip(node.settings.idle_timeout()) else { return };
+        let closes_at = holder.active_at + timeout;
+        if node.now.monotonic < closes_at {
+            let when = When::Monotonic(closes_at);
+            out.push(Effect::SetTimer { slot: IDLE_TIMER, thread: Thread::Any, when });
+        } else {
+            self.disconnect_holder(GrantEnd::IdleTimeout, out);
+            self.grant_next_waiter(node, out);
+        }
+    }
+
     fn handle_request(
         &mut self,
         node: &Node<'_>,
@@ -180,7 +236,7 @@ impl AdvisoryLock {
                 self.end_grant(GrantEnd::Release, out);
                 self.grant_next_waiter(node, out);
             }
-            // The lock never expires, so a renewal only confirms that the connection still has it.
+            // A renewal is a query that confirms that the connection still has the lock.
             Payload::Renew { grant, .. } => match own {
                 Some(_) => {
                     out.push(Effect::Note(Note::Renewed { grant }));
@@ -217,9 +273,12 @@ impl AdvisoryLock {
         self.latest_token = token;
         self.next_token = FencingToken(self.next_token.0.saturating_add(1));
         let (grant, client) = (node.next_grant(), requester.client);
-        self.holder = Some(Holder { client, identity, grant, token, hold_count: 1, watch });
+        let active_at = node.now.monotonic;
+        self.holder =
+            Some(Holder { client, identity, grant, token, hold_count: 1, active_at, watch });
         out.push(Effect::Note(Note::Granted { grant, client, token }));
         requester.respond(Payload::Granted { grant, token }, out);
+        self.check_idle_timeout(node, out);
     }
 
     fn grant_next_waiter(&mut self, node: &Node<'_>, out: &mut Effects) {
@@ -307,6 +366,27 @@ mod tests {
         };
         assert_eq!(run("node-2"), ["0.1 grants A", "1.1 grants B"]);
         assert_eq!(run("node-1"), ["0.1 grants A", "1.1 queues B"]);
+    }
+
+    #[test]
+    fn idle_timeout_counts_from_the_last_statement_on_the_connection() {
+        let handover = |check: &str, renew_every: &str| {
+            let steps = json!([
+                { "acquire": {} }, { "work": "5s" }, { "write": "a" }, { "work": "30s" },
+                { "release": {} },
+            ]);
+            let a = json!({ "name": "A", "lease": { "renew_every": renew_every }, "steps": steps });
+            let mut log = decisions(json!({
+                "service": { "system": "advisory-lock", "idle_timeout": "10s" },
+                "resources": [{ "name": "table", "check": check }],
+                "clients": [a, holder("B", "1s", "1s")],
+            }));
+            log.retain(|line| line.contains("ends A") || line.contains("grants B"));
+            log
+        };
+        assert_eq!(handover("none", "never"), ["10.1 ends A: idle-timeout", "10.1 grants B"]);
+        assert_eq!(handover("lock-key", "never"), ["15.3 ends A: idle-timeout", "15.3 grants B"]);
+        assert_eq!(handover("none", "8s"), ["35.5 ends A: release", "35.5 grants B"]);
     }
 
     #[test]

@@ -25,6 +25,7 @@ use std::cell::{Cell, RefCell};
 pub(crate) use description::ConfigError;
 pub use description::{CodeLine, CodeValue, Description, FaultEffect, Owner, ServiceFault, System};
 pub(crate) use features::Features;
+pub(crate) use node::IDLE_TIMEOUT;
 pub use node::Settings;
 pub use promises::{ComparedValue, Promises, TokenReset, Tokens};
 pub use raft_term::systems_using;
@@ -45,10 +46,12 @@ mod database;
 mod dynamodb;
 mod etcd;
 mod generic;
+mod job_queue;
 mod kafka;
 mod kafka_controller;
 mod kafka_group;
 mod kubernetes;
+mod object_store;
 #[cfg(test)]
 mod pair;
 mod raft_term;
@@ -76,6 +79,8 @@ impl System {
         Self(&consul::DESCRIPTION),
         Self(&kubernetes::DESCRIPTION),
         Self(&dynamodb::DESCRIPTION),
+        Self(&object_store::DESCRIPTION),
+        Self(&job_queue::DESCRIPTION),
         #[cfg(test)]
         Self(&pair::DESCRIPTION),
     ];
@@ -144,9 +149,10 @@ impl Service {
         self.nodes[0].holds(&node, grant)
     }
 
-    /// Reports that a resource in the service's own store accepted a write.
-    pub(crate) fn store_changed(&mut self) {
-        self.nodes[0].store_changed();
+    /// Reports that a resource in the service's own store accepted a write when the first node's
+    /// clocks read `now`.
+    pub(crate) fn store_changed(&mut self, now: Readings) {
+        self.nodes[0].store_changed(now);
     }
 }
 

@@ -11,6 +11,9 @@ use crate::protocol::{DenialReason, Effects, MessageName, Note, Payload, Request
 use crate::setting::{SettingType as _, Value};
 use crate::time::Duration;
 
+/// The key of the setting that takes the place of a TTL if a lock belongs to a connection.
+pub(crate) const IDLE_TIMEOUT: &str = "idle_timeout";
+
 /// The state machine of one node. It sees only its messages, clocks and settings.
 pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
     /// Returns the optional behavior that this state machine implements.
@@ -27,7 +30,7 @@ pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
     fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool;
 
     /// Called when a resource in the service's own store accepts a write.
-    fn store_changed(&mut self) {}
+    fn store_changed(&mut self, _now: Readings) {}
 
     /// Returns the TTL that the service grants when a client asks for `requested`.
     fn granted_ttl(&self, _: &Settings, requested: Ttl) -> Ttl {
@@ -76,6 +79,11 @@ pub struct Settings {
 }
 
 impl Settings {
+    /// Returns the time after which the server closes a silent holder's connection, if it does.
+    pub(crate) fn idle_timeout(&self) -> Option<Duration> {
+        self.duration(IDLE_TIMEOUT)
+    }
+
     /// Returns the value of a system-specific setting.
     pub(super) fn value(&self, key: &str) -> Option<Value> {
         let index = self.system.settings.iter().position(|(setting, _)| setting.key == key)?;

@@ -69,6 +69,8 @@ pub(super) struct Rules {
     /// Whether the record identifies the grant, by a random value, instead of the holder.
     pub(super) identifies_grant: bool,
     pub(super) has_tokens: bool,
+    /// Whether the server can notify a holder of a lost lock.
+    pub(super) has_events: bool,
     pub(super) at_expiry: AtExpiry,
     /// Whether a crash loses the record.
     pub(super) is_in_memory: bool,
@@ -83,6 +85,7 @@ impl Rules {
         clock: ClockKind::Monotonic,
         identifies_grant: false,
         has_tokens: true,
+        has_events: true,
         at_expiry: AtExpiry::Ends,
         is_in_memory: false,
         has_replica: false,
@@ -205,7 +208,7 @@ impl Machine for Record {
             has_ttl: true,
             has_tokens: rules.has_tokens,
             recognizes_holder: rules.hooks.on_reentry(1).is_some(),
-            has_events: true,
+            has_events: rules.has_events,
             renewal_modes: &RenewAs::ALL,
             release_checks: &ReleaseChecks::ALL,
             ..Features::default()
@@ -256,7 +259,7 @@ impl Machine for Record {
 
     /// A failover keeps the simulated data. Replication is in order, so the replica must then also
     /// have every earlier write to the record.
-    fn store_changed(&mut self) {
+    fn store_changed(&mut self, _now: Readings) {
         self.replica = self.snapshot();
     }
 }
@@ -311,12 +314,12 @@ impl Record {
         match payload {
             Payload::Acquire { identity, ttl, watch, wall, .. } => {
                 let expires = self.expiry(now, ttl, wall);
-                let kind = RequestKind::Acquire;
+                let (kind, watch) = (RequestKind::Acquire, watch && self.rules.has_events);
                 self.acquire(node, Request { requester, kind, identity, ttl, expires, watch }, out);
             }
             Payload::Renew { identity, grant, renew_as, ttl, watch, wall } => {
                 let expires = self.expiry(now, ttl, wall);
-                let kind = RequestKind::Renew;
+                let (kind, watch) = (RequestKind::Renew, watch && self.rules.has_events);
                 let request = Request { requester, kind, identity, ttl, expires, watch };
                 match renew_as {
                     RenewAs::Reacquire => self.acquire(node, request, out),

@@ -260,7 +260,7 @@ impl Machine for Sessions {
             || self.members.get(grant.index()).is_some_and(|(_, has_rejoined)| *has_rejoined)
     }
 
-    fn store_changed(&mut self) {
+    fn store_changed(&mut self, _now: Readings) {
         self.next_revision();
     }
 

@@ -5,6 +5,10 @@
 pub(crate) struct Vocabulary {
     /// The name of the TTL, or `None` if locks cannot be made to expire.
     pub(crate) ttl: Option<&'static str>,
+    /// The advice to renew, which is followed by the interval.
+    pub(crate) renew: &'static str,
+    /// Whether the real system has a request that tells a client if it still holds the lock.
+    pub(crate) can_check: bool,
     /// The best fencing token, or `None` if an application cannot obtain a token.
     pub(crate) token: Option<BestToken>,
     /// The advice to protect data with the system's own check (`lock-key`), if it has one.
@@ -28,6 +32,8 @@ impl Vocabulary {
     /// The textbook vocabulary.
     pub(crate) const DEFAULT: Self = Self {
         ttl: Some("TTL"),
+        renew: "Renew",
+        can_check: true,
         token: Some(BestToken { name: None, settings: &[] }),
         own_store_advice: "Keep the data in the lock service's own store",
         own_store_settings: &[],

@@ -250,6 +250,8 @@ pub enum ExitCause {
     Loss,
     /// The read that a write depends on failed.
     ReadFailed,
+    /// The lock service reported that the work is already done.
+    NoWork,
 }
 
 keyword_enums! {
@@ -273,5 +275,7 @@ keyword_enums! {
         StateLost = "state-lost",
         /// The holder's connection closed.
         Disconnected = "disconnected",
+        /// The server closed the holder's connection, because the holder had sent nothing.
+        IdleTimeout = "idle-timeout",
     }
 }

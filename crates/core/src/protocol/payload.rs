@@ -262,6 +262,10 @@ pub enum DenialReason {
     LockDelay,
     /// The connection closed while the request was waiting.
     Disconnected,
+    /// The work that the lease stands for is done, so the lease is never granted again.
+    Done,
+    /// The renewal would take the grant past its maximum lifetime.
+    TooLong,
 }
 
 /// The exceptions, status codes or return values of a system's standard client library.
@@ -304,7 +308,7 @@ impl ErrorNames {
         match reason {
             DenialReason::Held | DenialReason::LockDelay => self.held,
             DenialReason::Expired | DenialReason::NotHolder => self.lost,
-            DenialReason::Disconnected => "",
+            DenialReason::Disconnected | DenialReason::Done | DenialReason::TooLong => "",
         }
     }
 }

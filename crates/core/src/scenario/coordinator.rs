@@ -38,7 +38,7 @@ impl Coordinator {
     /// Returns zero for a lock without a `ttl`: it never expires, so waiting would not help.
     pub(crate) fn failover_time(&self, ttl: Option<Duration>) -> Duration {
         match self {
-            Self::Lock(service) => ttl.map_or(Duration::ZERO, |ttl| {
+            Self::Lock(service) => service.idle_timeout().or(ttl).map_or(Duration::ZERO, |ttl| {
                 (service.system.machine)().failover_time(service, ttl)
             }),
             Self::Raft(group) => group.election_timeout.times(2),
@@ -93,8 +93,8 @@ impl Nodes {
     }
 
     /// Notifies the lock service that its own store accepted a write under a `lock-key` check.
-    pub(super) fn store_changed(&mut self) {
-        self.service.store_changed();
+    pub(super) fn store_changed(&mut self, now: Readings) {
+        self.service.store_changed(now);
     }
 
     pub(super) const fn group(&self) -> &raft::Group {

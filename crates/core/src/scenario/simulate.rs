@@ -163,7 +163,7 @@ impl Simulator {
                     _ => false,
                 };
                 if settings.checks.contains(Check::LockKey) && out.iter().any(is_write) {
-                    self.nodes.store_changed();
+                    self.nodes.store_changed(self.kernel.readings(plan.run_info.service()));
                 }
             }
         }

@@ -32,6 +32,8 @@ These models are based on source code and documentation. They were not tested ag
 | Kafka consumer group | <https://kafka.apache.org/documentation/#consumerconfigs_session.timeout.ms> |
 | DynamoDB lock client | <https://github.com/awslabs/amazon-dynamodb-lock-client> |
 | Azure Blob lease | <https://learn.microsoft.com/rest/api/storageservices/lease-blob> |
+| Object store lock file | <https://docs.aws.amazon.com/AmazonS3/latest/userguide/conditional-writes.html> |
+| Job queue | <https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-visibility-timeout.html> |
 | Redisson | <https://github.com/redisson/redisson> |
 | Raft | <https://raft.github.io/raft.pdf> |
 ";

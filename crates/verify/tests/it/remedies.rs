@@ -142,6 +142,24 @@ fn only_idempotency_keys_protect_an_external_api() {
 }
 
 #[test]
+fn extending_a_visibility_timeout_helps_but_only_a_key_protects() {
+    let file = leaseline_verify::files::read("scenarios/cases/wolverine-4023-slow-handler.json");
+    let remedies = remedies(&file.parse().unwrap(), NO_SEARCH);
+    assert_eq!(protective(&remedies), ["idempotency-key"]);
+    assert!(find(&remedies[..3], "renew").is_some());
+}
+
+#[test]
+fn an_idle_timeout_is_treated_like_a_ttl() {
+    let mut file = design("advisory-lock", &json!({}), &overwrite());
+    file["service"]["idle_timeout"] = json!("15s");
+    let remedies = remedies(&file, NO_SEARCH);
+    let longer = leaseline::scenario::print(&find(&remedies, "longer-ttl").unwrap().scenario);
+    assert_eq!(longer["service"], json!({ "system": "advisory-lock", "idle_timeout": "1m" }));
+    assert!(find(&remedies, "renew").is_some());
+}
+
+#[test]
 fn keys_are_no_remedy_for_a_stale_overwrite() {
     let write = json!({ "write": { "value": "ME", "idempotency_key": "ME" } });
     let remedies =

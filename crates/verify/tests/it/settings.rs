@@ -144,7 +144,7 @@ fn check_systems(design: &str, check: impl Fn(System, &Design) -> Vec<String>) {
     for system in System::ALL {
         let mut file = edited(&input["scenario"], &input["designs"][design]);
         file["service"]["system"] = system.keyword.into();
-        if system.ttl.duration().is_some() {
+        if system.ttl.duration().is_some() || system.keyword == "object-store" {
             file["service"]["ttl"] = "15s".into();
         }
         complaints.extend(check(

@@ -14,7 +14,7 @@ use crate::golden::{format_report, run};
 
 /// Runs a scenario in which A releases the lock, B acquires it and crashes, and A reacquires it.
 fn run_contended(system: System, until: &str) -> Run {
-    let scenario = json!({
+    let mut scenario = json!({
         "leaseline": 1,
         "until": until,
         "service": { "system": system.keyword },
@@ -31,6 +31,16 @@ fn run_contended(system: System, until: &str) -> Run {
         ],
         "faults": [{ "at": "9s", "crash": { "process": "B" } }],
     });
+    match system.keyword {
+        // An acknowledgment would leave no job for B.
+        "job-queue" => {
+            scenario["service"]["ttl"] = json!("5s");
+            scenario["clients"][0]["steps"][3] = json!({ "wait": "1s" });
+        }
+        // By default, B's lock file would stay forever.
+        "object-store" => scenario["service"]["ttl"] = json!("15s"),
+        _ => {}
+    }
     let document = Document::parse(&scenario.to_string());
     run(&document.unwrap_or_else(|errors| panic!("{}: {errors}", system.keyword)).scenario)
 }

@@ -72,11 +72,12 @@ pub(super) fn renew(editor: &mut Editor<'_>) -> Option<String> {
         changed |= !renews;
     }
     let title_suffix = add_releases(editor);
-    changed.then(|| format!("Renew every {}{title_suffix}", describe::duration(every)))
+    let advice = editor.vocabulary().renew;
+    changed.then(|| format!("{advice} every {}{title_suffix}", describe::duration(every)))
 }
 
 pub(super) fn check_before_write(editor: &mut Editor<'_>) -> Option<String> {
-    let target = editor.target()?;
+    let target = editor.target().filter(|_| editor.vocabulary().can_check)?;
     let writes = |step: &Step| target.is_written_by(step);
     let check = Action::Check(CheckStep { method: CheckMethod::Service, on_failure: None });
     let mut changed = false;
@@ -87,7 +88,7 @@ pub(super) fn check_before_write(editor: &mut Editor<'_>) -> Option<String> {
 }
 
 pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
-    let ttl = editor.ttl?;
+    let ttl = editor.ttl.filter(|_| editor.scenario.service.features().has_ttl)?;
     let margin = Duration::from_micros(ttl.micros() / 5);
     let target = editor.target()?;
     let writes = |step: &Step| target.is_written_by(step);

@@ -125,7 +125,11 @@ impl<'a> Compiler<'a> {
         Compiled {
             plan: Plan {
                 // Clients of a Raft group never request a lease.
-                ttl: longest_ttl(&clients).filter(|_| group.is_none()),
+                ttl: self
+                    .service
+                    .idle_timeout()
+                    .or(longest_ttl(&clients))
+                    .filter(|_| group.is_none()),
                 coordinator: group.map_or(Coordinator::Lock(self.service), Coordinator::Raft),
                 run_info: self.run_info,
                 kernel: self.kernel,

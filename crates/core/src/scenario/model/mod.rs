@@ -18,7 +18,7 @@ pub use fault::{Cut, Fault};
 pub use group::{FollowerStart, Group, GroupStart, Transfer};
 
 use crate::codec::is_default;
-use crate::lease::System;
+use crate::lease::{IDLE_TIMEOUT, System};
 use crate::protocol::{ReadMode, Ttl};
 use crate::resource::{Checks, Kind};
 use crate::scenario::format::{Integer, Shorthand, SystemSettings};
@@ -26,7 +26,7 @@ use crate::scenario::validate::{
     MAX_AMOUNT, MAX_CLIENTS, MAX_FAULTS, MAX_RATE_PPM, MAX_RESOURCES, MAX_TOKEN,
 };
 use crate::scenario::{ProcessName, StartTime};
-use crate::setting::{self, keyword_enums};
+use crate::setting::{self, SettingType as _, keyword_enums};
 use crate::time::{Duration, Instant, Offset};
 
 type Token = Integer<0, MAX_TOKEN>;
@@ -123,8 +123,16 @@ impl Scenario {
     }
 
     /// Sets the TTL of all leases, clearing per-client overrides.
+    ///
+    /// If the lock service has an idle timeout instead of a TTL, sets that timeout.
     pub fn set_ttl(&mut self, ttl: Ttl) {
-        self.service.ttl = Some(ttl);
+        let service = &mut self.service;
+        if service.system.settings.iter().any(|(setting, _)| setting.key == IDLE_TIMEOUT) {
+            service.settings.retain(|(key, _)| *key != IDLE_TIMEOUT);
+            service.settings.push((IDLE_TIMEOUT, ttl.to_value()));
+        } else {
+            service.ttl = Some(ttl);
+        }
         for client in &mut self.clients {
             client.lease.ttl = None;
         }

@@ -215,6 +215,7 @@ pub const fn exit_cause(cause: ExitCause) -> &'static str {
         ExitCause::GaveUp => "it timed out waiting",
         ExitCause::WriteRejected => "its write was rejected",
         ExitCause::ReadFailed => "its read failed",
+        ExitCause::NoWork => "the job was already done",
         ExitCause::Loss => "it had learned that its lease was gone",
     }
 }
@@ -258,6 +259,8 @@ pub fn denial(errors: &ErrorNames, reason: DenialReason, holder: Option<&str>) -
         DenialReason::NotHolder => "it is not the holder".to_owned(),
         DenialReason::LockDelay => "the lock is not available yet (lock-delay)".to_owned(),
         DenialReason::Disconnected => "the connection was closed".to_owned(),
+        DenialReason::Done => "the job is already done".to_owned(),
+        DenialReason::TooLong => "its lease cannot be extended any further".to_owned(),
     };
     clause + &parenthesized(errors.for_denial(reason))
 }
@@ -275,6 +278,7 @@ pub const fn grant_end(cause: GrantEnd) -> &'static str {
         GrantEnd::Reacquired => "the same identity acquired it again",
         GrantEnd::Takeover => "another client took it over",
         GrantEnd::Disconnected => "its connection was closed",
+        GrantEnd::IdleTimeout => "the server closed its idle connection",
         GrantEnd::AdminRelease => "an administrator released it",
         GrantEnd::Evicted => "the lock service lost its record",
         GrantEnd::RecordDeleted => "its record was deleted",

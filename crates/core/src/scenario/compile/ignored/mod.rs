@@ -89,7 +89,9 @@ impl Compiler<'_> {
         let system = self.service.system;
         let granted = (system.machine)().granted_ttl(&self.service, ttl);
         let (Ttl::After(ttl), Ttl::After(granted)) = (ttl, granted) else { return };
-        if !features.has_ttl {
+        if self.service.idle_timeout().is_some() {
+            self.warn_at(path, "only idle_timeout limits this lock");
+        } else if !features.has_ttl {
             let title = system.title;
             self.warn_at(path, &format!("not supported by the {title}; the lock never expires"));
         } else if !(ttl..ttl + ROUNDING).contains(&granted) {

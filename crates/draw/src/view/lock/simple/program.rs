@@ -183,6 +183,7 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
                 canvas.add(Depth::Activity, Shape::lines([stop], appearance.stroke().with("m op")));
                 let texts = match reason {
                     ExitCause::NotGranted => texts!["no lock, so it quits", "quits"],
+                    ExitCause::NoWork => texts!["nothing left to do", "quits"],
                     _ => texts!["quits"],
                 };
                 (Site::Beside(area), texts)
