@@ -111,7 +111,6 @@ impl ShownScenario {
 
     /// Returns the lock service's TTL.
     pub(crate) fn ttl(&self) -> Ttl {
-        let service = &self.scenario.service;
-        service.ttl.unwrap_or(service.system.ttl)
+        self.scenario.service.effective_ttl()
     }
 }

@@ -146,6 +146,7 @@ fn dropped_settings(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
     let (old, new) = (&before.service, &after.service);
     let mut keys = Vec::new();
     keys.extend((old.ttl.is_some() && new.ttl.is_none()).then_some("TTL"));
+    keys.extend((old.preset.is_some() && new.preset.is_none()).then_some("preset"));
     keys.extend((old.nodes.len() > new.nodes.len()).then_some("nodes"));
     let is_kept = |key: &str| new.settings.iter().any(|(other, _)| *other == key);
     keys.extend(old.settings.iter().map(|(key, _)| *key).filter(|key| !is_kept(key)));

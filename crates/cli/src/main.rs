@@ -11,6 +11,7 @@ mod grade;
 mod input;
 mod link;
 mod list;
+mod new;
 mod output;
 mod pictures;
 mod progress;
@@ -32,6 +33,7 @@ Examples:
   leaseline run paused-holder
   leaseline run paused-holder --variant \"fencing off\"
   leaseline run my-scenario.json --json | jq .verdict
+  leaseline new client-go LeaseDuration=30s --check token -o my-scenario.json
   leaseline check scenarios/*.json
   leaseline grade exercise.json submissions.txt --csv
   leaseline explore billing-twice
@@ -51,6 +53,8 @@ struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
+    /// Create a scenario for your own design from three answers.
+    New(new::Arguments),
     /// Run a scenario and print what happened.
     Run(run::Arguments),
     /// Run scenarios and their variants, and check their expectations.
@@ -112,6 +116,7 @@ fn main() -> ExitCode {
         }
     };
     let result = match &arguments.command {
+        Command::New(arguments) => new::new(arguments),
         Command::Run(arguments) => run::run(arguments),
         Command::Check(arguments) => check::check(arguments),
         Command::Grade(arguments) => grade::grade(arguments),

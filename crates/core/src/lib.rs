@@ -47,6 +47,7 @@
 //! | [`availability`] | Failover time, outage and pause tolerance, and stuck locks |
 //! | [`cause`] | Reruns that find the faults and settings behind a harmful run |
 //! | [`explore`] | The search for harmful schedules and for remedies |
+//! | [`questionnaire`] | Building a scenario from three answers about a design |
 //! | [`judge`] | Judging attempts at a lesson's tasks, and verifying lessons |
 //! | [`time`], [`id`], [`setting`] | Basic types |
 
@@ -65,6 +66,7 @@ pub mod kernel;
 pub mod lease;
 pub mod property;
 pub mod protocol;
+pub mod questionnaire;
 pub mod raft;
 pub mod resource;
 pub mod scenario;

@@ -153,7 +153,9 @@ pub(super) fn apply(slider: &Slider, scenario: &mut Scenario) -> Result<(), Edit
     });
     for (pointer, value) in complement.chain([(&slider.pointer, value)]) {
         let changed = Changes::single(pointer, value).apply(scenario);
-        *scenario = changed.map_err(|errors| EditError(errors.to_string()))?;
+        let mut changed = changed.map_err(|errors| EditError(errors.to_string()))?;
+        changed.fold_into_preset(scenario);
+        *scenario = changed;
     }
     Ok(())
 }

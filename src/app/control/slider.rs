@@ -18,7 +18,8 @@ pub(super) fn slider(pointer: &str, shown: &ShownScenario) -> Option<Slider> {
             let mut holders = shown.run().report.history.grants.iter().map(|grant| grant.client);
             let inherits = |id: &ProcessId| shown.scenario.clients[id.index()].lease.ttl.is_none();
             let target = Target::Ttl(holders.find(inherits)?);
-            Some(resolver.duration_slider("Lease end".to_owned(), target, shown.ttl().duration()))
+            let name = shown.scenario.service.setting_name("ttl").unwrap_or("Lease end");
+            Some(resolver.duration_slider(name.to_owned(), target, shown.ttl().duration()))
         }
         ["clients", n, rest @ ..] => resolver.client(info.clients().nth(n.parse().ok()?)?, rest),
         ["group", "drift_allowance_ppm"] => {
@@ -81,7 +82,7 @@ impl Resolver<'_> {
                 self.duration_slider(name("Lease end"), Target::Ttl(id), lease.ttl.duration())
             }
             ["lease", "renew_every"] => self.duration_slider(
-                name("Renewals"),
+                name(self.shown.scenario.service.setting_name("renew_every").unwrap_or("Renewals")),
                 Target::Renewal(id),
                 Some(lease.renew_every?),
             ),

@@ -93,6 +93,7 @@ impl MapPosition {
                     (scale(x, max_x).max(MIN_DURATION), duration.max(MIN_DURATION));
                 let mut new = Scenario::clone(&self.scenario);
                 new.set_ttl(Ttl::After(ttl));
+                new.fold_into_preset(&self.scenario);
                 new.clients[*client].pauses[*index].duration = duration;
                 let (ttl, duration) = (describe::duration(ttl), describe::duration(duration));
                 Edit::Replace(
@@ -156,7 +157,7 @@ fn pause_position(
     let base_pause = &mut base.clients[pause_ref.process].pauses[pause_ref.index];
     base_pause.duration = Duration::from_seconds(1);
     if over_ttl {
-        base.set_ttl(base.service.system.ttl);
+        base.set_ttl(base.service.default_ttl());
     } else {
         base_pause.start = PauseStart::default();
     }

@@ -25,7 +25,7 @@ use leaseline::id::StepId;
 use leaseline::lease::System;
 use leaseline::protocol::{MessageName, Ttl};
 use leaseline::resource::Check;
-use leaseline::scenario::{Pause, Scenario};
+use leaseline::scenario::{Pause, Preset, Scenario};
 use leaseline::time::Duration;
 use leaseline_draw::view::control::Slider;
 use std::rc::Rc;
@@ -63,6 +63,8 @@ pub(crate) enum Edit {
     Ttl(Ttl),
     /// Switches to another lock service.
     System(System),
+    /// Switches to a client library with its default settings.
+    Preset(&'static Preset),
     /// Sets what a resource checks.
     Check {
         /// The resource's index.
@@ -109,7 +111,12 @@ impl Edit {
                 }
                 scenario.faults.remove(*index);
             }
-            Self::Ttl(ttl) => scenario.service.ttl = Some(*ttl),
+            Self::Ttl(ttl) => {
+                let before = scenario.clone();
+                scenario.service.ttl = Some(*ttl);
+                scenario.fold_into_preset(&before);
+            }
+            Self::Preset(preset) => system::set_preset(scenario, preset),
             Self::System(new) => system::set(scenario, *new),
             Self::Check { resource, check } => fencing::set_check(scenario, *resource, *check)?,
             Self::Fencing(on) => fencing::set(scenario, *on),
@@ -166,6 +173,7 @@ impl Edit {
             Self::RemoveFault(_) => "Removed a fault.".to_owned(),
             Self::Ttl(Ttl::After(ttl)) => format!("The TTL is {}.", describe::duration(*ttl)),
             Self::Ttl(Ttl::Never) => "The lease never expires.".to_owned(),
+            Self::Preset(preset) => format!("The preset is {}.", preset.name),
             Self::System(system) => format!("The lock service is {}.", system.name),
             Self::Check { resource, check } => {
                 let name =

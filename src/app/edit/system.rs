@@ -5,13 +5,17 @@ use crate::app::run::Run;
 use leaseline::lease::System;
 use leaseline::protocol::LeaseOverrides;
 use leaseline::resource::Check;
-use leaseline::scenario::{Fault, Resource, Scenario, settings_error};
+use leaseline::scenario::{Fault, Library, Preset, Resource, Scenario, settings_error};
 use leaseline::setting::{Kind, Value};
 
 /// Switches to `system` and drops the settings and faults that it does not support. If `system`
 /// issues no tokens, fencing is turned off, because fenced resources would reject every write.
 pub(super) fn set(scenario: &mut Scenario, system: System) {
     let service = &mut scenario.service;
+    if service.preset.as_ref().is_some_and(|library| library.preset.system != system) {
+        service.ttl = Some(service.effective_ttl());
+        service.preset = None;
+    }
     service.system = system;
     service.settings.retain(|(key, value)| has_setting(system, key, *value));
     if service.nodes.len() > system.nodes.1 {
@@ -38,6 +42,16 @@ pub(super) fn set(scenario: &mut Scenario, system: System) {
     if Run::from_scenario(scenario).is_ok_and(|run| issues_tokens(&run) == Some(false)) {
         fencing::set(scenario, false);
     }
+}
+
+/// Switches to a preset, and drops the settings that would override the library's defaults.
+pub(super) fn set_preset(scenario: &mut Scenario, preset: &'static Preset) {
+    let library = Library::new(preset);
+    let service = &mut scenario.service;
+    service.settings.retain(|(key, _)| library.general_value(key).is_none());
+    (service.ttl, service.preset) = (None, Some(library));
+    scenario.clients.iter_mut().for_each(|client| client.lease = LeaseOverrides::default());
+    set(scenario, preset.system);
 }
 
 fn remove_lock_key_check(resource: &mut Resource) {

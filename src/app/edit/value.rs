@@ -119,6 +119,11 @@ impl ValueEdit {
             // then shift along with the new start time.
             value = print(&Scenario { start_time: None, ..scenario.clone() });
         }
+        let service = Path::default().key("service");
+        if *path == service.key("system") {
+            // A preset belongs to one system.
+            Self::Remove.apply_unchecked(&service.key("preset"), &mut value)?;
+        }
         self.apply_unchecked(path, &mut value)?;
         let document =
             Document::from_value(value).map_err(|errors| EditError(errors.to_string()))?;

@@ -45,6 +45,8 @@ pub(crate) enum FieldKind {
     Message,
     /// References to two processes.
     Link,
+    /// A preset and its settings.
+    Preset,
     /// An object.
     Object,
     /// A list of objects.

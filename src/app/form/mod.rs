@@ -35,12 +35,15 @@ pub(crate) fn default_text(parent: &str, key: &str, service: &Service) -> Option
     let system = service.system;
     let value = match parent {
         "lease" => {
-            let defaults = service.default_client(service.ttl.unwrap_or(system.ttl));
+            let defaults = service.default_client(service.effective_ttl());
             LeaseOverrides::from(defaults).get(key)?
         }
-        "service" if key == "ttl" => system.ttl.to_value(),
+        "service" if key == "ttl" => service.default_ttl().to_value(),
         "service" if key == "first_token" => Value::Number(system.first_token),
-        "service" => system.settings.iter().find(|(setting, _)| setting.key == key)?.1,
+        "service" => {
+            let (_, default) = system.settings.iter().find(|(setting, _)| setting.key == key)?;
+            service.preset_value(key).unwrap_or(*default)
+        }
         _ => return None,
     };
     Some(value.to_string())

@@ -3,6 +3,7 @@
 mod field;
 mod list;
 mod object;
+mod preset;
 mod union;
 
 use crate::app::form::{Field, process_names};

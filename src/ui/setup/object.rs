@@ -2,7 +2,7 @@
 
 use crate::app::form::{self, FieldKind, default_text, keys};
 use crate::app::{Path, ValueEdit, describe};
-use crate::ui::setup::{FormContext, collapsible, field, list};
+use crate::ui::setup::{FormContext, collapsible, field, list, preset};
 use leaseline::resource::Check;
 use leaseline::setting::Keyword as _;
 use serde_json::Value;
@@ -59,6 +59,7 @@ pub(super) fn entry(context: &FormContext, path: &Path, key: &str) -> Html {
                 None => form(context, &field_path, false),
             }
         }
+        FieldKind::Preset => preset::form(context, &field_path),
         FieldKind::Array => list::form(context, &field_path),
         FieldKind::Choice => menu(selected, field.choices()),
         FieldKind::Choices => {

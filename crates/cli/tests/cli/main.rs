@@ -4,3 +4,4 @@ mod commands;
 mod docs;
 mod grade;
 mod guarantees;
+mod new;

@@ -124,7 +124,7 @@ fn fault_table() -> String {
 }
 
 /// Wraps a paragraph at 100 columns.
-fn wrap(text: &str) -> String {
+pub(crate) fn wrap(text: &str) -> String {
     let mut lines = vec![String::new()];
     for word in text.split_whitespace() {
         let line = lines.last_mut().expect("a line");

@@ -12,8 +12,8 @@ fn may_use(module: &str, dependency: &str) -> bool {
         return BASE[..index].contains(&dependency);
     }
     match module {
-        "judge" => true,
-        _ if dependency == "judge" => false,
+        "judge" | "questionnaire" => true,
+        _ if matches!(dependency, "judge" | "questionnaire") => false,
         // These modules share only `BASE`, so a simulated process cannot inspect another's state.
         "client" | "lease" | "raft" | "resource" => BASE.contains(&dependency),
         // A trace describes each resource's checks.

@@ -25,6 +25,8 @@ mod imports;
 mod links;
 mod metrics;
 mod model_check;
+mod presets;
+mod questionnaire;
 mod random_designs;
 mod reference;
 mod remedies;

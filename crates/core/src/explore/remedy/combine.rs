@@ -114,7 +114,12 @@ impl Planner<'_> {
         for &Change { candidate, resource } in changes {
             let mut edited = scenario.clone();
             let mut editor = Editor { original, scenario: &mut edited, resource, ttl, is_blocked };
-            if let Some(title) = (self.catalog()[candidate].apply)(&mut editor) {
+            if let Some(mut title) = (self.catalog()[candidate].apply)(&mut editor) {
+                for (name, value) in edited.fold_into_preset(&scenario) {
+                    if !title.contains(&format!("{name}:")) {
+                        title = format!("{title} ({name}: {value})");
+                    }
+                }
                 titles.insert(Change { candidate, resource }, title);
                 scenario = edited;
             }

@@ -35,7 +35,9 @@ impl Editor<'_> {
     }
 
     pub(super) fn vocabulary(&self) -> Vocabulary {
-        self.scenario.service.system.vocabulary
+        let service = &self.scenario.service;
+        let vocabulary = service.system.vocabulary;
+        Vocabulary { ttl: service.setting_name("ttl").or(vocabulary.ttl), ..vocabulary }
     }
 
     pub(super) fn kind(&self) -> Option<Kind> {

@@ -9,8 +9,7 @@ use crate::explore::remedy::editor::{
 };
 use crate::lease::Vocabulary;
 use crate::resource::{Check, Kind};
-use crate::scenario::{Action, FenceOn, Resource, ServedBy, Service, Step};
-use crate::setting::Value;
+use crate::scenario::{Action, FenceOn, Resource, ServedBy, Step};
 use crate::trace::describe::leading_name;
 
 /// Describes what a check makes a resource do, or returns `None` if it offers no protection.
@@ -55,32 +54,14 @@ pub(super) fn check_token(editor: &mut Editor<'_>) -> Option<String> {
         return None;
     }
     let title = add_check(editor, Check::Token)?;
-    configure(&mut editor.scenario.service, token.settings);
+    editor.scenario.service.configure(token.settings);
     Some(token.name.map(|name| format!("{title}: {name}")).unwrap_or(title))
 }
 
 pub(super) fn use_best_token(editor: &mut Editor<'_>) -> Option<String> {
     let token = editor.vocabulary().token.filter(|_| editor.checks_tokens())?;
     let name = token.name?;
-    configure(&mut editor.scenario.service, token.settings)
-        .then(|| format!("Use {name} as the token"))
-}
-
-/// Sets service settings to keywords. Returns whether any value changed.
-fn configure(service: &mut Service, settings: &[(&'static str, &'static str)]) -> bool {
-    let declared = service.system.settings;
-    let mut changed = false;
-    for &(key, keyword) in settings {
-        let defaults = declared.iter().map(|(setting, value)| (setting.key, *value));
-        let current = service.settings.iter().copied().chain(defaults).find(|entry| entry.0 == key);
-        let new_entry = (key, Value::Keyword(keyword));
-        if current != Some(new_entry) {
-            service.settings.retain(|entry| entry.0 != key);
-            service.settings.push(new_entry);
-            changed = true;
-        }
-    }
-    changed
+    editor.scenario.service.configure(token.settings).then(|| format!("Use {name} as the token"))
 }
 
 pub(super) fn fence_reads(editor: &mut Editor<'_>) -> Option<String> {
@@ -123,7 +104,7 @@ pub(super) fn keep_in_lock_store(editor: &mut Editor<'_>) -> Option<String> {
         return None;
     }
     let vocabulary = editor.vocabulary();
-    let is_reconfigured = configure(&mut editor.scenario.service, vocabulary.own_store_settings);
+    let is_reconfigured = editor.scenario.service.configure(vocabulary.own_store_settings);
     add_check(editor, Check::LockKey)
         .or_else(|| is_reconfigured.then(|| vocabulary.own_store_advice.to_owned()))
 }

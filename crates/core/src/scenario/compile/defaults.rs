@@ -4,7 +4,7 @@ use crate::id::{FencingToken, ProcessId};
 use crate::lease;
 use crate::protocol::{LeaseOverrides, LeaseSettings, LossDetection, OnDoubt, Ttl};
 use crate::scenario::{Network, Pause, PauseCause, Scenario, Service};
-use crate::setting::{Setting, Value};
+use crate::setting::{Setting, SettingType as _, Value};
 use crate::time::Duration;
 
 pub(in crate::scenario) const ELECTION_TIMEOUT: Duration = Duration::from_seconds(1);
@@ -32,17 +32,10 @@ pub(in crate::scenario) fn throttle_slices(pause: &Pause) -> Option<(Duration, D
     (pause.cause == Some(PauseCause::CpuThrottle)).then_some(slices)
 }
 
-/// Returns the TTL of clients that do not set their own.
-pub(super) fn service_ttl(scenario: &Scenario) -> Ttl {
-    scenario.service.ttl.unwrap_or(scenario.service.system.ttl)
-}
-
 /// Returns the lock service's settings with defaults filled in.
 pub(super) fn service(service: &Service, first_node: ProcessId, node_count: u8) -> lease::Settings {
-    let value = |(setting, default): &(Setting, Value)| {
-        let explicit = service.settings.iter().find(|(key, _)| *key == setting.key);
-        explicit.map_or(*default, |(_, value)| *value)
-    };
+    let value =
+        |(setting, default): &(Setting, Value)| service.configured(setting.key).unwrap_or(*default);
     lease::Settings {
         system: service.system,
         first_token: FencingToken(service.first_token.unwrap_or(service.system.first_token)),
@@ -54,10 +47,51 @@ pub(super) fn service(service: &Service, first_node: ProcessId, node_count: u8) 
 }
 
 impl Service {
+    /// Returns the TTL of clients that do not set their own.
+    pub fn effective_ttl(&self) -> Ttl {
+        self.ttl.unwrap_or_else(|| self.default_ttl())
+    }
+
+    /// Returns the TTL of the preset, or else the system's default.
+    pub fn default_ttl(&self) -> Ttl {
+        self.preset_value("ttl").and_then(Ttl::from_value).unwrap_or(self.system.ttl)
+    }
+
+    /// Returns the value that the preset gives to a general setting, if any.
+    pub fn preset_value(&self, key: &str) -> Option<Value> {
+        self.preset.as_ref()?.general_value(key)
+    }
+
+    /// Returns the value that the scenario or its preset gives to a system-specific setting.
+    pub(crate) fn configured(&self, key: &str) -> Option<Value> {
+        let explicit = self.settings.iter().find(|(other, _)| *other == key);
+        explicit.map(|(_, value)| *value).or_else(|| self.preset_value(key))
+    }
+
+    /// Sets system-specific settings to keywords. Returns whether any value changed.
+    pub(crate) fn configure(&mut self, settings: &[(&'static str, &'static str)]) -> bool {
+        let mut changed = false;
+        for &(key, keyword) in settings {
+            let declared = self.system.settings.iter().find(|(setting, _)| setting.key == key);
+            let current = self.configured(key).or(declared.map(|(_, default)| *default));
+            if current != Some(Value::Keyword(keyword)) {
+                self.settings.retain(|(other, _)| *other != key);
+                self.settings.push((key, Value::Keyword(keyword)));
+                changed = true;
+            }
+        }
+        changed
+    }
+
     /// Returns the default settings of a client that requests `ttl`. The client's timers are based
     /// on the TTL that the service grants, which may differ from the requested TTL.
     pub fn default_client(&self, ttl: Ttl) -> LeaseSettings {
-        LeaseSettings { ttl, ..(self.system.client_defaults)(self.granted_ttl(ttl)) }
+        let granted = self.granted_ttl(ttl);
+        let mut lease = (self.system.client_defaults)(granted);
+        if let Some(library) = &self.preset {
+            lease = library.with_ttl(granted).lease().or(&lease);
+        }
+        LeaseSettings { ttl, ..lease }
     }
 
     /// Returns the settings with defaults filled in, for queries that do not depend on the nodes.
@@ -78,7 +112,7 @@ impl Service {
 
 /// Returns a client's lease settings with defaults filled in.
 pub(crate) fn lease(scenario: &Scenario, overrides: &LeaseOverrides) -> LeaseSettings {
-    let ttl = overrides.ttl.unwrap_or(service_ttl(scenario));
+    let ttl = overrides.ttl.unwrap_or(scenario.service.effective_ttl());
     let mut lease = overrides.or(&scenario.service.default_client(ttl));
     // Setting a deadline implies that the client enforces it.
     if overrides.learns_of_loss.is_none() && sets_deadline(overrides) {

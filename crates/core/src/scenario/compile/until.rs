@@ -41,7 +41,7 @@ fn ttl(scenario: &Scenario) -> Duration {
     if let Some(group) = &scenario.group {
         return group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT);
     }
-    let service = defaults::service_ttl(scenario);
+    let service = scenario.service.effective_ttl();
     let clients = scenario.clients.iter();
     let longest = clients.filter_map(|client| client.lease.ttl.unwrap_or(service).duration()).max();
     longest.unwrap_or(FALLBACK_TTL)

@@ -20,6 +20,7 @@ macro_rules! impl_schema {
 }
 
 mod adapters;
+mod preset;
 mod scalars;
 mod schema;
 mod settings;
@@ -90,6 +91,8 @@ pub(super) struct VariantKeys {
 impl File {
     /// Deserializes a file without validating it.
     pub(super) fn from_value(value: &Value) -> Result<Self, Errors> {
+        let completed = preset::with_implied_system(value);
+        let value = completed.as_ref().unwrap_or(value);
         // Read `leaseline` and `began` first, because they determine how the rest is parsed.
         match value.get("leaseline") {
             None if value.is_object() => return Err(Errors::single("leaseline", "is missing")),

@@ -25,7 +25,7 @@ use crate::scenario::format::{Integer, Shorthand, SystemSettings};
 use crate::scenario::validate::{
     MAX_AMOUNT, MAX_CLIENTS, MAX_FAULTS, MAX_RATE_PPM, MAX_RESOURCES, MAX_TOKEN,
 };
-use crate::scenario::{ProcessName, StartTime};
+use crate::scenario::{Library, ProcessName, StartTime};
 use crate::setting::{self, SettingType as _, keyword_enums};
 use crate::time::{Duration, Instant, Offset};
 
@@ -176,6 +176,9 @@ pub struct Service {
     /// The system to simulate.
     #[serde(default, skip_serializing_if = "is_default")]
     pub system: System,
+    /// A client library and its own settings, as listed in docs/presets.md. Implies `system`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub preset: Option<Library>,
     /// The TTL of clients that do not set their own (default: depends on the system).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ttl: Option<Ttl>,

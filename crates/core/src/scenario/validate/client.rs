@@ -46,7 +46,11 @@ impl<'a> Validator<'a> {
             }
             // Report the error only for the first client that inherits the TTL.
             None if scenario.clients[..client].iter().all(|other| other.lease.ttl.is_some()) => {
-                self.errors.add(root.key("service").key("ttl"), message);
+                let (path, service) = (root.key("service"), &scenario.service);
+                match service.setting_name("ttl").filter(|_| service.ttl.is_none()) {
+                    Some(name) => self.errors.add(path.key("preset").key(name), message),
+                    None => self.errors.add(path.key("ttl"), message),
+                }
             }
             None => {}
         }

@@ -90,6 +90,10 @@ impl<'a> Validator<'a> {
             self.errors.add(root.key("until"), "must be later than 0s (found \"0s\")");
         }
         self.check_service(&root.key("service"), &scenario.service);
+        if scenario.service.preset.is_some() && !self.errors.0.is_empty() {
+            // Stop here, because the clients' settings are computed from the preset.
+            return;
+        }
         if let Some(group) = &scenario.group {
             self.check_group(&root.key("group"), group, scenario);
         }

@@ -18,6 +18,24 @@ impl Validator<'_> {
             self.check_setting(path, setting, explicit.map(|(_, value)| *value));
         }
         self.check_service_nodes(&path.key("nodes"), service);
+        self.check_preset(path, service);
+    }
+
+    fn check_preset(&mut self, path: &Path<'_>, service: &Service) {
+        let Some(library) = &service.preset else { return };
+        let preset = library.preset;
+        if preset.system != service.system {
+            let [expected, name, found] =
+                [preset.system.keyword, &preset.name, service.system.keyword].map(quoted);
+            let message = format!("must be {expected} for the preset {name} (found {found})");
+            self.errors.add(path.key("system"), message);
+        } else if let Some((name, message)) = library.with_ttl(service.effective_ttl()).error() {
+            if service.ttl.is_some() && service.setting_name("ttl") == Some(name) {
+                self.errors.add(path.key("ttl"), message);
+            } else {
+                self.errors.add(path.key("preset").key(name), message);
+            }
+        }
     }
 
     fn check_service_nodes(&mut self, path: &Path<'_>, service: &Service) {

@@ -65,6 +65,7 @@ impl Compiler<'_> {
                 self.check_ttl(path.key("ttl"), ttl, features);
             }
         }
+        self.check_preset(&path.key("preset"), features);
         if service.first_token.is_some() && !features.has_tokens {
             self.warn_no_effect(path.key("first_token"), "this lock issues no tokens");
         } else if service.first_token.is_some() && features.has_fixed_first_token {
@@ -80,6 +81,32 @@ impl Compiler<'_> {
         }
         for (index, node) in service.nodes.iter().enumerate() {
             self.check_pauses(&path.key("nodes").item(index), &node.pauses, true);
+        }
+    }
+
+    fn check_preset(&mut self, path: &Path<'_>, features: Features) {
+        let (service, clients) = (&self.scenario.service, &self.scenario.clients);
+        let Some(library) = &service.preset else { return };
+        let is_overridden = |key: &&str| {
+            (*key == "ttl" && service.ttl.is_some())
+                || service.settings.iter().any(|(other, _)| other == key)
+                || clients.iter().all(|client| client.lease.get(key).is_some())
+        };
+        for (name, value) in library.entries() {
+            let keys = library.keys_depending_on(name);
+            if keys.is_empty() {
+                self.warn_no_effect(path.key(name), "the simulation does not use it");
+            } else if keys.iter().all(is_overridden) {
+                self.warn_no_effect(path.key(name), format!("\"{}\" overrides it", keys[0]));
+            } else if let Some((key, used)) = features.capped_setting
+                && keys.contains(&key)
+                && value != Value::Duration(used)
+            {
+                self.warn_at(path.key(name), &format!("the server changes it to {used}"));
+            }
+        }
+        if let Some(name) = service.setting_name("ttl").filter(|_| !is_overridden(&"ttl")) {
+            self.check_ttl(path.key(name), service.default_ttl(), features);
         }
     }
 

@@ -1,0 +1,111 @@
+//! `leaseline new`: builds a scenario from the three questions of "Check my design".
+
+use std::fmt::Write as _;
+use std::path::PathBuf;
+
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use leaseline::Scenario;
+use leaseline::lease::System;
+use leaseline::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::scenario::json::pretty_print;
+use leaseline::scenario::{Keyword, Preset, Service, closest, parse_duration, print};
+use leaseline::time::Duration;
+use serde_json::{Value, json};
+
+use crate::output::{Output, write_file};
+use crate::{Error, Result};
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct Arguments {
+    /// What do you lock with? A preset or a lock service. Omit it to list them with their settings.
+    lock: Option<String>,
+    /// Settings under the library's own names, such as LeaseDuration=30s.
+    #[arg(value_name = "SETTING=VALUE")]
+    settings: Vec<String>,
+    /// What does the holder do? An effect sends or charges something.
+    #[arg(long, default_value = "overwrite", value_parser = keyword::<Work>(), requires = "lock")]
+    work: Work,
+    /// How long does the work take?
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration, requires = "lock")]
+    #[arg(default_value_t = Questionnaire::DEFAULT_DURATION)]
+    takes: Duration,
+    /// What does the target check?
+    #[arg(long, default_value = "none", value_parser = keyword::<Guard>(), requires = "lock")]
+    check: Guard,
+    /// Write the scenario to this file instead of standard output.
+    #[arg(short, long, value_name = "FILE", requires = "lock")]
+    output: Option<PathBuf>,
+}
+
+fn keyword<T: Keyword + Send + Sync>() -> impl TypedValueParser<Value = T> {
+    PossibleValuesParser::new(T::keywords())
+        .try_map(|keyword| T::from_keyword(&keyword).ok_or("unknown keyword"))
+}
+
+pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
+    let Some(lock) = &arguments.lock else { return Ok(Output::text(list_locks())) };
+    let Arguments { work, takes: duration, check: guard, .. } = *arguments;
+    let service = service(lock, &arguments.settings)?;
+    let choices = Guard::choices(service.system, work);
+    if !choices.contains(&guard) {
+        let allowed = choices.iter().map(|guard| guard.keyword()).collect::<Vec<_>>().join(", ");
+        let (work, found) = (work.keyword(), guard.keyword());
+        return Err(Error(format!(
+            "--check: with {lock} and --work {work}, must be one of {allowed} (found {found})"
+        )));
+    }
+    let invalid = |errors| Error::invalid(lock, &errors);
+    let scenario = Questionnaire { service, work, duration, guard }.scenario().map_err(invalid)?;
+    let text = format!("{}\n", pretty_print(&print(&scenario), 0, 0));
+    let mut output = Output::default();
+    output.warn(lock, &scenario.run().map_err(invalid)?.warnings);
+    match &arguments.output {
+        Some(file) => write_file(file, &text)?,
+        None => output.stdout = text,
+    }
+    Ok(output)
+}
+
+/// Parses the lock and its settings as the `service` of a scenario file.
+fn service(lock: &str, settings: &[String]) -> Result<Service> {
+    let mut keys = json!({});
+    for setting in settings {
+        let error = || Error(format!("a setting must be SETTING=VALUE (found \"{setting}\")"));
+        let (name, value) = setting.split_once('=').ok_or_else(error)?;
+        keys[name] = value.parse::<u64>().map_or_else(|_| value.into(), Value::from);
+    }
+    if Preset::named(lock).is_some() {
+        keys["name"] = lock.into();
+        keys = json!({ "preset": keys });
+    } else if System::from_keyword(lock).is_some() {
+        keys["system"] = lock.into();
+    } else {
+        let hint = match closest(lock, &[Preset::names(), System::keywords()].concat()) {
+            Some(name) => format!("; did you mean \"{name}\"?"),
+            None => format!("\n\n{}", list_locks()),
+        };
+        return Err(Error(format!("{lock}: unknown preset or lock service{hint}")));
+    }
+    serde_json::from_value::<Scenario>(json!({ "leaseline": 1, "service": keys, "clients": [] }))
+        .map(|scenario| scenario.service)
+        .map_err(|error| Error(format!("{lock}: {error}")))
+}
+
+fn list_locks() -> String {
+    let width = Preset::names().into_iter().map(str::len).max().unwrap_or(0);
+    let mut text = "Presets, with their default settings:\n".to_owned();
+    for preset in Preset::all() {
+        let _ = write!(text, "  {:width$} ", preset.name);
+        for setting in &preset.settings {
+            let _ = write!(text, " {}={}", setting.name, setting.default);
+        }
+        text.push('\n');
+    }
+    text.push_str("\nLock services, which take settings such as ttl=30s:\n");
+    let mut systems = System::keywords();
+    systems.retain(|system| Preset::named(system).is_none());
+    for line in systems.chunks(6) {
+        let _ = writeln!(text, "  {}", line.join("  "));
+    }
+    text + "\nExample:\n  leaseline new client-go LeaseDuration=30s --check token | leaseline explore -\n"
+}

@@ -1,0 +1,28 @@
+//! Tests `leaseline new`.
+
+use std::process::Output;
+
+use crate::commands::{assert_bad_input, json, stdout, with_input};
+
+fn new(arguments: &str) -> Output {
+    with_input(&["new"].into_iter().chain(arguments.split_whitespace()).collect::<Vec<_>>(), b"")
+}
+
+#[test]
+fn prints_a_scenario_that_runs() {
+    for (arguments, verdict) in
+        [("patroni ttl=40", "violated"), ("generic ttl=5s --check token", "safe")]
+    {
+        let file = stdout(&new(arguments), 0);
+        assert_eq!(json(&with_input(&["run", "--json", "-"], file.as_bytes()))["verdict"], verdict);
+    }
+}
+
+#[test]
+fn lists_the_locks_and_explains_bad_answers() {
+    assert!(stdout(&new(""), 0).contains("LeaseDuration=15s"));
+    assert_bad_input(&new("clientgo"), &["did you mean \"client-go\""]);
+    assert_bad_input(&new("client-go LeaseDuration"), &["SETTING=VALUE"]);
+    assert_bad_input(&new("client-go LeaseDuration=5s"), &["greater than renewDeadline"]);
+    assert_bad_input(&new("client-go --check lock-key"), &["none, token, version"]);
+}

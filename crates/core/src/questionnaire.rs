@@ -1,0 +1,301 @@
+//! Builds a scenario from three answers: the lock, the holder's work, and the target's check.
+
+use crate::explore::{Explorer, Options};
+use crate::id::ProcessId;
+use crate::lease::System;
+use crate::property::{Answer, Verdict};
+use crate::resource::{Check, Kind};
+use crate::scenario::{
+    Action, Client, Errors, Fault, FenceOn, Pause, PauseStart, Preset, Resource, Run, Scenario,
+    Service, Step, Write,
+};
+use crate::setting::keyword_enums;
+use crate::time::{Duration, Instant};
+
+const HOLDER: ProcessId = ProcessId(0);
+const RIVAL: ProcessId = ProcessId(1);
+const SECOND: Duration = Duration::from_seconds(1);
+
+/// The answers of "Check my design".
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Questionnaire {
+    /// The lock service, usually with a preset.
+    pub service: Service,
+    /// The kind of work that the lock protects.
+    pub work: Work,
+    /// The time that the work takes.
+    pub duration: Duration,
+    /// The check that the target of the work applies.
+    pub guard: Guard,
+}
+
+keyword_enums! {
+    /// The kind of work that a lock protects.
+    pub enum Work {
+        /// Replaces a value.
+        Overwrite = "overwrite",
+        /// Reads a value, modifies it and writes it back.
+        Update = "read-modify-write",
+        /// Does something that must happen at most once.
+        Effect = "effect",
+    }
+
+    /// The check that the target of the work applies.
+    pub enum Guard {
+        /// No check.
+        None = "none",
+        /// The lock service's best fencing token, on writes.
+        Token = "token",
+        /// The same token, on reads and writes.
+        TokenOnReads = "token-on-reads",
+        /// Compare-and-set.
+        Version = "version",
+        /// A transaction in the lock service's own store.
+        LockKey = "lock-key",
+        /// An idempotency key.
+        IdempotencyKey = "idempotency-key",
+    }
+}
+
+impl Work {
+    /// Returns the answer to "What does the holder do?".
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Overwrite => "overwrites data",
+            Self::Update => "reads, modifies and writes data",
+            Self::Effect => "sends or charges something",
+        }
+    }
+}
+
+impl Guard {
+    /// Returns the checks that are possible with a lock service and a kind of work, whether or not
+    /// they help.
+    pub fn choices(system: System, work: Work) -> Vec<Self> {
+        let has_tokens = system.vocabulary.token.is_some();
+        let is_possible = |guard: &Self| match guard {
+            Self::None | Self::IdempotencyKey => true,
+            Self::Token => has_tokens,
+            Self::TokenOnReads => has_tokens && work == Work::Update,
+            Self::Version => work != Work::Effect,
+            Self::LockKey => system.supports_lock_key && work != Work::Effect,
+        };
+        Self::ALL.into_iter().filter(is_possible).collect()
+    }
+
+    /// Returns the answer to "What does the target check?".
+    pub fn label(self, system: System) -> String {
+        match self {
+            Self::None => "nothing".to_owned(),
+            Self::Token => "a fencing token on writes".to_owned(),
+            Self::TokenOnReads => "a fencing token on reads and writes".to_owned(),
+            Self::Version => format!("the {} (compare-and-set)", system.vocabulary.version),
+            Self::LockKey => "the lock, in the same transaction".to_owned(),
+            Self::IdempotencyKey => "an idempotency key".to_owned(),
+        }
+    }
+
+    const fn check(self) -> Check {
+        match self {
+            Self::None => Check::None,
+            Self::Token | Self::TokenOnReads => Check::Token,
+            Self::Version => Check::Version,
+            Self::LockKey => Check::LockKey,
+            Self::IdempotencyKey => Check::IdempotencyKey,
+        }
+    }
+}
+
+impl Questionnaire {
+    /// The duration of the work until the user enters another.
+    pub const DEFAULT_DURATION: Duration = Duration::from_seconds(4);
+
+    /// Returns the design as a scenario with two clients and no faults.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the library or the lock service rejects the settings.
+    pub fn design(&self) -> Result<Scenario, Errors> {
+        if self.work == Work::Effect {
+            // The rival repeats the holder's job only if a takeover means that the job is
+            // unfinished. Otherwise every run would have a duplicate, whatever the lock does.
+            let unguarded = Self { guard: Guard::None, ..self.clone() };
+            let metrics = unguarded.with_jobs([1, 1]).run()?.report.metrics;
+            if metrics.duplicate_effects == 0 || metrics.late_writes_accepted > 0 {
+                return validated(self.with_jobs([1, 1]));
+            }
+        }
+        validated(self.with_jobs([1, 2]))
+    }
+
+    /// Returns the design at its [most instructive](most_instructive) schedule.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the library or the lock service rejects the settings.
+    pub fn scenario(&self) -> Result<Scenario, Errors> {
+        self.design().map(|design| most_instructive(&design))
+    }
+
+    fn preset(&self) -> Option<&'static Preset> {
+        self.service.preset.as_ref().map(|library| library.preset)
+    }
+
+    /// Returns the design in which the two clients work on the jobs with these numbers.
+    fn with_jobs(&self, [first, second]: [u8; 2]) -> Scenario {
+        let (mut service, system) = (self.service.clone(), self.service.system);
+        if let (Check::Token, Some(token)) = (self.guard.check(), system.vocabulary.token) {
+            service.configure(token.settings);
+        }
+        let starts = if self.preset().is_some_and(|preset| preset.tries_once) {
+            // A rival that does not wait must arrive when the lock is free.
+            service.effective_ttl().duration().unwrap_or(self.duration) + SECOND
+        } else {
+            SECOND.min(self.duration.divided_by(4))
+        };
+        let rival = Client { starts: Some(Instant::ZERO + starts), ..self.client("B", second) };
+        let lock = self.preset().map_or(system.name, |preset| preset.title.as_str());
+        let (work, guard) = (self.work.label(), self.guard.label(system));
+        Scenario {
+            title: format!("My design ({lock})"),
+            summary: format!("The holder {work}. The target checks {guard}."),
+            service,
+            resources: vec![self.resource()],
+            clients: vec![self.client("A", first), rival],
+            ..Scenario::default()
+        }
+    }
+
+    fn resource(&self) -> Resource {
+        let is_effect = self.work == Work::Effect;
+        Resource {
+            name: if is_effect { "api" } else { "storage" }.into(),
+            check: Some(self.guard.check().into()),
+            kind: Some(if is_effect { Kind::Effects } else { Kind::Register }),
+            initial: (self.work == Work::Update).then_some(100),
+            fence_on: (self.guard == Guard::TokenOnReads).then_some(FenceOn::ReadsAndWrites),
+            ..Resource::default()
+        }
+    }
+
+    fn client(&self, name: &str, job: u8) -> Client {
+        let mut write = Write::default();
+        match self.work {
+            Work::Overwrite => write.value = format!("from {name}"),
+            Work::Update => write.add = Some(10 * i64::from(job)),
+            Work::Effect => write.value = format!("order {job}"),
+        }
+        write.idempotency_key = (self.guard == Guard::IdempotencyKey).then(|| format!("job {job}"));
+        let mut actions = vec![if self.preset().is_some_and(|preset| preset.tries_once) {
+            Action::TryAcquire { on_failure: None }
+        } else {
+            Action::Acquire { retry_every: None, give_up_after: None }
+        }];
+        if self.work == Work::Update || self.guard == Guard::Version {
+            actions.push(Action::Read { from: None, served_by: None });
+        }
+        actions.extend([Action::Work(self.duration), Action::Write(write)]);
+        if !self.preset().is_some_and(|preset| preset.keeps_lock) {
+            actions.push(Action::Release);
+        }
+        let steps = actions.into_iter().map(|action| Step { action, label: None }).collect();
+        Client { name: name.into(), steps, ..Client::default() }
+    }
+}
+
+/// Adds a schedule to the result of [`Questionnaire::design`]: the simplest schedule that does harm,
+/// or else a schedule in which the target's check prevents harm. If the lock never expires, the
+/// holder crashes instead. A design that does harm without faults is returned unchanged.
+pub fn most_instructive(design: &Scenario) -> Scenario {
+    find_schedule(design).unwrap_or_else(|| design.clone())
+}
+
+fn find_schedule(design: &Scenario) -> Option<Scenario> {
+    let run = design.run().ok().filter(|run| run.report.verdict != Verdict::Violated)?;
+    let granted = grant_time(&run, HOLDER)?;
+    let work = design.clients[HOLDER.index()].steps.iter().find_map(|step| match step.action {
+        Action::Work(duration) => Some(duration),
+        _ => None,
+    })?;
+    // Rounding gives the reader a time such as 2 s instead of 2.001 s.
+    let midway = granted + work.divided_by(2);
+    let rounded = Instant::from_micros(midway.micros() / 100_000 * 100_000);
+    let midway = if rounded > granted { rounded } else { midway };
+    let mut schedules: Vec<_> = [PauseStart::At(midway), PauseStart::After("work".into())]
+        .into_iter()
+        .filter_map(|start| with_pause(design, work, start, midway))
+        .collect();
+    if schedules.is_empty() {
+        return Some(with_crash(design, midway, None));
+    }
+    if design.resources.first()?.kind == Some(Kind::Effects) {
+        // The holder crashes before it learns that its request took effect.
+        let applied = run.report.history.writes.first().map(|write| write.decided_at);
+        schedules.extend(applied.map(|at| with_crash(design, at, Some(SECOND))));
+    }
+    let first_that = |matches: fn(&Scenario) -> bool| {
+        schedules.iter().find(|schedule| matches(schedule)).cloned()
+    };
+    first_that(does_harm)
+        .or_else(|| counterexample(design))
+        .or_else(|| first_that(needs_its_check))
+        .or_else(|| schedules.first().cloned())
+}
+
+/// Pauses the holder until the rival has taken over and finished. The pause starts no earlier
+/// than `earliest`. Returns `None` if the rival does not take over.
+fn with_pause(
+    design: &Scenario,
+    work: Duration,
+    start: PauseStart,
+    earliest: Instant,
+) -> Option<Scenario> {
+    let mut scenario = design.clone();
+    let ttl =
+        design.service.granted_ttl(design.service.effective_ttl()).duration().unwrap_or_default();
+    // Some services wait for two TTLs and a lock delay.
+    let duration = ttl.times(3) + work + SECOND.times(90);
+    scenario.clients[HOLDER.index()].pauses = vec![Pause { start, duration, ..Pause::default() }];
+    let takeover = grant_time(&scenario.run().ok()?, RIVAL)?.since(earliest);
+    let needed = takeover + work;
+    // The extra tenth keeps the two writes apart in the drawing.
+    let seconds = (needed + needed.divided_by(10)).micros().div_ceil(SECOND.micros());
+    scenario.clients[HOLDER.index()].pauses[0].duration = SECOND.times(seconds.max(1));
+    (takeover < duration).then_some(scenario)
+}
+
+fn validated(scenario: Scenario) -> Result<Scenario, Errors> {
+    crate::scenario::compile(&scenario).map(|_| scenario)
+}
+
+fn with_crash(design: &Scenario, at: Instant, restart_after: Option<Duration>) -> Scenario {
+    let process = design.clients[HOLDER.index()].name.clone();
+    Scenario { faults: vec![Fault::Crash { process, restart_after, at }], ..design.clone() }
+}
+
+fn grant_time(run: &Run, client: ProcessId) -> Option<Instant> {
+    run.report.history.grants.iter().find(|grant| grant.client == client).map(|grant| grant.at)
+}
+
+fn does_harm(schedule: &Scenario) -> bool {
+    schedule.run().is_ok_and(|run| run.report.verdict == Verdict::Violated)
+}
+
+/// Returns whether the schedule would do harm if the target checked nothing.
+fn needs_its_check(schedule: &Scenario) -> bool {
+    let mut unguarded = schedule.clone();
+    (unguarded.resources[0].check, unguarded.resources[0].fence_on) = (None, None);
+    does_harm(&unguarded)
+}
+
+/// Returns the first harmful schedule that the search finds, unless the design is protected.
+fn counterexample(design: &Scenario) -> Option<Scenario> {
+    if design.guarantee().ok()?.is_covered() {
+        return None;
+    }
+    let options = Options { moves: 1, remedies: false, ..Options::default() };
+    let mut explorer = Explorer::new(design, options).ok()?;
+    while explorer.answer() != Answer::Lucky && explorer.step(10_000) {}
+    let (title, summary) = (design.title.clone(), design.summary.clone());
+    Some(Scenario { title, summary, ..explorer.conclusion().counterexample? })
+}

@@ -1,0 +1,113 @@
+//! Moves values between a library's settings and the general settings of a scenario.
+
+use super::Library;
+use crate::protocol::{LeaseOverrides, Ttl};
+use crate::scenario::{Action, Scenario, Service, Step, lease_settings};
+use crate::setting::{SettingType as _, Value};
+
+impl From<Library> for Service {
+    fn from(library: Library) -> Self {
+        Self { system: library.preset.system, preset: Some(library), ..Self::default() }
+    }
+}
+
+impl Service {
+    /// Returns the preset's name for the general setting `key`, if the library has that setting.
+    pub fn setting_name(&self, key: &str) -> Option<&'static str> {
+        self.preset.as_ref()?.name_of(key)
+    }
+}
+
+impl Scenario {
+    /// Returns a scenario that behaves identically but uses only general settings.
+    #[must_use]
+    pub fn without_preset(&self) -> Self {
+        let mut plain = self.clone();
+        if plain.service.preset.take().is_none() {
+            return plain;
+        }
+        plain.service.ttl = Some(self.service.effective_ttl());
+        plain.service.settings = (self.service.system.settings.iter())
+            .filter_map(|(setting, _)| Some((setting.key, self.service.configured(setting.key)?)))
+            .collect();
+        for (index, client) in self.clients.iter().enumerate() {
+            let wanted = LeaseOverrides::from(lease_settings(self, &client.lease));
+            for key in LeaseOverrides::KEYS {
+                let has = LeaseOverrides::from(lease_settings(&plain, &plain.clients[index].lease));
+                if let Some(value) = wanted.get(key).filter(|value| has.get(key) != Some(*value)) {
+                    plain.clients[index].lease.set(key, value);
+                }
+            }
+        }
+        plain
+    }
+
+    /// Restates an edit in the library's terms. Each general setting that was unset `before` and now
+    /// applies to every holder becomes a setting of the preset, if the library has such a setting.
+    /// The values that the library derives from that setting change too, as they would in reality.
+    ///
+    /// Returns the library's settings that changed.
+    pub fn fold_into_preset(&mut self, before: &Self) -> Vec<(&'static str, Value)> {
+        let mut changes: Vec<(&str, Value)> = Vec::new();
+        let Some(mut library) = self.service.preset.clone() else { return changes };
+        for key in library.formulas().into_iter().map(|(setting, _)| setting.key) {
+            let (None, Some(value)) = (before.shared_value(key), self.shared_value(key)) else {
+                continue;
+            };
+            if library.general_value(key) != Some(value) {
+                let Some((name, changed)) = library.solve(key, value) else { continue };
+                // One setting of a library can stand for several general settings.
+                if changes.iter().any(|(other, _)| *other == name) {
+                    continue;
+                }
+                changes.extend(changed.get(name).map(|value| (name, value)));
+                library = changed;
+            }
+            if key == "ttl" {
+                self.service.ttl = None;
+            } else {
+                self.service.settings.retain(|(other, _)| *other != key);
+                let holders = self.clients.iter_mut().filter(|client| acquires(&client.steps));
+                holders.for_each(|client| client.lease.clear(key));
+            }
+        }
+        self.service.preset = Some(library);
+        changes
+    }
+
+    /// Returns the value of a general setting, if the service or every holder sets it explicitly.
+    fn shared_value(&self, key: &str) -> Option<Value> {
+        if key == "ttl" {
+            return self.service.ttl.map(Ttl::to_value);
+        }
+        if let Some((_, value)) = self.service.settings.iter().find(|(other, _)| *other == key) {
+            return Some(*value);
+        }
+        let mut holders = self.clients.iter().filter(|client| acquires(&client.steps));
+        let first = holders.next()?.lease.get(key);
+        first.filter(|_| holders.all(|client| client.lease.get(key) == first))
+    }
+}
+
+impl Library {
+    /// Changes one setting so that the general setting `key` gets `value`. Returns the name of that
+    /// setting and the changed library.
+    fn solve(&self, key: &str, value: Value) -> Option<(&'static str, Self)> {
+        let direct = self.name_of(key).map(|name| (name, value.to_string()));
+        let choices = self.preset.settings.iter().flat_map(|setting| {
+            setting.choices.iter().map(|choice| (setting.name.as_str(), choice.clone()))
+        });
+        direct.into_iter().chain(choices).find_map(|(name, text)| {
+            let mut changed = self.clone();
+            changed.set(name, &text).ok()?;
+            (changed.general_value(key) == Some(value)).then_some((name, changed))
+        })
+    }
+}
+
+fn acquires(steps: &[Step]) -> bool {
+    steps.iter().any(|step| match &step.action {
+        Action::Repeat { steps, .. } => acquires(steps),
+        action => matches!(action, Action::Acquire { .. } | Action::TryAcquire { .. }),
+    })
+}

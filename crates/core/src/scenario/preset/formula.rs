@@ -1,0 +1,81 @@
+//! Evaluates the formulas in preset files. Users cannot write formulas, so a malformed formula is
+//! a bug and panics.
+//!
+//! ```text
+//! comparison = formula ("<" | "<=" | ">" | ">=" | "==" | "!=") formula
+//! formula    = sum | "max(" sum ", " sum ")"
+//! sum        = product {"+" product}
+//! product    = atom {("*" | "/") integer}
+//! atom       = setting | duration | integer | "never" | keyword
+//! ```
+//!
+//! Operators are surrounded by spaces. `never` is longer than every duration.
+
+use crate::scenario::parse_duration;
+use crate::setting::Value;
+use crate::time::Duration;
+
+/// Returns the value of the setting with a name, if there is such a setting.
+type Lookup<'a> = &'a dyn Fn(&str) -> Option<Value>;
+
+pub(super) fn evaluate(formula: &'static str, lookup: Lookup<'_>) -> Value {
+    let operand = |formula| magnitude(evaluate(formula, lookup));
+    let arguments = formula.strip_prefix("max(").and_then(|rest| rest.strip_suffix(')'));
+    let micros = if let Some((left, right)) = arguments.and_then(|list| list.split_once(", ")) {
+        operand(left).max(operand(right))
+    } else if let Some((left, right)) = formula.split_once(" + ") {
+        operand(left).saturating_add(operand(right))
+    } else if let Some((rest, right)) = formula.rsplit_once(' ') {
+        let (left, operator) = rest.rsplit_once(' ').expect("an operator has two operands");
+        match (operand(left), operator) {
+            (u64::MAX, _) => u64::MAX,
+            (left, "*") => left.saturating_mul(operand(right)),
+            // A positive interval must not round down to zero.
+            (left, "/") => (left / operand(right)).max(left.min(1)),
+            _ => panic!("unknown operator in {formula}"),
+        }
+    } else {
+        return lookup(formula).unwrap_or_else(|| literal(formula));
+    };
+    if micros == u64::MAX { Value::Never } else { Value::Duration(Duration::from_micros(micros)) }
+}
+
+pub(super) fn holds(comparison: &'static str, lookup: Lookup<'_>) -> bool {
+    let (operator, (left, right)) = [" < ", " <= ", " > ", " >= ", " == ", " != "]
+        .into_iter()
+        .find_map(|operator| Some((operator.trim(), comparison.split_once(operator)?)))
+        .expect("a comparison has an operator");
+    let (left, right) = (evaluate(left, lookup), evaluate(right, lookup));
+    match operator {
+        "==" => left == right,
+        "!=" => left != right,
+        "<" => magnitude(left) < magnitude(right),
+        "<=" => magnitude(left) <= magnitude(right),
+        ">" => magnitude(left) > magnitude(right),
+        _ => magnitude(left) >= magnitude(right),
+    }
+}
+
+/// Splits a formula or a comparison into words, which include the names of its settings.
+pub(super) fn words(formula: &str) -> impl Iterator<Item = &str> {
+    formula.split([' ', '(', ')', ','])
+}
+
+fn literal(text: &'static str) -> Value {
+    if text == "never" {
+        Value::Never
+    } else if let Ok(number) = text.parse() {
+        Value::Number(number)
+    } else {
+        parse_duration(text).map_or(Value::Keyword(text), Value::Duration)
+    }
+}
+
+fn magnitude(value: Value) -> u64 {
+    match value {
+        Value::Duration(duration) => duration.micros(),
+        Value::Number(number) => number,
+        Value::Never => u64::MAX,
+        Value::Keyword(keyword) => panic!("{keyword} is neither a duration nor a count"),
+    }
+}

@@ -1,0 +1,155 @@
+//! A preset together with the values that a scenario gives to its settings.
+
+use super::{Preset, formula};
+use crate::codec::unknown;
+use crate::protocol::{LeaseOverrides, Ttl};
+use crate::setting::{Kind, Setting, SettingType as _, Value};
+use crate::time::{Duration, HORIZON};
+
+/// A configured client library.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Library {
+    /// The description of the library.
+    pub preset: &'static Preset,
+    /// The value of each of the preset's settings. `None` selects the default.
+    values: Vec<Option<Value>>,
+}
+
+impl Library {
+    /// Creates a library with its default settings.
+    pub fn new(preset: &'static Preset) -> Self {
+        Self { preset, values: vec![None; preset.settings.len()] }
+    }
+
+    /// Sets a setting from text such as `15s`. A bare number is in the library's own unit.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the setting is unknown or the text is malformed. The library's rules are checked
+    /// later, when the scenario is validated.
+    pub fn set(&mut self, name: &str, text: &str) -> Result<(), String> {
+        let settings = &self.preset.settings;
+        let Some(index) = self.preset.index_of(name) else {
+            let names: Vec<_> = settings.iter().map(|setting| setting.name.as_str()).collect();
+            return Err(unknown(name, "setting", &names));
+        };
+        self.values[index] = Some(settings[index].parse(text.trim())?);
+        Ok(())
+    }
+
+    /// Returns the value of a setting, or `None` if the setting is unset or unknown.
+    pub fn get(&self, name: &str) -> Option<Value> {
+        self.values[self.preset.index_of(name)?]
+    }
+
+    /// Returns the names and values of the settings that are set.
+    pub fn entries(&self) -> impl Iterator<Item = (&'static str, Value)> {
+        let entries = self.preset.settings.iter().zip(&self.values);
+        entries.filter_map(|(setting, value)| Some((setting.name.as_str(), (*value)?)))
+    }
+
+    fn get_or_default(&self, name: &str) -> Option<Value> {
+        let index = self.preset.index_of(name)?;
+        Some(self.values[index].unwrap_or_else(|| self.preset.settings[index].default_value()))
+    }
+
+    fn holds(&self, comparison: &'static str) -> bool {
+        formula::holds(comparison, &|name| self.get_or_default(name))
+    }
+
+    /// Returns the general settings that the library determines, each with the formula that applies.
+    pub(super) fn formulas(&self) -> Vec<(&'static Setting, &'static str)> {
+        let preset = self.preset;
+        let cases = preset.cases.iter().filter(|case| self.holds(&case.when));
+        let mut formulas: Vec<(&Setting, &str)> = Vec::new();
+        for (key, formula) in preset.sets.iter().chain(cases.flat_map(|case| &case.sets)) {
+            formulas.retain(|(setting, _)| setting.key != key);
+            formulas.push((preset.general_setting(key), formula));
+        }
+        formulas
+    }
+
+    fn formula(&self, key: &str) -> Option<(&'static Setting, &'static str)> {
+        self.formulas().into_iter().find(|(setting, _)| setting.key == key)
+    }
+
+    fn evaluate(&self, setting: &Setting, formula: &'static str) -> Value {
+        match setting.kind {
+            Kind::Keyword(_) => self.get_or_default(formula).unwrap_or(Value::Keyword(formula)),
+            _ => formula::evaluate(formula, &|name| self.get_or_default(name)),
+        }
+    }
+
+    /// Returns the value that the library gives to the general setting `key`, if any.
+    pub fn general_value(&self, key: &str) -> Option<Value> {
+        self.formula(key).map(|(setting, formula)| self.evaluate(setting, formula))
+    }
+
+    /// Returns the library's name for the general setting `key`, if the library has that setting.
+    pub(crate) fn name_of(&self, key: &str) -> Option<&'static str> {
+        let (_, formula) = self.formula(key)?;
+        self.preset.index_of(formula).map(|_| formula)
+    }
+
+    /// Returns a copy in which the setting that stands for the TTL has the value `ttl`.
+    pub(crate) fn with_ttl(&self, ttl: Ttl) -> Self {
+        let mut library = self.clone();
+        if let Some(index) = self.name_of("ttl").and_then(|name| self.preset.index_of(name))
+            && self.general_value("ttl") != Some(ttl.to_value())
+        {
+            library.values[index] = Some(ttl.to_value());
+        }
+        library
+    }
+
+    /// Returns the lease settings that the library determines.
+    pub(crate) fn lease(&self) -> LeaseOverrides {
+        let mut lease = LeaseOverrides::default();
+        for (setting, formula) in self.formulas() {
+            lease.set(setting.key, self.evaluate(setting, formula));
+        }
+        lease
+    }
+
+    /// Returns the general settings that a setting affects, given the values of the other settings.
+    pub(crate) fn keys_depending_on(&self, name: &str) -> Vec<&'static str> {
+        let mentions = |formula: &str| formula::words(formula).any(|word| word == name);
+        let formulas = self.formulas().into_iter().filter(|(_, formula)| mentions(formula));
+        let cases = self.preset.cases.iter().filter(|case| mentions(&case.when));
+        let conditional = cases.flat_map(|case| &case.sets).map(|(key, _)| key.as_str());
+        formulas.map(|(setting, _)| setting.key).chain(conditional).collect()
+    }
+
+    /// Returns the name of an invalid setting and an error message. The library's own rules come
+    /// before the limits of the simulator.
+    pub(crate) fn error(&self) -> Option<(&'static str, String)> {
+        let preset = self.preset;
+        let (formula, message) = match preset.rules.iter().find(|rule| !self.holds(&rule.requires))
+        {
+            Some(rule) => (rule.requires.as_str(), rule.error.clone()),
+            None => self.formulas().into_iter().find_map(|(setting, formula)| {
+                Some((formula, range_error(setting, self.evaluate(setting, formula))?))
+            })?,
+        };
+        let found: Vec<_> = formula::words(formula)
+            .filter_map(|name| Some(format!("{name} {}", self.get_or_default(name)?)))
+            .collect();
+        let culprit = formula::words(formula).find(|name| self.get(name).is_some());
+        Some((culprit.unwrap_or("name"), format!("{message} (found {})", found.join(", "))))
+    }
+}
+
+fn range_error(setting: &Setting, value: Value) -> Option<String> {
+    match (setting.kind, value) {
+        (Kind::Duration { allow_zero: false, .. }, Value::Duration(Duration::ZERO)) => {
+            Some("must be longer than 0s".to_owned())
+        }
+        (_, Value::Duration(duration)) if duration > HORIZON => {
+            Some(format!("must not make {} longer than 30 days", setting.key))
+        }
+        (Kind::Number(max), Value::Number(number)) if number > max => {
+            Some(format!("must be at most {max}"))
+        }
+        _ => None,
+    }
+}

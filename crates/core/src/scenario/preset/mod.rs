@@ -1,0 +1,183 @@
+//! Presets, which translate a client library's own settings into general settings.
+//!
+//! Each preset is a file in this crate's `presets` directory; docs/presets.md describes the keys.
+//! A preset overrides the defaults of its lock service. The general settings in a scenario override
+//! the preset.
+
+mod convert;
+mod formula;
+mod library;
+
+use std::fmt;
+use std::sync::LazyLock;
+
+use serde::Deserialize;
+
+pub use library::Library;
+
+use crate::codec::{self, describe_value, one_of, pairs};
+use crate::lease::System;
+use crate::protocol::LeaseOverrides;
+use crate::scenario::{Source, parse_duration};
+use crate::setting::{Setting, Value};
+
+macro_rules! presets {
+    ($($name:literal,)*) => {
+        &[$(include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/presets/", $name, ".json"))),*]
+    };
+}
+
+const FILES: &[&str] = include!("../../../presets/presets.in");
+
+/// The settings, defaults and validation rules of a client library. Its texts are in Markdown.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Preset {
+    /// The name in a scenario file.
+    pub name: String,
+    /// The name shown in menus.
+    pub title: String,
+    /// The lock service that the library uses.
+    pub system: System,
+    /// The version of the library that the defaults come from.
+    pub version: String,
+    /// The source of the defaults.
+    pub source: Source,
+    /// A description of the modeled behavior.
+    pub summary: String,
+    /// The behavior of the library that the preset leaves out.
+    pub not_modeled: String,
+    /// The library's settings.
+    pub settings: Vec<PresetSetting>,
+    /// A formula for each lease setting or service setting that the library determines.
+    #[serde(deserialize_with = "pairs::deserialize")]
+    pub sets: Vec<(String, String)>,
+    /// Formulas that apply only under a condition. A later case overrides an earlier case.
+    #[serde(default)]
+    pub cases: Vec<PresetCase>,
+    /// The library's validation rules, in the order in which it checks them.
+    #[serde(default)]
+    pub rules: Vec<PresetRule>,
+    /// Whether a typical program gives up if the lock is taken, instead of waiting.
+    #[serde(default)]
+    pub tries_once: bool,
+    /// Whether a typical program never releases the lock.
+    #[serde(default)]
+    pub keeps_lock: bool,
+}
+
+/// A setting of a client library.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PresetSetting {
+    /// The library's name for the setting.
+    pub name: String,
+    /// The default: a choice, a count, a duration, or `never` for an optional duration.
+    pub default: String,
+    /// The unit of a duration that is given as a bare number (default `s`).
+    pub unit: Option<String>,
+    /// The allowed keywords. Empty for a count or a duration.
+    #[serde(default)]
+    pub choices: Vec<String>,
+    /// The help text.
+    pub description: String,
+}
+
+/// Formulas that apply under a condition.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PresetCase {
+    /// A comparison of two formulas.
+    pub when: String,
+    /// The formulas that replace those in [`Preset::sets`].
+    #[serde(deserialize_with = "pairs::deserialize")]
+    pub sets: Vec<(String, String)>,
+}
+
+/// A validation rule of a client library.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PresetRule {
+    /// A comparison of two formulas, which valid settings satisfy.
+    pub requires: String,
+    /// The library's error message.
+    pub error: String,
+}
+
+impl Preset {
+    /// Returns all presets, in menu order.
+    pub fn all() -> &'static [Self] {
+        static ALL: LazyLock<Vec<Preset>> = LazyLock::new(|| {
+            let parse = |file: &&str| {
+                codec::from_value(&file.parse().expect("a preset is JSON")).expect("a valid preset")
+            };
+            FILES.iter().map(parse).collect()
+        });
+        &ALL
+    }
+
+    /// Returns the names of all presets, in menu order.
+    pub fn names() -> Vec<&'static str> {
+        Self::all().iter().map(|preset| preset.name.as_str()).collect()
+    }
+
+    /// Looks up a preset by its name.
+    pub fn named(name: &str) -> Option<&'static Self> {
+        Self::all().iter().find(|preset| preset.name == name)
+    }
+
+    fn index_of(&self, name: &str) -> Option<usize> {
+        self.settings.iter().position(|setting| setting.name == name)
+    }
+
+    /// Looks up a lease setting, or a setting of the preset's lock service.
+    fn general_setting(&self, key: &str) -> &'static Setting {
+        let specific = self.system.settings.iter().map(|(setting, _)| setting);
+        let mut all = LeaseOverrides::SETTINGS.iter().chain(specific);
+        all.find(|setting| setting.key == key).expect("a preset sets only known keys")
+    }
+}
+
+impl PartialEq for Preset {
+    fn eq(&self, other: &Self) -> bool {
+        self.name == other.name
+    }
+}
+
+impl Eq for Preset {}
+
+impl fmt::Debug for Preset {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.name)
+    }
+}
+
+impl PresetSetting {
+    /// Returns the parsed default.
+    pub fn default_value(&'static self) -> Value {
+        self.parse(&self.default).expect("a preset has valid defaults")
+    }
+
+    fn parse(&'static self, text: &str) -> Result<Value, String> {
+        if !self.choices.is_empty() {
+            let choices: Vec<_> = self.choices.iter().map(String::as_str).collect();
+            let choice = choices.iter().copied().find(|choice| *choice == text);
+            return choice.map(Value::Keyword).ok_or_else(|| one_of(&choices, &text.into()));
+        }
+        let result = if is_number(&self.default) {
+            text.parse().map(Value::Number).map_err(|_| "must be a whole number, 0 or more".into())
+        } else if text == "never" && self.default == "never" {
+            Ok(Value::Never)
+        } else if is_number(text) {
+            let unit = self.unit.as_deref().unwrap_or("s");
+            parse_duration(&format!("{text}{unit}")).map(Value::Duration)
+        } else {
+            parse_duration(text).map(Value::Duration)
+        };
+        result.map_err(|message| format!("{message} (found {})", describe_value(&text.into())))
+    }
+}
+
+fn is_number(text: &str) -> bool {
+    !text.is_empty() && text.chars().all(|c| c.is_ascii_digit() || c == '.')
+}

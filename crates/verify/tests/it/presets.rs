@@ -1,0 +1,211 @@
+//! Tests the preset files and their translation into general settings.
+
+use leaseline::explore::Budget;
+use leaseline::protocol::{LeaseOverrides, OnDoubt, Ttl};
+use leaseline::scenario::{Preset, PresetSetting, compile, print};
+use leaseline::setting::Value as Setting;
+use leaseline::time::Duration;
+use leaseline::{Document, Errors, Options, Scenario};
+use leaseline_verify::files;
+use serde_json::{Value, json};
+
+use crate::documents::{assert_up_to_date, replace_section, wrap};
+
+fn parse(service: &Value) -> Result<Scenario, Errors> {
+    let clients = ["A", "B"].map(|name| {
+        let steps =
+            json!([{ "acquire": {} }, { "work": "1s" }, { "write": name }, { "release": {} }]);
+        json!({ "name": name, "steps": steps })
+    });
+    let resources = json!([{ "name": "storage" }]);
+    let file =
+        json!({ "leaseline": 1, "service": service, "resources": resources, "clients": clients });
+    Document::from_value(file).map(|document| document.scenario)
+}
+
+fn with_preset(preset: &Value) -> Scenario {
+    parse(&json!({ "preset": preset })).unwrap_or_else(|errors| panic!("{preset}: {errors}"))
+}
+
+fn lease(scenario: &Scenario) -> LeaseOverrides {
+    compile(scenario).expect("a valid scenario").plan.clients[0].lease.into()
+}
+
+fn plan_text(scenario: &Scenario) -> String {
+    format!("{:?}", compile(scenario).expect("a valid scenario").plan)
+}
+
+fn warnings(scenario: &Scenario) -> String {
+    compile(scenario).expect("a valid scenario").warnings.join("\n")
+}
+
+#[test]
+fn every_file_is_listed_under_its_name() {
+    let mut listed: Vec<_> =
+        Preset::names().iter().map(|name| format!("crates/core/presets/{name}.json")).collect();
+    listed.push("crates/core/presets/presets.in".to_owned());
+    listed.sort();
+    assert_eq!(listed, files::walk("crates/core/presets"));
+}
+
+/// Returns the preset with a valid value for `setting` that is not the default.
+fn with_other_value(preset: &Preset, setting: &'static PresetSetting) -> Scenario {
+    let mut values = setting.choices.iter().map(String::as_str).chain(["7s", "40s", "7"]);
+    let scenario = values.find_map(|value| {
+        let service = json!({ "preset": { "name": preset.name, &setting.name: value } });
+        parse(&service).ok().filter(|_| value != setting.default)
+    });
+    scenario.unwrap_or_else(|| panic!("no valid value for {}", setting.name))
+}
+
+#[test]
+fn every_setting_takes_effect_or_is_reported_as_not_modeled() {
+    for preset in Preset::all() {
+        let default = with_preset(&json!(preset.name));
+        assert_eq!(warnings(&default), "", "{preset:?}");
+        for setting in &preset.settings {
+            let changed = with_other_value(preset, setting);
+            if plan_text(&changed) == plan_text(&default) {
+                assert!(warnings(&changed).contains("has no effect"), "{}", setting.name);
+                assert!(preset.not_modeled.contains(&setting.name), "{}", setting.name);
+            }
+            assert_eq!(Document::from_value(print(&changed)).unwrap().scenario, changed);
+            // Parsing the general settings also checks the type of each formula.
+            let plain = Document::from_value(print(&changed.without_preset())).unwrap().scenario;
+            assert_eq!(plan_text(&plain), plan_text(&changed), "{}", setting.name);
+            for key in LeaseOverrides::KEYS {
+                let wanted = changed.service.preset_value(key);
+                assert!(wanted.is_none() || wanted == lease(&plain).get(key), "{preset:?}: {key}");
+            }
+        }
+    }
+}
+
+#[test]
+fn extreme_values_give_a_plan_or_an_error_at_the_preset() {
+    for preset in Preset::all() {
+        for setting in &preset.settings {
+            for value in
+                [json!(0), json!(-1), json!(u64::MAX), json!("720h"), json!("never"), json!([])]
+            {
+                match parse(&json!({ "preset": { "name": preset.name, &setting.name: value } })) {
+                    Ok(scenario) => {
+                        drop(Document::from_value(print(&scenario.without_preset())).unwrap())
+                    }
+                    Err(errors) => {
+                        assert!(errors.0[0].path.starts_with("service.preset."), "{errors}")
+                    }
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn derived_values_follow_the_librarys_settings() {
+    let openshift = json!({ "name": "client-go", "LeaseDuration": 137, "RenewDeadline": 107, "RetryPeriod": 26 });
+    for (preset, key, expected) in [
+        (openshift.clone(), "retry_jitter", "31.2s"),
+        (openshift, "request_timeout", "53.5s"),
+        (
+            json!({ "name": "client-go", "RenewDeadline": 1.5, "RetryPeriod": 1 }),
+            "request_timeout",
+            "1s",
+        ),
+        (json!({ "name": "redisson", "lockWatchdogTimeout": 9000 }), "renew_every", "3s"),
+        (json!({ "name": "redisson", "leaseTime": "30s" }), "renew_every", "never"),
+        // The server limits the session to 20 ticks.
+        (json!({ "name": "curator", "sessionTimeoutMs": "5m" }), "overtime", "40s"),
+    ] {
+        assert_eq!(
+            lease(&with_preset(&preset)).get(key).unwrap().to_string(),
+            expected,
+            "{preset}"
+        );
+    }
+}
+
+#[test]
+fn errors_and_warnings_use_the_librarys_names_and_rules() {
+    let messages = [
+        json!({ "preset": "clientgo" }),
+        json!({ "preset": { "LeaseDuration": "8s" } }),
+        json!({ "preset": "client-go", "system": "redis" }),
+        json!({ "preset": "client-go", "ttl": "8s" }),
+        json!({ "preset": { "name": "client-go", "leaseDuration": "8s" } }),
+        json!({ "preset": { "name": "client-go", "LeaseDuration": "8s" } }),
+        json!({ "preset": { "name": "client-go", "LeaseDuration": "20s" }, "ttl": "30s" }),
+        json!({ "preset": { "name": "client-go", "RetryPeriod": "9s" } }),
+        json!({ "preset": { "name": "patroni", "ttl": 25 } }),
+        json!({ "preset": { "name": "consul-session", "SessionTTL": "5s" } }),
+        json!({ "preset": { "name": "consul-session", "LockDelay": "5m" } }),
+        json!({ "preset": { "name": "curator", "tickTime": 2000 } }),
+        json!({ "preset": { "name": "kafka-consumer", "heartbeat.interval.ms": 45000 } }),
+        json!({ "preset": { "name": "shedlock", "lockAtLeastFor": "1h", "usingDbTime": true } }),
+        json!({ "preset": { "name": "redis-py", "sleep": 0 } }),
+    ]
+    .map(|service| {
+        parse(&service).map_or_else(|errors| errors.to_string(), |valid| warnings(&valid))
+    });
+    insta::assert_snapshot!(messages.join("\n"));
+}
+
+#[test]
+fn an_edit_becomes_a_library_setting_once_it_applies_to_every_holder() {
+    let before = with_preset(&json!("curator"));
+    let mut edited = before.clone();
+    edited.clients[0].lease.on_doubt = Some(OnDoubt::Ignore);
+    assert_eq!(edited.fold_into_preset(&before), []);
+    edited.clients[1].lease.on_doubt = Some(OnDoubt::Ignore);
+    edited.set_ttl(Ttl::After(Duration::from_seconds(30)));
+    assert_eq!(edited.clone().fold_into_preset(&edited), [], "the author's own overrides stay");
+    edited.fold_into_preset(&before);
+    let expected = json!({ "name": "curator", "sessionTimeoutMs": 30000, "connectionStateErrorPolicy": "session" });
+    assert_eq!(edited, with_preset(&expected));
+}
+
+#[test]
+fn remedies_use_the_librarys_names() {
+    let options = Options { moves: 1, budget: Budget::QUICK.divided_by(20), ..Options::default() };
+    let remedies = with_preset(&json!("redisson")).explore(options).unwrap().remedies;
+    let longer = remedies.iter().find(|remedy| remedy.id == "longer-ttl").unwrap();
+    assert!(longer.title.starts_with("Longer lockWatchdogTimeout"), "{}", longer.title);
+    let expected = with_preset(&json!({ "name": "redisson", "lockWatchdogTimeout": "2m" }));
+    assert_eq!(longer.scenario.service, expected.service);
+}
+
+#[test]
+fn the_reference_is_up_to_date() {
+    const FILE: &str = "docs/presets.md";
+    let sections: Vec<_> = Preset::all().iter().map(section).collect();
+    assert_up_to_date(FILE, &replace_section(&files::read(FILE), "presets", &sections.join("\n")));
+}
+
+fn section(preset: &'static Preset) -> String {
+    let Preset { name, title, version, source, summary, not_modeled, .. } = preset;
+    let url = source.url.as_ref().expect("a preset links to its source");
+    let mut text = format!("### {title} (`{name}`)\n\n{}\n\n", wrap(summary));
+    text += "| Setting | Meaning | Default | Unit |\n|---|---|---|---|\n";
+    for setting @ PresetSetting { name, description, default, unit, .. } in &preset.settings {
+        let is_time = matches!(setting.default_value(), Setting::Duration(_) | Setting::Never);
+        let unit = if is_time { unit.as_deref().unwrap_or("s") } else { "" };
+        text += &format!("| `{name}` | {description} | `{default}` | {unit} |\n");
+    }
+    let formulas = |sets: &[(String, String)]| {
+        sets.iter()
+            .map(|(key, formula)| format!("`{key} = {formula}`"))
+            .collect::<Vec<_>>()
+            .join(", ")
+    };
+    text += &format!("\n- Sets {} on `{}`.\n", formulas(&preset.sets), preset.system.keyword);
+    for case in &preset.cases {
+        text += &format!("- If `{}`, sets {}.\n", case.when, formulas(&case.sets));
+    }
+    for rule in &preset.rules {
+        text += &format!("- Requires `{}`.\n", rule.requires);
+    }
+    text + &format!(
+        "- Not modeled: {not_modeled}\n- Source: [{}]({url}), {version}.\n",
+        source.label
+    )
+}

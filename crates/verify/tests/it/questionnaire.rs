@@ -1,0 +1,47 @@
+//! Tests the scenarios that "Check my design" builds.
+
+use leaseline::Verdict;
+use leaseline::protocol::Ttl;
+use leaseline::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::scenario::{Fault, Library, Preset, Service};
+
+fn answers(preset: &'static Preset, work: Work, guard: Guard) -> Questionnaire {
+    let service = Service::from(Library::new(preset));
+    Questionnaire { service, work, duration: Questionnaire::DEFAULT_DURATION, guard }
+}
+
+#[test]
+fn the_schedule_does_harm_unless_the_design_is_protected() {
+    for (preset, work) in
+        Preset::all().iter().flat_map(|preset| Work::ALL.map(|work| (preset, work)))
+    {
+        // Checks that fail in subtle ways need a search, which is too slow for every preset.
+        let guards = match (preset.name.as_str(), work) {
+            ("etcd-concurrency", _) => Guard::choices(preset.system, work),
+            (_, Work::Overwrite) => vec![Guard::None],
+            (_, Work::Update) => vec![Guard::None, Guard::Version],
+            (_, Work::Effect) => vec![Guard::None, Guard::IdempotencyKey],
+        };
+        for guard in guards {
+            let answers = answers(preset, work, guard);
+            let healthy = answers.design().unwrap().run().unwrap();
+            assert_eq!(healthy.report.verdict, Verdict::Safe, "{answers:?}");
+            let scenario = answers.scenario().unwrap();
+            let run = scenario.run().unwrap();
+            assert_eq!(run.warnings, [""; 0], "{answers:?}");
+            if scenario.service.effective_ttl() == Ttl::Never {
+                assert!(matches!(scenario.faults[..], [Fault::Crash { .. }]), "{answers:?}");
+            } else {
+                let is_protected = scenario.guarantee().unwrap().is_covered();
+                assert_eq!(run.report.verdict != Verdict::Violated, is_protected, "{answers:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_protected_design_shows_its_check_at_work() {
+    let answers =
+        answers(Preset::named("etcd-concurrency").unwrap(), Work::Overwrite, Guard::Token);
+    assert_eq!(answers.scenario().unwrap().run().unwrap().report.metrics.stale_writes_rejected, 1);
+}

@@ -1,0 +1,38 @@
+//! The form for a preset, whose keys depend on the library.
+
+use crate::app::Path;
+use crate::app::form::FieldKind;
+use crate::ui::setup::object::parse_input;
+use crate::ui::setup::{FormContext, field};
+use leaseline::scenario::{Library, Preset, PresetSetting};
+use yew::prelude::*;
+
+/// Renders a menu of the lock service's presets, and the settings of the selected preset.
+pub(super) fn form(context: &FormContext, path: &Path) -> Html {
+    let service = &context.scenario.service;
+    let presets = Preset::all().iter().filter(|preset| preset.system == service.system);
+    let mut choices = vec![(String::new(), "none".to_owned())];
+    choices.extend(presets.map(|preset| (preset.name.clone(), preset.name.clone())));
+    if choices.len() == 1 {
+        return Html::default();
+    }
+    let selected = service.preset.as_ref().map_or("", |library| library.preset.name.as_str());
+    let set = context.setter(path);
+    let set = move |name: String| set(parse_input(&name, FieldKind::String));
+    let settings = service.preset.iter().flat_map(|library| {
+        library.preset.settings.iter().map(move |setting| input(context, path, library, setting))
+    });
+    html! { <>{ field::choice(path, "Preset", selected, &choices, set) }{ for settings }</> }
+}
+
+fn input(context: &FormContext, path: &Path, library: &Library, setting: &PresetSetting) -> Html {
+    let PresetSetting { name, default, choices, .. } = setting;
+    let (path, value) = (path.key(name), library.get(name).map(|value| value.to_string()));
+    let set = context.setter(&path);
+    let set = move |text: String| set(parse_input(&text, FieldKind::String));
+    if choices.is_empty() {
+        return field::text_input(context, &path, name, (&value.unwrap_or_default(), default), set);
+    }
+    let choices: Vec<_> = choices.iter().map(|choice| (choice.clone(), choice.clone())).collect();
+    field::choice(&path, name, value.as_ref().unwrap_or(default), &choices, set)
+}
