@@ -32,6 +32,8 @@ pub(super) const DESCRIPTION: Description = Description {
     client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         lease.renew_every = ttl.duration().map(|ttl| Duration::from_micros(ttl.micros() / 5));
+        // A leader does not wait for a response before it sends the next heartbeat.
+        lease.retry.renewal_timeout = lease.renew_every;
         lease.retry.interval = ttl.duration().unwrap_or(ELECTION_TIMEOUT);
         lease.deadline.limit = ttl.duration();
         lease.loss.detection = LossDetection::Deadline;

@@ -10,6 +10,9 @@ use crate::scenario::{Action, Cut, Fault, Scenario};
 use crate::time::{Duration, Instant};
 use crate::trace::describe;
 
+/// The number of attempts that may be added to a schedule without making it hard to read.
+const MAX_ATTEMPTS: u64 = 100;
+
 /// An experiment in which a successor waits for a holder that has stopped.
 struct Handover {
     scenario: Scenario,
@@ -48,7 +51,7 @@ impl Pair<'_> {
             Metric::CleanFailover => "The holder exits without releasing the lock",
             _ => "The holder's process crashes",
         };
-        let (value, sentence) = match worst.time.map(upper_bound) {
+        let (value, mut sentence) = match worst.time.map(upper_bound) {
             Some(time) => {
                 let (time_text, reason) = (metric.format(time), self.explain(&worst.alone));
                 let sentence =
@@ -60,6 +63,15 @@ impl Pair<'_> {
             }
             None => (Value::Never, format!("{stop}, and no successor ever takes over.")),
         };
+        if metric == Metric::Failover && self.base.service.system.releases_on_disconnect {
+            let dead = runner.run(&self.dying(GRAIN.times(2)), &|watch| watch.freed.is_some())?;
+            let length = match dead.freed {
+                Some((at, _)) => format!("for {}", describe::duration(at.since(self.acquired_at))),
+                None => "indefinitely".to_owned(),
+            };
+            sentence =
+                format!("{sentence} If its whole machine dies, the lock stays held {length}.");
+        }
         Ok(Figure::new(metric, value, sentence, open_ended(worst.scenario)))
     }
 
@@ -105,6 +117,14 @@ impl Pair<'_> {
         scenario
     }
 
+    /// Returns an experiment in which the holder crashes without closing its connection.
+    fn dying(&self, held_for: Duration) -> Scenario {
+        let mut scenario = self.stopping(Duration::ZERO, held_for, false);
+        let at = self.acquired_at + held_for - GRAIN;
+        scenario.faults.push(Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None });
+        scenario
+    }
+
     /// Finds the worst phase of the lock service's expiry scan and of the successor's attempts.
     fn slowest_handover(
         &self,
@@ -133,7 +153,12 @@ impl Pair<'_> {
         if self.has_client_side_expiry && alone.freed.is_none() && self.jitter > Duration::ZERO {
             return self.with_worst_jitter(steady, starts, &mut run);
         }
-        Ok(steady)
+        // Show the whole wait if starting whole intervals earlier gives the same result.
+        let wait = starts.since(alone.stopped_at.unwrap_or(starts));
+        let intervals = wait.micros() / self.slowest_retry().micros();
+        let waiting =
+            run(starts - self.slowest_retry().times(intervals.min(MAX_ATTEMPTS)), Vec::new())?;
+        Ok(if waiting.score() >= steady.score() { waiting } else { steady })
     }
 
     /// Returns the start and length of a range of start times that covers every phase of a waiting
@@ -175,7 +200,6 @@ impl Pair<'_> {
         starts: Instant,
         run: &mut dyn FnMut(Instant, Vec<Action>) -> Result<Handover>,
     ) -> Result<Handover> {
-        const MAX_SHORTENED: u64 = 100;
         let Some((stopped, time)) = steady.alone.stopped_at.zip(steady.time) else {
             return Ok(steady);
         };
@@ -183,7 +207,7 @@ impl Pair<'_> {
         let renewed = stopped + self.holder.one_way() - self.successor.one_way();
         let before = renewed.since(starts).micros().div_ceil(period.micros());
         let total = (stopped + time).since(starts).micros() / period.micros();
-        let needed = period.micros().div_ceil(self.jitter.micros()).min(MAX_SHORTENED);
+        let needed = period.micros().div_ceil(self.jitter.micros()).min(MAX_ATTEMPTS);
         let count = total.saturating_sub(before).min(needed);
         if count == 0 {
             return Ok(steady);
@@ -240,12 +264,9 @@ impl Pair<'_> {
     /// Returns an experiment for each fault that might orphan the lock, with a clause about it.
     fn single_faults(&self) -> Vec<(&'static str, Scenario)> {
         let crashed = self.stopping(Duration::ZERO, self.margin(), false);
-        let mut vanished = crashed.clone();
-        let at = self.acquired_at + self.margin() - GRAIN;
-        vanished.faults.push(Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None });
         let mut experiments = vec![
             ("the holder crashes", crashed),
-            ("the holder's machine dies without closing its connection", vanished),
+            ("the holder's machine dies without closing its connection", self.dying(self.margin())),
         ];
         // A client that times the lease itself reads the lock record before it writes the record.
         let grant =

@@ -101,7 +101,11 @@ impl Pair<'_> {
                 };
                 (
                     Value::Time(time),
-                    format!("If {condition} {length}, {}.{aside}", consequence(loss)),
+                    format!(
+                        "If {condition} {length}, {}.{aside}{}",
+                        consequence(loss),
+                        self.work_note()
+                    ),
                 )
             }
             None if metric == Metric::PauseTolerance => (
@@ -113,13 +117,13 @@ impl Pair<'_> {
                 "The holder can keep working without the lock service.".to_owned(),
             ),
         };
-        Ok(Figure::new(metric, value, sentence + &self.work_note(), self.schedule(worst, failure)))
+        Ok(Figure::new(metric, value, sentence, self.schedule(worst, failure)))
     }
 
     /// Returns a sentence, with a leading space, if the holder's work counts against its lease.
     fn work_note(&self) -> String {
         let busy_for = self.holder.usage.busy_for;
-        if busy_for == Duration::ZERO || self.ttl.is_none() {
+        if busy_for == Duration::ZERO {
             return String::new();
         }
         format!(" The holder works for {} without renewing.", describe::duration(busy_for))
