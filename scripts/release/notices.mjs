@@ -31,3 +31,12 @@ export function thirdPartyNotices(packages, selection) {
   const heading = "Leaseline includes Rust's standard library (MIT OR Apache-2.0) and the following crates.\n";
   return [heading, ...sections].join(`\n${"=".repeat(80)}\n`);
 }
+
+/** Returns the notice for the xz decoder in the page's loader. Its package has no license file. */
+export function xzDecoderNotice() {
+  const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), "utf8");
+  const { version, license, author } = JSON.parse(read("node_modules/xz-decompress/package.json"));
+  const [credits] = read("node_modules/xz-decompress/dist/package/xz-decompress.js").match(/\/\*![^]*?\*\//);
+  const [terms] = read("LICENSE-MIT").match(/Permission is hereby granted[^]*/);
+  return `\n${"=".repeat(80)}\nxz-decompress v${version} (${license}), an npm package by ${author}\n\n${credits}\n\n${terms}`;
+}

@@ -5,7 +5,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFi
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { CLI_FOLDER, EXECUTABLE, FILES, RELEASE_DIR, TAR, VERSION, emptyDirectory, run, sha256 } from "./files.mjs";
-import { thirdPartyNotices } from "./notices.mjs";
+import { thirdPartyNotices, xzDecoderNotice } from "./notices.mjs";
 
 const { values: options } = parseArgs({ options: { "cli-only": { type: "boolean" } } });
 const { packages, target_directory: targetDirectory } = JSON.parse(run("cargo", ["metadata", "--locked", "--format-version=1"]));
@@ -44,7 +44,7 @@ rmSync(RELEASE_DIR, { recursive: true, force: true });
 mkdirSync(RELEASE_DIR);
 packCli();
 if (!options["cli-only"]) {
-  const notices = thirdPartyNotices(packages, ["--package=leaseline-web", "--target=wasm32-unknown-unknown"]);
+  const notices = thirdPartyNotices(packages, ["--package=leaseline-web", "--target=wasm32-unknown-unknown"]) + xzDecoderNotice();
   packSite(notices);
   packNpm(notices);
   run(process.execPath, ["scripts/standalone.mjs", "dist", FILES.course]);
