@@ -1,6 +1,6 @@
 // "Download as one HTML file": the file works from disk, offline and in a sandboxed frame.
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { test } from "node:test";
@@ -19,6 +19,8 @@ async function download(page, directory, contents) {
   const [saved] = await Promise.all([page.waitForEvent("download"), page.getByTestId("export-html").click()]);
   const file = path.join(directory, `${contents}.html`);
   await saved.saveAs(file);
+  const { size } = await stat(file);
+  assert.ok(size < 2_500_000, `the file has ${size} bytes`);
   return pathToFileURL(file).href;
 }
 

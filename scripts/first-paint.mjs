@@ -63,8 +63,9 @@ const gallery = JSON.parse(leaseline("pictures", path.join(staging, "pictures"))
 let page = hashExplorerFiles(injectGallery(html, gallery), staging);
 // Splitting needs Chromium and the npm packages, so only `./dev` asks for it.
 if (process.env.LEASELINE_SPLIT) {
-  const { splitPage } = await import("./split/index.mjs");
+  const { compressModules, splitPage } = await import("./split/index.mjs");
   page = await splitPage(page, staging, Object.keys(gallery));
+  await compressModules(staging);
 }
 // Only link previews need the public URL.
 writeFileSync(file, addContentSecurityPolicy(setPreviewUrls(page, process.env.LEASELINE_HOME)));

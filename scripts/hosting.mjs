@@ -61,6 +61,7 @@ export function writeStandaloneManifest(dir) {
     scripts: ["slides.js", ...linked(/<script src="([^"]+)"/g)],
     // Each program is its script followed by its WebAssembly.
     programs: { page: find(/^leaseline-web-\w+\.(js|wasm)$/), explorer: find(/^explorer-\w+_bg\.(js|wasm)$/) },
+    xzDecoder: files.find((file) => file === "xz.js"),
     data: [/^icon.*\.svg$/, /^standalone\.js$/, /^cards\//, /^pictures\/.*\.css$/].flatMap(find),
   };
   writeFileSync(path.join(dir, "standalone.json"), JSON.stringify(manifest));

@@ -3,7 +3,7 @@
 //
 // The file holds an archive: one line of JSON that lists the site's files, followed by their
 // contents. The archive is gzipped and encoded in base 85, which is about 150 kB smaller than
-// base 64.
+// base 64. A release build also provides the WebAssembly as xz, which is a quarter smaller than gzip.
 
 /** Lists the files to pack. The build writes it (scripts/hosting.mjs). */
 const MANIFEST = "standalone.json";
@@ -39,9 +39,12 @@ const escapeHtml = (text) => text.replace(/[^\w ]/gu, (character) => `&#${charac
  */
 export async function pack(read, { title = "Leaseline", query = "", scenario = "" } = {}) {
   const manifest = JSON.parse(await (await read(MANIFEST)).text());
-  const { styles, scripts, programs, data } = manifest;
+  const { styles, scripts, programs, data, xzDecoder } = manifest;
   const names = [MANIFEST, ...styles, ...scripts, ...Object.values(programs).flat(), ...data];
-  const contents = await Promise.all(names.map((name) => read(name)));
+  if (xzDecoder) names.push(xzDecoder);
+  // The xz copies are not cached for offline use, and some hosts refuse to serve them.
+  const readSmallest = (name) => (xzDecoder && name.endsWith(".wasm") ? read(`${name}.xz`).catch(() => read(name)) : read(name));
+  const contents = await Promise.all(names.map(readSmallest));
   const sizes = names.map((name, i) => [name, contents[i].size]);
   const archive = new Blob([JSON.stringify({ manifest, query, scenario, sizes }), "\n", ...contents]);
   const compressed = await new Response(archive.stream().pipeThrough(new CompressionStream("gzip"))).arrayBuffer();
@@ -101,7 +104,15 @@ async function start({ manifest, query, scenario, files }) {
   const text = (name) => new TextDecoder().decode(files.get(name));
   // Browsers restrict `blob:` modules on pages without an origin, but they allow `data:` modules.
   const moduleUrl = (name) => `data:text/javascript,${encodeURIComponent(text(name))}`;
-  const load = ([script, wasm]) => ({ url: moduleUrl(script), wasm: files.get(wasm) });
+  const decompress = async (bytes) => {
+    const isXz = bytes[0] === 0xfd;
+    if (!isXz) return bytes;
+    const { XzReadableStream } = await import(moduleUrl(manifest.xzDecoder));
+    return new Response(new XzReadableStream(new Response(bytes).body)).arrayBuffer();
+  };
+  const load = async ([script, wasm]) => ({ url: moduleUrl(script), wasm: await decompress(files.get(wasm)) });
+  const page = await load(manifest.programs.page);
+  const explorer = await load(manifest.programs.explorer);
   const run = async ({ url, wasm }) => (await import(url)).default({ module_or_path: wasm });
 
   window.fetch = async (name) => new Response(files.get(name), { status: files.has(name) ? 200 : 404 });
@@ -110,11 +121,11 @@ async function start({ manifest, query, scenario, files }) {
     scenario,
     moduleUrl,
     explorer: {
-      runHere: () => run(load(manifest.programs.explorer)),
+      runHere: () => run(explorer),
       spawn() {
         const source = `onmessage = ({ data }) => (${run})(data).catch((error) => reportError(error));`;
         const worker = new Worker(URL.createObjectURL(new Blob([source], { type: "text/javascript" })));
-        worker.postMessage(load(manifest.programs.explorer));
+        worker.postMessage(explorer);
         return worker;
       },
     },
@@ -122,7 +133,7 @@ async function start({ manifest, query, scenario, files }) {
   const add = (tag, name) => document.head.append(Object.assign(document.createElement(tag), { textContent: text(name) }));
   for (const name of manifest.styles) add("style", name);
   for (const name of manifest.scripts) add("script", name);
-  await run(load(manifest.programs.page));
+  await run(page);
 }
 
 function showFailure(error) {

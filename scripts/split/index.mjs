@@ -34,6 +34,15 @@ async function bundleLoader(bindings, secondaryUrl) {
   return outputFiles[0].contents;
 }
 
+/** Writes xz copies of the complete modules in `dir`, and their decoder, for www/standalone.js. */
+export async function compressModules(dir) {
+  for (const file of readdirSync(dir).filter((file) => file.endsWith(".wasm"))) {
+    writeFileSync(path.join(dir, `${file}.xz`), xz(readFileSync(path.join(dir, file))));
+  }
+  const stdin = { contents: 'export { XzReadableStream } from "xz-decompress";', resolveDir: "." };
+  await build({ stdin, bundle: true, format: "esm", minify: true, outfile: path.join(dir, "xz.js") });
+}
+
 /** Splits the build in `dir`, whose page is `html`. Returns the page that loads the parts. */
 export async function splitPage(html, dir, scenarios) {
   if (!TRUNK_STARTUP.test(html)) throw new Error("index.html does not have Trunk's startup script");
