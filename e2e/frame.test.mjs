@@ -154,7 +154,7 @@ test("the Embed dialog offers a snippet per tool and a working preview", async (
   const text = page.getByTestId("embed-text");
   assert.match(await text.inputValue(), /^<iframe src="http.*\?ui=min&amp;scenario=paused-holder"/);
   const tools = await page.getByTestId("embed-tool").locator("option").allInnerTexts();
-  assert.equal(tools.length, 8);
+  assert.equal(tools.length, 10);
   const src = await page.getByTestId("embed-preview").getAttribute("src");
   const frame = await mountFrame(page, new URL(src).search);
   assert.equal(await verdict(frame), "safe");
