@@ -95,4 +95,25 @@ mod tests {
             assert_eq!(remaining, [checks(&[Check::Version]), None], "{}", system.keyword);
         }
     }
+
+    #[test]
+    fn edits_use_the_presets_settings_until_the_system_changes() {
+        use crate::app::{Edit, Path, ValueEdit};
+        use serde_json::json;
+
+        let mut scenario: Scenario =
+            serde_json::from_value(json!({ "leaseline": 1, "clients": [{ "name": "A" }] }))
+                .unwrap();
+        let mut apply = |edit: Edit| {
+            edit.apply(&mut scenario).unwrap();
+            leaseline::scenario::print(&scenario)["service"].clone()
+        };
+        apply(Edit::Preset(Preset::named("client-go").unwrap()));
+        let path = Path::default().key("service").key("preset").key("RetryPeriod");
+        apply(Edit::Value(path, ValueEdit::Put("1".into())));
+        let service = apply(Edit::Ttl(serde_json::from_value(json!("20s")).unwrap()));
+        let preset = json!({ "name": "client-go", "LeaseDuration": "20s", "RetryPeriod": "1s" });
+        assert_eq!(service, json!({ "system": "kubernetes", "preset": preset }));
+        assert_eq!(apply(Edit::System(System::default())), json!({ "ttl": "20s" }));
+    }
 }

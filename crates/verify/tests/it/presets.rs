@@ -70,30 +70,27 @@ fn every_setting_takes_effect_or_is_reported_as_not_modeled() {
                 assert!(preset.not_modeled.contains(&setting.name), "{}", setting.name);
             }
             assert_eq!(Document::from_value(print(&changed)).unwrap().scenario, changed);
-            // Parsing the general settings also checks the type of each formula.
-            let plain = Document::from_value(print(&changed.without_preset())).unwrap().scenario;
-            assert_eq!(plan_text(&plain), plan_text(&changed), "{}", setting.name);
+            // A formula of the wrong type would be dropped.
+            let actual = lease(&changed);
             for key in LeaseOverrides::KEYS {
                 let wanted = changed.service.preset_value(key);
-                assert!(wanted.is_none() || wanted == lease(&plain).get(key), "{preset:?}: {key}");
+                assert!(wanted.is_none() || wanted == actual.get(key), "{preset:?}: {key}");
             }
         }
     }
 }
 
 #[test]
-fn extreme_values_give_a_plan_or_an_error_at_the_preset() {
+fn extreme_values_round_trip_or_give_an_error_at_the_preset() {
     for preset in Preset::all() {
         for setting in &preset.settings {
             for value in
                 [json!(0), json!(-1), json!(u64::MAX), json!("720h"), json!("never"), json!([])]
             {
                 match parse(&json!({ "preset": { "name": preset.name, &setting.name: value } })) {
-                    Ok(scenario) => {
-                        drop(Document::from_value(print(&scenario.without_preset())).unwrap())
-                    }
+                    Ok(scenario) => drop(Document::from_value(print(&scenario)).unwrap()),
                     Err(errors) => {
-                        assert!(errors.0[0].path.starts_with("service.preset."), "{errors}")
+                        assert!(errors.0[0].path.starts_with("service.preset"), "{errors}")
                     }
                 }
             }

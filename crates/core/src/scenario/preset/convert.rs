@@ -1,8 +1,8 @@
 //! Moves values between a library's settings and the general settings of a scenario.
 
 use super::Library;
-use crate::protocol::{LeaseOverrides, Ttl};
-use crate::scenario::{Action, Scenario, Service, Step, lease_settings};
+use crate::protocol::Ttl;
+use crate::scenario::{Action, Scenario, Service, Step};
 use crate::setting::{SettingType as _, Value};
 
 impl From<Library> for Service {
@@ -19,29 +19,6 @@ impl Service {
 }
 
 impl Scenario {
-    /// Returns a scenario that behaves identically but uses only general settings.
-    #[must_use]
-    pub fn without_preset(&self) -> Self {
-        let mut plain = self.clone();
-        if plain.service.preset.take().is_none() {
-            return plain;
-        }
-        plain.service.ttl = Some(self.service.effective_ttl());
-        plain.service.settings = (self.service.system.settings.iter())
-            .filter_map(|(setting, _)| Some((setting.key, self.service.configured(setting.key)?)))
-            .collect();
-        for (index, client) in self.clients.iter().enumerate() {
-            let wanted = LeaseOverrides::from(lease_settings(self, &client.lease));
-            for key in LeaseOverrides::KEYS {
-                let has = LeaseOverrides::from(lease_settings(&plain, &plain.clients[index].lease));
-                if let Some(value) = wanted.get(key).filter(|value| has.get(key) != Some(*value)) {
-                    plain.clients[index].lease.set(key, value);
-                }
-            }
-        }
-        plain
-    }
-
     /// Restates an edit in the library's terms. Each general setting that was unset `before` and now
     /// applies to every holder becomes a setting of the preset, if the library has such a setting.
     /// The values that the library derives from that setting change too, as they would in reality.
