@@ -204,8 +204,8 @@ impl Questionnaire {
 }
 
 /// Adds a schedule to the result of [`Questionnaire::design`]: the simplest schedule that does harm,
-/// or else a schedule in which the target's check prevents harm. If the lock never expires, the
-/// holder crashes instead. A design that does harm without faults is returned unchanged.
+/// or else a schedule in which the target's check prevents harm. If a crash leaves the lock stuck,
+/// the holder crashes instead. A design that does harm without faults is returned unchanged.
 pub fn most_instructive(design: &Scenario) -> Scenario {
     find_schedule(design).unwrap_or_else(|| design.clone())
 }
@@ -221,12 +221,15 @@ fn find_schedule(design: &Scenario) -> Option<Scenario> {
     let midway = granted + work.divided_by(2);
     let rounded = Instant::from_micros(midway.micros() / 100_000 * 100_000);
     let midway = if rounded > granted { rounded } else { midway };
-    let mut schedules: Vec<_> = [PauseStart::At(midway), PauseStart::After("work".into())]
-        .into_iter()
-        .filter_map(|start| with_pause(design, work, start, midway))
-        .collect();
+    let mut schedules: Vec<_> =
+        [(PauseStart::At(midway), midway), (PauseStart::After("work".into()), granted + work)]
+            .into_iter()
+            .filter_map(|(start, earliest)| with_pause(design, work, start, earliest))
+            .collect();
     if schedules.is_empty() {
-        return Some(with_crash(design, midway, None));
+        let crash = with_crash(design, midway, None);
+        let blocks_rival = grant_time(&crash.run().ok()?, RIVAL).is_none();
+        return if blocks_rival { Some(crash) } else { counterexample(design).or(Some(crash)) };
     }
     if design.resources.first()?.kind == Some(Kind::Effects) {
         // The holder crashes before it learns that its request took effect.

@@ -193,7 +193,8 @@ impl Suspects<'_> {
 
     /// Adds the settings that make a client's own deadline too late.
     fn add_deadline_settings(&mut self, client: ProcessId) {
-        let deadline = self.run.plan.clients[client.index()].lease.deadline;
+        let lease = self.run.plan.clients[client.index()].lease;
+        let deadline = lease.deadline;
         if deadline.grace_period != Some(Duration::ZERO) {
             let extra = deadline.grace_period.map_or(String::new(), |extra| duration(extra) + " ");
             let predicate = format!("trusted its lease {extra}past the TTL");
@@ -201,6 +202,12 @@ impl Suspects<'_> {
         }
         let start = match deadline.counted_from {
             CountedFrom::Reply => Some("the response"),
+            // Counted from the request, this deadline would end before the first renewal.
+            CountedFrom::Renewal
+                if deadline.limit.is_some() && deadline.limit <= lease.renew_every =>
+            {
+                None
+            }
             CountedFrom::Renewal => Some("its next renewal"),
             CountedFrom::Request | CountedFrom::FirstRequest => None,
         };

@@ -45,3 +45,10 @@ fn a_protected_design_shows_its_check_at_work() {
         answers(Preset::named("etcd-concurrency").unwrap(), Work::Overwrite, Guard::Token);
     assert_eq!(answers.scenario().unwrap().run().unwrap().report.metrics.stale_writes_rejected, 1);
 }
+
+#[test]
+fn a_deadline_that_must_count_from_the_renewal_is_not_blamed() {
+    let answers = answers(Preset::named("patroni").unwrap(), Work::Overwrite, Guard::None);
+    let sentence = answers.scenario().unwrap().run().unwrap().report.sentence;
+    assert!(sentence.contains("paused") && !sentence.contains("deadline"), "{sentence}");
+}
