@@ -77,6 +77,24 @@ test("a scenario with a start timestamp uses wall-clock times", async (t) => {
   assert.match(valueText, /03:00:04\.3/);
 });
 
+test("times from a log can be typed in", async (t) => {
+  const page = await open(t, { query: "?scenario=kubernetes-split-brain" });
+  const enter = async (testId, text) => {
+    await page.getByTestId(testId).fill(text);
+    await page.keyboard.press("Enter");
+    await idle(page);
+  };
+  await enter("pause-start", "E1201 23:59:50.300000 1 leaderelection.go:330] error");
+  await enter("pause-end", "00:00:20.3");
+  assert.equal(await page.getByTestId("pause-length").inputValue(), "30");
+  await page.getByTestId("lane-controller-2").locator("text").first().click();
+  await enter("client-takeover", "00:00:07");
+  assert.match(await page.getByTestId("side-effect").innerText(), /take over at 00:00:07,/);
+  await page.getByTestId("write-controller-1-1").click({ force: true });
+  await enter("message-sent", "00:00:20.5");
+  assert.equal(await page.getByTestId("message-arrives").inputValue(), "00:00:20.505");
+});
+
 test("an embedded page ignores drop and paste", async (t) => {
   const page = await open(t, { query: "?ui=min" });
   const before = await page.locator("h1").innerText();

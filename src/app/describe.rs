@@ -174,6 +174,11 @@ pub(crate) fn pause_edit(edit: &PauseEdit, time: TimeFormat) -> String {
     }
 }
 
+/// Parses a number of seconds, or a duration in the file format's syntax, such as "1m30s".
+pub(crate) fn parse_typed_duration(text: &str) -> Option<Duration> {
+    parse_seconds(text).or_else(|| leaseline::scenario::parse_duration(&text.replace(' ', "")).ok())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,6 +1,6 @@
 //! The scenario being edited, with its undo history.
 
-use crate::app::edit::Edit;
+use crate::app::edit::{Edit, Moment, takeover_notice};
 use crate::app::history::History;
 use crate::app::run::ShownScenario;
 use crate::app::version::Version;
@@ -20,6 +20,7 @@ pub(crate) struct OpenDocument {
     /// `version` with `preview` applied.
     shown: Shared<ShownScenario>,
     last_change: String,
+    side_effect: Option<String>,
 }
 
 /// The latest edit of an unfinished gesture.
@@ -34,7 +35,14 @@ impl OpenDocument {
     pub(super) fn new(version: Version) -> Result<Self, Errors> {
         let shown = Shared::new(ShownScenario::new(version.scenario.clone())?);
         let last_change = version.description();
-        Ok(Self { version, history: Rc::default(), preview: None, shown, last_change })
+        Ok(Self {
+            version,
+            history: Rc::default(),
+            preview: None,
+            shown,
+            last_change,
+            side_effect: None,
+        })
     }
 
     /// Returns the committed version, which excludes the edit in progress.
@@ -54,6 +62,11 @@ impl OpenDocument {
     /// Describes the latest change in one sentence.
     pub(crate) fn last_change(&self) -> &str {
         &self.last_change
+    }
+
+    /// Describes what the latest edit had to change in order to reach the typed time.
+    pub(crate) fn side_effect(&self) -> Option<String> {
+        self.side_effect.clone()
     }
 
     /// Returns `true` if the committed version has been edited.
@@ -115,7 +128,14 @@ impl OpenDocument {
             return None;
         }
         let description = edit.describe(&scenario);
+        let side_effect = match edit {
+            Edit::Moment(Moment::Takeover(client), _) => {
+                takeover_notice(&self.version.scenario, &scenario, self.shown.run(), client)
+            }
+            _ => None,
+        };
         self.record(Version { edited: true, scenario, ..self.version.clone() }, description);
+        self.side_effect = side_effect;
         Some(edit)
     }
 
@@ -148,6 +168,7 @@ impl OpenDocument {
             Rc::make_mut(&mut self.history).record(before);
         }
         self.last_change = description;
+        self.side_effect = None;
     }
 
     fn traverse(
@@ -158,6 +179,7 @@ impl OpenDocument {
         let moved = step(Rc::make_mut(&mut self.history), &mut self.version);
         if moved {
             description.clone_into(&mut self.last_change);
+            self.side_effect = None;
             self.show_version();
         }
         moved

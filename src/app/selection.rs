@@ -1,9 +1,9 @@
 //! The selected part of the scenario, which the fields below the timeline edit.
 
-use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, PauseEdit, PauseRef};
+use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, Moment, PauseEdit, PauseRef};
 use crate::app::{ShownScenario, move_transfer, remove_transfer};
-use leaseline::id::{ProcessId, StepId};
-use leaseline::protocol::MessageName;
+use leaseline::id::{ProcessId, RecordId, StepId};
+use leaseline::protocol::{MessageName, RequestKind};
 use leaseline::scenario::{Fault, Scenario, Transfer};
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::Role;
@@ -109,6 +109,12 @@ impl Selection {
                 let step = edit::moved_step(&before.clients[client], &after.clients[client], step);
                 Some(Self::Step { client, step })
             }
+            Edit::Moment(Moment::Step(client, step), _)
+                if selection == Some(Self::Step { client, step }) =>
+            {
+                let step = edit::moved_step(&before.clients[client], &after.clients[client], step);
+                Some(Self::Step { client, step })
+            }
             _ => selection,
         }
     }
@@ -137,6 +143,18 @@ impl Selection {
             Self::Transfer(index) => TimelineItem::Transfer(index),
             Self::Process(_) | Self::Service | Self::Resource(_) => return None,
         })
+    }
+
+    /// Returns the selection that edits the time of a record: the request of a read or write, or
+    /// the client that takes over the lock.
+    pub(crate) fn from_record(shown: &ShownScenario, record: RecordId) -> Option<Self> {
+        let history = &shown.run().report.history;
+        if let Some(grant) = history.grants.iter().skip(1).find(|grant| grant.record == record) {
+            return Some(Self::Process(grant.client.index()));
+        }
+        let decided = history.writes.iter().chain(&history.reads).find(|op| op.record == record);
+        let name = history.message(decided.and_then(|op| op.sent_record).unwrap_or(record))?.name;
+        matches!(name.kind, RequestKind::Read | RequestKind::Write).then_some(Self::Message(name))
     }
 
     /// Returns the selection for a process's lane.
@@ -254,7 +272,7 @@ pub(crate) fn item_span(
 mod tests {
     use super::*;
     use crate::app::{App, Command, additions, page};
-    use leaseline::protocol::{Outcome, RequestKind};
+    use leaseline::protocol::Outcome;
 
     fn write_of(app: &App, client: u8) -> (Instant, Outcome) {
         let writes = &app.shown().run().report.history.writes;

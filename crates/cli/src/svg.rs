@@ -8,7 +8,7 @@ use crate::output::{Output, write_file};
 use crate::{Error, Result};
 use leaseline::Run;
 use leaseline::scenario::{self, Scenario};
-use leaseline::time::{Duration, Instant};
+use leaseline::time::Instant;
 use leaseline_draw::Width;
 use leaseline_draw::pictures::{self, Picture, Theme};
 use leaseline_draw::view::ViewMode;
@@ -41,7 +41,7 @@ pub(crate) struct Arguments {
 pub(crate) enum Playhead {
     Verdict,
     At(Instant),
-    TimeOfDay(Duration),
+    TimeOfDay(scenario::Timestamp),
 }
 
 impl Playhead {
@@ -54,9 +54,9 @@ impl Playhead {
                 let no_start_time = "--at: a time of day requires the scenario to set `began`; \
                            use an offset from the start, such as 15.3s";
                 let start_time =
-                    scenario.start_time.as_ref().ok_or_else(|| Error(no_start_time.to_owned()))?;
+                    scenario.start_time.ok_or_else(|| Error(no_start_time.to_owned()))?;
                 let too_early = "--at: that time is before the start of the run";
-                start_time.instant(time).ok_or_else(|| Error(too_early.to_owned()))?
+                time.instant(start_time).ok_or_else(|| Error(too_early.to_owned()))?
             }
         };
         Ok(at.min(run.plan.until()))
@@ -67,7 +67,7 @@ fn parse_playhead(text: &str) -> Result<Playhead, String> {
     if text == "verdict" {
         return Ok(Playhead::Verdict);
     }
-    if let Some(time) = scenario::parse_time_of_day(text) {
+    if let Some(time) = scenario::Timestamp::parse(text) {
         return Ok(Playhead::TimeOfDay(time));
     }
     scenario::parse_duration(text).map(|offset| Playhead::At(Instant::ZERO + offset))

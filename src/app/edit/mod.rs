@@ -6,6 +6,7 @@
 mod fault;
 mod fencing;
 mod message;
+mod moment;
 mod pause;
 mod rename;
 mod step;
@@ -14,6 +15,7 @@ mod value;
 
 pub(crate) use fault::{FaultEdit, fault_time};
 pub(crate) use message::{MessageEdit, is_same_message, message_faults};
+pub(crate) use moment::{Moment, Period, TypedTime, takeover_notice};
 pub(crate) use pause::{MIN_PAUSE, PauseEdit, PauseRef, new_pause};
 pub(crate) use step::{WorkBefore, moved_step, work_before};
 pub(crate) use system::issues_tokens;
@@ -25,7 +27,7 @@ use leaseline::id::StepId;
 use leaseline::lease::System;
 use leaseline::protocol::{MessageName, Ttl};
 use leaseline::resource::Check;
-use leaseline::scenario::{Pause, Preset, Scenario};
+use leaseline::scenario::{Errors, Pause, Preset, Scenario};
 use leaseline::time::Duration;
 use leaseline_draw::view::control::Slider;
 use std::rc::Rc;
@@ -57,6 +59,8 @@ pub(crate) enum Edit {
     },
     /// Changes the timing of the fault at an index.
     Fault(usize, FaultEdit),
+    /// Sets the time of an event.
+    Moment(Moment, TypedTime),
     /// Removes a fault.
     RemoveFault(usize),
     /// Sets the lock service's TTL.
@@ -87,6 +91,12 @@ pub(crate) enum Edit {
 #[error("{0}")]
 pub(crate) struct EditError(pub String);
 
+impl From<Errors> for EditError {
+    fn from(errors: Errors) -> Self {
+        Self(errors.to_string())
+    }
+}
+
 impl Edit {
     /// Applies the edit. Fails if its target is missing or its value is invalid.
     pub(crate) fn apply(&self, scenario: &mut Scenario) -> Result<(), EditError> {
@@ -105,6 +115,7 @@ impl Edit {
                 step::set_work_before(scenario, *client, *step, *duration)?;
             }
             Self::Fault(index, edit) => edit.apply(scenario, *index)?,
+            Self::Moment(moment, time) => moment.set(scenario, *time)?,
             Self::RemoveFault(index) => {
                 if *index >= scenario.faults.len() {
                     return Err(not_found("fault"));
@@ -170,6 +181,7 @@ impl Edit {
                 }
                 None => String::new(),
             },
+            Self::Moment(moment, time) => moment.describe(scenario, *time),
             Self::RemoveFault(_) => "Removed a fault.".to_owned(),
             Self::Ttl(Ttl::After(ttl)) => format!("The TTL is {}.", describe::duration(*ttl)),
             Self::Ttl(Ttl::Never) => "The lease never expires.".to_owned(),
@@ -214,6 +226,7 @@ impl Edit {
                 Self::WorkBefore { client: other_client, step: other_step, .. },
             ) => (client, step) == (other_client, other_step),
             (Self::Fault(one, _), Self::Fault(other, _)) => one == other,
+            (Self::Moment(one, _), Self::Moment(other, _)) => one == other,
             (Self::Value(one, _), Self::Value(other, _)) => one == other,
             (Self::Sliders(one), Self::Sliders(other)) => one
                 .iter()

@@ -87,8 +87,12 @@ pub(crate) fn moved_step(before: &Client, after: &Client, step: StepId) -> StepI
     if work_before(before, step) != Some(WorkBefore::Nothing) || before.steps == after.steps {
         return step;
     }
-    // Work that is inserted into a loop also adds a step to each earlier iteration.
     let path = step_path(before, step);
+    // Changing the `wait_until` before a top-level step inserts nothing.
+    if matches!(path.as_deref(), Some([_])) && before.steps.len() == after.steps.len() {
+        return step;
+    }
+    // Work that is inserted into a loop also adds a step to each earlier iteration.
     let inserted = (0..=step.0).filter(|&other| step_path(before, StepId(other)) == path).count();
     StepId(step.0 + inserted as u16)
 }

@@ -4,9 +4,10 @@
 //! reports errors with their paths. New keys of the format need no code here.
 
 use crate::app::edit::rename::rename;
-use crate::app::edit::{EditError, not_found};
+use crate::app::edit::{EditError, Moment, PauseRef, Period, TypedTime, not_found};
 use crate::app::form::{Field, FieldKind};
-use leaseline::scenario::{Document, Scenario, print};
+use leaseline::scenario::{Document, Scenario, Timestamp, parse_duration, print};
+use leaseline::time::Instant;
 use serde_json::{Map, Value};
 use std::fmt;
 
@@ -84,6 +85,20 @@ impl Path {
         }
     }
 
+    /// Returns the event whose time this path holds. The path must point to an instant.
+    fn moment(&self, scenario: &Scenario) -> Option<Moment> {
+        let [owner @ .., Key::Name(list), Key::Item(index), _] = &self.0[..] else { return None };
+        let pause = |process| Period::Pause(PauseRef { process, index: *index });
+        let period = match (owner, list.as_str()) {
+            ([], "clients") => return Some(Moment::ClientStart(*index)),
+            ([], "faults") => Period::Fault(*index),
+            ([_, Key::Item(client)], "pauses") => pause(*client),
+            ([_, _, Key::Item(node)], "pauses") => pause(scenario.clients.len() + node),
+            _ => return None,
+        };
+        Some(if self.last_key() == "until" { Moment::End(period) } else { Moment::Start(period) })
+    }
+
     fn with(&self, key: Key) -> Self {
         let mut keys = self.0.clone();
         keys.push(key);
@@ -107,6 +122,12 @@ impl fmt::Display for Path {
 impl ValueEdit {
     /// Applies the edit. Fails if the result is not a valid scenario.
     pub(crate) fn apply(&self, path: &Path, scenario: &mut Scenario) -> Result<(), EditError> {
+        if let Self::Put(Value::String(text)) = self
+            && path.field().type_name() == "Instant"
+            && let Some(timestamp) = Timestamp::parse(text)
+        {
+            return put_timestamp(path, timestamp, scenario);
+        }
         let mut value = print(scenario);
         if path.field().kind() == FieldKind::Name
             && let (Some(Value::String(old)), Self::Put(Value::String(new))) =
@@ -140,6 +161,11 @@ impl ValueEdit {
             node = get_or_insert(node, key, field)?;
             field = child(field, key);
         }
+        if let (Self::Put(_), Some(object)) = (self, node.as_object_mut())
+            && let Some(alternative) = alternative_key(field, path.last_key())
+        {
+            object.shift_remove(alternative);
+        }
         match (self, last) {
             (Self::Put(new), key) => *get_or_insert(node, key, field)? = new.clone(),
             (Self::Remove, Key::Name(key)) => {
@@ -161,6 +187,35 @@ impl ValueEdit {
             }
         }
         Ok(())
+    }
+}
+
+/// Sets the instant at `path` to a timestamp, which may set or move the start of the run.
+fn put_timestamp(
+    path: &Path,
+    timestamp: Timestamp,
+    scenario: &mut Scenario,
+) -> Result<(), EditError> {
+    if let Some(moment) = path.moment(scenario) {
+        return moment.set(scenario, TypedTime::Timestamp(timestamp));
+    }
+    let value = print(&Scenario { start_time: None, ..scenario.clone() });
+    let anchor = match path.get(&value).and_then(|text| parse_duration(text.as_str()?).ok()) {
+        Some(elapsed) => Instant::ZERO + elapsed,
+        // The only other instant that may be omitted is the end of the run.
+        None => scenario.run()?.plan.until(),
+    };
+    let at = scenario.place_timestamp(timestamp, anchor, true)?;
+    ValueEdit::Put(at.to_string().into()).apply(path, scenario)
+}
+
+/// Returns the key of an object that setting `key` replaces.
+fn alternative_key(object: Field, key: &str) -> Option<&'static str> {
+    match (object.type_name(), key) {
+        ("Pause" | "Fault", "until") => Some("for"),
+        ("Pause", "at") => Some("after"),
+        ("Pause", "after") => Some("at"),
+        _ => None,
     }
 }
 

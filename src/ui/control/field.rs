@@ -1,10 +1,9 @@
-//! Input fields for durations and instants.
+//! Input fields for durations.
 
-use crate::app::describe::{self, format_seconds, parse_seconds};
+use crate::app::describe::{format_seconds, parse_typed_duration};
 use crate::app::{Command, Edit};
 use crate::web;
-use leaseline::scenario::{elapsed_since_start, parse_duration, parse_time_of_day};
-use leaseline::time::{Duration, HORIZON, Instant};
+use leaseline::time::{Duration, HORIZON};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -22,25 +21,12 @@ pub(crate) struct TimeField {
     pub step: Duration,
     /// The edit to apply when the field is emptied. With `None`, the field keeps its value.
     pub on_clear: Option<Edit>,
-    /// The time of day at which the run starts. If set, the value is shown as a time of day.
-    pub start_time: Option<Duration>,
 }
 
 impl TimeField {
     /// Creates a field for a duration.
     pub(crate) fn new(label: &'static str, testid: &'static str, value: Option<Duration>) -> Self {
         Self { label: label.into(), testid, value, ..Self::default() }
-    }
-
-    /// Creates a field for an instant.
-    pub(crate) fn from_instant(
-        label: &'static str,
-        testid: &'static str,
-        value: Option<Instant>,
-        time: describe::TimeFormat,
-    ) -> Self {
-        let value = value.map(|at| at.since(Instant::ZERO));
-        Self { start_time: time.start, ..Self::new(label, testid, value) }
     }
 }
 
@@ -54,7 +40,6 @@ impl Default for TimeField {
             min: Duration::ZERO,
             step: Duration::from_millis(100),
             on_clear: None,
-            start_time: None,
         }
     }
 }
@@ -67,18 +52,11 @@ pub(crate) fn time_field(
     onpreview: Callback<Duration>,
     dispatch: &Callback<Command>,
 ) -> Html {
-    let TimeField { label, testid, value, placeholder, min, step, on_clear, start_time } = field;
+    let TimeField { label, testid, value, placeholder, min, step, on_clear } = field;
     let input_text = focused_text(testid);
-    let format_time = move |time: Duration| match start_time {
-        Some(start_time) => describe::time_of_day(start_time + time),
-        None => format_seconds(time),
+    let parse_valid = move |text: &str| {
+        parse_typed_duration(text).filter(|time| min <= *time && *time <= HORIZON)
     };
-    let parse = move |text: &str| match (start_time, parse_time_of_day(text.trim())) {
-        (Some(start_time), Some(time)) => elapsed_since_start(time, start_time),
-        // Also accept the file format's syntax, such as "1m30s".
-        _ => parse_seconds(text).or_else(|| parse_duration(&text.replace(' ', "")).ok()),
-    };
-    let parse_valid = move |text: &str| parse(text).filter(|time| min <= *time && *time <= HORIZON);
     // A field without a value may stay empty.
     let can_clear = on_clear.is_some() || value.is_none();
     let is_empty = move |input: &HtmlInputElement| can_clear && input.value().trim().is_empty();
@@ -86,7 +64,7 @@ pub(crate) fn time_field(
         .as_deref()
         .is_some_and(|text| parse_valid(text).is_none() && !(can_clear && text.trim().is_empty()));
     // Emulate the arrow keys of `<input type="number">`. That input type cannot be used here,
-    // because it supports neither decimal commas nor times of day.
+    // because it supports neither decimal commas nor units.
     let onkeydown = {
         let (dispatch, onpreview) = (dispatch.clone(), onpreview.clone());
         Callback::from(move |event: KeyboardEvent| {
@@ -98,7 +76,7 @@ pub(crate) fn time_field(
                 _ => return,
             };
             event.prevent_default();
-            input.set_value(&format_time(new));
+            input.set_value(&format_seconds(new));
             onpreview.emit(new);
             dispatch.emit(Command::Commit);
         })
@@ -124,15 +102,8 @@ pub(crate) fn time_field(
         // Typing "600000000" previews 6, 60 and so on. Discard those if the final value is invalid.
         if parse_valid(&input.value()).is_some() { Command::Commit } else { Command::Cancel }
     });
-    let formatted = value.map(format_time).unwrap_or_default();
-    let onblur = {
-        let formatted = formatted.clone();
-        Callback::from(move |event: FocusEvent| {
-            let input = event.target_unchecked_into::<HtmlInputElement>();
-            input.set_value(&formatted);
-            let _ = input.remove_attribute("aria-invalid");
-        })
-    };
+    let formatted = value.map(format_seconds).unwrap_or_default();
+    let onblur = restore_on_blur(formatted.clone());
     let range = [min, HORIZON].map(format_seconds);
     html! {
         <label class="field">
@@ -141,11 +112,20 @@ pub(crate) fn time_field(
                 <input type="text" inputmode="decimal" autocomplete="off" value={input_text.unwrap_or(formatted)}
                     {placeholder} data-testid={testid} aria-invalid={is_invalid.then_some("true")}
                     {oninput} {onchange} {onblur} {onkeydown} />
-                if start_time.is_none() { <span class="unit" aria-hidden="true">{ "s" }</span> }
+                <span class="unit" aria-hidden="true">{ "s" }</span>
                 <span class="allowed" role="alert">{ format!("{} s", range.join(" to ")) }</span>
             </span>
         </label>
     }
+}
+
+/// Returns a blur handler that replaces the typed text with `formatted`.
+pub(super) fn restore_on_blur(formatted: String) -> Callback<FocusEvent> {
+    Callback::from(move |event: FocusEvent| {
+        let input = event.target_unchecked_into::<HtmlInputElement>();
+        input.set_value(&formatted);
+        let _ = input.remove_attribute("aria-invalid");
+    })
 }
 
 /// Returns the field's current text if it has focus.

@@ -76,7 +76,10 @@ pub(super) fn fault(context: &FormContext, path: &Path) -> Html {
             { payload }
             if is_timed {
                 { text(context, &path.key("at"), "At", FieldKind::Time) }
-                if !matches!(fault, "crash" | "forget_fence") { { text(context, &path.key("for"), "For", FieldKind::Time) } }
+                if !matches!(fault, "crash" | "forget_fence") {
+                    { text(context, &path.key("for"), "For", FieldKind::Time) }
+                    { text(context, &path.key("until"), "Until", FieldKind::Time) }
+                }
             }
         </div>
     }

@@ -68,9 +68,13 @@ impl Document {
     }
 
     /// Deserializes and validates a file. `errors` holds any errors from the JSON parser.
-    fn decode_and_validate(value: Value, mut errors: Errors) -> Result<Self, Errors> {
+    fn decode_and_validate(mut value: Value, mut errors: Errors) -> Result<Self, Errors> {
         let Some(file) = errors.ok_or_append(File::from_value(&value)) else { return Err(errors) };
         let File { scenario, variants, expect, lesson, .. } = file;
+        // Record an inferred start, so that a variant which moves an event does not move the start.
+        if let (None, Some(start)) = (value.get("began"), scenario.start_time) {
+            value["began"] = start.to_string().into();
+        }
         errors.0.extend(validate::check(&scenario).0);
         if let Some(expect) = &expect {
             validate::expectation(expect, &Path::Root.key("expect"), &scenario, &mut errors);
@@ -157,9 +161,7 @@ fn resolve_variants(
         let Some(scenario) = scenario else { continue };
         let path = path.key("expect");
         let expect = expect
-            .and_then(|expect| {
-                errors.ok_or_append(decode(&expect, &path, scenario.start_time.as_ref()))
-            })
+            .and_then(|expect| errors.ok_or_append(decode(&expect, &path, scenario.start_time)))
             .inspect(|expect| validate::expectation(expect, &path, &scenario, errors));
         variants.push(Variant { name, title, patch, expect, scenario });
     }

@@ -27,6 +27,7 @@ mod run;
 mod simulate;
 mod start_time;
 mod sweep;
+mod timestamp;
 mod validate;
 
 pub use crate::codec::closest;
@@ -60,8 +61,8 @@ pub use preset::{Library, Preset, PresetCase, PresetRule, PresetSetting};
 pub use program::{step_names, step_path};
 pub use run::Run;
 pub use simulate::{Quiescence, Simulator, simulate};
-pub use start_time::{StartTime, elapsed_since_start, time_of_day as parse_time_of_day};
 pub use sweep::{Axis, Sweep, SweepOutcome};
+pub use timestamp::Timestamp;
 pub(crate) use validate::MAX_RATE_PPM;
 pub use validate::{MAX_FAULTS, MAX_STEPS, settings_error};
 

@@ -2,7 +2,7 @@
 
 use crate::property::Report;
 use crate::scenario::ending::cut_off_clients;
-use crate::scenario::{Compiled, Errors, Plan, Scenario, Simulator, StartTime, compile};
+use crate::scenario::{Compiled, Errors, Plan, Scenario, Simulator, Timestamp, compile};
 use crate::trace::Trace;
 use crate::trace::describe::TimeFormat;
 
@@ -22,7 +22,7 @@ pub struct Run {
 impl Scenario {
     /// Returns the format for displaying this scenario's instants: elapsed time or time of day.
     pub fn time_format(&self) -> TimeFormat {
-        TimeFormat { start: self.start_time.as_ref().map(StartTime::time) }
+        TimeFormat { start: self.start_time.map(Timestamp::time_of_day) }
     }
 
     /// Simulates the scenario and checks the result. The same scenario always gives the same run.

@@ -6,10 +6,10 @@
 use std::borrow::Cow;
 
 use serde_json::Value;
-use time::OffsetDateTime;
-use time::format_description::well_known::Rfc3339;
 
-use crate::time::{Duration, Instant};
+use crate::scenario::format::File;
+use crate::scenario::{Errors, Scenario, Timestamp, parse_duration, print};
+use crate::time::{Duration, HORIZON, Instant};
 use crate::trace::describe;
 
 /// The keys whose values are instants.
@@ -18,82 +18,101 @@ const INSTANT_KEYS: [&str; 6] = ["until", "at", "starts", "wait_until", "window"
 /// The key of an object whose keys are instants.
 const HOLDER_AT_KEY: &str = "holder_at";
 
-const DAY: u64 = 24 * 3600 * 1_000_000;
+/// The time that clients get to acquire the lock before a file's earliest timestamp.
+const LEAD_IN: Duration = Duration::from_seconds(1);
 
-/// The timestamp at which a run starts, such as `2026-12-01T03:00:00Z` (the `began` key).
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StartTime {
-    text: String,
-    timestamp: OffsetDateTime,
+impl Scenario {
+    /// Converts `timestamp` to an instant, for an event that currently happens at `anchor`.
+    ///
+    /// If the scenario has no start time, or starts after `timestamp`, the start time is set so
+    /// that `timestamp` falls on `anchor`. Instants that had a time of day keep it. With
+    /// `moves_first_client`, the first client instead moves along with the start of the run, so that
+    /// it can still hold the lock when the event happens.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the run would last more than 30 days.
+    pub fn place_timestamp(
+        &mut self,
+        timestamp: Timestamp,
+        anchor: Instant,
+        moves_first_client: bool,
+    ) -> Result<Instant, Errors> {
+        let elapsed = anchor.micros() as i64;
+        let Some(start) = self.start_time else {
+            self.start_time = Some(timestamp.shifted(-elapsed));
+            return Ok(anchor);
+        };
+        let change = timestamp.since(start.shifted(elapsed)).micros();
+        if (elapsed + change).unsigned_abs() > HORIZON.micros() {
+            let message = format!("The time must be within 30 days of the run's start, {start}.");
+            return Err(Errors::single("", message));
+        }
+        if let Ok(micros) = u64::try_from(elapsed + change) {
+            return Ok(Instant::from_micros(micros));
+        }
+        let delay = Duration::from_micros(change.unsigned_abs());
+        let mut value = print(&Self { start_time: None, ..self.clone() });
+        map_instants(&mut value, &mut |_, text| {
+            Some((parse_duration(text).ok()? + delay).to_string())
+        });
+        let mut delayed = File::from_value(&value)?.scenario;
+        let first = self.clients.iter().min_by_key(|client| client.starts.unwrap_or_default());
+        for (new, old) in delayed.clients.iter_mut().zip(&self.clients) {
+            let moves = moves_first_client && Some(old) == first;
+            new.starts =
+                if moves { old.starts } else { Some(old.starts.unwrap_or_default() + delay) };
+        }
+        *self = Self { start_time: Some(start.shifted(change)), ..delayed };
+        Ok(anchor)
+    }
 }
 
-impl StartTime {
-    /// Returns the local time of day, as the time since midnight.
-    pub(crate) const fn time(&self) -> Duration {
-        let (hour, minute, second, micros) = self.timestamp.to_hms_micro();
-        let seconds = (hour as u64 * 60 + minute as u64) * 60 + second as u64;
-        Duration::from_micros(seconds * 1_000_000 + micros as u64)
-    }
-
-    pub(super) fn as_str(&self) -> &str {
-        &self.text
-    }
-
-    /// Parses an RFC 3339 timestamp with at most microsecond precision. Accepts a decimal comma.
-    pub(super) fn parse(text: &str) -> Option<Self> {
-        let timestamp = OffsetDateTime::parse(&text.replace(',', "."), &Rfc3339).ok()?;
-        let is_valid = timestamp.nanosecond().is_multiple_of(1000)
-            && b"Tt ".contains(text.as_bytes().get(10)?);
-        is_valid.then(|| Self { text: text.to_owned(), timestamp })
-    }
-
-    /// Converts a time of day to an instant of the run; see [`elapsed_since_start`].
-    pub fn instant(&self, time_of_day: Duration) -> Option<Instant> {
-        elapsed_since_start(time_of_day, self.time()).map(|elapsed| Instant::ZERO + elapsed)
-    }
-
-    /// Converts a time of day or timestamp to elapsed time. Returns `None` if it is invalid or
-    /// precedes the start.
-    fn elapsed_at(&self, text: &str) -> Option<Duration> {
-        if let Some(time) = time_of_day(text) {
-            return elapsed_since_start(time, self.time());
-        }
-        let elapsed = Self::parse(text)?.timestamp - self.timestamp;
-        u64::try_from(elapsed.whole_microseconds()).ok().map(Duration::from_micros)
-    }
-
-    /// Replaces the times of day in a scenario's JSON, or in part of it, with elapsed times.
-    pub(super) fn resolve_times_of_day<'a>(
-        start: Option<&Self>,
-        value: &'a Value,
-    ) -> Cow<'a, Value> {
-        let Some(start) = start else { return Cow::Borrowed(value) };
-        let mut value = value.clone();
-        map_instants(&mut value, &|text| Some(start.elapsed_at(text)?.to_string()));
-        Cow::Owned(value)
-    }
-
-    /// Replaces elapsed times with times of day wherever the conversion round-trips.
-    pub(super) fn restore_times_of_day(&self, value: &mut Value) {
-        map_instants(value, &|text| {
-            let elapsed = crate::scenario::parse_duration(text).ok()?;
-            let time = describe::time_of_day(self.time() + elapsed);
-            (self.elapsed_at(&time) == Some(elapsed)).then_some(time)
+/// Derives the start of a file that omits `began` from the earliest timestamp in its scenario.
+pub(super) fn infer_start(file: &Value) -> Option<Timestamp> {
+    let mut earliest: Option<Timestamp> = None;
+    let sections = ["service", "group", "resources", "clients", "faults"];
+    for mut section in sections.iter().filter_map(|key| file.get(key).cloned()) {
+        map_instants(&mut section, &mut |key, text| {
+            let start = match key {
+                // An end says nothing about the start.
+                "until" => return None,
+                "starts" => Timestamp::parse(text)?,
+                _ => Timestamp::parse(text)?.shifted(-(LEAD_IN.micros() as i64)),
+            };
+            if earliest.is_none_or(|earliest| start.since(earliest).micros() < 0) {
+                earliest = Some(start);
+            }
+            None
         });
     }
+    earliest
 }
 
-/// Returns the time from `start` to `time_of_day`, both measured from midnight.
-///
-/// A `time_of_day` earlier than `start` refers to the next day. Returns `None` if such a time would
-/// be 12 hours or more after `start`, because it is then probably a mistake.
-pub fn elapsed_since_start(time_of_day: Duration, start: Duration) -> Option<Duration> {
-    let elapsed = (time_of_day.micros() + DAY - start.micros()) % DAY;
-    (time_of_day >= start || elapsed < DAY / 2).then_some(Duration::from_micros(elapsed))
+/// Replaces the times of day in a scenario's JSON, or in part of it, with elapsed times.
+pub(super) fn resolve_times_of_day(start: Option<Timestamp>, value: &Value) -> Cow<'_, Value> {
+    let Some(start) = start else { return Cow::Borrowed(value) };
+    let mut value = value.clone();
+    map_instants(&mut value, &mut |_, text| {
+        Some(Timestamp::parse(text)?.instant(start)?.to_string())
+    });
+    Cow::Owned(value)
 }
+
+/// Replaces elapsed times with times of day wherever the conversion round-trips.
+pub(super) fn restore_times_of_day(start: Timestamp, value: &mut Value) {
+    map_instants(value, &mut |_, text| {
+        let elapsed = parse_duration(text).ok()?;
+        let time = describe::time_of_day(start.time_of_day() + elapsed);
+        (Timestamp::parse(&time)?.instant(start)? == Instant::ZERO + elapsed).then_some(time)
+    });
+}
+
+/// Takes the key and the text of an instant, and returns the new text, if any.
+type Convert<'a> = dyn FnMut(&str, &str) -> Option<String> + 'a;
 
 /// Applies `convert` to every string that represents an instant.
-fn map_instants(value: &mut Value, convert: &dyn Fn(&str) -> Option<String>) {
+fn map_instants(value: &mut Value, convert: &mut Convert<'_>) {
     match value {
         Value::Array(items) => items.iter_mut().for_each(|item| map_instants(item, convert)),
         Value::Object(object) => {
@@ -101,11 +120,12 @@ fn map_instants(value: &mut Value, convert: &dyn Fn(&str) -> Option<String>) {
                 match value {
                     // A patch may change `began`, so variants are converted after patching.
                     _ if key == "variants" => {}
-                    _ if INSTANT_KEYS.contains(&key.as_str()) => map_instant(value, convert),
+                    _ if INSTANT_KEYS.contains(&key.as_str()) => map_instant(key, value, convert),
                     Value::Object(holders) if key == HOLDER_AT_KEY => {
                         let old = std::mem::take(holders).into_iter();
-                        holders
-                            .extend(old.map(|(at, holder)| (convert(&at).unwrap_or(at), holder)));
+                        holders.extend(
+                            old.map(|(at, holder)| (convert(key, &at).unwrap_or(at), holder)),
+                        );
                     }
                     _ => map_instants(value, convert),
                 }
@@ -116,19 +136,14 @@ fn map_instants(value: &mut Value, convert: &dyn Fn(&str) -> Option<String>) {
 }
 
 /// Converts an instant, or both bounds of an expected range.
-fn map_instant(value: &mut Value, convert: &dyn Fn(&str) -> Option<String>) {
+fn map_instant(key: &str, value: &mut Value, convert: &mut Convert<'_>) {
     if let Value::Object(bounds) = value {
-        bounds.values_mut().for_each(|bound| map_instant(bound, convert));
+        bounds.values_mut().for_each(|bound| map_instant(key, bound, convert));
     } else if let Value::Array(ends) = value {
-        ends.iter_mut().for_each(|end| map_instant(end, convert));
-    } else if let Some(text) = value.as_str().and_then(convert) {
+        ends.iter_mut().for_each(|end| map_instant(key, end, convert));
+    } else if let Some(text) = value.as_str().and_then(|text| convert(key, text)) {
         *value = text.into();
     }
-}
-
-/// Parses a time of day such as `03:00:07` or `03:00:07.250`, as the time since midnight.
-pub fn time_of_day(text: &str) -> Option<Duration> {
-    StartTime::parse(&format!("1970-01-01T{text}Z")).as_ref().map(StartTime::time)
 }
 
 #[cfg(test)]
@@ -199,6 +214,31 @@ mod tests {
     }
 
     #[test]
+    fn the_earliest_timestamp_sets_the_start() {
+        for (starts, began) in [("23:59:59", "23:59:59"), ("0s", "00:00:00.25")] {
+            let mut times = TIMES;
+            times[2] = starts;
+            let text = scenario(times).replace(r#""began": "2026-12-01T23:59:58.5Z","#, "");
+            let document = Document::parse(&text).unwrap();
+            assert_eq!(print(&document.scenario)["began"], began);
+            assert_eq!(document.value["began"], began, "variants inherit the start");
+        }
+    }
+
+    #[test]
+    fn an_end_time_replaces_a_duration() {
+        let text = scenario(TIMES);
+        let parse = |end| Document::parse(&text.replace(r#""for": "1s""#, end));
+        let printed = print(&parse(r#""until": "00:00:09""#).unwrap().scenario);
+        assert_eq!(printed["clients"][0]["pauses"][0]["for"], "5.999999s");
+        assert_eq!(printed["faults"][1]["for"], "4s");
+        for end in [r#""until": "00:00:01""#, r#""until": "00:00:09", "for": "1s""#] {
+            let error = parse(end).unwrap_err().to_string();
+            assert!(error.starts_with("clients[0].pauses[0]: must") && error.contains("until"));
+        }
+    }
+
+    #[test]
     fn rejects_times_before_the_start() {
         for before in ["23:59:58", "2026-12-01T23:59:58Z"] {
             let text =
@@ -227,7 +267,7 @@ mod tests {
         let with = |time: &str| {
             scenario([TIMES[0], TIMES[1], time, TIMES[3], TIMES[4], TIMES[5], TIMES[6]])
         };
-        for time in ["24:00:00", "3:00:00", "03:00", "03:00:07.1234567", "03:00:60"] {
+        for time in ["24:00:00", "3:00", "03:00:60"] {
             let error = parse_error(&with(time));
             assert!(
                 error.contains("clients[0].starts: must be") && error.contains("\"03:00:07.250\""),
@@ -241,8 +281,6 @@ mod tests {
             "2026-13-01T03:00:00Z",
             "2026-02-31T03:00:00Z",
             "2026-02-29T03:00:00Z",
-            "2026-12-01T03:00:00",
-            "03:00:00Z",
             "2026-12-01T03:00:00+1:00",
         ] {
             let error =

@@ -1,32 +1,32 @@
 //! Fields for the selected fault's start and duration.
 
-use crate::app::edit::fault_time;
+use crate::app::edit::{Moment, Period, fault_time};
 use crate::app::{Command, Edit, FaultEdit, ShownScenario};
+use crate::ui::control::inspector::moment;
 use crate::ui::control::{TimeField, time_field};
 use crate::ui::panel::{Icon, click, icon_button};
-use leaseline::time::{Duration, Instant};
 use yew::prelude::*;
 
 pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index: usize) -> Html {
     let fault = shown.scenario.faults.get(index);
-    let Some((at, duration)) = fault.and_then(fault_time) else { return Html::default() };
+    let Some((_, duration)) = fault.and_then(fault_time) else { return Html::default() };
     let run_info = &shown.plan().run_info;
     let info = run_info.faults.iter().rfind(|info| info.index == index);
     let has_duration = info.is_none_or(|info| !info.is_instantaneous);
-    let preview = |to_edit: fn(Duration) -> FaultEdit| {
-        dispatch.reform(move |value| Command::Preview(Edit::Fault(index, to_edit(value))))
-    };
-    let start =
-        TimeField::from_instant("starts", "fault-start", Some(at), shown.plan().run_info.time);
+    let preview = dispatch.reform(move |duration| {
+        Command::Preview(Edit::Fault(index, FaultEdit::Duration(Some(duration))))
+    });
+    let period = Period::Fault(index);
     let duration = TimeField {
         placeholder: "to the end".to_owned(),
         ..TimeField::new("lasts", "fault-length", duration)
     };
     html! {
         <>
-            { time_field(start, preview(|at| FaultEdit::Move(Instant::ZERO + at)), dispatch) }
+            { moment::field(shown, dispatch, ("starts", "fault-start"), Moment::Start(period)) }
             if has_duration {
-                { time_field(duration, preview(|duration| FaultEdit::Duration(Some(duration))), dispatch) }
+                { moment::field(shown, dispatch, ("ends", "fault-end"), Moment::End(period)) }
+                { time_field(duration, preview, dispatch) }
             }
             { icon_button("fault-remove", "Remove the fault", "Remove the fault (Del)", Icon::TRASH,
                 click(dispatch, Command::Edit(Edit::RemoveFault(index)))) }

@@ -1,8 +1,9 @@
 //! Fields for the selected client or resource.
 
 use crate::app::describe;
+use crate::app::edit::Moment;
 use crate::app::{Command, Edit, Path, ShownScenario, ValueEdit, control, form};
-use crate::ui::control::inspector::{amount_field, toggle};
+use crate::ui::control::inspector::{amount_field, moment, toggle};
 use crate::ui::control::{
     TimeField, filtered_keyword_menu, keyword_menu, option_switch, time_field,
 };
@@ -43,11 +44,16 @@ pub(super) fn client(shown: &ShownScenario, dispatch: &Callback<Command>, client
             min,
         )
     };
+    let first_grant = shown.run().report.history.grants.first();
+    let can_take_over = first_grant.is_some_and(|grant| grant.client.index() != client);
     // Repeat intervals must be positive.
     let min_interval = Duration::from_millis(1);
     html! {
         <>
-            { field(client_path.key("starts"), ("starts at", "client-starts"), Some("0s".to_owned()), Duration::ZERO) }
+            { moment::field(shown, dispatch, ("starts at", "client-starts"), Moment::ClientStart(client)) }
+            if can_take_over {
+                { moment::field(shown, dispatch, ("takes over at", "client-takeover"), Moment::Takeover(client)) }
+            }
             { lease_field("renew_every", ("renews every", "client-renews"), min_interval) }
             { lease_field("retry_every", ("retries every", "client-retries"), min_interval) }
             { lease_field("safety_margin", ("safety margin", "client-margin"), Duration::ZERO) }

@@ -1,8 +1,8 @@
 //! Fields that delay, drop or duplicate the selected message.
 
-use crate::app::edit::message_faults;
+use crate::app::edit::{Moment, message_faults};
 use crate::app::{Command, Edit, MessageEdit, ShownScenario};
-use crate::ui::control::inspector::toggle;
+use crate::ui::control::inspector::{moment, toggle};
 use crate::ui::control::{TimeField, time_field};
 use crate::ui::panel::click;
 use leaseline::protocol::MessageName;
@@ -29,6 +29,12 @@ pub(super) fn fields(
     let delay = TimeField::new("delayed by", "message-delay", Some(faults.delay));
     html! {
         <>
+            if let Some(sending) = Moment::sending(message, shown.run()) {
+                { moment::field(shown, dispatch, ("sent at", "message-sent"), sending) }
+            }
+            if !faults.lost {
+                { moment::field(shown, dispatch, ("arrives at", "message-arrives"), Moment::Arrival(message)) }
+            }
             { time_field(delay, preview, dispatch) }
             { toggle("Lost", "message-lost", faults.lost, edit(MessageEdit::Lost(!faults.lost))) }
             { toggle("Arrives twice", "message-again", faults.duplicate_after.is_some(),

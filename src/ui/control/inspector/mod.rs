@@ -4,6 +4,7 @@ mod add;
 mod fault;
 mod lane;
 mod message;
+mod moment;
 mod pause;
 mod service;
 mod step;
@@ -47,6 +48,9 @@ pub(crate) fn inspector(app: &App, dispatch: &Callback<Command>) -> Html {
             { view_menu(app, dispatch) }
             <button type="button" class="plain" data-testid="key" onclick={click(dispatch, toggle_legend)}>{ "Legend" }</button>
             { service::change_notice(app) }
+            if let Some(text) = app.document.side_effect() {
+                <p class="changed" role="status" data-testid="side-effect">{ text }</p>
+            }
         </section>
     }
 }

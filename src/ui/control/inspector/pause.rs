@@ -1,12 +1,12 @@
 //! Fields for the selected pause.
 
-use crate::app::edit::MIN_PAUSE;
+use crate::app::edit::{MIN_PAUSE, Moment, Period};
 use crate::app::{Command, Edit, PauseEdit, PauseRef, ShownScenario, describe};
 use crate::ui::control::drop_down::drop_down;
+use crate::ui::control::inspector::moment;
 use crate::ui::control::{Choice, TimeField, keyword_menu, menu, time_field};
 use crate::ui::panel::{Icon, click, icon_button};
 use leaseline::scenario::{PauseCause, PauseStart, step_names};
-use leaseline::time::{Duration, Instant};
 use yew::prelude::*;
 
 pub(super) fn fields(
@@ -15,17 +15,11 @@ pub(super) fn fields(
     pause_ref: PauseRef,
 ) -> Html {
     let Some(pause) = pause_ref.get(&shown.scenario) else { return Html::default() };
-    let (start, placeholder) = match &pause.start {
-        PauseStart::At(start) => (Some(*start), String::new()),
-        PauseStart::After(step) => (None, format!("after {step}")),
-    };
-    let preview = |to_edit: fn(Duration) -> PauseEdit| {
-        dispatch.reform(move |value| Command::Preview(Edit::Pause(pause_ref, to_edit(value))))
-    };
-    let start = TimeField {
-        placeholder,
-        ..TimeField::from_instant("starts", "pause-start", start, shown.plan().run_info.time)
-    };
+    let period = Period::Pause(pause_ref);
+    let start_label = if pause.start.at().is_some() { "starts" } else { "follows a step at" };
+    let preview = dispatch.reform(move |duration| {
+        Command::Preview(Edit::Pause(pause_ref, PauseEdit::Duration(duration)))
+    });
     let duration = TimeField::new("lasts", "pause-length", Some(pause.duration));
     let duration = TimeField { min: MIN_PAUSE, ..duration };
     let cause = pause.cause.unwrap_or(PauseCause::Gc);
@@ -45,8 +39,9 @@ pub(super) fn fields(
     };
     html! {
         <>
-            { time_field(start, preview(|value| PauseEdit::Move(Instant::ZERO + value)), dispatch) }
-            { time_field(duration, preview(PauseEdit::Duration), dispatch) }
+            { moment::field(shown, dispatch, (start_label, "pause-start"), Moment::Start(period)) }
+            { moment::field(shown, dispatch, ("ends", "pause-end"), Moment::End(period)) }
+            { time_field(duration, preview, dispatch) }
             { keyword_menu("cause", "pause-cause", cause, cause_name, choose_cause) }
             { drop_down("pause-more", "More…", extra_fields) }
             { icon_button("pause-remove", "Remove the pause", "Remove the pause (Del)", Icon::TRASH,
@@ -97,13 +92,7 @@ fn pin_menu(
         PauseStart::After(step) => format!("{step}#1"),
     };
     // When the user switches to a fixed time, use the time at which the pause started in this run.
-    let run = shown.run();
-    let actual_start = run.report.history.pauses.iter().find_map(|span| {
-        let info = &run.plan.run_info.pauses[usize::from(span.pause)];
-        let is_selected =
-            info.process.index() == pause_ref.process && info.index == pause_ref.index;
-        is_selected.then_some(span.range.from)
-    });
+    let actual_start = Moment::Start(Period::Pause(pause_ref)).time(&shown.scenario, shown.run());
     let choose = dispatch.reform(move |value: String| {
         let edit = if value.is_empty() {
             PauseEdit::Move(actual_start.unwrap_or_default())

@@ -1,8 +1,8 @@
 //! Fields for the selected step of a client's program.
 
-use crate::app::edit::{WorkBefore, work_before};
+use crate::app::edit::{Moment, WorkBefore, work_before};
 use crate::app::{Command, Edit, Path, ShownScenario, ValueEdit};
-use crate::ui::control::inspector::amount_field;
+use crate::ui::control::inspector::{amount_field, moment};
 use crate::ui::control::{TimeField, time_field};
 use crate::ui::panel::{Icon, click, icon, icon_button};
 use leaseline::client::OpKind;
@@ -20,15 +20,11 @@ pub(super) fn fields(
     let scenario = &shown.scenario;
     let work = scenario.clients.get(client).and_then(|client| work_before(client, step));
     let Some(preceding) = work else { return Html::default() };
-    let label = match preceding {
-        WorkBefore::Start(_) => "starts at",
-        WorkBefore::Work(_) | WorkBefore::Nothing => "starts after",
-    };
     let preview = dispatch
         .reform(move |duration| Command::Preview(Edit::WorkBefore { client, step, duration }));
     let Some(path) = path(scenario, client, step) else { return Html::default() };
     let click = |path: Path, edit| click(dispatch, Command::Edit(Edit::Value(path, edit)));
-    let work_field = TimeField::new(label, "step-work-before", Some(preceding.duration()));
+    let work_field = TimeField::new("starts after", "step-work-before", Some(preceding.duration()));
     let is_numeric = |index: usize| {
         scenario.resources.get(index).is_some_and(|resource| resource.initial.is_some())
     };
@@ -40,7 +36,12 @@ pub(super) fn fields(
     };
     html! {
         <>
-            { time_field(work_field, preview, dispatch) }
+            if matches!(preceding, WorkBefore::Start(_)) {
+                { moment::field(shown, dispatch, ("starts at", "step-work-before"), Moment::ClientStart(client)) }
+            } else {
+                { time_field(work_field, preview, dispatch) }
+                { moment::field(shown, dispatch, ("at", "step-at"), Moment::Step(client, step)) }
+            }
             { amount }
             <button type="button" class="button" data-testid="step-insert" title="Insert a step before this one"
                 onclick={click(path.clone(), ValueEdit::Insert(json!({ "work": "1s" })))}>

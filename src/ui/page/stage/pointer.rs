@@ -138,13 +138,13 @@ impl StageState {
             _ if !self.props.can_scrub() => return false,
             // The lane headings come before the start of the time axis.
             hit if hit != Some(Hit::Playhead) && at < self.scene.frame.scale.start().get() => {
-                self.select_lane(&screen_map, event);
+                self.select_at_pointer(&screen_map, event);
                 return false;
             }
             // Elsewhere, a press moves the playhead.
             _ => {
                 if hit != Some(Hit::Playhead) {
-                    self.select_lane(&screen_map, event);
+                    self.select_at_pointer(&screen_map, event);
                 }
                 drag.start_scrub(screen_map, at);
             }
@@ -168,11 +168,15 @@ impl StageState {
         false
     }
 
-    /// Selects the lane under the pointer.
-    fn select_lane(&self, screen_map: &ScreenMap, event: &PointerEvent) {
+    /// Selects the read, write or takeover under the pointer, or else the lane.
+    fn select_at_pointer(&self, screen_map: &ScreenMap, event: &PointerEvent) {
+        let shown = &self.props.shown;
         let point = screen_map.point(f64::from(event.client_x()), f64::from(event.client_y()));
-        if let Some(process) = self.scene.lane_at(point) {
-            let selection = Selection::from_lane(&self.props.shown, process);
+        let record = event.target_dyn_into::<Element>().and_then(|target| record_of(&target));
+        let record = record.filter(|_| self.can_edit_items());
+        let marked = record.and_then(|record| Selection::from_record(shown, record));
+        let lane = self.scene.lane_at(point).map(|process| Selection::from_lane(shown, process));
+        if let Some(selection) = marked.or(lane) {
             self.props.dispatch.emit(Command::Select(Some(selection)));
         }
     }
@@ -218,7 +222,7 @@ impl StageState {
                 (Some(Hit::TimelineItem(item, _)), _) if self.can_edit_items() => {
                     self.props.dispatch.emit(Command::Select(Some(Selection::from(item))));
                 }
-                (_, Some(screen_map)) => self.select_lane(&screen_map, event),
+                (_, Some(screen_map)) => self.select_at_pointer(&screen_map, event),
                 _ => {}
             }
         }

@@ -41,7 +41,8 @@ use crate::property::Expectation;
 use crate::scenario::document::MAX_VARIANTS;
 use crate::scenario::error::Path;
 use crate::scenario::model::ScenarioKeys;
-use crate::scenario::{Errors, Lesson, Operation, Scenario, StartTime};
+use crate::scenario::start_time::{infer_start, resolve_times_of_day, restore_times_of_day};
+use crate::scenario::{Errors, Lesson, Operation, Scenario, Timestamp};
 
 /// The version of the file format.
 const VERSION: u64 = 1;
@@ -106,7 +107,10 @@ impl File {
         }
         let start_time =
             value.get("began").map(|start_time| decode(start_time, &Path::Root.key("began"), None));
-        decode(value, &Path::Root, start_time.transpose()?.as_ref())
+        let start_time = start_time.transpose()?.or_else(|| infer_start(value));
+        let mut file: Self = decode(value, &Path::Root, start_time)?;
+        file.scenario.start_time = start_time;
+        Ok(file)
     }
 }
 
@@ -114,9 +118,9 @@ impl File {
 pub(super) fn decode<T: DeserializeOwned>(
     value: &Value,
     path: &Path<'_>,
-    start_time: Option<&StartTime>,
+    start_time: Option<Timestamp>,
 ) -> Result<T, Errors> {
-    codec::from_value(&StartTime::resolve_times_of_day(start_time, value))
+    codec::from_value(&resolve_times_of_day(start_time, value))
         .map_err(|error| Errors::single(join(path, &error.path), error.message))
 }
 
@@ -138,8 +142,8 @@ pub fn print(scenario: &Scenario) -> Value {
     }
 
     let mut value = codec::to_value(&Versioned { leaseline: VERSION, scenario });
-    if let Some(start_time) = &scenario.start_time {
-        start_time.restore_times_of_day(&mut value);
+    if let Some(start_time) = scenario.start_time {
+        restore_times_of_day(start_time, &mut value);
     }
     value
 }

@@ -13,7 +13,7 @@ use crate::property::{Answer, FindingId, Verdict};
 use crate::protocol::{Outcome, ReadMode, Reason, SafetyRule, Ttl};
 use crate::resource::{Check, Kind};
 use crate::scenario::patch::Op;
-use crate::scenario::{CheckMethod, FenceOn, PauseCause, ServedBy, StartTime, ViewMode, duration};
+use crate::scenario::{CheckMethod, FenceOn, PauseCause, ServedBy, Timestamp, ViewMode, duration};
 use crate::setting::{Keyword, SettingType as _};
 use crate::time::{Duration, Instant, Offset};
 
@@ -51,7 +51,7 @@ impl_string!(Duration, duration, |duration| duration);
 impl_string!(Instant, instant, |instant| instant);
 impl_string!(Offset, offset, |offset| offset);
 impl_string!(Ttl, ttl, |ttl| ttl.to_value());
-impl_string!(StartTime, start_time, |start_time| start_time.as_str());
+impl_string!(Timestamp, start_time, |start_time| start_time);
 
 fn keyword<T: Keyword>(value: &Value) -> Result<T, String> {
     keyword_index(&T::keywords(), value).map(|index| T::VALUES[index])
@@ -73,8 +73,9 @@ fn instant(value: &Value) -> Result<Instant, String> {
     // Valid times of day were converted to elapsed times earlier, so any that remain are invalid.
     if value.as_str().is_some_and(|text| text.contains(':')) {
         return Err(format!(
-            "must be an elapsed time, such as \"7.25s\"; a timestamp or a time of day, such as \
-             \"03:00:07.250\", requires `began` and must be no earlier than it (found {})",
+            "must be an elapsed time, such as \"7.25s\", or a valid time of day, such as \
+             \"03:00:07.250\", no earlier than the start of the run, which `began` sets \
+             (found {})",
             describe_value(value)
         ));
     }
@@ -97,17 +98,16 @@ fn with_unit<T>(value: &Value, parse: fn(&str) -> Result<T, String>) -> Result<T
     result.map_err(|message| format!("{message} (found {})", describe_value(value)))
 }
 
-fn start_time(value: &Value) -> Result<StartTime, String> {
-    value.as_str().and_then(StartTime::parse).ok_or_else(|| {
+fn start_time(value: &Value) -> Result<Timestamp, String> {
+    value.as_str().and_then(Timestamp::parse).ok_or_else(|| {
         let found = describe_value(value);
         format!("must be a valid date and time, such as \"2026-12-01T03:00:00Z\" (found {found})")
     })
 }
 
 const DURATION: &str = r"([0-9]+(\.[0-9]+)?(h|ms|m|s|us))+";
-const DATE: &str = "[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt ]";
-const TIME: &str = "[0-9]{2}:[0-9]{2}:[0-9]{2}([.,][0-9]+)?";
-const ZONE: &str = "([Zz]|[+-][0-9]{2}:[0-9]{2})";
+/// Text that contains a time of day. Only the parser checks the details.
+const TIMESTAMP: &str = r"[\s\S]*[0-9]:[0-9]{2}[\s\S]*";
 
 fn time_schema(pattern: &str, description: &str) -> Schema {
     let pattern = format!("^({pattern})$");
@@ -124,9 +124,9 @@ impl_schema!(Ttl, named: true, |_| {
     time_schema(&format!("never|{DURATION}"), "A duration, or `never`.")
 });
 impl_schema!(Instant, named: true, |_| time_schema(
-    &format!("{DURATION}|{TIME}|{DATE}{TIME}{ZONE}"),
-    "The time since the start of the run. With `began`, also a time of day or a date and time.",
+    &format!("{DURATION}|{TIMESTAMP}"),
+    "The time since the start of the run, a time of day, or a timestamp from a log.",
 ));
-impl_schema!(StartTime, named: false, |_| {
-    json_schema!({ "type": "string", "pattern": format!("^{DATE}{TIME}{ZONE}$") })
+impl_schema!(Timestamp, named: false, |_| {
+    json_schema!({ "type": "string", "pattern": format!("^{TIMESTAMP}$") })
 });

@@ -1,14 +1,15 @@
 //! Clients, their programs and their pauses.
 
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::client::{Else, TokenChoice, WriteElse};
 use crate::codec::is_default;
 use crate::kernel::Thread;
 use crate::protocol::LeaseOverrides;
 use crate::scenario::format::{EmptyObject, Integer, RunsOrStops, Shorthand};
-use crate::scenario::model::Amount;
+use crate::scenario::model::{Amount, duration_from_keys};
 use crate::scenario::validate::MAX_STEPS;
 use crate::scenario::{Clock, ProcessName};
 use crate::setting::{Keyword, keyword_enums};
@@ -169,21 +170,49 @@ pub struct Write {
 }
 
 /// A period during which a process does not run.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, JsonSchema)]
+#[schemars(with = "PauseKeys")]
 pub struct Pause {
     /// The start of the pause.
-    #[serde(rename = "$flatten")]
     pub start: PauseStart,
     /// The duration of the pause.
-    #[serde(rename = "for")]
     pub duration: Duration,
     /// The cause (default `gc`).
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<PauseCause>,
     /// The threads that are paused (default `process`).
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub scope: Option<Thread>,
+    /// Whether the monotonic clock stops (default: only for `vm-migration` and `suspend`).
+    pub stops_clock: Option<bool>,
+    /// For `cpu-throttle`, the running part of each period (default `10ms`).
+    pub run: Option<Duration>,
+    /// For `cpu-throttle`, the stalled part of each period (default `90ms`).
+    pub stall: Option<Duration>,
+}
+
+// A pause as it appears in a file, where an end time may replace the duration.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(inline, extend(
+    "if" = { "required": ["until"] },
+    "then" = { "required": ["at"], "not": { "required": ["for"] } },
+    "else" = { "required": ["for"] },
+))]
+struct PauseKeys {
+    /// The start of the pause.
+    #[serde(rename = "$flatten")]
+    start: PauseStart,
+    /// The duration of the pause.
+    #[serde(rename = "for", skip_serializing_if = "Option::is_none")]
+    duration: Option<Duration>,
+    /// The end of the pause, as an alternative to `for`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    until: Option<Instant>,
+    /// The cause (default `gc`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cause: Option<PauseCause>,
+    /// The threads that are paused (default `process`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    scope: Option<Thread>,
     /// Whether the monotonic clock stops (default: only for `vm-migration` and `suspend`).
     #[serde(
         default,
@@ -191,13 +220,32 @@ pub struct Pause {
         with = "RunsOrStops",
         skip_serializing_if = "Option::is_none"
     )]
-    pub stops_clock: Option<bool>,
+    stops_clock: Option<bool>,
     /// For `cpu-throttle`, the running part of each period (default `10ms`).
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub run: Option<Duration>,
+    run: Option<Duration>,
     /// For `cpu-throttle`, the stalled part of each period (default `90ms`).
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub stall: Option<Duration>,
+    stall: Option<Duration>,
+}
+
+impl<'de> Deserialize<'de> for Pause {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let PauseKeys { start, duration, until, cause, scope, stops_clock, run, stall } =
+            PauseKeys::deserialize(deserializer)?;
+        let duration = duration_from_keys(start.at(), duration, until).map_err(D::Error::custom)?;
+        let duration = duration.ok_or_else(|| D::Error::missing_field("for"))?;
+        Ok(Self { start, duration, cause, scope, stops_clock, run, stall })
+    }
+}
+
+impl Serialize for Pause {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Self { start, duration, cause, scope, stops_clock, run, stall } = self.clone();
+        let (duration, until) = (Some(duration), None);
+        PauseKeys { start, duration, until, cause, scope, stops_clock, run, stall }
+            .serialize(serializer)
+    }
 }
 
 // Implemented here to keep the kernel independent of the file format.

@@ -6,6 +6,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::codec::ShortOrLong;
 use crate::lease::{FaultEffect, System};
+use crate::scenario::model::duration_from_keys;
 use crate::scenario::{Link, ProcessName};
 use crate::time::{Duration, Instant, Offset};
 
@@ -90,7 +91,8 @@ pub enum Fault {
 #[serde(deny_unknown_fields)]
 #[schemars(inline, extend("dependentRequired" = {
     "partition": ["at"], "slow": ["at"], "crash": ["at"], "service": ["at"],
-    "forget_fence": ["at"], "for": ["at"], "by": ["service"], "node": ["service"],
+    "forget_fence": ["at"], "for": ["at"], "until": ["at"],
+    "by": ["service"], "node": ["service"],
 }))]
 struct FaultKeys {
     /// The start time. Message faults have none.
@@ -99,6 +101,9 @@ struct FaultKeys {
     /// The duration of a partition, slow link, stall or restart.
     #[serde(rename = "for", skip_serializing_if = "Option::is_none")]
     duration: Option<Duration>,
+    /// The end time, as an alternative to `for`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    until: Option<Instant>,
     #[serde(rename = "$flatten")]
     kind: Kind,
     /// The size of a `clock-step`.
@@ -167,15 +172,15 @@ impl Kind {
     fn shared_keys(&self) -> &'static [&'static str] {
         match self {
             Self::Delay { .. } | Self::Drop { .. } | Self::Duplicate { .. } => &[],
-            Self::Partition(_) | Self::Slow(_) => &["at", "for"],
+            Self::Partition(_) | Self::Slow(_) => &["at", "for", "until"],
             Self::Crash { .. } | Self::ForgetFence { .. } => &["at"],
             Self::Service(name) => match effect(name) {
-                Some(FaultEffect::Stall | FaultEffect::Restart) => &["at", "for", "node"],
+                Some(FaultEffect::Stall | FaultEffect::Restart) => &["at", "for", "until", "node"],
                 Some(FaultEffect::StepClock) => &["at", "by", "node"],
                 Some(FaultEffect::Notify) => &["at", "node"],
                 // The fault is unknown. Allow every key, so that validation can report the name and
                 // list the faults that the scenario's lock service supports.
-                None => &["at", "for", "by", "node"],
+                None => &["at", "for", "until", "by", "node"],
             },
         }
     }
@@ -187,10 +192,12 @@ fn effect(name: &str) -> Option<FaultEffect> {
 
 impl<'de> Deserialize<'de> for Fault {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let FaultKeys { at, duration, kind, by, node } = FaultKeys::deserialize(deserializer)?;
+        let FaultKeys { at, duration, until, kind, by, node } =
+            FaultKeys::deserialize(deserializer)?;
         let shared = [
             at.and(Some("at")),
             duration.and(Some("for")),
+            until.and(Some("until")),
             by.and(Some("by")),
             node.as_ref().and(Some("node")),
         ];
@@ -198,6 +205,7 @@ impl<'de> Deserialize<'de> for Fault {
         if let Some(key) = shared.iter().flatten().find(|key| !allowed.contains(key)) {
             return Err(D::Error::unknown_field(key, allowed));
         }
+        let duration = duration_from_keys(at, duration, until).map_err(D::Error::custom)?;
         let at = at.ok_or_else(|| D::Error::missing_field("at"));
         Ok(match kind {
             Kind::Delay { message, by } => Self::Delay { message, by },
@@ -223,7 +231,8 @@ impl<'de> Deserialize<'de> for Fault {
 
 impl From<Fault> for FaultKeys {
     fn from(fault: Fault) -> Self {
-        let untimed = |kind| Self { at: None, duration: None, kind, by: None, node: None };
+        let untimed =
+            |kind| Self { at: None, until: None, duration: None, kind, by: None, node: None };
         let timed = |at, duration, kind| Self { at: Some(at), duration, ..untimed(kind) };
         match fault {
             Fault::Delay { message, by } => untimed(Kind::Delay { message, by }),

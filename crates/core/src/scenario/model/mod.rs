@@ -25,7 +25,7 @@ use crate::scenario::format::{Integer, Shorthand, SystemSettings};
 use crate::scenario::validate::{
     MAX_AMOUNT, MAX_CLIENTS, MAX_FAULTS, MAX_RATE_PPM, MAX_RESOURCES, MAX_TOKEN,
 };
-use crate::scenario::{Library, ProcessName, StartTime};
+use crate::scenario::{Library, ProcessName, Timestamp};
 use crate::setting::{self, SettingType as _, keyword_enums};
 use crate::time::{Duration, Instant, Offset};
 
@@ -69,9 +69,9 @@ scenario! {
     /// The text or incident that the scenario is based on.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub source: Option<Source>,
-    /// The date and time at which the run starts. With it, instants may be times of day.
+    /// The timestamp at which the run starts (default: set by the earliest time of day, if any).
     #[serde(rename = "began", skip_serializing_if = "Option::is_none")]
-    pub start_time: Option<StartTime>,
+    pub start_time: Option<Timestamp>,
     /// The end of the run (default: after the last scheduled event and the last program).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<Instant>,
@@ -154,6 +154,21 @@ impl Scenario {
     /// Returns the Raft replicas, or the explicitly declared nodes of the lock service.
     pub fn nodes(&self) -> &[Node] {
         self.group.as_ref().map_or(&self.service.nodes, |group| &group.replicas)
+    }
+}
+
+/// Returns the duration of a pause or fault, given its keys `at`, `for` and `until`.
+fn duration_from_keys(
+    at: Option<Instant>,
+    duration: Option<Duration>,
+    until: Option<Instant>,
+) -> Result<Option<Duration>, &'static str> {
+    match (at, duration, until) {
+        (_, _, None) => Ok(duration),
+        (_, Some(_), _) => Err(r#"must have only one of "for" and "until""#),
+        (None, ..) => Err(r#"must have "at" in order to have "until""#),
+        (Some(at), _, Some(until)) if at < until => Ok(Some(until.since(at))),
+        _ => Err(r#"must have an "until" that is later than "at""#),
     }
 }
 

@@ -25,7 +25,7 @@ impl TimeFormat {
     }
 
     /// Formats an instant without rounding: "15.301 s" or "03:00:15.301".
-    pub(crate) fn exact(self, at: Instant) -> String {
+    pub fn exact(self, at: Instant) -> String {
         self.clock_time(at, 1).unwrap_or_else(|| {
             let fraction = format!("{:06}", at.micros() % SECOND);
             let digits = fraction.trim_end_matches('0').len().max(1);

@@ -1,0 +1,238 @@
+//! Edits that set the time of an event, typically to a time from a log.
+
+mod solve;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use solve::takeover_notice;
+
+use crate::app::edit::{
+    EditError, FaultEdit, MessageEdit, PauseEdit, PauseRef, fault_time, message_faults, not_found,
+};
+use crate::app::{Selection, describe, move_transfer, process_name};
+use leaseline::id::StepId;
+use leaseline::protocol::{MessageName, RequestKind};
+use leaseline::scenario::Timestamp;
+use leaseline::time::{Duration, HORIZON, Instant, TimeRange};
+use leaseline::{Run, Scenario};
+
+/// The least time for which an extended run continues after the moved event.
+const MIN_TAIL: Duration = Duration::from_seconds(2);
+
+/// An instant as the user typed it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TypedTime {
+    Elapsed(Instant),
+    Timestamp(Timestamp),
+}
+
+impl TypedTime {
+    /// Parses a number of seconds, a duration with units, or a timestamp.
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        match describe::parse_typed_duration(text) {
+            Some(elapsed) => (elapsed <= HORIZON).then(|| Self::Elapsed(Instant::ZERO + elapsed)),
+            None => Timestamp::parse(text.trim()).map(Self::Timestamp),
+        }
+    }
+}
+
+/// An event whose time can be typed. Clients, faults and transfers are given by index.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Moment {
+    Start(Period),
+    End(Period),
+    ClientStart(usize),
+    Transfer(usize),
+    /// The start of a client's step.
+    Step(usize, StepId),
+    Arrival(MessageName),
+    /// The first grant to a client that follows a grant to another client.
+    Takeover(usize),
+}
+
+/// A part of a scenario that has a start and an end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Period {
+    Pause(PauseRef),
+    Fault(usize),
+}
+
+impl Moment {
+    /// Returns the step that sent a read or write. Returns `None` for retries and other messages.
+    pub(crate) fn sending(name: MessageName, run: &Run) -> Option<Self> {
+        let is_operation = matches!(name.kind, RequestKind::Read | RequestKind::Write);
+        if !is_operation || name.reply || name.attempt > 1 {
+            return None;
+        }
+        let (history, client) = (&run.report.history, name.client.index());
+        let sent = history.messages.iter().find(|message| message.name == name)?;
+        let steps = &history.clients.get(client)?.steps;
+        let start = steps.iter().rfind(|start| start.record < sent.record)?;
+        // A restarted program repeats its steps, and only their first execution can be moved.
+        let first = steps.iter().find(|first| first.step == start.step)?;
+        (first == start).then_some(Self::Step(client, start.step))
+    }
+
+    /// Returns the time of the event in the scenario's run, or `None` if it never happens.
+    pub(crate) fn time(self, scenario: &Scenario, run: &Run) -> Option<Instant> {
+        let history = &run.report.history;
+        match self {
+            Self::Start(period) => period.start(scenario, run),
+            Self::End(period) => Some(period.start(scenario, run)? + period.duration(scenario)?),
+            Self::ClientStart(client) => {
+                Some(scenario.clients.get(client)?.starts.unwrap_or_default())
+            }
+            Self::Transfer(index) => Some(Selection::Transfer(index).transfer(scenario)?.at),
+            Self::Step(client, step) => {
+                Some(history.clients.get(client)?.steps.iter().find(|start| start.step == step)?.at)
+            }
+            Self::Arrival(name) => {
+                history.messages.iter().find(|message| message.name == name)?.arrives_at
+            }
+            Self::Takeover(client) => solve::handover(run, client).map(|(_, new)| new.at),
+        }
+    }
+
+    /// Returns `true` if the time is an input of the simulation, so that any value is possible.
+    pub(crate) const fn is_input(self) -> bool {
+        !matches!(self, Self::Step(..) | Self::Arrival(_) | Self::Takeover(_))
+    }
+
+    /// Moves the event to `time`, or explains why it cannot happen then.
+    pub(super) fn set(self, scenario: &mut Scenario, time: TypedTime) -> Result<(), EditError> {
+        let mut run = scenario.run()?;
+        let at = match time {
+            TypedTime::Elapsed(at) => at,
+            TypedTime::Timestamp(timestamp) => {
+                let anchor = self.time(scenario, &run).unwrap_or(run.plan.until());
+                let moves_first_client = !matches!(self, Self::ClientStart(_));
+                let at = scenario.place_timestamp(timestamp, anchor, moves_first_client)?;
+                run = scenario.run()?;
+                at
+            }
+        };
+        let current = self.time(scenario, &run);
+        if current == Some(at) {
+            return Ok(());
+        }
+        // A run without `until` already lasts beyond every event except the end of a fault.
+        if scenario.until.is_some() || matches!(self, Self::End(Period::Fault(_))) {
+            extend_run(scenario, run.plan.until(), current, at);
+        }
+        match self {
+            Self::Start(period) => {
+                // A log gives both ends of a period, and they may be typed in either order.
+                let keeps_end = matches!(time, TypedTime::Timestamp(_));
+                let end = Self::End(period).time(scenario, &run);
+                period.set(scenario, at, end.filter(|end| keeps_end && at < *end))?;
+            }
+            Self::End(period) => period.set_end(scenario, &run, at)?,
+            Self::ClientStart(client) => {
+                let client = scenario.clients.get_mut(client).ok_or_else(|| not_found("client"))?;
+                client.starts = Some(at);
+            }
+            Self::Transfer(index) => move_transfer(index, at).apply(scenario)?,
+            Self::Step(client, step) => solve::step(scenario, client, step, at)?,
+            Self::Takeover(client) => solve::takeover(scenario, client, at)?,
+            Self::Arrival(name) => {
+                let arrival = current.ok_or_else(|| not_found("message"))?;
+                let earliest = arrival - message_faults(scenario, name).delay;
+                if at < earliest {
+                    let earliest = scenario.time_format().exact(earliest);
+                    return Err(EditError(format!(
+                        "The message cannot arrive before {earliest}, unless it is sent earlier."
+                    )));
+                }
+                MessageEdit::Delay(at.since(earliest)).apply(scenario, name)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Describes the event and its time in one sentence.
+    pub(super) fn describe(self, scenario: &Scenario, time: TypedTime) -> String {
+        let name = |process| process_name(scenario, process);
+        let noun = |period| match period {
+            Period::Pause(pause) => format!("{}'s pause", name(pause.process)),
+            Period::Fault(_) => "The fault".to_owned(),
+        };
+        let event = match self {
+            Self::Start(period) => format!("{} starts", noun(period)),
+            Self::End(period) => format!("{} ends", noun(period)),
+            Self::ClientStart(client) => format!("{} starts", name(client)),
+            Self::Transfer(_) => "The transfer starts".to_owned(),
+            Self::Step(client, _) => format!("{}'s step starts", name(client)),
+            Self::Arrival(_) => "The message arrives".to_owned(),
+            Self::Takeover(client) => format!("{} takes over", name(client)),
+        };
+        match time {
+            TypedTime::Elapsed(at) => format!("{event} at {}.", scenario.time_format().instant(at)),
+            TypedTime::Timestamp(timestamp) => format!("{event} at {timestamp}."),
+        }
+    }
+}
+
+/// Keeps the consequences of an event in the run when the event moves from `old` to `new`. If the
+/// move uses up more than half of the remaining time, the end of the run moves along.
+fn extend_run(scenario: &mut Scenario, until: Instant, old: Option<Instant>, new: Instant) {
+    let tail = old.filter(|old| *old < until).map_or(MIN_TAIL, |old| until.since(old));
+    if new + tail.divided_by(2) > until {
+        scenario.until = Some((new + tail.max(MIN_TAIL)).min(Instant::ZERO + HORIZON));
+    }
+}
+
+impl Period {
+    fn start(self, scenario: &Scenario, run: &Run) -> Option<Instant> {
+        match self {
+            Self::Fault(index) => Some(fault_time(scenario.faults.get(index)?)?.0),
+            Self::Pause(pause) => pause.get(scenario)?.start.at().or_else(|| {
+                run.report.history.pauses.iter().find_map(|span| {
+                    let info = &run.plan.run_info.pauses[usize::from(span.pause)];
+                    let found = PauseRef { process: info.process.index(), index: info.index };
+                    (found == pause).then_some(span.range.from)
+                })
+            }),
+        }
+    }
+
+    fn duration(self, scenario: &Scenario) -> Option<Duration> {
+        match self {
+            Self::Fault(index) => fault_time(scenario.faults.get(index)?)?.1,
+            Self::Pause(pause) => Some(pause.get(scenario)?.duration),
+        }
+    }
+
+    /// Sets the start and the end. Without an `end`, the period keeps its duration.
+    fn set(
+        self,
+        scenario: &mut Scenario,
+        start: Instant,
+        end: Option<Instant>,
+    ) -> Result<(), EditError> {
+        let range = end.map(|end| TimeRange::new(start, end));
+        match self {
+            Self::Fault(index) => {
+                range.map_or(FaultEdit::Move(start), FaultEdit::Range).apply(scenario, index)
+            }
+            Self::Pause(pause) => {
+                let edit = range.map_or(PauseEdit::Move(start), PauseEdit::Range);
+                pause.get_mut(scenario).map(|pause| edit.apply(pause))
+            }
+        }
+    }
+
+    /// Sets the end. If that is not after the start, the whole period moves.
+    fn set_end(self, scenario: &mut Scenario, run: &Run, end: Instant) -> Result<(), EditError> {
+        match (self, self.start(scenario, run).filter(|start| *start < end)) {
+            // Setting only the duration keeps a pause pinned to its step.
+            (Self::Pause(pause), Some(start)) => {
+                let edit = PauseEdit::Duration(end.since(start));
+                pause.get_mut(scenario).map(|pause| edit.apply(pause))
+            }
+            (_, start) => {
+                let duration = self.duration(scenario).unwrap_or_default();
+                self.set(scenario, start.unwrap_or(end - duration), Some(end))
+            }
+        }
+    }
+}

@@ -1,0 +1,244 @@
+//! Searches for a scenario in which a step or a takeover happens at a given time.
+//!
+//! Both times are results of the simulation, so every candidate is verified by running it.
+
+use crate::app::edit::moment::{Moment, Period};
+use crate::app::edit::step::set_work_before;
+use crate::app::edit::{EditError, PauseRef, WorkBefore, moved_step, not_found, work_before};
+use leaseline::id::{ProcessId, StepId};
+use leaseline::scenario::{Action, step_path};
+use leaseline::time::{Duration, Instant};
+use leaseline::trace::history::{Grant, LockBlocker};
+use leaseline::{Run, Scenario};
+
+/// The largest distance from the target that counts as a match, in microseconds.
+const TOLERANCE: u64 = 500;
+/// The number of records after which a search gives up.
+const MAX_RECORDS: usize = 1_000_000;
+/// The number of intervals between the start times that are tried for a takeover. A prime keeps
+/// the start times from sharing one phase of the retry interval.
+const START_INTERVALS: u64 = 23;
+/// The number of seeds that are tried for a takeover. The seed determines the jitter of retries.
+const SEEDS: u64 = 8;
+
+/// The state of a search for an event at `target`.
+struct Search {
+    target: Instant,
+    /// The best candidate so far, with the time of its event.
+    nearest: Option<(Instant, Scenario)>,
+    records: usize,
+}
+
+impl Search {
+    const fn new(target: Instant) -> Self {
+        Self { target, nearest: None, records: 0 }
+    }
+
+    /// Runs a candidate and returns the time of `moment`, unless the search is over.
+    fn attempt(&mut self, candidate: Scenario, moment: Moment) -> Option<Instant> {
+        if self.is_over() {
+            return None;
+        }
+        let run = candidate.run().ok()?;
+        self.records += run.trace.records.len();
+        let at = moment.time(&candidate, &run)?;
+        if distance(at, self.target) < self.error() {
+            self.nearest = Some((at, candidate));
+        }
+        Some(at)
+    }
+
+    fn error(&self) -> u64 {
+        self.nearest.as_ref().map_or(u64::MAX, |(at, _)| distance(*at, self.target))
+    }
+
+    fn is_over(&self) -> bool {
+        self.error() == 0 || self.records > MAX_RECORDS
+    }
+
+    /// Returns the matching scenario. Without a match, the error says that `client` does not
+    /// perform `action` at the target, and why. `run` is the run of the unchanged scenario.
+    fn finish(
+        self,
+        run: &Run,
+        client: usize,
+        action: &str,
+        reason: Option<String>,
+    ) -> Result<Scenario, EditError> {
+        let (info, client) = (&run.plan.run_info, ProcessId(client as u8));
+        let (name, time) = (info.name(client), |at| info.time.exact(at));
+        let nearest = match self.nearest {
+            Some((at, scenario)) if distance(at, self.target) <= TOLERANCE => return Ok(scenario),
+            _ if self.records > MAX_RECORDS => {
+                return Err(EditError("The run is too long to search for that time.".to_owned()));
+            }
+            nearest => nearest.map(|(at, _)| format!("The nearest time found is {}.", time(at))),
+        };
+        let history = &run.report.history;
+        let pauses = history.pauses_of(client).map(|pause| ("paused", pause.range));
+        let outages = history.outages_of(client).map(|outage| ("down", outage.range));
+        let stopped = pauses.chain(outages).find(|(_, range)| range.contains(self.target));
+        let stopped = stopped.map(|(state, range)| {
+            format!("It is {state} from {} to {}.", time(range.from), time(range.to))
+        });
+        let mut sentences = vec![format!("{name} cannot {action} at {}.", time(self.target))];
+        sentences.extend(stopped.or(reason));
+        sentences.extend(nearest);
+        Err(EditError(sentences.join(" ")))
+    }
+}
+
+const fn distance(one: Instant, other: Instant) -> u64 {
+    one.micros().abs_diff(other.micros())
+}
+
+/// Makes a step start at `target` by resizing the work or wait before it.
+pub(super) fn step(
+    scenario: &mut Scenario,
+    client: usize,
+    step: StepId,
+    target: Instant,
+) -> Result<(), EditError> {
+    let run = scenario.run()?;
+    let work = scenario.clients.get(client).and_then(|client| work_before(client, step));
+    let work = work.ok_or_else(|| not_found("step"))?;
+    let current = Moment::Step(client, step).time(scenario, &run);
+    let previous = Moment::Step(client, StepId(step.0.saturating_sub(1))).time(scenario, &run);
+    // A pause that is pinned to the resized work would move along, so give it a fixed time.
+    for index in 0..scenario.pauses(client).len() {
+        let pause = Period::Pause(PauseRef { process: client, index });
+        if let (WorkBefore::Work(_), Some(start)) = (work, pause.start(scenario, &run))
+            && previous < Some(start)
+            && Some(start) <= current
+        {
+            pause.set(scenario, start, None)?;
+        }
+    }
+    let attempt = |search: &mut Search, micros| {
+        let (mut candidate, duration) = (scenario.clone(), Duration::from_micros(micros));
+        if let Some(until) = wait_until_before(&mut candidate, client, step) {
+            *until = Instant::ZERO + duration;
+            return search.attempt(candidate, Moment::Step(client, step));
+        }
+        set_work_before(&mut candidate, client, step, duration).ok()?;
+        let step = moved_step(&scenario.clients[client], &candidate.clients[client], step);
+        search.attempt(candidate, Moment::Step(client, step))
+    };
+    // Unless a pause or a loop interferes, the step moves by as much as the work grows.
+    let mut search = Search::new(target);
+    attempt(&mut search, (target + work.duration()).since(current.unwrap_or(target)).micros());
+    // The upper bound leaves room for a wait on a fast clock.
+    let (mut low, mut high) = (0, 2 * target.micros() + 1);
+    while low < high && !search.is_over() {
+        let middle = low.midpoint(high);
+        match attempt(&mut search, middle) {
+            Some(at) if at < target => low = middle + 1,
+            _ => high = middle,
+        }
+    }
+    let reason = match search.nearest {
+        Some((at, _)) if at > target => "Its earlier steps have not finished by then.",
+        _ => "Its program stops before then, for example because it gives up the lease.",
+    };
+    *scenario = search.finish(&run, client, "start this step", Some(reason.to_owned()))?;
+    Ok(())
+}
+
+/// Returns the instant of the top-level `wait_until` that directly precedes a step.
+fn wait_until_before(scenario: &mut Scenario, client: usize, step: StepId) -> Option<&mut Instant> {
+    let client = &mut scenario.clients[client];
+    let [index] = step_path(client, step)?[..] else { return None };
+    match &mut client.steps[index.checked_sub(1)?].action {
+        Action::WaitUntil(until) => Some(until),
+        _ => None,
+    }
+}
+
+/// Returns the old and the new grant of a client's first takeover.
+pub(super) fn handover(run: &Run, client: usize) -> Option<(&Grant, &Grant)> {
+    let mut pairs = run.report.history.grants.windows(2).map(|pair| (&pair[0], &pair[1]));
+    pairs.find(|(old, new)| new.client.index() == client && old.client != new.client)
+}
+
+/// Makes a client take over at `target` by changing when it asks for the lock. Only its start time
+/// and the seed change, never a setting.
+pub(super) fn takeover(
+    scenario: &mut Scenario,
+    client: usize,
+    target: Instant,
+) -> Result<(), EditError> {
+    let run = scenario.run()?;
+    let current = Moment::ClientStart(client).time(scenario, &run);
+    let current = current.ok_or_else(|| not_found("client"))?;
+    let first = run.report.history.grants.first().map_or(Instant::ZERO, |grant| grant.at);
+    let spread = |n| first + target.since(first).times(n).divided_by(START_INTERVALS);
+    let mut search = Search::new(target);
+    let other_seeds = (1..SEEDS).map(|n| Some(scenario.seed.unwrap_or(0) ^ n));
+    for seed in [scenario.seed].into_iter().chain(other_seeds) {
+        let mut attempt = |start| {
+            let mut candidate = Scenario { seed, ..scenario.clone() };
+            candidate.clients[client].starts = Some(start);
+            search.attempt(candidate, Moment::Takeover(client))
+        };
+        for start in [current].into_iter().chain((0..=START_INTERVALS).map(spread)) {
+            // Shift all of the client's requests, so that the successful one falls on the target.
+            if let Some(at) = attempt(start) {
+                attempt(target - at.since(start));
+            }
+        }
+    }
+    *scenario = search.finish(&run, client, "take over", Some(obstacle(&run, client, target)))?;
+    Ok(())
+}
+
+/// Explains what keeps a client from getting the lock at an instant.
+fn obstacle(run: &Run, client: usize, at: Instant) -> String {
+    let (history, info) = (&run.report.history, &run.plan.run_info);
+    let time = |at| info.time.exact(at);
+    let holder = history.holder_at(at).filter(|grant| grant.client.index() != client);
+    match (history.blocker_at(at), holder) {
+        (Some(LockBlocker::LockDelay { until }), _) => {
+            format!("The lock-delay lasts until {}.", time(until))
+        }
+        (Some(LockBlocker::Held { until: None, .. }), Some(grant)) => {
+            format!("{} holds the lock, which has no expiry time.", info.name(grant.client))
+        }
+        (Some(LockBlocker::Held { until: Some(until), .. }), Some(grant)) => {
+            let renewal = grant.renewals.iter().rfind(|(renewed, _)| *renewed <= at);
+            let (verb, since) = renewal.map_or(("got", grant.at), |(at, _)| ("renewed", *at));
+            format!(
+                "{} {verb} the lease at {}, and the TTL keeps it valid until {}.",
+                info.name(grant.client),
+                time(since),
+                time(until)
+            )
+        }
+        (Some(LockBlocker::Overdue { since, .. }), Some(_)) => {
+            format!("The TTL runs out at {}, but the expiry is noticed later.", time(since))
+        }
+        _ => "None of the start times that were tried gets it the lock then.".to_owned(),
+    }
+}
+
+/// Tells the user what was changed to pin a client's takeover. `run` is the run of `after`.
+pub(crate) fn takeover_notice(
+    before: &Scenario,
+    after: &Scenario,
+    run: &Run,
+    client: usize,
+) -> Option<String> {
+    let ((old, new), info) = (handover(run, client)?, &run.plan.run_info);
+    let starts = after.clients[client].starts;
+    let start = starts.filter(|_| starts != before.clients[client].starts)?;
+    let (name, time) = (info.name(new.client), |at| info.time.exact(at));
+    let jitter = if before.seed == after.seed { "" } else { ", with another seed for its jitter" };
+    let mut notice =
+        format!("To take over at {}, {name} now starts at {}{jitter}.", time(new.at), time(start));
+    if let Some(expiry) = old.expires_at.filter(|expiry| *expiry < start) {
+        notice += &format!(
+            " The old lease was over by {}. If {name} was already waiting, look for what delayed it.",
+            time(expiry)
+        );
+    }
+    Some(notice)
+}
