@@ -518,8 +518,17 @@ fn explore_reports_answer_and_remedies() {
     let arguments = ["explore", &scenario, "--moves", "1", "--within", "2500ms", "--json"];
     let result = json(&leaseline(&arguments));
     let keys: Vec<_> = result.as_object().expect("an object").keys().collect();
-    let expected =
-        ["answer", "tried", "moves", "within_us", "sentence", "nearest", "remedies", "assumes"];
+    let expected = [
+        "answer",
+        "tried",
+        "moves",
+        "within_us",
+        "sentence",
+        "nearest",
+        "remedies",
+        "assumes",
+        "availability",
+    ];
     assert_eq!(keys, expected);
     assert_eq!((&result["answer"], &result["within_us"]), (&"lucky".into(), &2_500_000.into()));
     // The counterexample reproduces the harm.
