@@ -109,6 +109,7 @@ fn random_scenarios_use_every_key() {
         "Expect",
         "Bounds",
         "Protection",
+        "AvailabilityLimits",
         "Lesson",
         "Answer",
         "Task",

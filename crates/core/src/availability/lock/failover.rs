@@ -271,8 +271,12 @@ impl Pair<'_> {
         // A client that times the lease itself reads the lock record before it writes the record.
         let grant =
             if self.has_client_side_expiry { "acquire#1.try2.reply" } else { "acquire#1.reply" };
-        let losses =
-            [("the response to a lock request is lost", grant), ("a release is lost", "release#1")];
+        let lost_grant = if self.holder.usage.gives_up {
+            "the response to a lock request is lost"
+        } else {
+            "a client locks again after a lost response but unlocks only once"
+        };
+        let losses = [(lost_grant, grant), ("a release is lost", "release#1")];
         for (cause, message) in losses.into_iter().filter(|_| self.holder.usage.releases) {
             let mut scenario = self.holding(Duration::ZERO, self.margin(), true);
             scenario.clients[0].steps[0].action = if self.holder.usage.gives_up {
