@@ -3,8 +3,8 @@
 use crate::client::context::{Context, MIN_INTERVAL, slot};
 use crate::client::program::Program;
 use crate::client::request::Request;
-use crate::kernel::{Readings, Thread, When, splitmix64};
-use crate::protocol::{CountedFrom, MessageName, Note, Payload, RequestKind};
+use crate::kernel::{Label, Readings, Thread, When, splitmix64};
+use crate::protocol::{CountedFrom, MessageName, Note, Payload, RequestKind, UnknownAcquire};
 use crate::time::Duration;
 
 /// The state of the client's entry in the lock service's queue.
@@ -24,6 +24,8 @@ pub(super) struct Acquisition {
     queue_entry: Option<QueueEntry>,
     /// The holder's remaining TTL, if the service reported it. Replaces the next retry interval.
     retry_after: Option<Duration>,
+    /// The last attempt that timed out and may have been granted, unless a later one succeeded.
+    unanswered: Option<MessageName>,
 }
 
 impl Acquisition {
@@ -74,6 +76,45 @@ impl Acquisition {
 
     pub(super) fn record_success(&mut self) {
         self.was_denied = false;
+        self.unanswered = None;
+    }
+
+    /// Remembers that the outcome of `request` is unknown.
+    pub(super) fn record_timeout(&mut self, cx: &Context<'_>, request: &mut Request) {
+        // With independent nodes, `record_failure` undoes every failed attempt.
+        if cx.settings.fanout == 1 {
+            let previous = self.unanswered.replace(request.name);
+            if self.adopts(cx) && previous.is_none_or(|previous| previous.n != request.name.n) {
+                request.ensure_retry();
+            }
+        }
+    }
+
+    /// Returns the attempt whose outcome is unknown, and forgets that attempt.
+    pub(super) fn take_unanswered(&mut self) -> Option<MessageName> {
+        self.unanswered.take()
+    }
+
+    /// Returns whether the next attempt takes over a lock that an unanswered attempt created.
+    pub(super) fn adopts(&self, cx: &Context<'_>) -> bool {
+        self.unanswered.is_some() && cx.lease().ownership.unknown_acquire == UnknownAcquire::Adopt
+    }
+
+    /// Returns whether the client takes over the lock record with this version as its own.
+    pub(super) fn adopts_record(&self, cx: &Context<'_>, version: Option<Label>) -> bool {
+        self.adopts(cx)
+            && (version.zip(self.unanswered))
+                .is_some_and(|(version, last)| MessageName::is_attempt_up_to(version, last.label()))
+    }
+
+    /// Undoes the unanswered attempts, if the client is configured to. The rollback may be lost, so
+    /// the client repeats it whenever another `request` fails.
+    pub(super) fn release_unanswered(&self, cx: &mut Context<'_>, request: &Request) {
+        if let Some(attempt) = self.unanswered
+            && cx.lease().ownership.unknown_acquire == UnknownAcquire::Release
+        {
+            roll_back(cx, MessageName { kind: RequestKind::Event, ..request.name }, attempt);
+        }
     }
 
     /// Records a failed attempt. If the service has independent nodes, as in Redlock, tells them
@@ -81,10 +122,9 @@ impl Acquisition {
     pub(super) fn record_failure(&mut self, cx: &mut Context<'_>, request: &Request) {
         self.was_denied = true;
         if cx.settings.fanout > 1 {
-            let name = MessageName { kind: RequestKind::Event, ..request.name };
-            let payload = Payload::Rollback { attempt: request.name.label() };
-            cx.send(cx.wiring.service, Thread::Worker, name, payload);
+            roll_back(cx, MessageName { kind: RequestKind::Event, ..request.name }, request.name);
         }
+        self.release_unanswered(cx, request);
     }
 
     pub(super) fn set_retry_after(&mut self, delay: Duration) {
@@ -122,14 +162,23 @@ impl Acquisition {
         should_retry
     }
 
-    /// Leaves the queue without waiting for a response.
-    pub(super) fn withdraw(&self, cx: &mut Context<'_>, program: &mut Program) {
+    /// Leaves the queue or abandons the outstanding request, without waiting for a response.
+    pub(super) fn withdraw(&mut self, cx: &mut Context<'_>, program: &mut Program) {
         if self.is_queued() {
             let name = program.next_message_name(cx, RequestKind::Acquire);
             let payload = Payload::Withdraw { identity: cx.identity };
             cx.send(cx.wiring.service, Thread::Worker, name, payload);
+        } else if let Some(request) = program.request() {
+            self.record_timeout(cx, request);
+            self.release_unanswered(cx, request);
         }
     }
+}
+
+/// Tells the lock service to undo `attempt`, in a message called `name`.
+pub(super) fn roll_back(cx: &mut Context<'_>, name: MessageName, attempt: MessageName) {
+    let payload = Payload::Rollback { attempt: attempt.label() };
+    cx.send(cx.wiring.service, Thread::Worker, name, payload);
 }
 
 /// Returns a delay below the configured jitter, determined by the seed, client and attempt.

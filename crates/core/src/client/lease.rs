@@ -72,6 +72,11 @@ impl Lease {
         self.latest.is_some_and(|latest| cx.is_before(latest.deadline))
     }
 
+    /// Returns whether the client believes that it holds a lease whose deadline has not passed.
+    pub(super) fn is_held(&self, cx: &Context<'_>) -> bool {
+        self.is_unexpired(cx) && self.latest.is_some_and(|latest| latest.is_believed)
+    }
+
     pub(super) fn set_ttl(&mut self, ttl: Ttl) {
         self.negotiated_ttl = Some(ttl);
     }
@@ -273,7 +278,7 @@ impl Lease {
 /// Returns a request to read the lock record, if the client renews with [`RenewAs::Owner`].
 pub(super) fn record_read_payload(cx: &Context<'_>) -> Option<Payload> {
     let (identity, ttl, wall) = (cx.identity, cx.lease().ttl, cx.now.wall);
-    let read = Payload::Acquire { identity, ttl, watch: false, waits: false, wall };
+    let read = Payload::Acquire { identity, ttl, watch: false, waits: false, adopts: false, wall };
     (cx.lease().renewal.mode == RenewAs::Owner).then_some(read)
 }
 

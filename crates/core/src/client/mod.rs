@@ -220,6 +220,7 @@ impl Client {
     fn crash(&mut self, cx: &mut Context<'_>) {
         self.acquisition.stop_waiting(cx);
         self.lease.end_belief(cx, BeliefEnd::Crashed);
+        self.acquisition.take_unanswered();
         self.program.crash();
         self.renewal.clear();
     }

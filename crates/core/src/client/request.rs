@@ -33,6 +33,11 @@ impl Request {
         Self { name, sent_at: cx.now, responses_left: 1, retries_left, votes: Votes::default() }
     }
 
+    /// Allows a retry even if the client's limit is zero.
+    pub(super) fn ensure_retry(&mut self) {
+        self.retries_left = self.retries_left.max(1);
+    }
+
     /// Records a timeout. If a retry remains, uses it up and returns `true`.
     pub(super) fn take_retry(&mut self, cx: &mut Context<'_>) -> bool {
         let is_final = self.retries_left == 0;

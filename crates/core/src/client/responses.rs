@@ -73,7 +73,10 @@ impl Client {
     fn handle_response(&mut self, cx: &mut Context<'_>, request: Request, response: Payload) {
         cx.cancel_timer(slot::REQUEST_TIMEOUT);
         match response {
-            Payload::Record(record) if self.lease.observe(cx, &request, record) => {
+            Payload::Record(record)
+                if self.lease.observe(cx, &request, record)
+                    || self.acquisition.adopts_record(cx, record.version) =>
+            {
                 let name = self.program.next_message_name(cx, RequestKind::Acquire);
                 let payload = self.lease.record_write_payload(cx, None);
                 self.program.send(cx, cx.wiring.service, Request::new(cx, name), payload);
@@ -140,7 +143,15 @@ impl Client {
     /// Retries the current step's request, or continues without a response.
     pub(super) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
         let Some(mut request) = self.program.request().copied() else { return };
+        // A holder that locks again must not undo the lock that it already has.
+        let is_acquiring = request.name.kind == RequestKind::Acquire && !self.lease.is_held(cx);
+        if is_acquiring {
+            self.acquisition.record_timeout(cx, &mut request);
+        }
         if request.take_retry(cx) {
+            if is_acquiring {
+                self.acquisition.release_unanswered(cx, &request);
+            }
             return self.resend(cx, request, None);
         }
         match request.name.kind {

@@ -1,5 +1,6 @@
 //! Starting each kind of step and building its requests.
 
+use crate::client::acquisition::roll_back;
 use crate::client::context::Context;
 use crate::client::request::Request;
 use crate::client::{Client, Else, OpKind, TokenChoice, WriteElse, WriteOp};
@@ -77,16 +78,25 @@ impl Client {
                 let name = self.program.next_message_name(cx, RequestKind::FenceOut);
                 self.fence_out(cx, Request::new(cx, name), client, from);
             }
-            OpKind::Release if self.lease.grant().is_none() => self.program.complete_step(cx),
-            OpKind::Release => {
-                self.renewal.stop_at(cx, RenewsUntil::Release);
-                self.lease.end_belief(cx, BeliefEnd::Released);
-                self.send_request(cx, RequestKind::Release);
-            }
+            OpKind::Release => self.release(cx),
             OpKind::Exit => self.exit(cx, ExitCause::Step),
             OpKind::RepeatStart { slot } => self.program.start_repeat(cx, slot),
             OpKind::AwaitIteration { slot, after } => self.program.await_iteration(cx, slot, after),
         }
+    }
+
+    /// Releases the client's grant, and any lock that an unanswered request may have created.
+    fn release(&mut self, cx: &mut Context<'_>) {
+        if let Some(attempt) = self.acquisition.take_unanswered() {
+            let name = self.program.next_message_name(cx, RequestKind::Release);
+            roll_back(cx, name, attempt);
+        }
+        if self.lease.grant().is_none() {
+            return self.program.complete_step(cx);
+        }
+        self.renewal.stop_at(cx, RenewsUntil::Release);
+        self.lease.end_belief(cx, BeliefEnd::Released);
+        self.send_request(cx, RequestKind::Release);
     }
 
     /// Takes the `else` branch of a write whose value cannot be computed because its read failed.
@@ -173,6 +183,7 @@ impl Client {
                 ttl: cx.lease().ttl,
                 watch: cx.watches_lock(),
                 waits: matches!(op, OpKind::Acquire { .. }),
+                adopts: self.acquisition.adopts(cx),
                 wall: cx.now.wall,
             },
             (RequestKind::Token, _) => Payload::GetLatestToken,

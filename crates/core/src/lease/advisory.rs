@@ -2,7 +2,7 @@
 //! connection.
 
 use crate::id::{FencingToken, GrantId, IdentityId, ProcessId};
-use crate::kernel::{Effect, Readings, Thread, Wake, When};
+use crate::kernel::{Effect, Label, Readings, Thread, Wake, When};
 use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::{
@@ -10,7 +10,7 @@ use crate::lease::{
     Requester, Settings, Vocabulary, notify_client,
 };
 use crate::protocol::{
-    DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, RequestKind, Ttl,
+    DenialReason, ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, RequestKind, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
 use crate::time::LocalTime;
@@ -87,12 +87,32 @@ const IDLE_TIMER: u8 = 0;
 struct AdvisoryLock {
     holder: Option<Holder>,
     queue: Vec<Waiter>,
+    /// The abandoned requests of each client.
+    abandoned: Vec<Abandoned>,
     next_token: FencingToken,
     latest_token: Option<FencingToken>,
 }
 
+/// The requests that a client has given up on. A connection delivers in order, so a slow request
+/// cannot outlive a later unlock or the end of its connection.
+#[derive(Clone, Copy, Debug, Default)]
+struct Abandoned {
+    /// The number of closed connections. Each incarnation of a client has one connection.
+    connection_count: u16,
+    /// The last attempt that was rolled back.
+    attempt: Option<Label>,
+}
+
+impl Abandoned {
+    fn contains(self, identity: IdentityId, request: Label) -> bool {
+        identity.incarnation < self.connection_count
+            || self.attempt.is_some_and(|last| MessageName::is_attempt_up_to(request, last))
+    }
+}
+
 #[derive(Clone, Copy, Debug)]
 struct Holder {
+    request: Label,
     client: ProcessId,
     identity: IdentityId,
     grant: GrantId,
@@ -116,6 +136,7 @@ impl Machine for AdvisoryLock {
         Features {
             has_tokens: settings.is_set_to("sequence", "yes"),
             has_events: true,
+            tracks_requests: true,
             ..Features::default()
         }
     }
@@ -123,6 +144,8 @@ impl Machine for AdvisoryLock {
     fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
         self.holder = None;
         self.queue.clear();
+        self.abandoned.clear();
+        self.abandoned.resize(node.settings.first_node.index(), Abandoned::default());
         self.next_token = node.settings.first_token;
         self.latest_token = None;
     }
@@ -201,12 +224,14 @@ impl AdvisoryLock {
         let client = requester.client;
         let own = self.holder.as_mut().filter(|holder| holder.client == client);
         match payload {
-            Payload::Acquire { identity, watch, waits, .. } => {
+            Payload::Acquire { identity, .. }
+                if self.abandoned[client.index()].contains(identity, requester.label) => {}
+            Payload::Acquire { identity, watch, waits, adopts, .. } => {
                 // A connection runs one statement at a time, so a new request cancels the old one.
                 dequeue(&mut self.queue, client, out);
                 // A restarted client has a new connection, which does not hold the lock.
                 if let Some(holder) = own.filter(|holder| holder.identity == identity) {
-                    holder.hold_count += 1;
+                    holder.hold_count += u32::from(!adopts);
                     requester.respond(
                         Payload::Granted { grant: holder.grant, token: holder.token },
                         out,
@@ -252,7 +277,10 @@ impl AdvisoryLock {
             Payload::GetLatestToken => {
                 requester.respond(Payload::LatestToken { token: self.latest_token }, out);
             }
+            Payload::Rollback { attempt } => self.roll_back(node, client, attempt, out),
             Payload::Disconnected => {
+                self.abandoned[client.index()].connection_count =
+                    MessageName::from_label(requester.label).n;
                 dequeue(&mut self.queue, client, out);
                 if own.is_some() {
                     self.end_grant(GrantEnd::Disconnected, out);
@@ -260,6 +288,18 @@ impl AdvisoryLock {
                 }
             }
             _ => {}
+        }
+    }
+
+    /// Undoes `attempt` and the earlier attempts of that request, even if they have yet to arrive.
+    fn roll_back(&mut self, node: &Node<'_>, client: ProcessId, attempt: Label, out: &mut Effects) {
+        self.abandoned[client.index()].attempt = Some(attempt);
+        let is_match = |request| MessageName::is_attempt_up_to(request, attempt);
+        if self.queue.iter().any(|waiter| is_match(waiter.requester.label)) {
+            dequeue(&mut self.queue, client, out);
+        } else if self.holder.is_some_and(|holder| is_match(holder.request)) {
+            self.end_grant(GrantEnd::Release, out);
+            self.grant_next_waiter(node, out);
         }
     }
 
@@ -275,7 +315,7 @@ impl AdvisoryLock {
         let (grant, client) = (node.next_grant(), requester.client);
         let active_at = node.now.monotonic;
         self.holder =
-            Some(Holder { client, identity, grant, token, hold_count: 1, active_at, watch });
+            Some(Holder { request: requester.label, client, identity, grant, token, hold_count: 1, active_at, watch });
         out.push(Effect::Note(Note::Granted { grant, client, token }));
         requester.respond(Payload::Granted { grant, token }, out);
         self.check_idle_timeout(node, out);

@@ -73,6 +73,7 @@ impl Machine for CasStore {
             recognizes_holder: true,
             renewal_modes: &[RenewAs::Grant, RenewAs::Owner],
             release_checks: &ReleaseChecks::ALL,
+            tracks_requests: true,
             ..Features::default()
         }
     }
@@ -142,6 +143,11 @@ impl CasStore {
                     return;
                 }
                 requester.respond(Payload::Released { grant }, out);
+            }
+            Payload::Rollback { attempt } => {
+                if self.row.is_some_and(|row| MessageName::is_attempt_up_to(row.version, attempt)) {
+                    self.free_lock(requester.label, GrantEnd::Release, out);
+                }
             }
             Payload::Check { identity, .. } => {
                 let holds = self.holder().is_some_and(|holder| holder.identity == identity);

@@ -16,6 +16,8 @@ pub(crate) struct Features {
     pub(crate) has_fixed_first_token: bool,
     /// Whether a lock request from the identity that holds the lock is treated differently.
     pub(crate) recognizes_holder: bool,
+    /// Whether a client can release or adopt the lock that an unanswered request created.
+    pub(crate) tracks_requests: bool,
     /// Whether the server can notify a holder of a lost lock.
     pub(crate) has_events: bool,
     /// The kinds of renewal that a client can choose from. Empty if there is no choice.

@@ -6,14 +6,15 @@
 use std::fmt;
 
 use crate::id::{FencingToken, GrantId, IdentityId, ProcessId};
-use crate::kernel::{Effect, Readings, Wake};
+use crate::kernel::{Effect, Label, Readings, Wake};
 use crate::lease::promises::{Credentials, TokenReset};
 use crate::lease::{
     Effects, FaultEffect, Features, Machine, Node, Requester, ServiceFault, Settings, note_until,
     notify_client,
 };
 use crate::protocol::{
-    ClockKind, DenialReason, GrantEnd, Note, Payload, ReleaseChecks, RenewAs, RequestKind, Ttl,
+    ClockKind, DenialReason, GrantEnd, MessageName, Note, Payload, ReleaseChecks, RenewAs,
+    RequestKind, Ttl,
 };
 use crate::time::LocalTime;
 
@@ -135,6 +136,8 @@ pub(super) struct Lease {
     grant: GrantId,
     identity: IdentityId,
     client: ProcessId,
+    /// The request that created the lease. Real clients put a random value in the record.
+    request: Label,
     ttl: Ttl,
     /// The expiry time on [`Rules::clock`], or `None` if the lease never expires.
     pub(super) expires: Option<LocalTime>,
@@ -154,6 +157,7 @@ impl Lease {
             grant,
             identity,
             client: requester.client,
+            request: requester.label,
             ttl,
             expires,
             hold_count: 1,
@@ -211,6 +215,7 @@ impl Machine for Record {
             has_events: rules.has_events,
             renewal_modes: &RenewAs::ALL,
             release_checks: &ReleaseChecks::ALL,
+            tracks_requests: true,
             ..Features::default()
         }
     }
@@ -293,6 +298,12 @@ impl Record {
             .filter(|lease| !lease.has_ended && (outlives_ttl || self.is_unexpired(now, lease)))
     }
 
+    /// Returns the valid lease if `attempt` or an earlier attempt of that request created it.
+    fn lease_created_by(&self, now: Readings, attempt: Label) -> Option<Lease> {
+        let lease = self.live_lease(now).copied();
+        lease.filter(|lease| MessageName::is_attempt_up_to(lease.request, attempt))
+    }
+
     fn is_unexpired(&self, now: Readings, lease: &Lease) -> bool {
         lease.expires.is_none_or(|expires| self.rules.clock.read(now) < expires)
     }
@@ -312,7 +323,11 @@ impl Record {
     ) {
         let now = node.now;
         match payload {
-            Payload::Acquire { identity, ttl, watch, wall, .. } => {
+            Payload::Acquire { identity, ttl, watch, adopts, wall, .. } => {
+                let is_earlier = |lease: Lease| lease.request != requester.label;
+                if adopts && self.lease_created_by(now, requester.label).is_some_and(is_earlier) {
+                    self.end_grant(GrantEnd::Reacquired, out);
+                }
                 let expires = self.expiry(now, ttl, wall);
                 let (kind, watch) = (RequestKind::Acquire, watch && self.rules.has_events);
                 self.acquire(node, Request { requester, kind, identity, ttl, expires, watch }, out);
@@ -342,6 +357,9 @@ impl Record {
                 } else if self.release(now, requester, is_match, checks, out) {
                     requester.respond(Payload::Released { grant }, out);
                 }
+            }
+            Payload::Rollback { attempt } if self.lease_created_by(now, attempt).is_some() => {
+                self.release(now, requester, |_| true, ReleaseChecks::Nothing, out);
             }
             Payload::Check { identity, grant } => {
                 let is_match = |lease: &Lease| match self.rules.identifies_grant {

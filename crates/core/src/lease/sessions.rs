@@ -6,13 +6,13 @@
 use std::fmt;
 
 use crate::id::{FencingToken, GrantId, IdentityId};
-use crate::kernel::{Effect, Readings, Thread, Wake, When};
+use crate::kernel::{Effect, Label, Readings, Thread, Wake, When};
 use crate::lease::promises::{ComparedValue, TokenReset};
 use crate::lease::{
     Effects, FaultEffect, Features, Machine, Node, Requester, ServiceFault, Settings, note_until,
     notify_client,
 };
-use crate::protocol::{DenialReason, GrantEnd, Note, Payload, RequestKind, Ttl};
+use crate::protocol::{DenialReason, GrantEnd, MessageName, Note, Payload, RequestKind, Ttl};
 use crate::time::{Duration, LocalTime};
 
 pub(super) const LEADER_CHANGE: ServiceFault = ServiceFault {
@@ -217,6 +217,7 @@ impl Machine for Sessions {
             recognizes_holder: true,
             has_events: true,
             capped_setting: Some(("lock_delay", rules.lock_delay)),
+            tracks_requests: true,
             ..Features::default()
         }
     }
@@ -390,6 +391,7 @@ impl Sessions {
                     self.close(node, index, GrantEnd::Release, out);
                 }
             }
+            Payload::Rollback { attempt } => self.roll_back(node, attempt, out),
             Payload::Release { grant, .. } => {
                 if let Some(index) = self.session_of(grant) {
                     let session = &mut self.sessions[index];
@@ -427,6 +429,15 @@ impl Sessions {
             for (owner, has_rejoined) in &mut self.members {
                 *has_rejoined |= *owner == identity;
             }
+        }
+    }
+
+    /// Closes the session that `attempt` or an earlier attempt of that request opened.
+    fn roll_back(&mut self, node: &Node<'_>, attempt: Label, out: &mut Effects) {
+        let is_match =
+            |session: &Session| MessageName::is_attempt_up_to(session.requester.label, attempt);
+        if let Some(index) = self.sessions.iter().position(is_match) {
+            self.close(node, index, GrantEnd::Release, out);
         }
     }
 

@@ -215,6 +215,10 @@ lease_settings! {
         /// The condition for a release: `none`, a matching `owner`, or a matching `grant`
         release_checks => release_checks: ReleaseChecks = ReleaseChecks::Owner,
             Kind::Keyword(ReleaseChecks::keywords);
+        /// The handling of a lock request that timed out and may have been granted: `ignore` it,
+        /// `release` the lock, or retry and `adopt` the lock
+        unknown_acquire => unknown_acquire: UnknownAcquire = UnknownAcquire::Ignore,
+            Kind::Keyword(UnknownAcquire::keywords);
     }
 
     /// The way renewals are sent.
@@ -334,6 +338,16 @@ keyword_enums! {
         Record = "record",
         /// The candidate's own TTL.
         Own = "own",
+    }
+
+    /// A client's handling of a lock request that timed out and may have been granted.
+    pub enum UnknownAcquire {
+        /// Treats the request as denied.
+        Ignore = "ignore",
+        /// Releases the lock if the request created it.
+        Release = "release",
+        /// Retries at least once, and takes over the lock if an earlier attempt created it.
+        Adopt = "adopt",
     }
 
     /// The condition for a release.

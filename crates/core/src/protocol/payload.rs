@@ -20,6 +20,8 @@ pub enum Payload {
         watch: bool,
         /// Whether the service may queue the request.
         waits: bool,
+        /// Whether to take over a lock that an earlier attempt of this request created.
+        adopts: bool,
         /// The client's wall clock when it sent the request.
         wall: LocalTime,
     },
@@ -192,7 +194,7 @@ pub enum Payload {
         /// The grant, once a majority has accepted the lock request.
         grant: Option<GrantId>,
     },
-    /// Tells independent nodes to undo a failed lock request.
+    /// Undoes a lock request that failed or timed out. Has no response.
     Rollback {
         /// The label of the failed request.
         attempt: Label,
@@ -463,6 +465,12 @@ impl MessageName {
             attempt: (label.0 >> 8) as u16,
             reply: label.0 & 1 == 1,
         }
+    }
+
+    /// Returns whether `label` names the attempt `last`, or an earlier attempt of the same request.
+    pub(crate) fn is_attempt_up_to(label: Label, last: Label) -> bool {
+        let (name, last) = (Self::from_label(label), Self::from_label(last));
+        name.attempt <= last.attempt && Self { attempt: last.attempt, ..name } == last
     }
 
     /// Returns the name of the response to this request.

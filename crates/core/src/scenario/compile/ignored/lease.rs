@@ -107,6 +107,7 @@ impl LeaseUsage<'_> {
     fn is_supported(&self, key: &str) -> bool {
         let Self { lease, features, .. } = self;
         match key {
+            "unknown_acquire" => features.tracks_requests,
             "judges_by" => features.has_client_side_expiry,
             "renew_as" => features.renewal_modes.contains(&lease.renewal.mode),
             "release_checks" => features.release_checks.contains(&lease.ownership.release_checks),
