@@ -12,7 +12,8 @@ use crate::output::Output;
 use crate::progress::Progress;
 use crate::{Error, Result, availability};
 use leaseline::availability::{Availability, Design, Metric};
-use leaseline::explore::{Budget, Clocks, Explorer, Phase};
+use leaseline::explore::{Budget, Clocks, Explorer, Phase, RemedyKind};
+use leaseline::property::Verdict;
 use leaseline::scenario::{Keyword as _, parse_duration};
 use leaseline::time::Duration;
 use leaseline::trace::describe;
@@ -76,8 +77,10 @@ struct AssumptionJson {
 #[derive(Serialize)]
 struct RemedyJson {
     id: &'static str,
+    kind: &'static str,
     answer: Answer,
     sentence: String,
+    availability: String,
     patch: Value,
 }
 
@@ -90,10 +93,12 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
         resets_tokens: arguments.token_resets,
         clocks: arguments.bad_clocks.then_some(Clocks::BAD),
         budget: if arguments.thorough { Budget::THOROUGH } else { Budget::QUICK },
+        safeguards: false,
         ..Options::default()
     };
     let mut output = Output::default();
-    output.warn(input.name, &input.run(scenario)?.warnings);
+    let run = input.run(scenario)?;
+    output.warn(input.name, &run.warnings);
     let design = Design::of(scenario).map_err(|errors| input.invalid(&errors))?;
     if let Some(metric) = arguments.why.as_deref().and_then(Metric::from_keyword) {
         let figure = design.figure(metric);
@@ -108,7 +113,8 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
         return Ok(Output { stderr: output.stderr, ..Output::json(example) });
     }
     let conclusion = finish_phase(&mut explorer, Phase::Search);
-    let needs_remedies = conclusion.answer != Answer::Protected;
+    let needs_remedies =
+        conclusion.answer != Answer::Protected || run.report.verdict == Verdict::Degraded;
     if arguments.json {
         let last_phase = if needs_remedies { Phase::Remedies } else { Phase::Assumptions };
         let json = to_json(scenario, &finish_phase(&mut explorer, last_phase), &design.measure());
@@ -174,8 +180,10 @@ fn counterexample<'a>(conclusion: &'a Conclusion, id: &str) -> Result<&'a Scenar
 fn to_json(scenario: &Scenario, conclusion: &Conclusion, figures: &Availability) -> ConclusionJson {
     let remedies = conclusion.remedies.iter().map(|remedy| RemedyJson {
         id: remedy.id,
+        kind: remedy.kind.keyword(),
         answer: remedy.answer,
         sentence: format!("{}. {}", remedy.title, describe::plain(&remedy.sentence)),
+        availability: describe::plain(&remedy.availability),
         patch: remedy.patch(scenario),
     });
     let assumes = conclusion.assumes.iter().map(|assumed| AssumptionJson {
@@ -216,14 +224,21 @@ fn answer_text(conclusion: &Conclusion, figures: &Availability) -> String {
 }
 
 fn remedies_text(conclusion: &Conclusion) -> String {
-    let remedies = &conclusion.remedies;
     let mut text = String::new();
-    if !remedies.is_empty() {
-        let _ = writeln!(text, "\nWhat would prevent it?");
-    }
-    for remedy in remedies {
-        let _ = writeln!(text, "  {:<9}  {}", remedy.answer.title(), remedy.title);
-        let _ = writeln!(text, "  {:<9}  {}", "", remedy.sentence);
+    let mut has_outage = false;
+    for remedies in conclusion.remedies.chunk_by(|left, right| left.kind == right.kind) {
+        let heading = match remedies[0].kind {
+            RemedyKind::Availability => "What would prevent the outage?",
+            _ if has_outage => "What would protect the data?",
+            _ => "What would prevent it?",
+        };
+        has_outage |= remedies[0].kind == RemedyKind::Availability;
+        let _ = writeln!(text, "\n{heading}");
+        for remedy in remedies {
+            let _ = writeln!(text, "  {:<9}  {}", remedy.answer.title(), remedy.title);
+            let _ = writeln!(text, "  {:<9}  {}", "", remedy.sentence);
+            let _ = writeln!(text, "  {:<9}  {}", "", remedy.availability);
+        }
     }
     if conclusion.counterexample.is_some() {
         let _ = writeln!(text, "\nUse --json to get the closest harmful schedule as a scenario.");

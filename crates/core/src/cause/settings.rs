@@ -35,6 +35,11 @@ pub(super) fn suspects(
     for client in run.plan.run_info.clients() {
         match finding.duration {
             _ if !has_held_lock(&client) => {}
+            _ if finding.id == FindingId::NeedlessStepDown => {
+                if finding.clients.contains(client) {
+                    suspects.add_step_down_settings(client);
+                }
+            }
             Some(wait) => suspects.add_blocking_settings(client, finding, wait),
             None => suspects.add_lease_loss_settings(client, is_fault_free),
         }
@@ -121,14 +126,7 @@ impl Suspects<'_> {
                 self.add_lease_setting(client, "renew_every", third_of_ttl, &predicate);
             }
         }
-        if lease.renewal.sender == RenewedBy::Worker {
-            self.add_lease_setting(
-                client,
-                "renewed_by",
-                RenewedBy::Thread,
-                "renewed only between steps",
-            );
-        }
+        self.add_worker_renewal(client);
         if loss.detection == LossDetection::Never {
             let default_detection = self.scenario.service.default_client(lease.ttl).loss.detection;
             let safer_value = default_detection.max(LossDetection::Reply);
@@ -230,6 +228,46 @@ impl Suspects<'_> {
         }
     }
 
+    /// Adds the settings that leave a running holder too little time to renew its lease.
+    fn add_step_down_settings(&mut self, client: ProcessId) {
+        let lease = self.run.plan.clients[client.index()].lease;
+        if let Some(limit) = lease.deadline.limit.or(lease.ttl.duration()) {
+            if let Some(every) = lease.renew_every.filter(|every| every.times(2) > limit) {
+                let predicate = format!("renewed only every {}", duration(every));
+                self.add_lease_setting(client, "renew_every", limit.divided_by(3), &predicate);
+            }
+            if lease.retry.timeout.times(2) > limit {
+                let predicate =
+                    format!("had a request timeout of {}", duration(lease.retry.timeout));
+                self.add_lease_setting(client, "request_timeout", limit.divided_by(3), &predicate);
+            }
+        }
+        if let Some((limit, ttl)) = lease.deadline.limit.zip(lease.ttl.duration())
+            && limit.times(3) < ttl.times(2)
+        {
+            let predicate = format!("had a renewal deadline of only {}", duration(limit));
+            self.add_lease_setting(
+                client,
+                "renew_deadline",
+                ttl.times(9).divided_by(10),
+                &predicate,
+            );
+        }
+        if lease.deadline.on_doubt == OnDoubt::Loss {
+            let predicate = "treated a suspended session as lost";
+            self.add_lease_setting(client, "on_doubt", OnDoubt::Ignore, predicate);
+        }
+        self.add_worker_renewal(client);
+        self.add_early_deadline(client);
+    }
+
+    fn add_worker_renewal(&mut self, client: ProcessId) {
+        if self.run.plan.clients[client.index()].lease.renewal.sender == RenewedBy::Worker {
+            let predicate = "renewed only between steps";
+            self.add_lease_setting(client, "renewed_by", RenewedBy::Thread, predicate);
+        }
+    }
+
     /// Adds the settings that keep an unused lease alive.
     fn add_blocking_settings(&mut self, client: ProcessId, finding: &RawFinding, wait: Duration) {
         let lease = self.run.plan.clients[client.index()].lease;
@@ -254,6 +292,11 @@ impl Suspects<'_> {
                 "kept renewing on another thread",
             );
         }
+        self.add_early_deadline(client);
+    }
+
+    fn add_early_deadline(&mut self, client: ProcessId) {
+        let lease = self.run.plan.clients[client.index()].lease;
         if lease.deadline.counted_from == CountedFrom::FirstRequest {
             let predicate = "counted its deadline from its first attempt";
             self.add_lease_setting(client, "counted_from", CountedFrom::Request, predicate);

@@ -127,7 +127,7 @@ impl Explorer {
     }
 
     fn next_phase(&mut self) {
-        let Options { moves, remedies, budget, .. } = self.options;
+        let Options { moves, remedies, safeguards, budget, .. } = self.options;
         let search = &mut self.search;
         let wants_pairs = moves > 1 && search.stats.depth == 1 && search.stats.harmful == 0;
         match self.phase {
@@ -147,11 +147,12 @@ impl Explorer {
                 self.phase = Phase::Assumptions;
             }
             Phase::Assumptions => {
-                self.trials = match search.answer() {
-                    _ if !remedies => Vec::new(),
-                    Answer::Protected => search.safeguard_trials(budget),
-                    _ => search.remedy_trials(&self.options),
-                };
+                if remedies {
+                    self.trials = search.remedy_trials(&self.options);
+                    if safeguards && search.answer() == Answer::Protected {
+                        self.trials.extend(search.safeguard_trials(budget));
+                    }
+                }
                 self.phase = Phase::Remedies;
             }
             Phase::Remedies | Phase::Done => self.phase = Phase::Done,

@@ -40,5 +40,5 @@ pub use coverage::{Coverage, format_count};
 pub use driver::{Explorer, Phase, Task};
 pub use map::{Cell, MapTarget, safety_map};
 pub use options::{Bounds, Budget, Clocks, Options};
-pub use remedy::{READ_FIRST_ID, Remedy};
+pub use remedy::{READ_FIRST_ID, Remedy, RemedyKind};
 pub(crate) use staging::without_faults;

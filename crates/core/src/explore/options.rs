@@ -22,6 +22,8 @@ pub struct Options {
     /// Whether to evaluate remedies for a harmful or blocked design, and the safeguards of a
     /// protected design. On by default.
     pub remedies: bool,
+    /// Whether the remedies of a protected design include the safeguards that it depends on.
+    pub safeguards: bool,
     /// The limit on the work done.
     pub budget: Budget,
 }
@@ -71,6 +73,7 @@ impl Default for Options {
             resets_tokens: false,
             clocks: None,
             remedies: true,
+            safeguards: true,
             budget: Budget::QUICK,
         }
     }

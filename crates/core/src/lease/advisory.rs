@@ -314,8 +314,16 @@ impl AdvisoryLock {
         self.next_token = FencingToken(self.next_token.0.saturating_add(1));
         let (grant, client) = (node.next_grant(), requester.client);
         let active_at = node.now.monotonic;
-        self.holder =
-            Some(Holder { request: requester.label, client, identity, grant, token, hold_count: 1, active_at, watch });
+        self.holder = Some(Holder {
+            request: requester.label,
+            client,
+            identity,
+            grant,
+            token,
+            hold_count: 1,
+            active_at,
+            watch,
+        });
         out.push(Effect::Note(Note::Granted { grant, client, token }));
         requester.respond(Payload::Granted { grant, token }, out);
         self.check_idle_timeout(node, out);

@@ -15,7 +15,7 @@ use crate::id::{KeyId, ProcessId, RecordId, ResourceId, ValueId};
 use crate::kernel::{self, Observer, Thread};
 use crate::protocol::{ErrorNames, Note, Payload, ReadMode};
 use crate::resource::{Check, Kind, Numeric};
-use crate::time::{Duration, Instant};
+use crate::time::{Duration, Instant, TimeRange};
 
 /// A kernel record with Leaseline's payload and note types.
 pub type Record = kernel::Record<Payload, Note>;
@@ -61,6 +61,17 @@ pub struct RunInfo {
     pub time: describe::TimeFormat,
     /// The group's settings, if the nodes are Raft replicas rather than a lock service.
     pub group: Option<GroupInfo>,
+    /// The timing of each client's lease.
+    pub(crate) leases: Vec<LeaseInfo>,
+    /// The periods in which the scenario's faults keep a client from reaching the lock service.
+    pub(crate) outages: Vec<(ProcessId, TimeRange)>,
+}
+
+/// The timing of one client's lease.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct LeaseInfo {
+    pub(crate) ttl: Option<Duration>,
+    pub(crate) renew_every: Option<Duration>,
 }
 
 /// The settings of a Raft group.

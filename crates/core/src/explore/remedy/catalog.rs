@@ -1,7 +1,7 @@
 //! The list of design changes.
 
 use crate::explore::remedy::editor::Editor;
-use crate::explore::remedy::{guard, lock, raft};
+use crate::explore::remedy::{guard, lock, outage, raft};
 
 /// Edits a scenario the way its author would and returns a title. If the change does not apply,
 /// the function returns `None` and the caller discards the edited scenario.
@@ -26,6 +26,8 @@ pub(super) enum Role {
     Mitigation,
     /// Frees a lock that would be held forever.
     Progress,
+    /// Ends an outage in the scenario's own run.
+    Availability,
 }
 
 const fn candidate(id: &'static str, role: Role, apply: Edit) -> Candidate {
@@ -59,6 +61,22 @@ pub(super) const LOCK: &[Candidate] = &[
     candidate("check-first", Role::Mitigation, lock::check_before_write),
     candidate("stop-in-time", Role::Mitigation, lock::stop_before_expiry),
     candidate("cancel", Role::Mitigation, lock::cancel_on_loss),
+    candidate("adopt-unknown", Role::Availability, outage::adopt_unknown),
+    candidate("release-unknown", Role::Availability, outage::release_unknown),
+    candidate("leases-end", Role::Availability, lock::add_ttl),
+    candidate("release", Role::Availability, outage::release_when_done),
+    candidate("stop-renewing", Role::Availability, outage::stop_renewing),
+    candidate("tolerate-suspension", Role::Availability, outage::tolerate_suspension),
+    candidate("count-from-request", Role::Availability, outage::count_from_request),
+    candidate("renew-in-background", Role::Availability, outage::renew_in_background),
+    candidate("keep-renewing", Role::Availability, outage::keep_renewing),
+    candidate("shorter-timeout", Role::Availability, outage::shorter_timeout),
+    candidate("longer-deadline", Role::Availability, outage::longer_deadline),
+    candidate("longer-ttl", Role::Availability, outage::longer_ttl),
+    candidate("renew", Role::Availability, outage::renew_more_often),
+    candidate("retry-sooner", Role::Availability, outage::retry_sooner),
+    candidate("longer-timeout", Role::Availability, outage::longer_timeout),
+    candidate("retry", Role::Availability, outage::retry_requests),
 ];
 
 /// Changes to a design with a Raft group.

@@ -69,6 +69,17 @@ impl Planner<'_> {
         proposals.into_iter().map(|(_, proposal)| proposal).collect()
     }
 
+    /// Returns a proposal for each applicable change that may end an outage, in catalog order.
+    pub(super) fn outage_proposals(&self) -> Vec<Proposal> {
+        let changes = self.changes(&[Role::Availability]).into_iter();
+        let proposal = |change: Change| {
+            let (scenario, titles) = self.apply(&[change].into());
+            let title = titles.into_values().next()?;
+            Some(Proposal { id: self.catalog()[change.candidate].id, title, scenario })
+        };
+        changes.filter(|change| change.resource == 0).filter_map(proposal).collect()
+    }
+
     /// Returns the catalog index of the least desirable change. Repairs to the existing design do
     /// not count, so they come before new guards.
     fn rank(&self, changes: &Changes) -> usize {

@@ -25,15 +25,28 @@ pub(super) fn add_ttl(editor: &mut Editor<'_>) -> Option<String> {
     if editor.ttl.is_some() || !uses_lock(editor.scenario) {
         return None;
     }
-    let Ttl::After(ttl) = editor.scenario.service.system.ttl else { return None };
+    if let Ttl::After(ttl) = editor.scenario.service.system.ttl {
+        editor.scenario.set_ttl(Ttl::After(ttl));
+        return Some(format!("Leases expire after {}", describe::duration(ttl)));
+    }
+    // The clients of a lock that normally has no TTL must learn to renew it.
+    let (name, ttl) = (editor.vocabulary().ttl?, Duration::from_seconds(30));
     editor.scenario.set_ttl(Ttl::After(ttl));
-    Some(format!("Leases expire after {}", describe::duration(ttl)))
+    editor.ttl = Some(ttl);
+    let renewal = renew(editor).map(|title| format!(". {title}")).unwrap_or_default();
+    Some(format!("Set the {name} to {}{renewal}", describe::duration(ttl)))
 }
 
 pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     let (name, old) = (editor.vocabulary().ttl?, editor.ttl?);
     let longer: Vec<_> = allowed_ttls(&editor.scenario.service).filter(|ttl| *ttl > old).collect();
     let ttl = *longer.iter().find(|ttl| **ttl >= old.times(4)).or(longer.last())?;
+    set_ttl(editor, ttl);
+    Some(format!("Longer {name}: {}", describe::duration(ttl)))
+}
+
+/// Changes the TTL without turning off any client's renewals.
+pub(super) fn set_ttl(editor: &mut Editor<'_>, ttl: Duration) {
     editor.scenario.set_ttl(Ttl::After(ttl));
     // Some client libraries renew automatically only with their default TTL.
     if editor.scenario.service.default_client(Ttl::After(ttl)).renew_every.is_none() {
@@ -43,11 +56,10 @@ pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
             }
         }
     }
-    Some(format!("Longer {name}: {}", describe::duration(ttl)))
 }
 
 /// Makes every holder release the lock. Returns a title suffix, which is empty if nothing changed.
-fn add_releases(editor: &mut Editor<'_>) -> &'static str {
+pub(super) fn add_releases(editor: &mut Editor<'_>) -> &'static str {
     let mut changed = false;
     for client in holders(editor.scenario) {
         if !any_step(&client.steps, &|step| step.action == Action::Release) {

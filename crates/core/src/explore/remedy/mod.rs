@@ -5,35 +5,58 @@ mod combine;
 mod editor;
 mod guard;
 mod lock;
+mod outage;
 mod patch;
 mod raft;
 mod safeguard;
+mod trade_off;
+
+use std::sync::Arc;
 
 use crate::explore::search::{Baseline, Search};
 use crate::explore::{Answer, Bounds, Budget, Conclusion, Options, Task};
 use crate::guarantee::durability_caveat;
 use crate::scenario::{Scenario, compile};
+use crate::setting::keyword_enums;
 use crate::time::Duration;
 use crate::trace::describe;
 use catalog::Role;
 use combine::{Planner, Proposal, is_covered};
+use outage::Outage;
+use trade_off::OriginalDesign;
 
 /// The [`Remedy::id`] of the change that makes clients read before they write.
 pub const READ_FIRST_ID: &str = "reads";
 
-/// A design change and its effect. For a protected design, the change removes a safeguard.
+keyword_enums! {
+    /// The purpose of a design change.
+    pub enum RemedyKind {
+        /// Ends or shortens an outage in the scenario's own run.
+        Availability = "availability",
+        /// Protects the data, or unblocks a client.
+        Safety = "safety",
+        /// Removes a safeguard from a protected design, to show that the safeguard is needed.
+        Safeguard = "safeguard",
+    }
+}
+
+/// A design change and its effect on both answers.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Remedy {
     /// A stable identifier, such as `token`. A combination has the identifier of its main change.
     pub id: &'static str,
+    /// The purpose of the change.
+    pub kind: RemedyKind,
     /// A short description, such as "Storage checks the token".
     pub title: String,
     /// The changed scenario.
     pub scenario: Scenario,
     /// The answer for the changed scenario.
     pub answer: Answer,
-    /// The effect of the change, in one or two sentences.
+    /// The effect on the safety of the data, in one or two sentences.
     pub sentence: String,
+    /// The effect on availability, in whole sentences. Empty for a safeguard.
+    pub availability: String,
 }
 
 impl Remedy {
@@ -44,7 +67,12 @@ impl Remedy {
 
     /// Returns a sort key that puts the most effective remedy first.
     pub(super) fn rank(&self) -> impl Ord + use<> {
-        (self.answer != Answer::Protected, self.id == READ_FIRST_ID, self.answer == Answer::Unsafe)
+        (
+            self.kind,
+            self.answer != Answer::Protected,
+            self.id == READ_FIRST_ID,
+            self.answer == Answer::Unsafe,
+        )
     }
 }
 
@@ -54,6 +82,10 @@ pub(super) struct Trial {
     id: &'static str,
     title: String,
     purpose: Purpose,
+    /// The effect on the outage in the scenario's own run, if the change helps.
+    improvement: Option<String>,
+    /// The design to compare availability with, or `None` for a safeguard.
+    original: Option<Arc<OriginalDesign>>,
     search: Search,
     is_done: bool,
     /// The result, once the trial is done and if it is worth reporting.
@@ -64,6 +96,8 @@ pub(super) struct Trial {
 enum Purpose {
     /// Prevent harm. `min_harmful_pause` is the shortest harmful pause before the change.
     Prevent { min_harmful_pause: Option<Duration> },
+    /// End an outage. `old_answer` is the answer before the change.
+    Recover { old_answer: Answer },
     /// Let a blocked client make progress.
     Unblock,
     /// Show that a safeguard is needed. `condition` opens the resulting sentence.
@@ -71,7 +105,7 @@ enum Purpose {
 }
 
 impl Search {
-    /// Returns a trial for each remedy that applies to a design that is not protected.
+    /// Returns a trial for each remedy for an outage or for unprotected data.
     pub(super) fn remedy_trials(&self, options: &Options) -> Vec<Trial> {
         let (scenario, ttl) = (&self.original().scenario, self.original().plan.ttl);
         let (answer, is_blocked) = (self.answer(), self.is_blocked_without_faults());
@@ -79,7 +113,7 @@ impl Search {
         if self.blocked.is_some() {
             roles.push(Role::Progress);
         }
-        if answer != Answer::Blocked || is_blocked {
+        if answer != Answer::Protected && (answer != Answer::Blocked || is_blocked) {
             roles.extend([Role::Guard, Role::Support, Role::Mitigation]);
         }
         let purpose = match answer {
@@ -88,7 +122,9 @@ impl Search {
         };
         let warning_count = |scenario: &Scenario| Some(compile(scenario).ok()?.warnings.len());
         let old_warning_count = warning_count(scenario);
-        let trial = |proposal: Proposal| {
+        let original = OriginalDesign::new(scenario).map(Arc::new);
+        let outage = Outage::of(scenario).filter(|outage| !outage.is_empty());
+        let trial = |proposal: Proposal, purpose| {
             // A new warning means that the lock service ignores part of the change.
             if warning_count(&proposal.scenario) > old_warning_count {
                 return None;
@@ -97,10 +133,27 @@ impl Search {
             let max_duration =
                 options.bounds(&proposal.scenario).ok()?.max_duration.max(self.bounds.max_duration);
             Trial::new(proposal, purpose, Bounds { max_duration, ..self.bounds }, options.budget)
-                .filter(|trial| answer != Answer::Blocked || trial.search.blocked.is_none())
+                .map(|trial| Trial { original: original.clone(), ..trial })
         };
         let planner = Planner { scenario, resources: self.resources_by_urgency(), ttl, is_blocked };
-        planner.proposals(&roles).into_iter().filter_map(trial).collect()
+        let mut trials: Vec<Trial> = Vec::new();
+        if let Some(outage) = outage {
+            trials.extend(planner.outage_proposals().into_iter().filter_map(|proposal| {
+                let improvement = Some(outage.improvement(&proposal.scenario)?);
+                Some(Trial {
+                    improvement,
+                    ..trial(proposal, Purpose::Recover { old_answer: answer })?
+                })
+            }));
+        }
+        for proposal in planner.proposals(&roles) {
+            if trials.iter().all(|other| other.id != proposal.id) {
+                let is_useful =
+                    |trial: &Trial| answer != Answer::Blocked || trial.search.blocked.is_none();
+                trials.extend(trial(proposal, purpose).filter(is_useful));
+            }
+        }
+        trials
     }
 
     /// Returns a trial for each safeguard that a protected design may depend on.
@@ -165,7 +218,16 @@ impl Trial {
         // The search only cross-checks a design that the analysis covers.
         let budget = if is_covered(&scenario) { budget.divided_by(10) } else { budget };
         let search = Search::new(&scenario, bounds, budget).ok()?.until_first_harm();
-        Some(Self { id, title, purpose, search, is_done: false, result: None })
+        Some(Self {
+            id,
+            title,
+            purpose,
+            improvement: None,
+            original: None,
+            search,
+            is_done: false,
+            result: None,
+        })
     }
 
     /// Returns the trial's result, or `None` if the change only keeps a client from writing, or if
@@ -180,6 +242,14 @@ impl Trial {
             Purpose::Prevent { min_harmful_pause } => {
                 self.describe_effect(conclusion, min_harmful_pause)
             }
+            Purpose::Recover { old_answer } => match answer {
+                Answer::Protected if old_answer == answer => "The data stays protected.".to_owned(),
+                Answer::Lucky if old_answer == answer => {
+                    "The data is still not protected.".to_owned()
+                }
+                Answer::Lucky => format!("Puts the data at risk: {}", conclusion.sentence),
+                _ => self.describe_effect(conclusion, None),
+            },
             Purpose::Unblock => {
                 format!(
                     "Every client can make progress. {}",
@@ -194,7 +264,24 @@ impl Trial {
             },
         };
         let scenario = self.search.original().scenario.clone();
-        Some(Remedy { id: self.id, title: self.title.clone(), scenario, answer, sentence })
+        let kind = match self.purpose {
+            Purpose::Recover { .. } => RemedyKind::Availability,
+            Purpose::Prevent { .. } | Purpose::Unblock => RemedyKind::Safety,
+            Purpose::Weaken { .. } => RemedyKind::Safeguard,
+        };
+        let change =
+            self.original.as_ref().and_then(|original| original.describe_change(&scenario));
+        let availability =
+            self.improvement.iter().cloned().chain(change).collect::<Vec<_>>().join(" ");
+        Some(Remedy {
+            id: self.id,
+            kind,
+            title: self.title.clone(),
+            scenario,
+            answer,
+            sentence,
+            availability,
+        })
     }
 
     fn describe_effect(&self, conclusion: Conclusion, old_limit: Option<Duration>) -> String {

@@ -5,11 +5,11 @@ use std::cell::OnceCell;
 use crate::id::{GrantId, ProcessId, RecordId};
 use crate::kernel::Thread;
 use crate::property::{ClientSet, Monitors, RawFinding};
-use crate::protocol::{BeliefEnd, Decision, Note, Outcome, Reason};
+use crate::protocol::{BeliefEnd, Decision, Note, Outcome, Payload, Reason, RequestKind};
 use crate::resource::Check;
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::{
-    Belief, ClientNote, Grant, History, Operation, PauseSpan, RegisterOperation,
+    Belief, ClientNote, Grant, History, Message, Operation, PauseSpan, RegisterOperation,
 };
 use crate::trace::{MonitorConfig, PauseInfo, RecordKind, RunInfo, Trace, describe};
 
@@ -285,6 +285,28 @@ impl<'a> Facts<'a> {
         let others = self.run_info.clients().filter(|client| !finding.clients.contains(*client));
         let mut waits = others.flat_map(|client| &self.history.clients[client.index()].waits);
         waits.any(|wait| wait.range.overlaps(range))
+            || self.single_attempts(range).any(|attempt| !finding.clients.contains(attempt.from))
+    }
+
+    /// Returns the requests that `try_acquire` steps sent during `range`.
+    pub(crate) fn single_attempts(
+        &self,
+        range: TimeRange,
+    ) -> impl Iterator<Item = &'a Message> + use<'a> {
+        self.history.messages.iter().filter(move |message| {
+            matches!(message.payload, Payload::Acquire { waits: false, .. })
+                && message.name.kind == RequestKind::Acquire
+                && range.contains(message.sent_at)
+        })
+    }
+
+    /// Returns the grant behind a long wait, if that grant has no expiry and never ended.
+    pub(crate) fn stuck_grant(&self, finding: &RawFinding) -> Option<&'a Grant> {
+        self.history.grants.iter().rfind(|grant| {
+            finding.clients.contains(grant.client)
+                && grant.holds_at(finding.at)
+                && (grant.ended, grant.expires_at, self.config.ttl) == (None, None, None)
+        })
     }
 
     /// Returns a client's notes in `from..=to`.
@@ -391,7 +413,7 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Returns a client's crashes and exits in `from..=to`, each with a verb phrase.
+    /// Returns a client's crashes, exits and completions in `from..=to`, each with a verb phrase.
     pub(crate) fn terminations(
         &self,
         client: ProcessId,
@@ -404,10 +426,16 @@ impl<'a> Facts<'a> {
             .filter(move |outage| from <= outage.range.from && outage.range.from <= to);
         let crashes =
             crashes.map(|outage| (outage.start_record, outage.range.from, "crashed".to_owned()));
-        crashes.chain(self.notes_between(client, from, to).filter_map(|entry| match entry.note {
-            Note::Exited { reason } => Some((entry.record, entry.at, describe::exited(reason))),
-            _ => None,
-        }))
+        let has_no_ttl = self.config.ttl.is_none();
+        crashes.chain(self.notes_between(client, from, to).filter_map(
+            move |entry| match entry.note {
+                Note::Exited { reason } => Some((entry.record, entry.at, describe::exited(reason))),
+                Note::ProgramEnded if has_no_ttl => {
+                    Some((entry.record, entry.at, "finished".to_owned()))
+                }
+                _ => None,
+            },
+        ))
     }
 
     /// Describes how a finding's client last terminated, such as "crashed".

@@ -82,11 +82,8 @@ impl FindingFormatter<'_> {
                 self.describe_other(earlier, "write"),
             ),
             (FindingId::Unavailability, _) => self.unavailability(finding),
-            (FindingId::HeldByTheDead, _) => format!(
-                "{names} {} without releasing the lease, and others waited for it {}",
-                facts.last_termination(finding),
-                self.time_range(finding)
-            ),
+            (FindingId::NeedlessStepDown, _) => self.needless_step_down(finding),
+            (FindingId::HeldByTheDead, _) => self.held_by_the_dead(finding),
             (FindingId::HeldByAStuckWorker, _) => format!(
                 "{names}'s worker was paused while {names} held the lease, and others waited for \
                  it {}",
@@ -310,6 +307,39 @@ impl FindingFormatter<'_> {
         }
     }
 
+    fn needless_step_down(&self, finding: &RawFinding) -> String {
+        let facts = &self.facts;
+        let (name, at) = (facts.names(finding.clients), self.at(finding.at));
+        let service = describe::service(facts.run_info);
+        let is_at_client = |record: &_| finding.clients.contains(facts.trace.get(*record).process);
+        match finding.records[1].filter(is_at_client) {
+            Some(_) => format!(
+                "{name} stepped down needlessly{at}: {service} was reachable before the lease \
+                 would have expired"
+            ),
+            None => format!(
+                "{name} lost its lease{at}, although it was running and {service} was reachable"
+            ),
+        }
+    }
+
+    fn held_by_the_dead(&self, finding: &RawFinding) -> String {
+        let (facts, span) = (&self.facts, self.time_range(finding));
+        let (names, termination) = (facts.names(finding.clients), facts.last_termination(finding));
+        // The causal chain gives the reason for an exit.
+        let verb = termination.split(" because ").next().unwrap_or_default();
+        let Some(grant) = facts.stuck_grant(finding) else {
+            return format!(
+                "{names} {verb} without releasing the lease, and others waited for it {span}"
+            );
+        };
+        let was_aware = facts.history.beliefs().any(|belief| belief.grant == grant.id);
+        let omission = if was_aware { "releasing it" } else { "knowing that it was the holder" };
+        format!(
+            "the lock is stuck: {names} {verb} without {omission}, and nobody could work {span}"
+        )
+    }
+
     fn held_without_knowing(&self, finding: &RawFinding) -> String {
         let (names, span) = (self.facts.names(finding.clients), self.time_range(finding));
         let subject = if self.facts.others_waited(finding) { "others " } else { "" };
@@ -324,6 +354,9 @@ impl FindingFormatter<'_> {
         });
         match beliefs.last().and_then(|belief| self.facts.early_step_down(belief)) {
             Some(step_down) => format!("{step_down}, and nobody worked {span}"),
+            None if self.facts.stuck_grant(finding).is_some() => format!(
+                "the lock is stuck: {names} held it without knowing, and nobody could work {span}"
+            ),
             None => format!(
                 "{names} held the lease without knowing it, and {subject}waited for it {span}"
             ),

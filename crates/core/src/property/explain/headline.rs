@@ -49,8 +49,8 @@ fn select_subject<'a>(
 ) -> Subject<'a> {
     use FindingId::{
         ExpiredLate, HeldByAStuckWorker, HeldByTheDead, HeldWithoutKnowing, LateWriteAccepted,
-        LockDelay, Overlap, RightfulWriteRefused, StaleWriteRejected, Unavailability,
-        WriteSwallowed,
+        LockDelay, NeedlessStepDown, Overlap, RightfulWriteRefused, StaleWriteRejected,
+        Unavailability, WriteSwallowed,
     };
     let first = |id: &FindingId| findings.iter().find(|raw| raw.id == *id);
     let finding = |ids: &[FindingId]| ids.iter().find_map(first).map(Subject::Finding);
@@ -82,7 +82,12 @@ fn select_subject<'a>(
                 |write: &&Operation| write.outcome == Outcome::Rejected && write.late;
             let rejected =
                 || facts.history.writes.iter().find(is_late_rejection).map(Subject::Write);
-            finding(&[HeldByTheDead, WriteSwallowed, RightfulWriteRefused])
+            // A step-down explains the wait that follows it.
+            let is_stepped_down = |dead: &RawFinding| {
+                first(&NeedlessStepDown).is_some_and(|step_down| step_down.at <= dead.at)
+            };
+            (first(&HeldByTheDead).filter(|dead| !is_stepped_down(dead)).map(Subject::Finding))
+                .or_else(|| finding(&[WriteSwallowed, RightfulWriteRefused, NeedlessStepDown]))
                 .or_else(rejected)
                 .or_else(|| finding(&[LateWriteAccepted, HeldByAStuckWorker, HeldWithoutKnowing]))
                 .or_else(|| finding(&[Unavailability, ExpiredLate, LockDelay]))

@@ -6,9 +6,12 @@ use crate::id::RecordId;
 use crate::kernel::Thread;
 use crate::property::monitors::interval::{Cursor, Interval, Intervals};
 use crate::property::{ClientSet, FindingId, RawFinding};
-use crate::protocol::Note;
+use crate::protocol::{MessageName, Note, Payload, RequestKind};
 use crate::time::{Duration, Instant};
 use crate::trace::{PauseInfo, Record, RecordKind, RunInfo};
+
+/// The longest acceptable wait for an unused lock that has no TTL.
+const MAX_WAIT_WITHOUT_TTL: Duration = Duration::from_seconds(10);
 
 #[derive(Debug, Default)]
 pub(crate) struct Availability {
@@ -17,6 +20,10 @@ pub(crate) struct Availability {
     stops_worker: Vec<bool>,
     /// The number of pauses in effect for each client's worker.
     pause_counts: Vec<u16>,
+    /// The clients whose lock has no TTL and no renewals, so that only a release can free it.
+    must_release: ClientSet,
+    /// The last time at which the lock was free or had a working holder.
+    last_used_at: Instant,
     cursor: Cursor,
     pub(crate) unavailable: Intervals,
     dead: Intervals,
@@ -28,6 +35,8 @@ clone_in_place!(Availability {
     clients,
     stops_worker,
     pause_counts,
+    must_release,
+    last_used_at,
     cursor,
     unavailable,
     dead,
@@ -40,14 +49,29 @@ pub(crate) struct Clients {
     pub(crate) waiting: ClientSet,
     pub(crate) holding: ClientSet,
     believing: ClientSet,
-    /// Crashed or exited, and so unable to release the lock.
+    /// Crashed, exited or finished, and so unable to release the lock.
     dead: ClientSet,
     paused: ClientSet,
+    /// The clients whose `try_acquire` found the lock held but unused. They count as waiting for as
+    /// long as the lock stays that way.
+    refused: ClientSet,
+}
+
+impl Clients {
+    fn is_held_but_unused(&self) -> bool {
+        let working = self.believing.difference(self.dead.union(self.paused));
+        !self.holding.is_empty() && self.holding.intersection(working).is_empty()
+    }
 }
 
 impl Availability {
     pub(crate) fn reset(&mut self, run_info: &RunInfo) {
-        (self.clients, self.cursor) = Default::default();
+        (self.clients, self.must_release, self.last_used_at, self.cursor) = Default::default();
+        for (client, lease) in run_info.clients().zip(&run_info.leases) {
+            if lease.ttl.or(lease.renew_every).is_none() {
+                self.must_release.insert(client);
+            }
+        }
         let stops_worker =
             |pause: &PauseInfo| pause.slices.is_none() && pause.scope != Thread::Renewer;
         self.stops_worker.clear();
@@ -81,7 +105,18 @@ impl Availability {
                 self.clients.believing.remove(client);
             }
             RecordKind::Restarted => self.update(record).dead.remove(client),
+            RecordKind::Sent { payload: Payload::Acquire { waits: false, .. }, label, .. }
+                if MessageName::has_kind(*label, RequestKind::Acquire)
+                    && self.clients.is_held_but_unused() =>
+            {
+                self.update(record).refused.insert(client);
+            }
             RecordKind::Note { note, .. } => match note {
+                Note::ProgramEnded
+                    if self.must_release.intersection(self.clients.believing).contains(client) =>
+                {
+                    self.update(record).dead.insert(client);
+                }
                 Note::ProgramRestarted => self.update(record).dead.remove(client),
                 Note::WaitStarted => self.update(record).waiting.insert(client),
                 Note::WaitEnded => self.update(record).waiting.remove(client),
@@ -100,7 +135,7 @@ impl Availability {
     }
 
     /// Reports the intervals that outlast the TTL. Without a TTL, a dead, paused or unaware holder
-    /// is reported only if it still holds the lock at the end of the run.
+    /// is also reported if it still holds the lock at the end of the run.
     pub(crate) fn finish(
         &mut self,
         at: Instant,
@@ -108,7 +143,8 @@ impl Availability {
         findings: &mut Vec<RawFinding>,
     ) {
         self.advance(at, None);
-        let too_long = |interval: &Interval| ttl.is_some_and(|ttl| interval.range.duration() > ttl);
+        let max_wait = ttl.unwrap_or(MAX_WAIT_WITHOUT_TTL);
+        let too_long = |interval: &Interval| interval.range.duration() > max_wait;
         let mut report = |id, intervals: &Intervals, predicate: &dyn Fn(&Interval) -> bool| {
             let matching = intervals.as_slice().iter().filter(|interval| predicate(interval));
             findings.extend(matching.map(|interval| interval.finding(id)));
@@ -124,10 +160,15 @@ impl Availability {
         let lasts_to_end = |interval: &Interval| interval.range.to == at;
         let is_stuck =
             |interval: &Interval| too_long(interval) || without_ttl && lasts_to_end(interval);
+        let is_orphaned = |interval: &Interval| {
+            interval.range.from >= self.last_used_at
+                && still_held.is_empty()
+                && self.clients.is_held_but_unused()
+        };
         // A grant whose response was lost lasts exactly one TTL, so the bound is inclusive.
         let is_unaware = |interval: &Interval| {
-            ttl.is_some_and(|ttl| interval.range.duration() >= ttl)
-                || without_ttl && lasts_to_end(interval)
+            interval.range.duration() >= max_wait
+                || without_ttl && (lasts_to_end(interval) || is_orphaned(interval))
         };
         report(FindingId::Unavailability, &self.unavailable, &too_long);
         report(FindingId::HeldByTheDead, &self.dead, &is_abandoned);
@@ -136,13 +177,18 @@ impl Availability {
     }
 
     fn advance(&mut self, at: Instant, record: Option<RecordId>) {
+        if !self.clients.is_held_but_unused() {
+            self.clients.refused = ClientSet::EMPTY;
+            self.last_used_at = at;
+        }
         let Some(elapsed) = self.cursor.advance(at, record) else { return };
-        if self.clients.waiting.is_empty() {
+        let waiting = self.clients.waiting.union(self.clients.refused);
+        if waiting.is_empty() {
             return;
         }
         let inactive = self.clients.dead.union(self.clients.paused);
         if self.clients.holding.difference(inactive).is_empty() {
-            self.unavailable.add(Interval { clients: self.clients.waiting, ..elapsed });
+            self.unavailable.add(Interval { clients: waiting, ..elapsed });
         }
         let dead = self.clients.holding.intersection(self.clients.dead);
         if !dead.is_empty() {

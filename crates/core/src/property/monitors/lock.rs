@@ -6,6 +6,7 @@ use crate::property::monitors::availability::Availability;
 use crate::property::monitors::beliefs::Beliefs;
 use crate::property::monitors::grants::GrantTable;
 use crate::property::monitors::handover::Handover;
+use crate::property::monitors::step_downs::StepDowns;
 use crate::property::{ClientSet, FindingId, RawFinding};
 use crate::protocol::{Note, Payload};
 use crate::time::{Duration, Instant};
@@ -18,9 +19,10 @@ pub(super) struct LockMonitor {
     pub(super) beliefs: Beliefs,
     pub(super) availability: Availability,
     handover: Handover,
+    step_downs: StepDowns,
 }
 
-clone_in_place!(LockMonitor { ttl, grants, beliefs, availability, handover });
+clone_in_place!(LockMonitor { ttl, grants, beliefs, availability, handover, step_downs });
 
 impl LockMonitor {
     pub(super) fn reset(&mut self, run_info: &RunInfo, ttl: Option<Duration>) {
@@ -28,6 +30,7 @@ impl LockMonitor {
         self.grants.reset(run_info.client_count);
         self.beliefs.reset(run_info.client_count);
         self.availability.reset(run_info);
+        self.step_downs.reset(run_info);
         self.handover = Handover::default();
     }
 
@@ -36,7 +39,11 @@ impl LockMonitor {
         self.availability.observe(record);
         match &record.kind {
             RecordKind::Note { note, refers_to } => {
-                self.on_note(record, note, *refers_to, findings)
+                self.on_note(record, note, *refers_to, findings);
+                self.step_downs.on_note(record, note, *refers_to, &self.grants, findings);
+            }
+            RecordKind::PauseStarted { until, .. } => {
+                self.step_downs.on_paused(record.process, *until)
             }
             RecordKind::Sent { to, payload: Payload::LockAvailable, .. } => {
                 self.handover.on_notified(record, *to, findings)

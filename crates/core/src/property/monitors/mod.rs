@@ -15,6 +15,7 @@ mod linearizable;
 mod lock;
 mod register;
 mod resources;
+mod step_downs;
 #[cfg(test)]
 mod tests;
 mod updates;
@@ -205,10 +206,10 @@ impl Observer<Payload, Note> for Monitors {
 
     #[inline]
     fn wants_message(&self, payload: &Payload) -> bool {
-        use Payload::{LockAvailable, Read, ReadResponse, Write, WriteResponse};
+        use Payload::{Acquire, LockAvailable, Read, ReadResponse, Write, WriteResponse};
         match payload {
             Read { .. } | ReadResponse { .. } | WriteResponse { .. } => self.coordinator.is_raft,
-            _ => matches!(payload, Write(_) | LockAvailable),
+            _ => matches!(payload, Write(_) | LockAvailable | Acquire { waits: false, .. }),
         }
     }
 

@@ -70,6 +70,9 @@ keyword_enums! {
         HeldByAStuckWorker = "held-by-a-stuck-worker",
         /// A holder that was unaware of its lease kept clients waiting.
         HeldWithoutKnowing = "held-without-knowing",
+        /// A running holder gave up or lost its lease, although the lock service was reachable
+        /// before the lease would have expired.
+        NeedlessStepDown = "needless-step-down",
         /// A lease lasted more than half a TTL past its expiry while clients waited.
         ExpiredLate = "expired-late",
         /// Clients waited during a lock-delay.
@@ -118,6 +121,7 @@ impl FindingId {
             | Self::HeldByTheDead
             | Self::HeldByAStuckWorker
             | Self::HeldWithoutKnowing
+            | Self::NeedlessStepDown
             | Self::ExpiredLate
             | Self::LockDelay => Severity::Hindrance,
             Self::Overlap

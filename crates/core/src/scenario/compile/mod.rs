@@ -6,6 +6,7 @@ mod fault;
 mod group;
 mod ignored;
 mod network;
+mod outages;
 mod until;
 
 pub(crate) use fault::service_fault;
@@ -114,6 +115,7 @@ impl<'a> Compiler<'a> {
             }
         }
         self.compile_faults(&clients);
+        self.compile_outages(&clients);
         self.mark_forwarded_writes(&clients);
         let resources = self.compile_resources();
         self.warn_about_numeric_writes(&clients);

@@ -247,7 +247,12 @@ impl Chain<'_> {
     }
 
     /// Adds the first renewal message that was lost after the last successful renewal.
-    fn add_lost_renewal(&mut self, priority: Priority, grant: &Grant, ended_at: Instant) {
+    pub(super) fn add_lost_renewal(
+        &mut self,
+        priority: Priority,
+        grant: &Grant,
+        ended_at: Instant,
+    ) {
         let last = grant.renewals.last().map_or(grant.record, |(_, record)| *record);
         let losses = (self.facts.history.messages.iter())
             .filter(|message| {

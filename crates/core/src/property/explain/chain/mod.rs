@@ -3,6 +3,7 @@
 mod lease;
 mod operation;
 mod raft;
+mod step_down;
 mod waiting;
 
 use crate::id::RecordId;
@@ -46,6 +47,9 @@ pub(super) fn explain(facts: Facts<'_>, subject: Subject<'_>) -> Vec<ChainLink> 
         (Some(raft), _) => chain.add_raft(raft, operation),
         _ if operation.is_some() => {}
         (None, Some(finding)) if finding.id == FindingId::Overlap => chain.add_overlap(finding),
+        (None, Some(finding)) if finding.id == FindingId::NeedlessStepDown => {
+            chain.add_step_down(finding)
+        }
         (None, Some(finding)) => chain.add_wait(finding),
         (None, None) => chain.add_all_grants(),
     }

@@ -4,7 +4,7 @@ use crate::property::explain::chain::Chain;
 use crate::property::explain::chain::Priority::{Essential, Helpful, Optional};
 use crate::property::explain::facts::WaitCause;
 use crate::property::{FindingId, RawFinding};
-use crate::protocol::{Note, RequestKind};
+use crate::protocol::{Note, Payload, RequestKind};
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::Grant;
 use crate::trace::{Role, describe};
@@ -36,6 +36,14 @@ impl Chain<'_> {
             let sentence = format!("From {at} on, {name} waited for the lock.");
             self.push(Essential, start.at, start.number, sentence);
         }
+        for attempt in facts.single_attempts(range).take(2) {
+            let name = facts.name(attempt.from);
+            self.add(
+                Helpful,
+                attempt.record,
+                format!("{name} tried to get the lock, but it was held"),
+            );
+        }
         if let Some(next) = history.grants.iter().find(|grant| grant.at >= range.to) {
             self.add_grant(Helpful, next);
         } else if let Some(last) = facts.trace.records.last() {
@@ -47,7 +55,7 @@ impl Chain<'_> {
     }
 
     /// Adds the faults and clock steps that happened before the end of a wait.
-    fn add_wait_faults(&mut self, range: TimeRange) {
+    pub(super) fn add_wait_faults(&mut self, range: TimeRange) {
         let (history, run_info) = (self.facts.history, self.facts.run_info);
         for outage in run_info.nodes().flat_map(|node| history.outages_of(node)) {
             let name = describe::process(run_info, outage.process);
@@ -90,6 +98,13 @@ impl Chain<'_> {
     fn add_idle_holder(&mut self, grant: &Grant, range: TimeRange) {
         let (facts, name) = (self.facts, self.facts.name(grant.client));
         self.add_grant(Essential, grant);
+        let responses = facts.history.messages.iter().filter(|message| {
+            matches!(message.payload, Payload::Granted { grant: id, .. } if id == grant.id)
+        });
+        let mut arrivals = responses.flat_map(|message| message.arrivals());
+        if let Some(lost) = arrivals.find(|arrival| arrival.loss.is_some()) {
+            self.add(Essential, lost.record, format!("the response to {name} was lost"));
+        }
         if let Some(pause) = facts.pause_within(grant.client, range) {
             self.add_pause(Essential, pause, "");
         }

@@ -1,0 +1,70 @@
+//! Derives the periods in which a client cannot reach the lock service.
+
+use crate::client::Settings;
+use crate::id::ProcessId;
+use crate::kernel::{FaultKind, Setup};
+use crate::scenario::compile::Compiler;
+use crate::time::{Duration, Instant, TimeRange};
+use crate::trace::LeaseInfo;
+
+impl Compiler<'_> {
+    /// Records what the monitors need in order to tell whether a holder could have kept its lease.
+    pub(super) fn compile_outages(&mut self, clients: &[Settings]) {
+        for (client, settings) in self.run_info.clients().zip(clients) {
+            let ttl = self.service.idle_timeout().or(settings.lease.ttl.duration());
+            self.run_info.leases.push(LeaseInfo { ttl, renew_every: settings.lease.renew_every });
+            let outages = quorum_outages(&self.kernel, client, settings);
+            self.run_info.outages.extend(outages.into_iter().map(|range| (client, range)));
+        }
+    }
+}
+
+/// Returns the periods in which a client cannot reach a majority of the nodes that it uses.
+fn quorum_outages(kernel: &Setup, client: ProcessId, settings: &Settings) -> Vec<TimeRange> {
+    let mut changes = Vec::new();
+    for offset in 0..settings.fanout {
+        let node = ProcessId(settings.node.0 + offset);
+        for range in node_outages(kernel, client, node, settings.lease.ttl.duration()) {
+            changes.extend([(range.from, offset, 1), (range.to, offset, -1)]);
+        }
+    }
+    changes.sort_unstable();
+    let mut fault_counts = vec![0; usize::from(settings.fanout)];
+    let mut outages = Vec::new();
+    for (&(from, offset, change), &(to, ..)) in changes.iter().zip(changes.iter().skip(1)) {
+        fault_counts[usize::from(offset)] += change;
+        if fault_counts.iter().filter(|count| **count == 0).count() * 2 <= fault_counts.len() {
+            outages.push(TimeRange::new(from, to));
+        }
+    }
+    outages
+}
+
+/// Returns the periods in which a node is down, paused, cut off from the client, or so slow that a
+/// round trip outlasts the TTL.
+fn node_outages(
+    kernel: &Setup,
+    client: ProcessId,
+    node: ProcessId,
+    ttl: Option<Duration>,
+) -> impl Iterator<Item = TimeRange> {
+    let has_link = move |links: &[(ProcessId, ProcessId)]| {
+        links.contains(&(client, node)) || links.contains(&(node, client))
+    };
+    let faults = kernel.faults.iter().filter_map(move |fault| {
+        let duration = match &fault.kind {
+            FaultKind::Partition(links) if has_link(links) => fault.duration,
+            FaultKind::Slow(links, delay) if has_link(links) && delay.times(2) >= ttl? => {
+                fault.duration
+            }
+            FaultKind::Stall(process) if *process == node => fault.duration,
+            FaultKind::Crash(process, downtime) if *process == node => *downtime,
+            _ => return None,
+        };
+        Some(TimeRange::new(fault.at, duration.map_or(Instant::MAX, |length| fault.at + length)))
+    });
+    let pauses = kernel.pauses.iter().filter(move |pause| pause.process == node);
+    faults.chain(
+        pauses.filter_map(|pause| pause.at.map(|at| TimeRange::new(at, at + pause.duration))),
+    )
+}
