@@ -620,7 +620,7 @@ fn expectations() {
         ),
         (
             json!({ "findings": { "has": [ "overlaps" ] } }),
-            "expect.findings.has[0]: must be \"overlap\", \"stale-write-accepted\", \"stale-write-rejected\", \"late-write-accepted\", \"written-without-lock\", \"lost-update\", \"duplicate-effect\", \"stale-read\", \"repeated-write\", \"write-swallowed\", \"own-writes-reordered\", \"unavailable\", \"rightful-write-refused\", \"held-by-the-dead\", \"held-by-a-stuck-worker\", \"held-without-knowing\", \"expired-late\", \"lock-delay\", \"thundering-herd\", \"never-stepped-down\", \"defective-token\", \"lease-came-back\", \"two-leaders\", \"no-leader\" or \"run-cut-short\" (found \"overlaps\"; did you mean \"overlap\"?)",
+            "expect.findings.has[0]: must be \"overlap\", \"stale-write-accepted\", \"stale-write-rejected\", \"late-write-accepted\", \"written-without-lock\", \"lost-update\", \"duplicate-effect\", \"stale-read\", \"repeated-write\", \"write-swallowed\", \"own-writes-reordered\", \"unavailable\", \"rightful-write-refused\", \"held-by-the-dead\", \"held-by-a-stuck-worker\", \"held-without-knowing\", \"needless-step-down\", \"expired-late\", \"lock-delay\", \"thundering-herd\", \"never-stepped-down\", \"defective-token\", \"lease-came-back\", \"two-leaders\", \"no-leader\" or \"run-cut-short\" (found \"overlaps\"; did you mean \"overlap\"?)",
         ),
         (
             json!({ "holder_at": { "noon": "A" } }),

@@ -69,7 +69,7 @@ impl Outage {
             (new.step_down_count < self.step_down_count.max(1))
                 .then(|| "The holder keeps its lease in this run.".to_owned())
         } else if new.wait == Duration::ZERO {
-            Some("The lock is no longer stuck in this run.".to_owned())
+            Some("Ends the long wait in this run.".to_owned())
         } else {
             let (from, to) = (duration(self.wait), duration(new.wait));
             (new.wait.times(2) <= self.wait)

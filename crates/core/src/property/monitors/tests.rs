@@ -546,16 +546,16 @@ fn lock_without_a_ttl_is_lost_when_its_holder_crashes() {
     }));
     assert_eq!(ids(&passed_on), Vec::<&str>::new(), "the lock service noticed");
     let resumed = without_ttl(with_waiter(|builder| {
-        builder.pause(20, A, 0, 140);
-        builder.resume(140, A, 0);
+        builder.pause(20, A, 0, 110);
+        builder.resume(110, A, 0);
     }));
-    assert_eq!(ids(&resumed), Vec::<&str>::new(), "a paused worker that resumes is not stuck");
+    assert_eq!(ids(&resumed), Vec::<&str>::new(), "a worker that resumes soon is not stuck");
     let mut stuck = TraceBuilder::new(200);
     stuck.config.ttl = None;
     stuck.grant_to(5, A);
     stuck.note(10, B, Note::WaitStarted);
     stuck.pause(20, A, 0, 500);
-    assert_eq!(ids(&stuck), ["held-by-a-stuck-worker"]);
+    assert_eq!(ids(&stuck), ["unavailable", "held-by-a-stuck-worker"]);
 }
 
 /// A holder is unaware if the response to its lock request is lost or late, or if it has given
@@ -593,9 +593,10 @@ fn unaware_holder_blocks_other_clients() {
     };
     assert_eq!(ids(&without_ttl(|_| {})), ["held-without-knowing"]);
     let released = without_ttl(|builder| {
-        builder.end_grant(150, 1, GrantEnd::Release);
-        builder.grant_to(150, B);
-        builder.note(150, B, Note::WaitEnded);
+        builder.end_grant(100, 1, GrantEnd::Release);
+        builder.grant_to(100, B);
+        builder.note(100, B, Note::WaitEnded);
+        builder.start_belief(100, B, 2);
     });
     assert_eq!(ids(&released), Vec::<&str>::new());
 }

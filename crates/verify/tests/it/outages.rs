@@ -1,0 +1,149 @@
+//! Tests the findings and remedies for needless step-downs and stuck locks.
+
+use leaseline::explore::{Answer, Budget, Options, Remedy, RemedyKind};
+use leaseline::property::{FindingId, Report, Verdict};
+use leaseline::scenario::{Document, Scenario};
+use leaseline_verify::files;
+use serde_json::{Value, json};
+
+fn parse(file: &Value) -> Scenario {
+    Document::from_value(file.clone()).expect("the scenario is valid").scenario
+}
+
+fn report(scenario: &Scenario) -> Report {
+    scenario.run().expect("the scenario is valid").report
+}
+
+fn has(file: &Value, id: FindingId) -> bool {
+    report(&parse(file)).findings.iter().any(|finding| finding.id == id)
+}
+
+fn remedies(scenario: &Scenario) -> Vec<Remedy> {
+    let budget = Budget { singles: 0, pairs: 0, shards: 1 };
+    let options = Options { moves: 1, budget, ..Options::default() };
+    scenario.explore(options).expect("the scenario is valid").remedies
+}
+
+/// Builds a scenario in which one leader works for a minute under a 15 s lease.
+fn leader(system: &str, lease: &Value, faults: &Value) -> Value {
+    json!({ "leaseline": 1, "service": { "system": system, "ttl": "15s" }, "faults": faults,
+        "resources": [{ "name": "storage" }],
+        "clients": [{ "name": "A", "lease": lease, "steps": [{ "acquire": {} }, { "work": "1m" }] }] })
+}
+
+/// Builds a scenario in which A tries the lock at the start, and B tries it 9 s later.
+fn two_jobs(service: &Value, lease: &Value, faults: &Value) -> Value {
+    let steps = |name| json!([{ "try_acquire": {} }, { "write": name }, { "release": {} }]);
+    json!({ "leaseline": 1, "service": service, "faults": faults,
+        "resources": [{ "name": "storage" }],
+        "clients": [{ "name": "A", "lease": lease, "steps": steps("A") },
+            { "name": "B", "starts": "9s", "steps": steps("B") }] })
+}
+
+#[test]
+fn reported_outages_are_flagged_and_their_real_fixes_are_among_the_first_remedies() {
+    for (path, fix) in [
+        ("crates/verify/tests/it/outages/hung-renewal", "shorter-timeout"),
+        ("crates/verify/tests/it/outages/hung-renewal-without-a-rival", "shorter-timeout"),
+        ("crates/verify/tests/it/outages/renewal-at-expiry", "longer-ttl"),
+        ("crates/verify/tests/it/outages/retry-denied-by-own-lock", "adopt-unknown"),
+        ("crates/verify/tests/it/outages/unanswered-acquire", "release-unknown"),
+        ("scenarios/cases/greptimedb-7670-timeout-leaks-lock", "release-unknown"),
+        ("scenarios/cases/noderedlock-296-expired-when-granted", "count-from-request"),
+    ] {
+        let file: Value = files::read(&format!("{path}.json")).parse().unwrap();
+        let document = Document::from_value(file.clone()).unwrap();
+        assert_eq!(report(&document.scenario).verdict, Verdict::Degraded, "{path}");
+        if file["variants"]["fixed"].is_object() {
+            let fixed = report(&document.variant("fixed").unwrap().scenario);
+            assert_eq!(fixed.verdict, Verdict::Safe, "{path}");
+            assert!(!fixed.history.writes.is_empty(), "{path}");
+        }
+        let remedies = remedies(&document.scenario);
+        let remedy = remedies.iter().take(3).find(|remedy| remedy.id == fix).expect(path);
+        assert_eq!(report(&remedy.scenario).verdict, Verdict::Safe, "{path}");
+    }
+}
+
+#[test]
+fn a_step_down_is_needless_only_if_the_outage_ends_before_the_lease() {
+    for (length, is_needless) in [("13s", true), ("15s", false)] {
+        for fault in [
+            json!({ "at": "1s", "for": length, "partition": "A" }),
+            json!({ "at": "1s", "crash": { "process": "service", "restart_after": length } }),
+        ] {
+            let file = leader("kubernetes", &json!({}), &json!([fault]));
+            assert_eq!(has(&file, FindingId::NeedlessStepDown), is_needless, "{fault}");
+        }
+    }
+}
+
+#[test]
+fn a_holder_that_was_paused_revoked_or_not_renewing_has_to_step_down() {
+    let lease = json!({ "renew_every": "5s", "learns_of_loss": "deadline" });
+    let mut paused = leader("generic", &lease, &json!([]));
+    paused["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "20s" }]);
+    let revoked = leader("generic", &lease, &json!([{ "at": "1s", "service": "admin-release" }]));
+    let not_renewing = leader("generic", &json!({ "safety_margin": "3s" }), &json!([]));
+    for file in [paused, revoked, not_renewing] {
+        assert!(!has(&file, FindingId::NeedlessStepDown), "{file}");
+    }
+}
+
+#[test]
+fn a_protected_design_gets_remedies_for_its_outage() {
+    let partition = json!([{ "at": "4s", "for": "5s", "partition": "A" }]);
+    let best = remedies(&parse(&leader("zookeeper", &json!({}), &partition))).remove(0);
+    assert_eq!(
+        (best.id, best.kind, best.answer),
+        ("tolerate-suspension", RemedyKind::Availability, Answer::Protected)
+    );
+}
+
+#[test]
+fn an_unanswered_acquire_can_be_released_or_adopted() {
+    for (system, response) in [
+        ("redis", "A.acquire#1.reply"),
+        ("redisson", "A.acquire#1.reply"),
+        ("zookeeper", "A.acquire#1.reply"),
+        ("dynamodb", "A.acquire#1.try2.reply"),
+    ] {
+        for (mode, write_count) in [("ignore", 0), ("release", 1), ("adopt", 2)] {
+            let lease = json!({ "unknown_acquire": mode, "request_timeout": "1s", "retries": 0 });
+            let faults = json!([{ "drop": { "message": response } }]);
+            let file = two_jobs(&json!({ "system": system }), &lease, &faults);
+            assert_eq!(report(&parse(&file)).history.writes.len(), write_count, "{system} {mode}");
+        }
+    }
+}
+
+#[test]
+fn releasing_or_adopting_leaves_another_clients_lock_alone() {
+    for mode in ["release", "adopt"] {
+        let lease = json!({ "unknown_acquire": mode, "request_timeout": "10s" });
+        let faults = json!([{ "drop": { "message": "A.acquire#1" } }]);
+        let mut file = two_jobs(&json!({ "system": "redis", "ttl": "never" }), &lease, &faults);
+        file["clients"][1]["steps"] = json!([{ "acquire": {} }, { "work": "20s" }]);
+        let grants = report(&parse(&file)).history.grants;
+        assert_eq!((grants.len(), grants[0].ended), (1, None), "{mode}");
+    }
+}
+
+#[test]
+fn a_denied_try_acquire_counts_as_waiting_only_if_the_lock_is_unused() {
+    let mut file = two_jobs(&json!({ "ttl": "never" }), &json!({}), &json!([]));
+    file["clients"][0]["steps"] = json!([{ "acquire": {} }, { "work": "1m" }, { "release": {} }]);
+    assert_eq!(report(&parse(&file)).verdict, Verdict::Safe);
+    file["clients"][0]["steps"] = json!([{ "acquire": {} }, { "work": "1s" }]);
+    assert!(has(&file, FindingId::HeldByTheDead));
+    file["faults"] = json!([{ "at": "1m", "service": "admin-release" }]);
+    assert!(has(&file, FindingId::HeldByTheDead), "a long wait counts even if it ends");
+}
+
+#[test]
+fn every_remedy_reports_its_effect_on_availability() {
+    let remedies = remedies(&parse(&two_jobs(&json!({}), &json!({}), &json!([]))));
+    let effect = |id| &remedies.iter().find(|remedy| remedy.id == id).expect(id).availability;
+    assert!(effect("token").contains("unchanged"), "{}", effect("token"));
+    assert!(effect("longer-ttl").contains("Failover"), "{}", effect("longer-ttl"));
+}
