@@ -38,12 +38,12 @@ test("a lucky run is flagged, with a link to a nearby violation", async (t) => {
   assert.equal(await verdict(page), "safe");
 });
 
-test("causes, result, remedies and map fit a laptop screen without scrolling", async (t) => {
+test("causes, remedies and both answers fit a laptop screen without scrolling", async (t) => {
   const viewport = { width: 1366, height: 650 };
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off", viewport });
   await waitForAnswer(page, "unsafe");
   await waitForRemedies(page);
-  const parts = [".why .chain li:last-child", ".design-answer", "[data-testid=no-remedy] summary", ".map .plot"];
+  const parts = [".why .chain li:last-child", ".design-answer", "[data-testid=no-remedy] summary", ".availability"];
   for (const part of parts) {
     const { y, height } = await page.locator(part).first().boundingBox();
     assert.ok(y > 0 && y + height <= viewport.height, `${part} ends at ${y + height}`);

@@ -8,9 +8,12 @@ use crate::app::playback::Speed;
 use crate::app::route::Theme;
 use crate::app::selection::Selection;
 use crate::app::state::ExerciseCommand;
+use leaseline::Scenario;
+use leaseline::availability::Figure;
 use leaseline::id::RecordId;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::{Folding, ViewMode};
+use std::rc::Rc;
 
 /// A state change requested by the pointer, keyboard, a menu, a link or a test.
 #[derive(Clone, Debug, PartialEq)]
@@ -29,6 +32,12 @@ pub(crate) enum Command {
     CloseText,
     /// Opens a new scenario.
     New,
+    /// Closes the "Check my design" dialog and opens its scenario.
+    OpenDesign(Rc<Scenario>),
+    /// Opens the schedule behind an availability figure.
+    OpenWorstCase(Rc<Figure>),
+    /// Returns from a worst case to the user's own scenario.
+    CloseWorstCase,
     /// Opens the scenario encoded in a link.
     OpenLink(String),
     /// Opens a draft from the browser's history.

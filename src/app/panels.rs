@@ -1,6 +1,5 @@
 //! The state of the panels around the timeline. It is not part of the scenario.
 
-use crate::app::MapAxes;
 use crate::app::command::Command;
 use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::event::{EventKind, Row};
@@ -9,6 +8,7 @@ use crate::app::snippet::Tool;
 use crate::app::source::SourceText;
 use crate::app::standalone::FileContents;
 use crate::app::version::Version;
+use crate::app::{DesignForm, MapAxes};
 use leaseline::id::ProcessId;
 use leaseline::scenario::json::pretty_print;
 use leaseline::setting::keyword_enums;
@@ -90,6 +90,10 @@ pub(crate) struct PanelState {
     pub setup: bool,
     /// Whether the lock service's description is open.
     pub system_info: bool,
+    /// Whether the TTL chart is open.
+    pub ttl_chart: bool,
+    /// The answers in the "Check my design" dialog. `None` until the user changes an answer.
+    pub design_form: Option<Rc<DesignForm>>,
     /// The selected detail tab.
     pub detail: Detail,
     /// Whether the clock readings are expanded.
@@ -173,6 +177,8 @@ pub(crate) enum Card {
     StudentLink,
     /// The grades of students' solutions.
     Grade,
+    /// The three questions of "Check my design".
+    Questionnaire,
 }
 
 /// The options for an embed snippet.
@@ -212,6 +218,8 @@ impl Default for PanelState {
             card: None,
             setup: false,
             system_info: false,
+            ttl_chart: false,
+            design_form: None,
             detail: Detail::Code,
             clocks: false,
             filter: Filter::default(),

@@ -1,5 +1,6 @@
 //! Versions of a scenario: the original, a variant or an edited copy.
 
+use crate::app::design::WorstCase;
 use crate::app::edit::{Path, ValueEdit};
 use leaseline::scenario::{self, Document, Errors, Scenario};
 use serde_json::Value;
@@ -12,9 +13,15 @@ pub(crate) struct Source {
     pub name: Option<String>,
     /// The document with its variants.
     pub document: Document,
+    /// The availability figure that the document was opened from, if any.
+    pub worst_case: Option<WorstCase>,
 }
 
 impl Source {
+    fn new(name: Option<String>, document: Document) -> Rc<Self> {
+        Rc::new(Self { name, document, worst_case: None })
+    }
+
     /// Returns the name that opens the document as a lesson, if it is part of the course.
     pub(crate) fn lesson_name(&self) -> Option<&'static str> {
         let name = self.name.as_deref()?;
@@ -101,7 +108,7 @@ impl Version {
         edit.apply_unchecked(path, &mut value).map_err(|error| error.to_string())?;
         let variant = self.variant.clone().filter(|_| !self.edited);
         Document::from_value(value)
-            .and_then(|document| Self::new(Rc::new(Source { name: None, document }), variant))
+            .and_then(|document| Self::new(Source::new(None, document), variant))
             .map_err(|errors| errors.to_string())
     }
 
@@ -118,12 +125,12 @@ impl Version {
             return Some(self.source.clone()).filter(|source| source.document.lesson.is_some());
         }
         let document = Document::from_value(self.to_json()).ok()?;
-        document.lesson.is_some().then(|| Rc::new(Source { name: None, document }))
+        document.lesson.is_some().then(|| Source::new(None, document))
     }
 
     /// Creates a version of a custom document.
     pub(crate) fn from_document(document: Document) -> Result<Self, Errors> {
-        Self::new(Rc::new(Source { name: None, document }), None)
+        Self::new(Source::new(None, document), None)
     }
 
     /// Loads a lesson of the course by name.
@@ -138,7 +145,7 @@ impl Version {
         let entry = scenario::gallery_entry(name)
             .ok_or_else(|| format!("There is no scenario “{name}” in the gallery."))?;
         let document = Document::parse(entry.json).map_err(|errors| errors.to_string())?;
-        let source = Rc::new(Source { name: Some(entry.name.to_owned()), document });
+        let source = Source::new(Some(entry.name.to_owned()), document);
         Self::new(source, None).map_err(|errors| errors.to_string())
     }
 }

@@ -6,6 +6,7 @@ pub(crate) mod panel;
 pub(crate) mod control;
 mod page;
 mod pending;
+mod request;
 pub(crate) mod setup;
 mod teacher;
 mod worker;

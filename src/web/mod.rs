@@ -70,3 +70,10 @@ async fn next_frame() {
     });
     let _ = wasm_bindgen_futures::JsFuture::from(frame).await;
 }
+
+/// Scrolls to the top of the page.
+pub(crate) fn scroll_to_top() {
+    if let Some(window) = web_sys::window() {
+        window.scroll_to_with_x_and_y(0.0, 0.0);
+    }
+}

@@ -3,13 +3,17 @@
 //! The worker is a separate WebAssembly module, optimized for speed and loaded on demand. This
 //! library holds its messages and the logic that needs no browser.
 
+mod availability;
 mod exercise;
 mod message;
 
 use std::rc::Rc;
 
 use leaseline::explore::{Explorer, Phase, safety_map};
-use leaseline::{Answer, Conclusion, Options};
+use leaseline::questionnaire::most_instructive;
+use leaseline::{Answer, Conclusion, Options, Scenario};
+
+use availability::{Measurement, TtlSweep};
 
 pub use message::{
     Assumption, DesignState, MapRequest, Proposal, RequestId, SearchSummary, WorkerRequest,
@@ -25,6 +29,9 @@ pub struct Worker {
     options: Options,
     map: Option<(RequestId, MapRequest)>,
     job: Option<Job>,
+    measurement: Option<Measurement>,
+    sweep: Option<TtlSweep>,
+    unscheduled: Option<(RequestId, Rc<Scenario>)>,
     unverified: Option<(RequestId, String)>,
     grading: Option<exercise::Grading>,
     is_paused: bool,
@@ -36,21 +43,35 @@ struct Job {
     explorer: Explorer,
     /// The phase in which the latest update was sent.
     reported_phase: Option<Phase>,
+    /// Whether the page has received an answer.
+    is_answered: bool,
 }
 
 impl Worker {
-    /// Accepts a request. A request to explore or map an invalid scenario gets no response.
+    /// Accepts a request. A request about an invalid scenario gets no response.
     pub fn handle(&mut self, request: WorkerRequest) {
         match request {
             WorkerRequest::SetPaused(is_paused) => self.is_paused = is_paused,
             WorkerRequest::Map(id, map) => self.map = Some((id, map)),
+            WorkerRequest::Availability(id, scenario) => {
+                self.measurement = Measurement::new(id, &scenario)
+            }
+            WorkerRequest::TtlSeries(id, scenario) => self.sweep = TtlSweep::new(id, &scenario),
+            WorkerRequest::Schedule(id, design) => {
+                self.unscheduled = design.map(|design| (id, design))
+            }
             WorkerRequest::Verify(id, exercise) => self.unverified = Some((id, exercise)),
             WorkerRequest::Grade { id, exercise, submissions } => {
                 self.grading = Some(exercise::Grading::new(id, &exercise, &submissions));
             }
             WorkerRequest::Design(id, scenario) => {
                 let explorer = Explorer::new(&scenario, self.options).ok();
-                self.job = explorer.map(|explorer| Job { id, explorer, reported_phase: None });
+                self.job = explorer.map(|explorer| Job {
+                    id,
+                    explorer,
+                    reported_phase: None,
+                    is_answered: false,
+                });
             }
         }
     }
@@ -60,7 +81,9 @@ impl Worker {
         self.map.is_some()
             || self.unverified.is_some()
             || self.grading.is_some()
-            || self.job.is_some() && !self.is_paused
+            || self.unscheduled.is_some()
+            || !self.is_paused
+                && (self.job.is_some() || self.measurement.is_some() || self.sweep.is_some())
     }
 
     /// Does a small amount of work and passes any responses to `send`.
@@ -72,10 +95,21 @@ impl Worker {
             self.grading = None;
             send(response);
         }
+        if let Some((id, design)) = self.unscheduled.take() {
+            send(WorkerResponse::Schedule(id, Rc::new(most_instructive(&design))));
+        }
+        // The second answer must not delay the first.
+        if !self.is_paused
+            && self.job.as_ref().is_none_or(|job| job.is_answered)
+            && let Some(response) = self.measure()
+        {
+            send(response);
+        }
         // Explore before computing the map: the first `Design` response is faster to produce, and
         // the page needs it sooner.
         if let Some(job) = self.job.as_mut().filter(|_| !self.is_paused) {
             if let Some(state) = job.step() {
+                job.is_answered = state.answer.is_some();
                 send(WorkerResponse::Design(job.id, state));
             }
             self.job.take_if(|job| job.explorer.phase() == Phase::Done);
@@ -84,6 +118,14 @@ impl Worker {
             && let Some(cells) = safety_map(&map.scenario, &map.target, map.max, map.size)
         {
             send(WorkerResponse::Map(id, cells));
+        }
+    }
+
+    /// Advances the measurement of the figures or, once those are complete, of the TTL chart.
+    fn measure(&mut self) -> Option<WorkerResponse> {
+        match &mut self.measurement {
+            Some(measurement) => measurement.step().inspect(|_| self.measurement = None),
+            None => self.sweep.as_mut()?.step().inspect(|_| self.sweep = None),
         }
     }
 }
@@ -117,7 +159,9 @@ impl From<&Explorer> for DesignState {
             id: remedy.id.to_owned(),
             title: remedy.title,
             answer: remedy.answer,
+            kind: remedy.kind,
             sentence: remedy.sentence,
+            availability: remedy.availability,
             scenario: Rc::new(remedy.scenario),
         });
         Self {

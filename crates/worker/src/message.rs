@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use leaseline::explore::{Cell, MapTarget};
+use leaseline::availability::{Figure, TtlPoint};
+use leaseline::explore::{Cell, MapTarget, RemedyKind};
 use leaseline::judge::Grade;
 use leaseline::time::{Duration, Instant};
 use leaseline::{Answer, Scenario};
@@ -17,9 +18,16 @@ pub type RequestId = u32;
 pub enum WorkerRequest {
     /// Explores a scenario.
     Design(RequestId, Rc<Scenario>),
+    /// Measures the availability of a scenario's design.
+    Availability(RequestId, Rc<Scenario>),
+    /// Measures a scenario's design at several TTLs.
+    TtlSeries(RequestId, Rc<Scenario>),
+    /// Finds the most instructive schedule for a new design, even while paused. `None` only cancels
+    /// the previous request.
+    Schedule(RequestId, Option<Rc<Scenario>>),
     /// Computes a safety map, even while paused.
     Map(RequestId, MapRequest),
-    /// Pauses or resumes the exploration, to keep drags and playback smooth.
+    /// Pauses or resumes exploring and measuring, to keep drags and playback smooth.
     SetPaused(bool),
     /// Verifies the lesson in a scenario file, given as JSON.
     Verify(RequestId, String),
@@ -39,6 +47,12 @@ pub enum WorkerRequest {
 pub enum WorkerResponse {
     /// The results so far. Updates follow until the exploration ends.
     Design(RequestId, DesignState),
+    /// A figure for each availability metric.
+    Availability(RequestId, Vec<Figure>),
+    /// The availability at several TTLs, shortest first.
+    TtlSeries(RequestId, Vec<TtlPoint>),
+    /// A new design at its most instructive schedule.
+    Schedule(RequestId, Rc<Scenario>),
     /// The cells of a safety map.
     Map(RequestId, Vec<Cell>),
     /// The problems of a lesson, each starting with its path.
@@ -79,8 +93,7 @@ pub struct DesignState {
     pub search: Option<SearchSummary>,
     /// The harmful schedule closest to the scenario.
     pub counterexample: Option<Rc<Scenario>>,
-    /// The remedies, most effective first, once all of them have been evaluated. For a protected
-    /// design, each entry removes a safeguard instead.
+    /// The remedies, most effective first, once all of them have been evaluated.
     pub remedies: Option<Vec<Proposal>>,
 }
 
@@ -117,8 +130,12 @@ pub struct Proposal {
     pub title: String,
     /// The answer for the changed scenario.
     pub answer: Answer,
-    /// The effect of the change.
+    /// The purpose of the change.
+    pub kind: RemedyKind,
+    /// The effect of the change on the data.
     pub sentence: String,
+    /// The effect of the change on availability. It is empty for a safeguard.
+    pub availability: String,
     /// The changed scenario.
     pub scenario: Rc<Scenario>,
 }

@@ -79,6 +79,21 @@ fn pausing_stops_the_search_but_not_the_map() {
 }
 
 #[test]
+fn availability_follows_the_first_answer_and_waits_for_a_drag_to_end() {
+    let scenario = gallery("paused-holder", Some("fencing off"));
+    let mut page = Page::exploring(scenario.clone());
+    page.send(WorkerRequest::Availability(2, scenario.clone()));
+    page.wait_for(|state| state.answer.is_some());
+    page.worker.job = None;
+    page.send(WorkerRequest::SetPaused(true));
+    assert!(!page.worker.is_busy());
+    page.send(WorkerRequest::SetPaused(false));
+    let figures = scenario.availability().unwrap().figures;
+    assert_eq!(page.receive(), WorkerResponse::Availability(2, figures));
+    assert!(!page.worker.is_busy());
+}
+
+#[test]
 fn a_protected_design_is_answered_first_and_later_results_only_add_to_it() {
     let mut page = Page::exploring(gallery("paused-holder", None));
     let first = page.wait_for(|_| true);

@@ -1,5 +1,7 @@
 //! Relates the results of the explorer, which runs in a web worker, to the scenario on display.
 
+mod availability;
+mod form;
 mod safety_map;
 
 use crate::app::edit::PauseRef;
@@ -8,6 +10,8 @@ use leaseline::time::Duration;
 use leaseline::{Answer, Scenario};
 use leaseline_worker::{DesignState, MapRequest};
 
+pub(crate) use availability::{MeasuredDesign, WorstCase};
+pub(crate) use form::{DesignForm, Lock};
 pub(crate) use safety_map::{MapAxes, MapPosition};
 
 /// A computed safety map.

@@ -9,7 +9,7 @@ use crate::app::source::SourceText;
 use crate::app::state::App;
 use crate::app::version::Version;
 use crate::app::viewport::Viewport;
-use leaseline::scenario::{Document, Scenario};
+use leaseline::scenario::{self, Document, Errors, Scenario};
 
 /// The scenario that "New" opens.
 const NEW_SCENARIO: &str = r#"{
@@ -33,6 +33,9 @@ impl App {
             Command::Reset => self.open_variant(self.document.version().variant.clone()),
             Command::Load(text) => self.load(&text),
             Command::New => self.load(NEW_SCENARIO),
+            Command::OpenDesign(design) => self.open_design(&design),
+            Command::OpenWorstCase(figure) => self.try_open(before.worst_case(figure)),
+            Command::CloseWorstCase => self.close_worst_case(),
             Command::OpenLink(link) => self.open_link(&link),
             Command::OpenDraft(draft) => draft.open(self),
             Command::Lesson(command) => self.apply_lesson_command(command),
@@ -113,7 +116,23 @@ impl App {
     }
 
     fn open_variant(&mut self, variant: Option<String>) {
-        match Version::new(self.document.version().source.clone(), variant) {
+        self.try_open(Version::new(self.document.version().source.clone(), variant));
+    }
+
+    fn open_design(&mut self, design: &Scenario) {
+        // The lock service's card would cover the answers.
+        (self.panels.layout.card, self.panels.layout.system_info) = (None, false);
+        self.load(&scenario::print(design).to_string());
+    }
+
+    fn close_worst_case(&mut self) {
+        if let Some(case) = &self.document.version().source.worst_case {
+            self.open(case.origin.clone());
+        }
+    }
+
+    fn try_open(&mut self, version: Result<Version, Errors>) {
+        match version {
             Ok(version) => self.open(version),
             Err(errors) => self.panels.notify(errors),
         }

@@ -6,7 +6,7 @@
 use crate::app::{Advice, App, Card, Command, Edit, ShownScenario, describe};
 use crate::ui::control::fencing_switch;
 use crate::ui::panel::{click, show_record};
-use leaseline::explore::{Answer, READ_FIRST_ID, format_count};
+use leaseline::explore::{Answer, READ_FIRST_ID, RemedyKind, format_count};
 use leaseline::property::Verdict;
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
@@ -152,11 +152,36 @@ fn search_summary(search: &SearchSummary, answer: Option<Answer>) -> Html {
     }
 }
 
+/// Renders the remedies for both answers. The list with the best remedy comes first.
 fn remedies(state: &DesignState, is_busy: bool, dispatch: &Callback<Command>) -> Html {
+    let proposals = state.remedies.as_deref().unwrap_or_default();
+    let is_for_outage = |proposal: &Proposal| proposal.kind == RemedyKind::Availability;
+    let (for_outage, for_data): (Vec<_>, Vec<_>) =
+        proposals.iter().partition(|proposal| is_for_outage(proposal));
+    let outage_remedies = html! {
+        if !for_outage.is_empty() {
+            <section class="remedies" aria-labelledby="outage-remedies-title" data-testid="outage-remedies">
+                <h2 id="outage-remedies-title">{ "What would keep work going?" }</h2>
+                <ul>{ for for_outage.iter().map(|proposal| remedy(proposal, dispatch)) }</ul>
+            </section>
+        }
+    };
+    let mut lists = [data_remedies(state, for_data, is_busy, dispatch), outage_remedies];
+    if proposals.first().is_some_and(is_for_outage) {
+        lists.reverse();
+    }
+    lists.into_iter().collect()
+}
+
+fn data_remedies(
+    state: &DesignState,
+    proposals: Vec<&Proposal>,
+    is_busy: bool,
+    dispatch: &Callback<Command>,
+) -> Html {
     let is_protected = state.answer == Some(Answer::Protected);
-    let proposals = state.remedies.iter().flatten();
     let (effective, others): (Vec<_>, Vec<_>) =
-        proposals.partition(|proposal| proposal.answer == Answer::Protected);
+        proposals.into_iter().partition(|proposal| proposal.answer == Answer::Protected);
     // In a protected design, each proposal removes a safeguard. A safeguard is necessary if the
     // design is unprotected without it, so list the proposals in `others` instead.
     let (listed, others) = if is_protected { (others, Vec::new()) } else { (effective, others) };
@@ -169,7 +194,7 @@ fn remedies(state: &DesignState, is_busy: bool, dispatch: &Callback<Command>) ->
         Some(Answer::NotKnown) => "What would protect it?",
         _ => "What would prevent it?",
     };
-    let row = |proposal: &&Proposal| remedy(proposal, is_protected, dispatch);
+    let row = |proposal: &&Proposal| remedy(proposal, dispatch);
     html! {
         <section class="remedies" aria-labelledby="remedies-title">
             <h2 id="remedies-title">{ title }</h2>
@@ -215,18 +240,27 @@ fn checklist_items((shown, dispatch): &(Shared<ShownScenario>, Callback<Command>
     }
 }
 
-/// Renders a remedy or, in a protected design, a safeguard.
-fn remedy(proposal: &Proposal, is_protected: bool, dispatch: &Callback<Command>) -> Html {
-    let (label, description) = match (is_protected, proposal.id.as_str()) {
+/// Renders a remedy with its effect on both answers, or a safeguard.
+fn remedy(proposal: &Proposal, dispatch: &Callback<Command>) -> Html {
+    let is_safeguard = proposal.kind == RemedyKind::Safeguard;
+    let (label, description) = match (is_safeguard, proposal.id.as_str()) {
         (true, READ_FIRST_ID) => ("Add reads", "Every client reads before writing".to_owned()),
         (true, _) => ("Turn off", format!("Turned off: {}", proposal.title)),
         _ => ("Apply", proposal.title.clone()),
     };
     let edit = Edit::Replace(proposal.scenario.clone(), description);
+    let mut effects = [&proposal.sentence, &proposal.availability];
+    if proposal.kind == RemedyKind::Availability {
+        effects.reverse();
+    }
+    let [effect, side_effect] = effects.map(|text| describe::typeset(text));
     html! {
         <li data-testid={format!("remedy-{}", proposal.id)} data-answer={proposal.answer.keyword()}>
-            { answer_icon(Some(if is_protected { Answer::Protected } else { proposal.answer }), 16) }
-            <div><b>{ describe::typeset(&proposal.title) }</b><span>{ describe::typeset(&proposal.sentence) }</span></div>
+            { answer_icon(Some(if is_safeguard { Answer::Protected } else { proposal.answer }), 16) }
+            <div>
+                <b>{ describe::typeset(&proposal.title) }</b>
+                <span>{ effect }{ " " }<small class="effect">{ side_effect }</small></span>
+            </div>
             <button type="button" class="button" onclick={click(dispatch, Command::Edit(edit))}>{ label }</button>
         </li>
     }

@@ -3,7 +3,7 @@
 use crate::app::{
     App, Card, Command, ExerciseCommand, LESSONS, LessonCommand, Version, describe, entry_title,
 };
-use crate::ui::control::{Choice, compact_menu, compare_menu};
+use crate::ui::control::{Choice, check_design_button, compact_menu, compare_menu};
 use crate::ui::lesson::lesson_menu;
 use crate::ui::panel::{Icon, click, icon, icon_button, logo};
 use crate::web;
@@ -46,6 +46,7 @@ pub(crate) fn header(
                     app.document.can_redo().then(|| click(dispatch, Command::Redo))) }
             }
             { compare_menu(app, dispatch) }
+            if app.settings.edit { { check_design_button(&app.panels.layout, dispatch) } }
             <button type="button" class="button" data-testid="share" onclick={click(dispatch, share)}>{ "Share" }</button>
             { more_menu(app, dispatch, onpick) }
         </header>
@@ -71,6 +72,7 @@ fn more_menu(app: &App, dispatch: &Callback<Command>, onpick: Callback<Event>) -
             </button>
             <div id="more-menu" popover="auto" class="card more-menu">
                 if app.settings.edit {
+                    { item("new-design", "Check my design".into(), Icon::CHECK, card(Card::Questionnaire)) }
                     { item("new", "New scenario".into(), Icon::PLUS, Command::New) }
                     { item("new-exercise", "New exercise".into(), Icon::PLUS, Command::Exercise(ExerciseCommand::New)) }
                     <label class="plain">

@@ -1,5 +1,6 @@
 //! Controls: menus, fields, switches and the bars that hold them.
 
+mod availability;
 mod compare;
 mod design;
 mod dialog;
@@ -15,6 +16,7 @@ mod inspector;
 mod map;
 mod menu;
 mod playback;
+mod questionnaire;
 mod share;
 mod standalone;
 mod switch;
@@ -22,6 +24,7 @@ mod systems;
 mod text;
 mod truncation;
 
+pub(crate) use availability::{AvailabilityResults, availability_panel, worst_case_bar};
 pub(crate) use compare::compare_menu;
 pub(crate) use design::{answer_icon, checklist, design_panel};
 pub(crate) use dialog::{CLOSE_BUTTON_ID, dialog};
@@ -37,6 +40,7 @@ pub(crate) use menu::{Choice, compact_menu, filtered_keyword_menu, keyword_menu,
 pub(crate) use playback::{
     CurrentEventProps, current_event, play_button, playback_controls, view_menu,
 };
+pub(crate) use questionnaire::{check_design_button, questionnaire_card};
 pub(crate) use share::{copy, embed_card, select_on_focus, share_card, student_link_card};
 pub(crate) use standalone::standalone_card;
 pub(crate) use switch::{fencing_switch, option_switch, view_switch};

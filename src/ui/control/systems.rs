@@ -5,6 +5,7 @@ use crate::ui::control::dialog;
 use crate::ui::panel::{Icon, click, icon, verdict_glyph};
 use leaseline::lease::System;
 use leaseline::property::Verdict;
+use leaseline::scenario::{Preset, PresetSetting};
 use leaseline_draw::part::{keyed, part};
 use leaseline_draw::render::{TimelineProps, timeline};
 use leaseline_draw::view::{Folding, Layers, Layout, Scene};
@@ -17,6 +18,7 @@ pub(crate) fn system_card(app: &App, dispatch: &Callback<Command>) -> Html {
         return Html::default();
     }
     let system = app.scenario().service.system;
+    let library = app.scenario().service.preset.as_ref().map(|library| library.preset);
     let close = app.panels.layout.update(|panels| panels.system_info = false);
     let compare_all = app.panels.layout.update(|panels| panels.card = Some(Card::Systems));
     html! {
@@ -29,9 +31,61 @@ pub(crate) fn system_card(app: &App, dispatch: &Callback<Command>) -> Html {
             <button type="button" class="button" data-testid="every-system" onclick={click(dispatch, compare_all)}>
                 { "Same pause, every system" }
             </button>
+            { part((system, library, dispatch.clone()), presets) }
             <system-card system={system.keyword}></system-card>
         </section>
     }
+}
+
+/// Renders the libraries for a lock service, each with a button that switches to its preset.
+fn presets(
+    (system, current, dispatch): &(System, Option<&'static Preset>, Callback<Command>),
+) -> Html {
+    let presets: Vec<_> = Preset::all().iter().filter(|preset| preset.system == *system).collect();
+    let row = |preset: &'static Preset| {
+        let is_current = *current == Some(preset);
+        let onclick = (!is_current).then(|| click(dispatch, Command::Edit(Edit::Preset(preset))));
+        let label = if is_current { "In use" } else { "Use" };
+        html! {
+            <li key={preset.name.as_str()} data-testid={format!("preset-{}", preset.name)}>
+                <details open={is_current}><summary>{ &preset.title }</summary>{ preset_notes(preset) }</details>
+                <button type="button" class="button" {onclick} aria-disabled={is_current.then_some("true")}
+                    aria-label={format!("{label}: {}", preset.title)}>{ label }</button>
+            </li>
+        }
+    };
+    html! {
+        if !presets.is_empty() {
+            <div class="presets"><h3>{ "Libraries" }</h3><ul>{ for presets.into_iter().map(row) }</ul></div>
+        }
+    }
+}
+
+/// Renders a preset's settings, the behavior that it leaves out, and the source of its defaults.
+pub(super) fn preset_notes(preset: &Preset) -> Html {
+    let setting = |PresetSetting { name, default, description, .. }: &PresetSetting| {
+        html! { <li>{ with_code(&format!("`{name}` (default {default}): {description}.")) }</li> }
+    };
+    html! {
+        <div class="preset-notes">
+            <p>{ with_code(&preset.summary) }</p>
+            <ul>{ for preset.settings.iter().map(setting) }</ul>
+            <p><b>{ "Not modeled: " }</b>{ with_code(&preset.not_modeled) }</p>
+            <p>
+                <b>{ "Source: " }</b>
+                <a href={preset.source.url.clone()} target="_blank" rel="noopener">{ &preset.source.label }</a>
+                { format!(", version {}", preset.version) }
+            </p>
+        </div>
+    }
+}
+
+/// Renders the text between backticks as code.
+fn with_code(text: &str) -> Html {
+    let spans = text.split('`').zip([false, true].into_iter().cycle());
+    spans
+        .map(|(span, is_code)| html! { if is_code { <code>{ span }</code> } else { { span } } })
+        .collect()
 }
 
 /// Renders the scenario's run under each lock service simulated so far.

@@ -2,6 +2,7 @@
 
 use crate::app::describe::typeset;
 use crate::app::{App, Command, LESSONS, LessonCommand, OpenLesson};
+use crate::ui::control::check_design_button;
 use crate::ui::lesson::lesson_menu;
 use crate::ui::lesson::task::task_panel;
 use crate::ui::lesson::text::step_text;
@@ -51,6 +52,10 @@ fn top_bar(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
     } else {
         Command::Lesson(LessonCommand::Leave)
     };
+    let offers_design_check = app.settings.workbench
+        && app.settings.edit
+        && !panels.presenting
+        && lesson.gallery_index().is_some();
     let steps = (0..lesson.steps().len()).map(|index| html! {
         <button type="button" class={(index <= lesson.index()).then_some("is-reached")}
             data-testid={format!("step-{}", index + 1)} aria-label={format!("Step {}", index + 1)}
@@ -66,6 +71,7 @@ fn top_bar(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
                 <button type="button" class="quiet-button" data-testid="restart-lesson"
                     onclick={click(dispatch, Command::Lesson(LessonCommand::Restart))}>{ "Start over" }</button>
             }
+            if offers_design_check { { check_design_button(panels, dispatch) } }
             if app.settings.workbench {
                 <button type="button" class="quiet-button leave" data-testid="leave-lesson" onclick={click(dispatch, leave)}>
                     if panels.presenting { { "Stop presenting" } }

@@ -1,8 +1,10 @@
 //! Connects the page to the worker that explores the current scenario.
 
-use crate::app::{App, MapPosition, OpenLesson, SafetyMap};
+use crate::app::{App, MapPosition, MeasuredDesign, OpenLesson, SafetyMap};
+use crate::ui::control::AvailabilityResults;
 use crate::ui::worker::{self, Listener};
 use js_sys::Function;
+use leaseline::availability::Figure;
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
 use leaseline_worker::{
@@ -19,6 +21,8 @@ pub(super) struct ExplorerResults {
     pub(super) design: Option<Rc<DesignState>>,
     /// The latest safety map. It may lag behind during a drag.
     pub(super) map: Option<Shared<SafetyMap>>,
+    /// The measurement of the current design.
+    pub(super) availability: AvailabilityResults,
     /// Restarts the worker. Present only after a failure.
     pub(super) retry: Option<Callback<()>>,
 }
@@ -33,14 +37,18 @@ struct Connection {
     last_id: RequestId,
     design: Option<(RequestId, Rc<Scenario>)>,
     map: Option<(RequestId, MapRequest)>,
+    measured: Option<(RequestId, MeasuredDesign)>,
     is_paused: bool,
     /// An update that is held back during a drag or playback, so that the layout does not shift
     /// under the pointer.
     deferred: Option<DesignUpdate>,
 }
 
-/// A scenario to explore and a map to compute.
-type Query = (Rc<Scenario>, Option<MapRequest>);
+/// A scenario to explore, a map to compute and a design to measure.
+type Query = (Rc<Scenario>, Option<MapRequest>, Option<MeasuredDesign>);
+
+/// A design and its availability figures.
+type Measurement = (MeasuredDesign, Shared<Vec<Rc<Figure>>>);
 
 /// A scenario and the state of its exploration.
 type DesignUpdate = (Rc<Scenario>, Rc<DesignState>);
@@ -51,14 +59,22 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let connection = use_mut_ref(Connection::default);
     let design = use_state(|| None::<DesignUpdate>);
     let map = use_state(|| None::<Shared<SafetyMap>>);
+    let measurement = use_state(|| None::<Measurement>);
     let failed_scenario = use_state(|| None::<Rc<Scenario>>);
     let scenario = app.document.version().scenario.clone();
     let is_visible =
         app.lesson().is_none() && !app.settings.is_embedded() && !app.panels.layout.presenting;
+    let version = is_visible.then(|| app.document.version().clone());
+    let measured =
+        Option::clone(&*use_memo(version, |version| version.as_ref()?.measured_design()));
     let query = if is_visible {
-        Some((scenario.clone(), MapPosition::new(app).map(|position| position.request)))
+        Some((
+            scenario.clone(),
+            MapPosition::new(app).map(|position| position.request),
+            measured.clone(),
+        ))
     } else {
-        app.lesson().is_some_and(OpenLesson::is_searching).then(|| (scenario.clone(), None))
+        app.lesson().is_some_and(OpenLesson::is_searching).then(|| (scenario.clone(), None, None))
     };
     let is_paused = app.document.is_previewing() || app.viewport.playback.playing;
     // Send requests now instead of in an effect, so that the worker searches during this render.
@@ -66,12 +82,13 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let setters = Setters {
         design: design.setter(),
         map: map.setter(),
+        measurement: measurement.setter(),
         failed_scenario: failed_scenario.setter(),
     };
     use_effect_with(
         (query, is_paused, failed_scenario.clone()),
         move |(query, is_paused, failed_scenario)| {
-            let Some((scenario, _)) = query else { return };
+            let Some((scenario, ..)) = query else { return };
             if let Some(deferred) = connection.borrow_mut().deferred.take_if(|_| !*is_paused) {
                 setters.design.set(Some(deferred));
             }
@@ -91,16 +108,21 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let update = design.as_ref().filter(|(current, _)| *current == scenario);
     let setter = failed_scenario.setter();
     let retry = Callback::from(move |()| setter.set(None));
+    let has_failed = failed_scenario.as_ref() == Some(&scenario);
+    let measurement = measurement.as_ref().filter(|(design, _)| Some(design) == measured.as_ref());
+    let figures = measurement.map(|(_, figures)| figures.clone());
     ExplorerResults {
         design: update.map(|(_, state)| state.clone()),
         map: (*map).clone(),
-        retry: (failed_scenario.as_ref() == Some(&scenario)).then_some(retry),
+        availability: AvailabilityResults { measured, figures, has_failed },
+        retry: has_failed.then_some(retry),
     }
 }
 
 struct Setters {
     design: UseStateSetter<Option<DesignUpdate>>,
     map: UseStateSetter<Option<Shared<SafetyMap>>>,
+    measurement: UseStateSetter<Option<Measurement>>,
     /// The scenario that was being explored when the worker failed.
     failed_scenario: UseStateSetter<Option<Rc<Scenario>>>,
 }
@@ -129,6 +151,14 @@ fn connect(connection: &Rc<RefCell<Connection>>, setters: Setters) -> Option<Fun
                         .set(Some(Shared::new(SafetyMap { request: request.clone(), cells })));
                 }
             }
+            Some(WorkerResponse::Availability(id, figures)) => {
+                let current =
+                    connection.measured.as_ref().filter(|(latest_id, _)| *latest_id == id);
+                if let Some((_, measured)) = current {
+                    let figures = Shared::new(figures.into_iter().map(Rc::new).collect());
+                    setters.measurement.set(Some((measured.clone(), figures)));
+                }
+            }
             _ => {}
         }
     });
@@ -155,11 +185,18 @@ impl Connection {
         if std::mem::replace(&mut self.is_paused, is_paused) != is_paused {
             send(WorkerRequest::SetPaused(is_paused));
         }
-        let Some((scenario, map)) = query else { return };
+        let Some((scenario, map, measured)) = query else { return };
         if self.design.as_ref().is_none_or(|(_, previous)| previous != scenario) {
             self.last_id += 1;
             self.design = Some((self.last_id, scenario.clone()));
             send(WorkerRequest::Design(self.last_id, scenario.clone()));
+        }
+        if let Some(measured) = measured
+            && self.measured.as_ref().is_none_or(|(_, previous)| previous != measured)
+        {
+            self.last_id += 1;
+            self.measured = Some((self.last_id, measured.clone()));
+            send(WorkerRequest::Availability(self.last_id, measured.scenario.clone()));
         }
         let Some(map) = map else { return };
         if self.map.as_ref().is_none_or(|(_, previous)| previous != map) {

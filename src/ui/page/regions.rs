@@ -7,7 +7,7 @@ use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
 /// The regions' CSS selectors, in reading order.
-const REGIONS: [&str; 8] = [
+const REGIONS: [&str; 9] = [
     ".top",
     ".stage",
     ".strip",
@@ -15,6 +15,7 @@ const REGIONS: [&str; 8] = [
     ".details",
     ".design-answer",
     ".remedies:not(.checklist)",
+    ".availability",
     ".map .plot",
 ];
 

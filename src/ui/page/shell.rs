@@ -2,9 +2,10 @@
 
 use crate::app::{App, Card, Command, ComparedRun, OpenLesson, Run, SystemRun, Ui};
 use crate::ui::control::{
-    checklist, design_panel, dialog, embed_card, export_card, group_fields, header, help,
-    play_button, playback_controls, read_modes, safety_map, scenario_menus, share_card,
-    standalone_card, student_link_card, system_card, system_comparison, view_switch,
+    availability_panel, checklist, design_panel, dialog, embed_card, export_card, group_fields,
+    header, help, play_button, playback_controls, questionnaire_card, read_modes, safety_map,
+    scenario_menus, share_card, standalone_card, student_link_card, system_card, system_comparison,
+    view_switch, worst_case_bar,
 };
 use crate::ui::page::effects::PanelSnapshots;
 use crate::ui::page::explorer::ExplorerResults;
@@ -68,6 +69,7 @@ pub(super) fn workbench(app: &App, context: &PageContext) -> Html {
             { text_editor(app, context) }
             <main>
                 <section class="run" aria-label="This run">
+                    { worst_case_bar(app, dispatch) }
                     { run_header(app, context) }
                     <div class="timeline-box" id="timeline">
                         { data_row(app, context) }
@@ -81,6 +83,7 @@ pub(super) fn workbench(app: &App, context: &PageContext) -> Html {
                 </section>
                 <aside class={classes!("design", app.panels.layout.system_info.then_some("has-card"))} aria-label="The design">
                     { design_panel(app, context.explorer.design.as_deref(), retry.as_ref(), &context.dispatch) }
+                    { availability_panel(app, &context.explorer.availability, dispatch) }
                     if is_group {
                         { read_modes(sidebar_app.shown(), dispatch) }
                     } else {
@@ -220,6 +223,7 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
             let marks = legend(&app.shown().plan().run_info, app.settings.view, "ll");
             dialog("Legend", "legend", dispatch, close, marks)
         }
+        Some(Card::Questionnaire) => questionnaire_card(panels, dispatch),
         Some(Card::Systems) => system_comparison(app, &context.system_runs, dispatch),
         None => Html::default(),
     };

@@ -3,7 +3,7 @@
 use crate::app::{App, Card, Command, ExerciseCommand, Problem, Version};
 use crate::ui::control::problem_item;
 use crate::ui::panel::click;
-use crate::ui::teacher::request::{Reply, use_reply};
+use crate::ui::request::{Reply, use_reply};
 use leaseline::scenario::{Document, LessonStep};
 use leaseline_worker::{WorkerRequest, WorkerResponse};
 use yew::prelude::*;

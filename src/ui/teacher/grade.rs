@@ -3,7 +3,7 @@
 use crate::app::describe::capitalized;
 use crate::app::{App, Command, ExerciseCommand};
 use crate::ui::control::dialog;
-use crate::ui::teacher::request::{Reply, use_reply};
+use crate::ui::request::{Reply, use_reply};
 use leaseline::judge::{Grade, GradeStatus, grades_to_csv, summarize_grades};
 use leaseline_worker::{WorkerRequest, WorkerResponse};
 use std::rc::Rc;

@@ -2,7 +2,6 @@
 
 mod bar;
 mod grade;
-mod request;
 
 pub(crate) use bar::exercise_bar;
 pub(crate) use grade::grade_card;

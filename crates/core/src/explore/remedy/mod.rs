@@ -30,6 +30,7 @@ pub const READ_FIRST_ID: &str = "reads";
 
 keyword_enums! {
     /// The purpose of a design change.
+    #[derive(serde::Serialize, serde::Deserialize)]
     pub enum RemedyKind {
         /// Ends or shortens an outage in the scenario's own run.
         Availability = "availability",

@@ -1,4 +1,4 @@
-//! Sends the worker a request about text that is being typed.
+//! Sends the worker a request about input that may still be changing.
 
 use crate::ui::worker::{self, Listener};
 use gloo_timers::callback::Timeout;
@@ -36,7 +36,10 @@ where
             let reply = match text.map(decode) {
                 None => Reply::Failed,
                 Some(Some(
-                    response @ (WorkerResponse::Problems(to, _) | WorkerResponse::Grades(to, _)),
+                    response @ (WorkerResponse::Problems(to, _)
+                    | WorkerResponse::Grades(to, _)
+                    | WorkerResponse::TtlSeries(to, _)
+                    | WorkerResponse::Schedule(to, _)),
                 )) if to == id => Reply::Ready(response),
                 Some(_) => return,
             };

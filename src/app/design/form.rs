@@ -1,0 +1,203 @@
+//! The answers in the "Check my design" dialog, as the user typed them.
+
+use crate::app::describe::parse_seconds;
+use leaseline::lease::System;
+use leaseline::protocol::Ttl;
+use leaseline::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::scenario::{Library, Preset, Scenario, Service, parse_duration};
+use leaseline::setting::SettingType as _;
+use leaseline::time::Duration;
+
+/// The answer to "What do you lock with?".
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Lock {
+    /// A client library, with its own settings.
+    Library(&'static Preset),
+    /// A lock service, with only a TTL.
+    Service(System),
+}
+
+impl Lock {
+    /// Returns all choices, in menu order.
+    pub(crate) fn all() -> impl Iterator<Item = Self> {
+        let services = System::ALL.iter().copied().map(Self::Service);
+        Preset::all().iter().map(Self::Library).chain(services)
+    }
+
+    /// Returns a unique menu value. A preset can have the same name as a lock service.
+    pub(crate) fn key(self) -> String {
+        match self {
+            Self::Library(preset) => preset.name.clone(),
+            Self::Service(system) => format!("system-{}", system.keyword),
+        }
+    }
+
+    /// Returns the lock service.
+    pub(crate) fn system(self) -> System {
+        match self {
+            Self::Library(preset) => preset.system,
+            Self::Service(system) => system,
+        }
+    }
+
+    /// Returns the default of each setting, as text.
+    pub(crate) fn defaults(self) -> Vec<String> {
+        match self {
+            Self::Library(preset) => {
+                preset.settings.iter().map(|setting| setting.default.clone()).collect()
+            }
+            Self::Service(system) => vec![system.ttl.to_value().to_string()],
+        }
+    }
+}
+
+/// The state of the dialog. It outlives the dialog, so the user can revise a single answer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct DesignForm {
+    /// The library or lock service.
+    pub lock: Lock,
+    /// The text of each of the lock's settings. An empty text stands for the default.
+    pub settings: Vec<String>,
+    /// The kind of work that the holder does.
+    pub work: Work,
+    /// The text of the work's duration.
+    pub duration: String,
+    /// The check that was chosen last. [`DesignForm::guard`] returns the check in effect.
+    pub chosen_guard: Guard,
+}
+
+/// An invalid answer.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct InvalidAnswer {
+    /// The label of the field, if a single field is at fault.
+    pub field: Option<&'static str>,
+    /// The error message.
+    pub message: String,
+}
+
+impl InvalidAnswer {
+    fn at(field: &'static str) -> impl Fn(String) -> Self {
+        move |message| Self { field: Some(field), message: format!("{field}: {message}") }
+    }
+}
+
+impl Default for DesignForm {
+    fn default() -> Self {
+        let lock = Lock::Library(&Preset::all()[0]);
+        Self {
+            lock,
+            settings: lock.defaults(),
+            work: Work::Update,
+            duration: Questionnaire::DEFAULT_DURATION.to_string(),
+            chosen_guard: Guard::None,
+        }
+    }
+}
+
+impl DesignForm {
+    /// The label of a lock service's only setting.
+    pub(crate) const TTL: &str = "TTL";
+    /// The label of the work's duration.
+    pub(crate) const DURATION: &str = "Typical duration";
+
+    /// Switches to another lock, with its default settings.
+    pub(crate) fn choose(&mut self, lock: Lock) {
+        (self.lock, self.settings) = (lock, lock.defaults());
+    }
+
+    /// Returns the checks that are possible with the first two answers.
+    pub(crate) fn guards(&self) -> Vec<Guard> {
+        Guard::choices(self.lock.system(), self.work)
+    }
+
+    /// Returns the chosen check, or no check if another answer has ruled the choice out.
+    pub(crate) fn guard(&self) -> Guard {
+        if self.guards().contains(&self.chosen_guard) { self.chosen_guard } else { Guard::None }
+    }
+
+    /// Returns the design as a scenario without faults, or the first invalid answer.
+    pub(crate) fn design(&self) -> Result<Scenario, InvalidAnswer> {
+        let service = self.service()?;
+        let duration = match self.duration.trim() {
+            "" => Questionnaire::DEFAULT_DURATION,
+            text => duration(text).map_err(InvalidAnswer::at(Self::DURATION))?,
+        };
+        let answers = Questionnaire { service, work: self.work, duration, guard: self.guard() };
+        answers.design().map_err(|errors| {
+            let first = errors.0.first();
+            match first.and_then(|error| Some((self.field_at(&error.path)?, &error.message))) {
+                Some((field, message)) => InvalidAnswer::at(field)(message.clone()),
+                None => InvalidAnswer { field: None, message: errors.to_string() },
+            }
+        })
+    }
+
+    /// Returns the label of the field that sets the value at `path` in the scenario.
+    fn field_at(&self, path: &str) -> Option<&'static str> {
+        match self.lock {
+            Lock::Library(preset) => {
+                let mut names = preset.settings.iter().map(|setting| setting.name.as_str());
+                // A name that contains dots is quoted in brackets.
+                let key = path.strip_prefix("service.preset")?.trim_matches(['.', '[', '"', ']']);
+                names.find(|name| *name == key)
+            }
+            Lock::Service(_) => (path == "service.ttl").then_some(Self::TTL),
+        }
+    }
+
+    fn service(&self) -> Result<Service, InvalidAnswer> {
+        match self.lock {
+            Lock::Library(preset) => {
+                let mut library = Library::new(preset);
+                for (setting, text) in preset.settings.iter().zip(&self.settings) {
+                    let text = text.replace(' ', "");
+                    if !text.is_empty() {
+                        library
+                            .set(&setting.name, &text)
+                            .map_err(InvalidAnswer::at(&setting.name))?;
+                    }
+                }
+                Ok(library.into())
+            }
+            Lock::Service(system) => {
+                let ttl = match self.settings[0].trim() {
+                    "" => None,
+                    "never" => Some(Ttl::Never),
+                    text => Some(Ttl::After(duration(text).map_err(InvalidAnswer::at(Self::TTL))?)),
+                };
+                Ok(Service { system, ttl, ..Service::default() })
+            }
+        }
+    }
+}
+
+/// Parses a number of seconds, or a duration with units.
+fn duration(text: &str) -> Result<Duration, String> {
+    parse_seconds(text).map_or_else(|| parse_duration(&text.replace(' ', "")), Ok)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_lock_is_valid_as_offered_even_if_it_rules_out_the_chosen_check() {
+        let mut form = DesignForm { chosen_guard: Guard::LockKey, ..DesignForm::default() };
+        for lock in Lock::all() {
+            form.choose(lock);
+            assert_eq!(form.design().err(), None, "{lock:?}");
+        }
+    }
+
+    #[test]
+    fn an_error_names_its_field() {
+        let mut form = DesignForm::default();
+        form.choose(Lock::Library(Preset::named("client-go").unwrap()));
+        form.settings[0] = "5".to_owned();
+        let error = form.design().unwrap_err();
+        assert!(error.message.contains("must be greater than renewDeadline"), "{error:?}");
+        assert_eq!(error.field, Some("LeaseDuration"));
+        (form.settings[0], form.duration) = ("137 s".to_owned(), "soon".to_owned());
+        assert_eq!(form.design().unwrap_err().field, Some(DesignForm::DURATION));
+    }
+}
