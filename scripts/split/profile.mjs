@@ -65,7 +65,7 @@ async function browse(page) {
   await idle(page);
 }
 
-/** Makes timers fire at once, so that their code is recorded however soon the visit ends. */
+/** Makes timers fire immediately, so that their code is recorded however soon the visit ends. */
 const rushTimers = (page) => page.evaluate(() => {
   const { setTimeout } = window;
   window.setTimeout = (callback) => setTimeout(callback);

@@ -17,7 +17,7 @@ const UNITS: [(&str, f64); 4] = [("cm", 2.54), ("mm", 25.4), ("in", 1.0), ("pt",
 const PIXEL_RANGE: RangeInclusive<u32> = 240..=8000;
 /// The size below which printed labels are hard to read, in points.
 const MIN_LABEL_POINTS: f64 = 8.0;
-/// The width from which time runs to the right in the Detailed view on paper, in pixels (14 cm).
+/// The minimum width at which time runs to the right in the Detailed view on paper, in pixels (14 cm).
 const MIN_HORIZONTAL_WIDTH: u32 = 529;
 /// The length of a vertical time axis on paper, in pixels. The figure and a caption fit on a page.
 const PAPER_AXIS_LENGTH: u32 = 520;

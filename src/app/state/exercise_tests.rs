@@ -1,5 +1,5 @@
 use super::exercise::TEMPLATE;
-use crate::app::snippet::LinkTarget;
+use crate::app::snippet::{LinkTarget, solution_url};
 use crate::app::{
     App, Command, Edit, ExerciseCommand, LESSONS, LessonCommand, Problem, Route, TaskCommand,
 };
@@ -66,6 +66,29 @@ fn trying_an_exercise_does_not_change_it_but_editing_does() {
     set(&mut app, PAUSE, "2s");
     let edited = Document::parse(&app.panels.text.as_ref().unwrap().text).unwrap();
     assert_eq!(edited.scenario, **app.scenario());
+}
+
+#[test]
+fn solution_url_opens_only_the_timeline() {
+    let url = solution_url("https://a.example/", "1.abc".to_owned(), false);
+    assert_eq!(url, "https://a.example/?ui=none&edit=0#1.abc");
+}
+
+#[test]
+fn file_name_is_not_mistaken_for_the_student() {
+    let url = solution_url("week%201,%20locks%20(1).html", "1.abc".to_owned(), true);
+    let rows = parse_submissions(&format!("Ada {url}\nBo\n{url}")).unwrap();
+    assert_eq!(rows.iter().map(|row| row.name.as_str()).collect::<Vec<_>>(), ["Ada", "Bo"]);
+}
+
+#[test]
+fn removed_client_is_reported_as_removed() {
+    let app = try_exercise(TEMPLATE);
+    let mut json = leaseline::scenario::print(app.scenario());
+    json["clients"].as_array_mut().unwrap().pop();
+    let scenario = Document::from_value(json).unwrap().scenario;
+    let grade = grade(&app, &vec![vec![Attempt { scenario, choice: None, playhead: None }]]);
+    assert_eq!(grade.details, "The locked value /clients/1 was removed.");
 }
 
 /// Plays each task of the course that needs no search.

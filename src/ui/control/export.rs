@@ -1,4 +1,4 @@
-//! The dialog that exports the scenario as JSON or as an image.
+//! The dialog that exports the scenario as an HTML file, as JSON or as an image.
 
 use crate::app::{App, Command, Version};
 use crate::ui::control::dialog;
@@ -50,7 +50,7 @@ pub(crate) fn export_card(
                     </a>
                 }) }
             </p>
-            <p class="about-check" data-testid="about-check">{ explanation }{ " Commit the file with your code and have CI run " }
+            <p class="about-check" data-testid="about-check"><b>{ "As a check: " }</b>{ explanation }{ " Commit the file with your code and have CI run " }
                 <code>{ format!("leaseline check {name}-check.json") }</code>
                 { ". It checks the scenario, not your code. Install the CLI from source: " }
                 <code>{ format!("cargo install --locked --git {repository_url} leaseline-cli") }</code>

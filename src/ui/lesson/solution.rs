@@ -1,7 +1,7 @@
 //! The button that copies a link to the student's solution.
 
 use crate::app::describe::capitalized;
-use crate::app::snippet::LinkTarget;
+use crate::app::snippet::solution_url;
 use crate::app::{App, OpenLesson, TaskStatus};
 use crate::ui::control::{copy, select_on_focus};
 use crate::web;
@@ -79,5 +79,5 @@ fn CopySolution(props: &CopyProps) -> Html {
 
 fn url(solution: &Solution) -> Result<String, String> {
     let link = encode_solution(solution).map_err(|error| capitalized(&format!("{error}.")))?;
-    Ok(LinkTarget::Link(link).url(&web::url::base_url(), &[]))
+    Ok(solution_url(&web::url::base_url(), link, web::is_standalone()))
 }

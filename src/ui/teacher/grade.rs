@@ -30,7 +30,7 @@ pub(crate) fn grade_card(app: &App, onpick: Callback<Event>, dispatch: &Callback
                 if let Some(exercise) = exercise {
                     <b>{ &exercise.scenario.title }</b>{ " is open. To grade another exercise:" }
                 } else {
-                    { "No exercise is open. Use your own copy, not a link from a student:" }
+                    { "No exercise is open. Open your own copy, not a link from a student:" }
                 }
             </p>
             <p class="row">

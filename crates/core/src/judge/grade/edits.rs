@@ -62,7 +62,12 @@ impl Comparison<'_> {
             keys.sort_unstable();
             keys.dedup();
             if !keys.is_empty() {
-                return keys.iter().try_for_each(|key| self.check(&format!("{pointer}/{key}")));
+                let result =
+                    keys.iter().try_for_each(|key| self.check(&format!("{pointer}/{key}")));
+                return result.map_err(|reason| match found {
+                    None => format!("The locked value {pointer} was removed."),
+                    Some(_) => reason,
+                });
             }
         }
         let [original, found] =

@@ -1,7 +1,7 @@
 //! Grades students' solution links against the teacher's copy of an exercise.
 //!
 //! A link is untrusted. The tasks and goals come from the teacher's copy, and an attempt is run
-//! only if it differs from that copy in nothing but the values that the task lets students edit.
+//! only if it differs from that copy solely in the values that the task lets students edit.
 
 mod edits;
 mod report;

@@ -10,7 +10,7 @@ pub const MAX_SUBMISSIONS_BYTES: usize = 8 << 20;
 
 const MAX_SUBMISSIONS: usize = 5_000;
 
-/// The length from which a run of base64 characters counts as a part of a link and not as a name.
+/// The minimum length at which a run of base64 characters is part of a link rather than a name.
 const MIN_PAYLOAD_LEN: usize = 30;
 
 /// A name and the link that was handed in under that name.
@@ -111,7 +111,8 @@ fn find_fragment(word: &str) -> Option<Range<usize>> {
 fn clean_name(text: &str) -> String {
     const MAX_CHARS: usize = 200;
     let is_separator = |c: char| c.is_whitespace() || ",;:|".contains(c);
-    let text = text.replace('\t', ", ").replace(char::is_control, " ");
+    let cells: Vec<_> = text.split('\t').filter(|cell| !cell.trim().is_empty()).collect();
+    let text = cells.join(", ").replace(char::is_control, " ");
     // Within a quoted CSV cell, two quotes stand for one.
     let parts: Vec<_> = text.split("\"\"").map(|part| part.replace('"', "")).collect();
     let text = parts.join("\"");
@@ -133,10 +134,18 @@ fn rejoin(link: &mut String, following: &[&str]) -> usize {
     let is_base64 = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
     let mut joined = link.clone();
     for (index, line) in following.iter().map(|line| link::trimmed(line)).enumerate() {
-        if line.is_empty() || !line.chars().all(is_base64) || joined.len() > MAX_LINK_LEN {
+        // A long URL may be wrapped before its fragment begins.
+        let is_url_part = |c| is_base64(c) || "/?&=%#.".contains(c);
+        let starts_fragment = !joined.contains("#1.") && line.chars().all(is_url_part);
+        if line.is_empty()
+            || !(starts_fragment || line.chars().all(is_base64))
+            || joined.len() > MAX_LINK_LEN
+        {
             break;
         }
         joined.push_str(line);
+        let Some(start) = joined.find("#1.") else { break };
+        joined.drain(..start);
         match link::decode(&joined) {
             Ok(_) => {
                 *link = joined;
@@ -174,6 +183,8 @@ mod tests {
             "\u{feff}Name,Link\r\n\"Ng, Zoë\",\"https://a.example/#LINK\"\r\n\r\n",
             "Ng\tZoë\t#LINK\thttps://a.example/profile",
             "Ng, Zoë exercise.html#LINK",
+            "Ng\t\tZoë\t#LINK",
+            "Ng, Zoë https://a.example/?ui=\nnone&edit=0#WRAPPED",
             "LINK; Ng, Zoë",
             "- Ng, Zoë:https://a.example/#LINK.",
             "Ng, Zoë:\n\n<file:///exercise.html#LINK>",
