@@ -1,7 +1,7 @@
 // What happens while the WebAssembly is still on its way.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ready, useBrowser } from "./support/browser.mjs";
+import { idle, ready, useBrowser } from "./support/browser.mjs";
 import { center } from "./support/leaseline.mjs";
 
 const open = useBrowser();
@@ -11,7 +11,7 @@ const SECONDARY = /\/secondary-/;
 async function reloadToPlaceholder(page) {
   let release;
   const released = new Promise((resolve) => (release = resolve));
-  await page.route(/\.wasm/, (route) => released.then(() => route.continue()));
+  await page.route(/\.wasm/, (route) => released.then(() => route.fallback()));
   await page.reload({ waitUntil: "domcontentloaded" });
   return () => {
     release();
@@ -68,7 +68,7 @@ test("an early drag on an embed's picture moves the pause", async (t) => {
   await page.waitForFunction(([end, before]) => Number(end.ariaValueNow) > Number(before) + 1, [await pauseEnd(page).elementHandle(), before]);
 });
 
-test("the first drag needs only the primary module, and the workbench waits for the rest", async (t) => {
+test("the first drags need only the primary module, and the workbench waits for the rest", async (t) => {
   const page = await open(t, { firstVisit: true });
   let blockingRequests = 0;
   await page.route(SECONDARY, (route) => {
@@ -76,9 +76,14 @@ test("the first drag needs only the primary module, and the workbench waits for 
     blockingRequests++;
     return route.continue();
   });
-  await page.reload();
-  await ready(page);
-  await hold(page, await center(pauseEnd(page)), 500);
+  const start = await reloadToPlaceholder(page);
+  const before = await pauseEnd(page).getAttribute("aria-valuenow");
+  await hold(page, await center(pauseEnd(page)), 50);
+  await page.mouse.up();
+  await start();
+  await page.waitForFunction(([end, before]) => end.ariaValueNow !== before, [await pauseEnd(page).elementHandle(), before]);
+  await idle(page);
+  await hold(page, await center(pauseEnd(page)), 450);
   await page.mouse.up();
   await solved(page);
   assert.equal(blockingRequests, 0);

@@ -25,6 +25,16 @@ async function drag(page, handle = firstHandle(page)) {
 
 const dragPause = (page) => drag(page, page.getByTestId("pause-A-1-body"));
 
+/** Drags with synthetic events, as www/start/replay.js does. The app fails to capture such a pointer. */
+const replayDrag = (page) => firstHandle(page).evaluate((handle) => {
+  const { x, y } = handle.getBoundingClientRect();
+  const stage = handle.closest(".stage");
+  for (const [target, type, offset] of [[handle, "pointerdown", 0], [stage, "pointermove", 20], [stage, "pointerup", 20]]) {
+    const init = { clientX: x + offset, clientY: y, buttons: 1, pointerId: -2, pointerType: "mouse", bubbles: true };
+    target.dispatchEvent(new PointerEvent(type, init));
+  }
+});
+
 /** Steps the first handle through its values, because some explanations apply only in a narrow range. */
 async function sweep(page) {
   await firstHandle(page).evaluate(async (handle) => {
@@ -86,7 +96,7 @@ async function profileVisits(page, home, scenarios) {
   };
   const visit = (query, ...actions) => record(page.goto(home + query), ...actions);
   const visitThoroughly = async (query, ...actions) =>
-    [await visit(query), await record(page.reload(), browse, drag, sweep, rushTimers, ...actions)].flat();
+    [await visit(query), await record(page.reload(), browse, replayDrag, drag, sweep, rushTimers, ...actions)].flat();
   const firstLesson = [await visitThoroughly("", drag), await visit(`?lesson=${COURSE[0].name}&ui=min`, drag)].flat();
   const bare = await visit("?scenario=paused-holder&ui=none&theme=dark&t=5s&edit=0");
   const defaultEmbed = [await visitThoroughly("?ui=min", dragPause), bare].flat();
