@@ -24,6 +24,8 @@ pub(crate) struct Features {
     pub(crate) renewal_modes: &'static [RenewAs],
     /// The kinds of release that a client can choose from. Empty if there is no choice.
     pub(crate) release_checks: &'static [ReleaseChecks],
+    /// Whether a former holder's release reports success, which hides the loss from that client.
+    pub(crate) confirms_stale_release: bool,
     /// A system-specific setting that the server caps, as its key and its effective value.
     pub(crate) capped_setting: Option<(&'static str, Duration)>,
 }

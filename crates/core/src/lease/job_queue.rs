@@ -108,7 +108,7 @@ struct Delivery {
 
 impl Machine for Job {
     fn features(&self, _: &Settings) -> Features {
-        Features { has_ttl: true, ..Features::default() }
+        Features { has_ttl: true, confirms_stale_release: true, ..Features::default() }
     }
 
     fn reset(&mut self, _: &Node<'_>, _: &mut Effects) {

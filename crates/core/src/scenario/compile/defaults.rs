@@ -75,8 +75,7 @@ impl Service {
             let declared = self.system.settings.iter().find(|(setting, _)| setting.key == key);
             let current = self.configured(key).or(declared.map(|(_, default)| *default));
             if current != Some(Value::Keyword(keyword)) {
-                self.settings.retain(|(other, _)| *other != key);
-                self.settings.push((key, Value::Keyword(keyword)));
+                self.set_setting(key, Value::Keyword(keyword));
                 changed = true;
             }
         }
@@ -97,6 +96,15 @@ impl Service {
     /// Returns the settings with defaults filled in, for queries that do not depend on the nodes.
     pub(crate) fn resolved(&self) -> lease::Settings {
         service(self, ProcessId(0), 1)
+    }
+
+    /// Sets a system-specific setting. The settings stay in the order that parsing gives them.
+    pub(crate) fn set_setting(&mut self, key: &'static str, value: Value) {
+        let declared = self.system.settings;
+        let rank = |key: &str| declared.iter().position(|(setting, _)| setting.key == key);
+        self.settings.retain(|entry| entry.0 != key);
+        let index = self.settings.iter().take_while(|entry| rank(entry.0) < rank(key)).count();
+        self.settings.insert(index, (key, value));
     }
 
     /// Returns the capabilities of the service as it is configured.

@@ -128,8 +128,7 @@ impl Scenario {
     pub fn set_ttl(&mut self, ttl: Ttl) {
         let service = &mut self.service;
         if service.system.settings.iter().any(|(setting, _)| setting.key == IDLE_TIMEOUT) {
-            service.settings.retain(|(key, _)| *key != IDLE_TIMEOUT);
-            service.settings.push((IDLE_TIMEOUT, ttl.to_value()));
+            service.set_setting(IDLE_TIMEOUT, ttl.to_value());
         } else {
             service.ttl = Some(ttl);
         }

@@ -197,7 +197,15 @@ impl LeaseUsage<'_> {
             && renew_every.is_none()
             && deadline.on_doubt == OnDoubt::Ignore
             && loss.stop_delay == Duration::ZERO;
+        let is_never_told = self.features.confirms_stale_release
+            && loss.detection <= LossDetection::Reply
+            && renew_every.is_none()
+            && deadline.on_doubt == OnDoubt::Ignore
+            && !self.has_step(|op| matches!(op, OpKind::CheckService { .. }));
         Some(match key {
+            "learns_of_loss" | "on_loss" if is_never_told => {
+                "only a renewal would reveal a loss; set renew_every"
+            }
             "renews_for" if retries_too_late => "the deadline passes before a renewal is retried",
             "in_flight" if learns_between_steps => {
                 "the client detects a loss only when a step ends"
