@@ -80,7 +80,7 @@ pub struct Settings {
 
 impl Settings {
     /// Returns the time after which the server closes a silent holder's connection, if it does.
-    pub(crate) fn idle_timeout(&self) -> Option<Duration> {
+    pub fn idle_timeout(&self) -> Option<Duration> {
         self.duration(IDLE_TIMEOUT)
     }
 

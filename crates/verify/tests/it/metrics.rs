@@ -30,7 +30,7 @@ fn a_lock_regranted_at_the_last_instant_is_held_unknowingly() {
         "clients": [ { "name": "A", "starts": "1.001s", "steps": [ { "acquire": {} } ] } ] }"#;
     let scenario = Document::parse(text).expect("a valid scenario").scenario;
     let Run { plan, trace, report, .. } = run(&scenario);
-    assert_eq!(report.verdict, reference(&plan.run_info, &plan.config(), &trace).verdict);
+    assert_eq!(report.verdict, reference(&plan, &trace).verdict);
     assert!(report.findings.iter().any(|finding| finding.id == FindingId::HeldWithoutKnowing));
 }
 
@@ -43,11 +43,12 @@ proptest! {
         if trace.records.len() > MAX_RECORDS {
             return Ok(());
         }
-        let expected = reference(&plan.run_info, &plan.config(), &trace);
+        let expected = reference(&plan, &trace);
         prop_assert_eq!(report.metrics, expected.metrics);
-        // The reference does not model late expiry or lock delays.
+        // The reference does not model late expiry, lock delays or step-downs.
         let is_supported = |finding: &Finding| {
-            !matches!(finding.id, FindingId::ExpiredLate | FindingId::LockDelay)
+            use FindingId::{ExpiredLate, LockDelay, NeedlessStepDown};
+            !matches!(finding.id, ExpiredLate | LockDelay | NeedlessStepDown)
         };
         if report.findings.iter().all(is_supported) {
             prop_assert_eq!(report.verdict, expected.verdict);

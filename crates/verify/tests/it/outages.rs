@@ -147,3 +147,12 @@ fn every_remedy_reports_its_effect_on_availability() {
     assert!(effect("token").contains("unchanged"), "{}", effect("token"));
     assert!(effect("longer-ttl").contains("Failover"), "{}", effect("longer-ttl"));
 }
+
+#[test]
+fn a_retry_that_reenters_the_lock_leaves_it_stuck() {
+    let faults = json!([{ "drop": { "message": "A.acquire#1.reply" } }]);
+    let mut file = two_jobs(&json!({ "system": "redisson" }), &json!({ "retries": 1 }), &faults);
+    assert!(has(&file, FindingId::HeldByTheDead));
+    file["clients"][0]["lease"]["unknown_acquire"] = json!("adopt");
+    assert_eq!(report(&parse(&file)).verdict, Verdict::Safe);
+}

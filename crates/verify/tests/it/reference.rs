@@ -6,9 +6,10 @@ use std::collections::BTreeSet;
 use leaseline::id::{GrantId, ProcessId, RecordId};
 use leaseline::kernel::Thread;
 use leaseline::property::{Metrics, Verdict};
-use leaseline::protocol::{Decision, Note, Outcome};
+use leaseline::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind};
 use leaseline::resource::{Check, Kind};
-use leaseline::time::{Duration, Instant};
+use leaseline::scenario::{Coordinator, Plan};
+use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
 
 /// The expected results for a run.
@@ -23,11 +24,17 @@ pub(crate) struct Reference {
     pub(crate) unavailable: Vec<(Instant, Instant)>,
 }
 
-pub(crate) fn reference(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Reference {
-    Checker { run_info, config, records: &trace.records }.reference()
+pub(crate) fn reference(plan: &Plan, trace: &Trace) -> Reference {
+    let (run_info, config) = (&plan.run_info, &plan.config());
+    let checker = Checker { plan, run_info, config, records: &trace.records, refusals: &[] };
+    Checker { refusals: &checker.find_refusals(), ..checker }.reference()
 }
 
+#[derive(Clone, Copy)]
 struct Checker<'a> {
+    plan: &'a Plan,
+    /// The periods in which a client counts as waiting because its `try_acquire` was refused.
+    refusals: &'a [(ProcessId, TimeRange)],
     run_info: &'a RunInfo,
     config: &'a MonitorConfig,
     records: &'a [Record],
@@ -93,6 +100,7 @@ impl<'a> Checker<'a> {
         if violation_counts.iter().any(|n| *n > 0) {
             return Verdict::Violated;
         }
+        let max_wait = self.config.ttl.unwrap_or(Duration::from_seconds(10));
         let has_waiter = |at| self.clients(|c| self.is_waiting(c, at)).count() > 0;
         let is_blocked = self.clients(|_| true).any(|client| {
             let dead = self.intervals(|at| {
@@ -113,18 +121,21 @@ impl<'a> Checker<'a> {
                 intervals.last().is_some_and(|(_, to, _)| *to == self.end())
             };
             let never_ends = reaches_end(&stuck) || reaches_end(&unaware);
-            match self.config.ttl {
-                Some(ttl) => {
-                    longest(&dead) > ttl || longest(&stuck) > ttl || longest(&unaware) >= ttl
-                }
-                None => {
-                    let end = self.end();
-                    let is_orphaned = self.holds(client, end) && self.is_dead(client, end);
-                    !dead.is_empty() && is_orphaned || never_ends
-                }
-            }
+            let is_abandoned = |c| self.holds(c, self.end()) && self.is_dead(c, self.end());
+            let stays_unused = |from| {
+                let mut later = (0..self.records.len())
+                    .filter(|index| self.records.get(index + 1).is_none_or(|next| next.at > from));
+                self.clients(is_abandoned).count() == 0
+                    && later.all(|index| self.is_unused_after(index))
+            };
+            longest(&dead).max(longest(&stuck)) > max_wait
+                || longest(&unaware) >= max_wait
+                || self.config.ttl.is_none()
+                    && (never_ends
+                        || !dead.is_empty() && is_abandoned(client)
+                        || unaware.last().is_some_and(|(from, ..)| stays_unused(*from)))
         });
-        let too_long = self.config.ttl.is_some_and(|ttl| longest(unavailable) > ttl);
+        let too_long = longest(unavailable) > max_wait;
         let rejected = metrics.rightful_writes_refused > 0;
         match is_blocked || too_long || rejected || self.swallows_a_write() {
             true => Verdict::Degraded,
@@ -401,6 +412,43 @@ impl<'a> Checker<'a> {
             _ => None,
         });
         change.take(1).any(|is_waiting| is_waiting)
+            || self.refusals.iter().any(|(other, range)| *other == client && range.contains(at))
+    }
+
+    fn find_refusals(&self) -> Vec<(ProcessId, TimeRange)> {
+        let attempts = self.records.iter().enumerate().filter(|(_, record)| {
+            matches!(record.kind, RecordKind::Sent { payload: Payload::Acquire { waits: false, .. }, label, .. }
+                if MessageName::from_label(label).kind == RequestKind::Acquire)
+        });
+        let refusal = |(start, record): (usize, &Record)| {
+            let end = (start..self.records.len()).find(|index| !self.is_unused_after(*index));
+            let to = end.map_or(self.end(), |index| self.records[index].at);
+            (record.process, TimeRange::new(record.at, to))
+        };
+        attempts.map(refusal).collect()
+    }
+
+    /// Returns whether the lock is held, but not by a working client, after the record at `index`.
+    fn is_unused_after(&self, index: usize) -> bool {
+        let (past, at) = (Self { records: &self.records[..=index], ..*self }, Instant::MAX);
+        let holders: Vec<_> = past.clients(|c| past.holds(c, at)).collect();
+        let works = |c: &ProcessId| past.can_run(*c, at) && past.believed_grant(*c, at).is_some();
+        !holders.is_empty() && !holders.iter().any(works)
+    }
+
+    /// Returns whether the program that ends with `end` should have released its lock.
+    fn leaks_lock(&self, end: &Record) -> bool {
+        let count = self.records.partition_point(|record| record.number < end.number);
+        let past = Self { records: &self.records[..count], ..*self };
+        let lease = self.plan.clients[end.process.index()].lease;
+        let has_idle_timeout = matches!(&self.plan.coordinator, Coordinator::Lock(service) if service.idle_timeout().is_some());
+        let is_partial_release = |record: &Record| {
+            matches!(record.kind, RecordKind::Sent { to, payload: Payload::StillHeld { .. }, .. }
+                if to == end.process)
+        };
+        past.believed_grant(end.process, end.at).is_some()
+            && (lease.ttl.duration().or(lease.renew_every).is_none() && !has_idle_timeout
+                || past.records.iter().any(is_partial_release))
     }
 
     fn is_dead(&self, client: ProcessId, at: Instant) -> bool {
@@ -408,6 +456,9 @@ impl<'a> Checker<'a> {
             self.records_newest_first(at).filter(|record| record.process == client);
         let change = client_records.filter_map(|record| match record.kind {
             RecordKind::Crashed | RecordKind::Note { note: Note::Exited { .. }, .. } => Some(true),
+            RecordKind::Note { note: Note::ProgramEnded, .. } if self.leaks_lock(record) => {
+                Some(true)
+            }
             RecordKind::Restarted | RecordKind::Note { note: Note::ProgramRestarted, .. } => {
                 Some(false)
             }

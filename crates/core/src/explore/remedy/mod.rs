@@ -243,15 +243,21 @@ impl Trial {
             Purpose::Prevent { min_harmful_pause } => {
                 self.describe_effect(conclusion, min_harmful_pause)
             }
-            Purpose::Recover { old_answer } => match answer {
-                Answer::Protected if old_answer == answer => "The data stays protected.".to_owned(),
-                Answer::Lucky if old_answer == answer => {
-                    "The data is still not protected.".to_owned()
+            Purpose::Recover { old_answer }
+                if old_answer != Answer::Blocked || self.search.blocked.is_some() =>
+            {
+                match answer {
+                    Answer::Protected if old_answer == answer => {
+                        "The data stays protected.".to_owned()
+                    }
+                    Answer::Lucky if old_answer == answer => {
+                        "The data is still not protected.".to_owned()
+                    }
+                    Answer::Lucky => format!("Puts the data at risk: {}", conclusion.sentence),
+                    _ => self.describe_effect(conclusion, None),
                 }
-                Answer::Lucky => format!("Puts the data at risk: {}", conclusion.sentence),
-                _ => self.describe_effect(conclusion, None),
-            },
-            Purpose::Unblock => {
+            }
+            Purpose::Unblock | Purpose::Recover { .. } => {
                 format!(
                     "Every client can make progress. {}",
                     self.describe_effect(conclusion, None)

@@ -445,7 +445,7 @@ impl<'a> Facts<'a> {
             client.map(|client| self.terminations(client, Instant::ZERO, finding.at));
         let last =
             terminations.and_then(|terminations| terminations.max_by_key(|(record, ..)| *record));
-        last.map_or("was gone".to_owned(), |(.., verb)| verb)
+        last.map_or("finished".to_owned(), |(.., verb)| verb)
     }
 }
 

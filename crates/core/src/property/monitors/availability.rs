@@ -20,7 +20,8 @@ pub(crate) struct Availability {
     stops_worker: Vec<bool>,
     /// The number of pauses in effect for each client's worker.
     pause_counts: Vec<u16>,
-    /// The clients whose lock has no TTL and no renewals, so that only a release can free it.
+    /// The clients that leak the lock if they finish while holding it: those with neither a TTL nor
+    /// renewals, and those whose release left a reentrant lock held.
     must_release: ClientSet,
     /// The last time at which the lock was free or had a working holder.
     last_used_at: Instant,
@@ -85,6 +86,9 @@ impl Availability {
 
     #[inline]
     pub(crate) fn observe(&mut self, record: &Record) {
+        if let RecordKind::Sent { to, payload: Payload::StillHeld { .. }, .. } = record.kind {
+            self.must_release.insert(to);
+        }
         let client = record.process;
         let Some(pause_count) = self.pause_counts.get_mut(client.index()) else { return };
         let stops_worker = |pause: &u16| self.stops_worker.get(usize::from(*pause)) == Some(&true);

@@ -209,7 +209,10 @@ impl Observer<Payload, Note> for Monitors {
         use Payload::{Acquire, LockAvailable, Read, ReadResponse, Write, WriteResponse};
         match payload {
             Read { .. } | ReadResponse { .. } | WriteResponse { .. } => self.coordinator.is_raft,
-            _ => matches!(payload, Write(_) | LockAvailable | Acquire { waits: false, .. }),
+            _ => matches!(
+                payload,
+                Write(_) | LockAvailable | Payload::StillHeld { .. } | Acquire { waits: false, .. }
+            ),
         }
     }
 
