@@ -49,6 +49,7 @@ fn a_protected_design_shows_its_check_at_work() {
 #[test]
 fn a_deadline_that_must_count_from_the_renewal_is_not_blamed() {
     let answers = answers(Preset::named("patroni").unwrap(), Work::Overwrite, Guard::None);
-    let sentence = answers.scenario().unwrap().run().unwrap().report.sentence;
+    let scenario = answers.scenario().unwrap();
+    let sentence = scenario.run().unwrap().with_causes(&scenario).report.sentence;
     assert!(sentence.contains("paused") && !sentence.contains("deadline"), "{sentence}");
 }
