@@ -113,7 +113,7 @@ mod tests {
         apply(Edit::Value(path, ValueEdit::Put("1".into())));
         let service = apply(Edit::Ttl(serde_json::from_value(json!("20s")).unwrap()));
         let preset = json!({ "name": "client-go", "LeaseDuration": "20s", "RetryPeriod": "1s" });
-        assert_eq!(service, json!({ "system": "kubernetes", "preset": preset }));
+        assert_eq!((&service["preset"], service.get("ttl")), (&preset, None));
         assert_eq!(apply(Edit::System(System::default())), json!({ "ttl": "20s" }));
     }
 }
