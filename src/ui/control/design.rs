@@ -28,6 +28,10 @@ pub(crate) fn design_panel(
     let pending = DesignState::default();
     let state = state.unwrap_or(&pending);
     let is_busy = state.remedies.is_none() && retry.is_none();
+    // A worst case has no data, and its trivial Protected would read as an answer about the design.
+    let omits_data = app.document.version().source.worst_case.is_some()
+        && app.scenario().resources.is_empty()
+        && retry.is_none();
     let has_steps = app.scenario().clients.iter().any(|client| !client.steps.is_empty());
     html! {
         <>
@@ -37,7 +41,10 @@ pub(crate) fn design_panel(
             </div>
             <div class="design-results" role="group" tabindex="0" aria-labelledby="design-question"
                 aria-busy={is_busy.to_string()} data-testid="results">
-                if has_steps {
+                if omits_data {
+                    <p>{ "This schedule leaves out your reads and writes. Go back to your scenario for the answer." }</p>
+                    { remedies(state, is_busy, dispatch) }
+                } else if has_steps {
                     { answer(app, state, retry, dispatch) }
                     { remedies(state, is_busy, dispatch) }
                 } else {
