@@ -1,7 +1,7 @@
 // "Check my design": from the first screen to both answers.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { PHONE, useBrowser } from "./support/browser.mjs";
+import { PHONE, idle, useBrowser } from "./support/browser.mjs";
 import { press } from "./support/leaseline.mjs";
 
 const open = useBrowser({ searches: true });
@@ -19,11 +19,14 @@ test("a new visitor gets both answers for their own settings, and the schedule b
   await press(page, "show-design");
 
   await page.locator("[data-testid=answer][data-answer=protected]").waitFor();
-  const figures = page.locator("[data-testid=availability][aria-busy=false] ul");
+  const show = page.getByTestId("figure-failover").getByRole("button");
+  await show.waitFor();
+  const figures = page.getByTestId("availability").locator("ul");
   const [before, title] = [await figures.textContent(), await page.locator("#title").textContent()];
   assert.match(await page.getByTestId("figure-failover").innerText(), /up to \d/);
 
-  await page.getByTestId("figure-failover").getByRole("button").click();
+  await show.click();
+  await idle(page);
   await page.getByTestId("worst-case").waitFor();
   assert.match(await page.getByTestId("timeline").textContent(), /crash/);
   assert.equal(await figures.textContent(), before);

@@ -32,13 +32,11 @@ pub(crate) fn availability_panel(
     dispatch: &Callback<Command>,
 ) -> Html {
     let shown = app.document.version().source.worst_case.as_ref().map(|case| case.figure.metric);
-    let is_busy = results.figures.is_none() && !results.has_failed;
     let with_ttl = results.measured.clone().filter(|measured| measured.design.ttl().is_some());
     let is_open = app.panels.layout.ttl_chart;
     let toggle = app.panels.layout.update(|panels| panels.ttl_chart = !is_open);
     html! {
-        <section class="availability" aria-labelledby="availability-title" aria-busy={is_busy.to_string()}
-            data-testid="availability">
+        <section class="availability" aria-labelledby="availability-title" data-testid="availability">
             <h2 id="availability-title">{ "Does work continue?" }</h2>
             { part((results.clone(), shown, dispatch.clone()), rows) }
             if let Some(measured) = with_ttl {
@@ -86,7 +84,8 @@ fn rows(
             </li>
         }
     };
-    html! { <ul>{ for Metric::ALL.into_iter().map(row) }</ul> }
+    let is_busy = results.figures.is_none() && !results.has_failed;
+    html! { <ul aria-busy={is_busy.to_string()}>{ for Metric::ALL.into_iter().map(row) }</ul> }
 }
 
 /// Renders the explanation of an open worst case, with a button that returns to its origin.
