@@ -215,7 +215,7 @@ impl Fields {
             <fieldset>
                 <legend>{ "What does the target check?" }</legend>
                 { compact_menu("Check", "design-guard", self.form.guard().keyword(), choices.collect(), choose) }
-                <small>{ "The target is the database, file or API that the holder writes to." }</small>
+                <small>{ "The target is the storage or API that the holder writes to." }</small>
             </fieldset>
         }
     }
