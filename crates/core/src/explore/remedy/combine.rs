@@ -43,7 +43,7 @@ impl Planner<'_> {
     /// Returns a proposal for each applicable change that has one of the roles, least invasive
     /// first. A proposal includes the other changes that its main change needs.
     pub(super) fn proposals(&self, roles: &[Role]) -> Vec<Proposal> {
-        let mut proposals: Vec<(usize, Proposal)> = Vec::new();
+        let mut proposals: Vec<(_, Proposal)> = Vec::new();
         for main_change in self.changes(roles) {
             let id = self.catalog()[main_change.candidate].id;
             let is_proposed = proposals.iter().any(|(_, other)| other.id == id);
@@ -60,7 +60,7 @@ impl Planner<'_> {
                     let mut titles: Vec<_> = titles.into_values().collect();
                     titles.dedup();
                     let proposal = Proposal { id, title: titles.join(". "), scenario };
-                    proposals.push((self.rank(&changes), proposal));
+                    proposals.push(((self.rank(&changes), changes.len()), proposal));
                     break;
                 }
             }
