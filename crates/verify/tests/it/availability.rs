@@ -263,6 +263,13 @@ fn the_schedule_is_not_part_of_the_design() {
 }
 
 #[test]
+fn a_shorter_ttl_leaves_time_to_retry_before_the_deadline() {
+    let series = design(&lock(&json!({ "preset": "client-go" }), &json!({}))).ttl_series();
+    let tolerance = series[0].outage_tolerance.duration();
+    assert!(tolerance > Some(Duration::from_seconds(1)), "{tolerance:?}");
+}
+
+#[test]
 fn a_longer_ttl_trades_failover_time_for_tolerance() {
     for file in [lock(&json!({ "system": "kubernetes" }), &json!({})), group()] {
         let (design, series) = (design(&file), design(&file).ttl_series());

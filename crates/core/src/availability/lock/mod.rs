@@ -79,6 +79,12 @@ impl LockDesign {
             lease.renew_deadline = Some(old.deadline.limit.map(scale));
             lease.safety_margin = Some(scale(old.deadline.safety_margin));
             lease.doubts_after = Some(old.deadline.doubt_timeout.map(scale));
+            // As many attempts as before must fit in the renew deadline.
+            if old.deadline.limit.is_some() {
+                lease.request_timeout = Some(scale(old.retry.timeout));
+                lease.retry_every = Some(scale(old.retry.interval));
+                lease.retry_jitter = Some(scale(old.retry.jitter));
+            }
             // An explicit deadline would otherwise change the way the client detects a loss.
             lease.learns_of_loss = Some(old.loss.detection);
             let clients = vec![Client { name: pair::HOLDER.into(), ..client.clone() }];
