@@ -91,7 +91,7 @@ impl<'a> Describer<'a> {
         if let Some((faults, verb, _)) = self.fault_phrase()
             && *staged == without_faults(staged)
         {
-            changes.push(format!("{faults} {verb} removed"));
+            changes.push(format!("{faults} in this run {verb} removed"));
         }
         for client in staged.clients.iter().filter(|client| !client.steps.is_empty()) {
             let (name, starts) = (&client.name, client.starts.unwrap_or_default());
@@ -242,7 +242,7 @@ impl<'a> Describer<'a> {
         match harm.id {
             FindingId::StaleWriteAccepted => format!("{owner} stale write is accepted"),
             FindingId::LostUpdate => format!("{owner} write causes a lost update"),
-            FindingId::DuplicateEffect => format!("{owner} write takes effect twice"),
+            FindingId::DuplicateEffect => format!("{owner} write repeats an earlier effect"),
             FindingId::OwnWritesReordered => format!("{owner} older write lands after a newer one"),
             FindingId::StaleRead => format!("{owner} read is stale"),
             FindingId::WrittenWithoutLock => {
