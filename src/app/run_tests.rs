@@ -60,7 +60,12 @@ proptest! {
             let works = holding.any(|grant| can_work(&run, grant.client, at));
             !works && clients().any(|client| history.is_waiting_at(client, at))
         });
-        prop_assert_eq!(&unavailable, &report.unavailable);
+        // The monitor also counts denied `try_acquire` steps and leaked locks. The reference
+        // implementation in `leaseline-verify` checks the exact intervals.
+        for range in unavailable {
+            let covers = |outer: &TimeRange| outer.from <= range.from && range.to <= outer.to;
+            prop_assert!(report.unavailable.iter().any(covers), "{:?}", range);
+        }
         let parts = history.beliefs().flat_map(|belief| history.belief_parts(belief));
         let stale = parts.filter(|(_, is_valid)| !is_valid).map(|(range, _)| range.duration());
         let total = stale.fold(Duration::ZERO, |sum, duration| sum + duration);

@@ -144,10 +144,12 @@ impl CasStore {
                 }
                 requester.respond(Payload::Released { grant }, out);
             }
-            Payload::Rollback { attempt } => {
-                if self.row.is_some_and(|row| MessageName::is_attempt_up_to(row.version, attempt)) {
-                    self.free_lock(requester.label, GrantEnd::Release, out);
-                }
+            Payload::Rollback { attempt }
+                if self
+                    .row
+                    .is_some_and(|row| MessageName::is_attempt_up_to(row.version, attempt)) =>
+            {
+                self.free_lock(requester.label, GrantEnd::Release, out);
             }
             Payload::Check { identity, .. } => {
                 let holds = self.holder().is_some_and(|holder| holder.identity == identity);

@@ -553,6 +553,7 @@ fn lock_without_a_ttl_is_lost_when_its_holder_crashes() {
     let mut stuck = TraceBuilder::new(200);
     stuck.config.ttl = None;
     stuck.grant_to(5, A);
+    stuck.start_belief(5, A, 1);
     stuck.note(10, B, Note::WaitStarted);
     stuck.pause(20, A, 0, 500);
     assert_eq!(ids(&stuck), ["unavailable", "held-by-a-stuck-worker"]);
