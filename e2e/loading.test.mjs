@@ -1,7 +1,7 @@
 // What happens while the WebAssembly is still on its way.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { idle, ready, useBrowser } from "./support/browser.mjs";
+import { fakeRenderTime, idle, ready, useBrowser } from "./support/browser.mjs";
 import { center } from "./support/leaseline.mjs";
 
 const open = useBrowser();
@@ -70,6 +70,7 @@ test("an early drag on an embed's picture moves the pause", async (t) => {
 
 test("the first drags need only the primary module, and the workbench waits for the rest", async (t) => {
   const page = await open(t, { firstVisit: true });
+  await page.addInitScript(fakeRenderTime, 20);
   let blockingRequests = 0;
   await page.route(SECONDARY, (route) => {
     if (route.request().resourceType() !== "xhr") return; // The background download never finishes.
@@ -90,6 +91,16 @@ test("the first drags need only the primary module, and the workbench waits for 
   await page.getByTestId("leave-lesson").click();
   await page.getByTestId("gallery").waitFor();
   assert.equal(blockingRequests, 1);
+});
+
+test("a visit without a profile loads the complete module and nothing else", async (t) => {
+  const page = await open(t, { firstVisit: true });
+  for (const query of ["?lesson=two-holders&step=2&ui=min", "?scenario=paused-holder&variant=fencing+off&ui=min"]) {
+    await page.goto(new URL(query, page.url()).href);
+    await ready(page);
+    const modules = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name).filter((name) => name.includes(".wasm")));
+    assert.match(modules.join(" "), /^\S+_bg\.wasm\.xz$/);
+  }
 });
 
 test("a lost secondary module is reported, and a refused primary module is replaced", async (t) => {

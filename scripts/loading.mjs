@@ -10,7 +10,7 @@ import { DESKTOP, launch } from "../e2e/support/browser.mjs";
 import { serve } from "../e2e/support/server.mjs";
 
 const VISITS = 5;
-const QUERIES = ["", "?scenario=paused-holder&ui=min", "?scenario=paused-holder"];
+const QUERIES = ["", "?scenario=paused-holder&ui=min", "?scenario=paused-holder", "?lesson=two-holders&step=2&ui=min"];
 const SLOW = { offline: false, latency: 150, downloadThroughput: 1_638_400 / 8, uploadThroughput: 750_000 / 8 };
 
 /** Loads the page uncached and returns the milliseconds until first paint and until ready. */

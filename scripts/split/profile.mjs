@@ -1,6 +1,6 @@
 // Finds the functions that each kind of visit calls up to the end of its first drag, by running the
 // page in Chromium. A function that is missed here only makes a visitor wait for the secondary module.
-import { DESKTOP, PHONE, disableSearch, idle, launch, ready } from "../../e2e/support/browser.mjs";
+import { DESKTOP, PHONE, disableSearch, fakeRenderTime, idle, launch, ready } from "../../e2e/support/browser.mjs";
 import { COURSE } from "../../e2e/support/course.mjs";
 import { swipe } from "../../e2e/support/input.mjs";
 import { center } from "../../e2e/support/leaseline.mjs";
@@ -87,7 +87,12 @@ function calledFunctions() {
   return flags.map(([name]) => name.slice("called:".length)).join();
 }
 
-async function profileVisits(page, home, scenarios) {
+/** Returns functions that load a URL, act on it, and return the names of the functions that ran. */
+async function newVisitor(browser, home, renderTime) {
+  const page = await browser.newPage({ viewport: DESKTOP, serviceWorkers: "block" });
+  await page.addInitScript(disableSearch);
+  await page.addInitScript(fakeRenderTime, renderTime);
+  await page.addInitScript(() => addEventListener("TrunkApplicationStarted", ({ detail }) => (window.wasmExports = detail.wasm)));
   const record = async (navigation, ...actions) => {
     await navigation;
     await ready(page);
@@ -95,22 +100,27 @@ async function profileVisits(page, home, scenarios) {
     return (await page.evaluate(calledFunctions)).split(",");
   };
   const visit = (query, ...actions) => record(page.goto(home + query), ...actions);
-  const visitThoroughly = async (query, ...actions) =>
-    [await visit(query), await record(page.reload(), browse, replayDrag, drag, sweep, rushTimers, ...actions)].flat();
+  return { visit, revisit: async (query, ...actions) => [await visit(query), await record(page.reload(), ...actions)].flat() };
+}
+
+async function profileVisits(browser, home, scenarios) {
+  // Slow devices take another path through Yew's scheduler. Neither may depend on the build machine.
+  const [fast, slow] = [await newVisitor(browser, home, 0), await newVisitor(browser, home, 20)];
+  const { visit } = fast;
+  const visitThoroughly = async (query, lastDrag) => [
+    await fast.revisit(query, browse, replayDrag, drag, sweep, rushTimers, lastDrag),
+    await slow.revisit(query, replayDrag, drag, rushTimers, lastDrag),
+  ].flat();
   const firstLesson = [await visitThoroughly("", drag), await visit(`?lesson=${COURSE[0].name}&ui=min`, drag)].flat();
   const bare = await visit("?scenario=paused-holder&ui=none&theme=dark&t=5s&edit=0");
   const defaultEmbed = [await visitThoroughly("?ui=min", dragPause), bare].flat();
   const defaultWorkbench = await visitThoroughly("?scenario=paused-holder", dragPause);
-  // The drag has left a draft behind.
-  const draft = await visit("");
 
   const lesson = [...firstLesson];
   for (const { name } of COURSE.slice(1)) lesson.push(...(await visit(`?lesson=${name}`, hover, drag)));
-  const embed = [...defaultEmbed, ...(await visit("?ui=min&view=simple", drag))];
-  const link = new URL(await page.getByTestId("open").getAttribute("href")).hash;
+  const embed = [...defaultEmbed, ...(await visit("?scenario=leader-paused&ui=min", drag))];
   for (const name of scenarios) embed.push(...(await visit(`?scenario=${name}&ui=min`)));
-  const any = [defaultWorkbench, draft, lesson, embed, await visit(link), await visit("?scenario=leader-paused")].flat();
-  return { "first-lesson": firstLesson, "default-embed": defaultEmbed, "default-workbench": defaultWorkbench, lesson, embed, any };
+  return { "first-lesson": firstLesson, "default-embed": defaultEmbed, "default-workbench": defaultWorkbench, lesson, embed };
 }
 
 /**
@@ -121,10 +131,7 @@ export async function profile(dir, overrides, scenarios) {
   const browser = await launch();
   const server = await serve(dir, { overrides });
   try {
-    const page = await browser.newPage({ viewport: DESKTOP, serviceWorkers: "block" });
-    await page.addInitScript(disableSearch);
-    await page.addInitScript(() => addEventListener("TrunkApplicationStarted", ({ detail }) => (window.wasmExports = detail.wasm)));
-    return await profileVisits(page, server.url, scenarios);
+    return await profileVisits(browser, server.url, scenarios);
   } finally {
     await browser.close();
     await server.close();

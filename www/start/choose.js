@@ -16,18 +16,21 @@ function hasOfflineCopy() {
   }
 }
 
+/** Returns the name of the profile that covers this visit, or null if the visit may need any function. */
 function kindOfVisit() {
   const query = new URLSearchParams(location.search);
   const [lesson, scenario] = [query.get("lesson"), query.get("scenario")];
-  const isDefault = (scenario ?? "paused-holder") === "paused-holder" && !query.has("variant") && !query.has("view");
-  if (location.hash) return "any";
+  const isDefault = (scenario ?? "paused-holder") === "paused-holder";
+  if (location.hash || query.has("variant") || query.has("view") || (query.get("step") ?? "1") !== "1") return null;
   if (lesson) return lesson === "two-holders" ? "first-lesson" : "lesson";
   if (["min", "none"].includes(query.get("ui"))) return isDefault ? "default-embed" : "embed";
-  if (scenario) return isDefault ? "default-workbench" : "any";
-  return isReturningVisitor() ? "any" : "first-lesson";
+  if (scenario) return isDefault ? "default-workbench" : null;
+  return isReturningVisitor() ? null : "first-lesson";
 }
 
+const kind = kindOfVisit();
 window.leaselineDownload = {
-  primary: hasOfflineCopy() ? null : fetch(MODULE_URLS[kindOfVisit()]),
+  primary: hasOfflineCopy() ? null : fetch(kind ? MODULE_URLS[kind] : `${MODULE_URLS.complete}.xz`),
+  isComplete: !kind,
   completeUrl: MODULE_URLS.complete,
 };

@@ -26,11 +26,14 @@ function showFailure() {
 
 async function start(module) {
   const imports = getImports();
+  const background = new AbortController();
   let secondary;
   const link = (module) => (secondary ??= new WebAssembly.Instance(module, { ...imports, primary: primary.exports }));
   /** Runs the first time the app calls a function that the primary module lacks. */
   const load = () => {
     try {
+      // Two downloads of the same file would share the bandwidth.
+      background.abort();
       if (!secondary) link(new WebAssembly.Module(fetchBlocking(SECONDARY_URL)));
     } catch (error) {
       showFailure();
@@ -39,12 +42,12 @@ async function start(module) {
   };
   const primary = await WebAssembly.instantiate(module, { ...imports, secondary: { load } });
   // If this download fails, `load` tries again.
-  fetch(SECONDARY_URL).then(({ body }) => compile(body)).then(link).catch(() => {});
+  fetch(SECONDARY_URL, { signal: background.signal }).then(({ body }) => compile(body)).then(link).catch(() => {});
   finalizeInit(primary, module);
 }
 
-const { primary, completeUrl } = window.leaselineDownload;
-const startComplete = () => init({ module_or_path: completeUrl });
+const { primary, isComplete, completeUrl } = window.leaselineDownload;
+const startComplete = (module) => init({ module_or_path: module });
 // Hosts rarely offer more than gzip, and xz is a fifth smaller. Some hosts refuse to serve .xz files.
-if (primary) primary.then(({ body }) => compile(new XzReadableStream(body))).then(start, startComplete);
-else startComplete();
+if (primary) primary.then(({ body }) => compile(new XzReadableStream(body))).then(isComplete ? startComplete : start, () => startComplete(completeUrl));
+else startComplete(completeUrl);
