@@ -181,9 +181,9 @@ impl OpenLesson {
         LESSONS.iter().position(|name| self.source.lesson_name() == Some(name))
     }
 
-    /// Returns `true` if the lesson is not built in and has something to solve.
+    /// See [`Source::is_exercise`].
     pub(crate) fn is_exercise(&self) -> bool {
-        self.gallery_index().is_none() && self.source.document.task_count() > 0
+        self.source.is_exercise()
     }
 
     /// Returns the gallery name, if any, and the one-based step number.

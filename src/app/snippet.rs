@@ -112,7 +112,9 @@ impl Snippet {
 
     /// Returns the URL that opens the same target in the full app.
     pub fn full_url(&self) -> String {
-        self.target.url(&self.base_url, &self.settings.shared_query())
+        let mut query = self.settings.shared_query();
+        query.extend((!self.settings.workbench).then(|| "workbench=0".to_owned()));
+        self.target.url(&self.base_url, &query)
     }
 
     /// Returns the URL of a static image. Only gallery scenarios have one.
@@ -143,9 +145,11 @@ impl Snippet {
     }
 
     fn frame(&self, style: &str) -> String {
+        // An exercise has no workbench, and needs the clipboard for "Copy my solution".
+        let allow = if self.settings.workbench { "" } else { "allow=\"clipboard-write\" " };
         format!(
             "<iframe src=\"{}\" title=\"{}\" width=\"100%\" height=\"{}\" loading=\"lazy\" \
-             {style}></iframe>\n",
+             {allow}{style}></iframe>\n",
             escape_html(&self.url()),
             escape_html(&self.title),
             self.height,
@@ -280,6 +284,14 @@ mod tests {
         assert_eq!(snippet.url(), "https://a.example/v1/?ui=none&theme=dark&edit=0#1.abc");
         assert_eq!(snippet.full_url(), "https://a.example/v1/#1.abc");
         assert_eq!(snippet.picture_url(), None);
+    }
+
+    #[test]
+    fn an_exercise_can_be_copied_but_not_opened_in_the_workbench() {
+        let mut snippet = Snippet { target: LinkTarget::Link("1.abc".to_owned()), ..snippet() };
+        snippet.settings.workbench = false;
+        assert!(snippet.render(Tool::Element).contains("/v1/?workbench=0#1.abc"));
+        assert!(snippet.render(Tool::Iframe).contains("allow=\"clipboard-write\""));
     }
 
     #[test]

@@ -18,6 +18,11 @@ pub(crate) struct Source {
 }
 
 impl Source {
+    /// Returns `true` if the document has a lesson that is not built in and has something to solve.
+    pub(crate) fn is_exercise(&self) -> bool {
+        self.lesson_name().is_none() && self.document.task_count() > 0
+    }
+
     fn new(name: Option<String>, document: Document) -> Rc<Self> {
         Rc::new(Self { name, document, worst_case: None })
     }

@@ -42,6 +42,19 @@ impl App {
         self.settings.edit && has_lesson
     }
 
+    /// Returns `true` if closing the page would lose changes in the text editor.
+    pub(crate) fn has_unsaved_text(&self) -> bool {
+        self.panels.text.as_ref().is_some_and(|source| {
+            let version = self.document.version();
+            let is_saved = |document: Document| {
+                document == version.source.document
+                    || document.scenario == *version.scenario
+                        && document.lesson == version.source.document.lesson
+            };
+            !Document::parse(&source.text).is_ok_and(is_saved)
+        })
+    }
+
     /// Returns `true` if the open lesson was started with [`ExerciseCommand::Try`].
     pub(crate) fn is_trying_exercise(&self) -> bool {
         let pair = self.lesson().zip(self.editor.as_ref());

@@ -175,3 +175,18 @@ fn flipping_the_switches_of_the_course_is_not_tampering() {
         }
     }
 }
+
+#[test]
+fn text_is_unsaved_until_it_is_applied() {
+    let mut app = crate::app::page("paused-holder");
+    app.apply(Command::OpenText);
+    assert!(!app.has_unsaved_text());
+    app.apply(Command::Exercise(ExerciseCommand::New));
+    assert!(!app.has_unsaved_text());
+    for text in ["{".to_owned(), super::exercise::TEMPLATE.replace("from A", "mine")] {
+        app.apply(Command::CheckText(text));
+        assert!(app.has_unsaved_text());
+    }
+    app.apply(Command::Exercise(ExerciseCommand::Show(crate::app::Card::Embed)));
+    assert!(!app.has_unsaved_text());
+}

@@ -99,7 +99,8 @@ pub(crate) fn embed_card(app: &App, base_url: &str, dispatch: &Callback<Command>
         Ok(target) => {
             let title = app.scenario().title.clone();
             // In a lesson, the task determines what readers can edit.
-            let lesson_settings = Settings { ui: Ui::Minimal, edit: true, ..settings };
+            let workbench = !source.is_some_and(|source| source.is_exercise());
+            let lesson_settings = Settings { ui: Ui::Minimal, edit: true, workbench, ..settings };
             let settings = if shows_lesson {
                 lesson_settings
             } else {

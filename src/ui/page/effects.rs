@@ -55,6 +55,23 @@ pub(super) fn use_popstate(dispatch: &Callback<Command>) {
     });
 }
 
+/// Makes the browser ask before it leaves the page, while `has_unsaved_text` is true.
+#[hook]
+pub(super) fn use_unload_warning(has_unsaved_text: bool) {
+    use_effect_with(has_unsaved_text, |&has_unsaved_text| {
+        let options = EventListenerOptions::enable_prevent_default();
+        let listener = web_sys::window().filter(|_| has_unsaved_text).map(|window| {
+            EventListener::new_with_options(
+                &window,
+                "beforeunload",
+                options,
+                Event::prevent_default,
+            )
+        });
+        move || drop(listener)
+    });
+}
+
 /// Returns the screen reader announcement for the latest committed change.
 #[hook]
 pub(super) fn use_announcement(app: &App) -> String {

@@ -48,6 +48,7 @@ pub fn Page() -> Html {
     use_undo_keys(&dispatch);
     use_region_keys();
     use_popstate(&dispatch);
+    effects::use_unload_warning(app.has_unsaved_text());
     use_parent_messages(app, &dispatch);
     use_drop_and_paste(
         app.settings.edit && !app.settings.is_embedded() && !app.is_confined_to_lesson(),
