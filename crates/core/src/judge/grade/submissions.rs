@@ -35,7 +35,10 @@ pub fn parse_submissions(text: &str) -> Result<Vec<Submission>, Errors> {
     if text.len() > MAX_SUBMISSIONS_BYTES {
         return Err(too_large(format!("{MAX_SUBMISSIONS_BYTES} bytes")));
     }
-    let text = text.replace("\r\n", "\n").replace(['\u{feff}', '\u{200b}', '\u{ad}'], "");
+    let text = text
+        .replace("\r\n", "\n")
+        .replace("&amp;", "&")
+        .replace(['\u{feff}', '\u{200b}', '\u{ad}'], "");
     let lines: Vec<_> =
         text.split(['\n', '\r']).map(|line| line.trim_start_matches(['>', ' ']).trim()).collect();
     let (mut rows, mut line_count) = (Vec::<(String, String)>::new(), 0);
@@ -125,7 +128,8 @@ fn clean_name(text: &str) -> String {
 fn is_header(line: &str) -> bool {
     let line = line.to_ascii_lowercase();
     let has = |words: &[&str]| line.split(|c: char| !c.is_alphabetic()).any(|w| words.contains(&w));
-    has(&["name", "student", "email"]) && has(&["link", "url", "solution", "submission"])
+    has(&["name", "student", "email"])
+        && has(&["link", "url", "solution", "submission", "response", "answer"])
 }
 
 /// Completes a link that an email client has wrapped, and returns the number of lines used. The
@@ -186,6 +190,7 @@ mod tests {
             "Ng\t\tZoë\t#LINK",
             "Ng, Zoë https://a.example/?ui=\nnone&edit=0#WRAPPED",
             "LINK; Ng, Zoë",
+            "Surname\tFirst name\tResponse 1\nNg\tZoë\thttps://a.example/?ui=none&amp;edit=0#LINK",
             "- Ng, Zoë:https://a.example/#LINK.",
             "Ng, Zoë:\n\n<file:///exercise.html#LINK>",
             "| Ng, Zoë | [https://a.example/#LINK](https://a.example/#LINK) |",
