@@ -306,6 +306,10 @@ impl Verifier<'_> {
             }
         }
         let Some(expected) = design else { return };
+        if scenario.clients.iter().all(|client| client.steps.is_empty()) {
+            let message = "no client has a step, so the workbench shows no answer";
+            return self.report(&format!("{path}.claim.design"), message.to_owned());
+        }
         let actual = self.design_answer(scenario);
         if let Some(actual) = self.ok_or_report(actual, path).filter(|actual| actual != expected) {
             let message = format!("expected {}, found {}", expected.keyword(), actual.keyword());
