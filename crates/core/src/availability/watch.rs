@@ -43,6 +43,8 @@ pub(super) struct Watch {
     pub(super) stopped_at: Option<Instant>,
     /// The first loss of the lease before the holder stopped.
     pub(super) loss: Option<(Instant, Loss)>,
+    /// The time at which the holder first concluded that it had lost its lease.
+    pub(super) loss_detected_at: Option<Instant>,
     /// The end of the latest grant, or `None` while the lock is held.
     pub(super) freed: Option<(Instant, GrantEnd)>,
     /// The time from which a successor could work.
@@ -120,6 +122,7 @@ impl Watch {
                 self.stopped_at.get_or_insert(at);
             }
             Note::LossDetected { .. } if is_holder && !self.ignores_loss => {
+                self.loss_detected_at.get_or_insert(at);
                 self.lose(at, Loss::StepDown);
             }
             Note::Granted { client, .. } if client.index() != self.holder => {

@@ -22,7 +22,7 @@ pub(super) struct Acquisition {
     is_waiting: bool,
     was_denied: bool,
     queue_entry: Option<QueueEntry>,
-    /// The holder's remaining TTL, if the service reported it. Replaces the next retry interval.
+    /// The holder's remaining TTL, if the service reported it. Replaces the next retry delay.
     retry_after: Option<Duration>,
     /// The last attempt that timed out and may have been granted, unless a later one succeeded.
     unanswered: Option<MessageName>,
@@ -139,8 +139,9 @@ impl Acquisition {
         since: Readings,
         interval: Option<Duration>,
     ) {
-        let interval = self.retry_after.take().or(interval).unwrap_or(cx.lease().retry.interval);
-        let due_at = since.monotonic + interval.max(MIN_INTERVAL) + jitter(cx, program);
+        let interval = interval.unwrap_or(cx.lease().retry.interval).max(MIN_INTERVAL);
+        let delay = self.retry_after.take().unwrap_or_else(|| interval + jitter(cx, program));
+        let due_at = since.monotonic + delay.max(MIN_INTERVAL);
         cx.sleep_until(When::Monotonic(due_at.max(cx.now.monotonic)));
     }
 

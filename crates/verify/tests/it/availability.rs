@@ -38,6 +38,9 @@ fn designs() -> Vec<Json> {
             "database",
             json!({ "ttl": "9s", "renew_every": "3s", "safety_margin": "2s", "retry_jitter": "1s" }),
         ),
+        ("etcd", json!({ "ttl": "30s", "safety_margin": "5s" })),
+        ("consul", json!({ "ttl": "15s", "retry_jitter": "3s" })),
+        ("redisson", json!({ "retry_jitter": "3s" })),
         ("zookeeper", json!({ "ttl": "10s", "on_doubt": "ignore" })),
         ("kubernetes", json!({ "ttl": "11s", "request_timeout": "1s" })),
     ];
@@ -234,6 +237,7 @@ fn a_design_without_a_number_says_why() {
     for (lease, expected) in [
         (json!({ "ttl": "400ms" }), Value::Never),
         (json!({ "ttl": "5s", "renew_every": "5s" }), Value::Never),
+        (json!({ "learns_of_loss": "deadline", "counted_from": "first-request" }), Value::Never),
         (json!({ "ttl": "never" }), Value::Unlimited),
         (json!({ "ttl": "700h" }), Value::NotKnown),
     ] {
@@ -241,6 +245,24 @@ fn a_design_without_a_number_says_why() {
     }
     let no_lock = json!({ "leaseline": 1, "clients": [{ "name": "A" }] });
     assert_eq!(pause_tolerance(&no_lock), Value::NotApplicable);
+}
+
+#[test]
+fn a_client_that_polls_does_not_benefit_from_the_services_queue() {
+    for system in ["advisory-lock", "etcd", "redisson"] {
+        let mut file = lock(&json!({ "system": system }), &json!({ "retry_every": "10s" }));
+        let waiting = millis(&file, Metric::Failover);
+        file["clients"][1]["steps"][0] = json!({ "try_acquire": {} });
+        let polling = millis(&file, Metric::Failover);
+        assert!(polling.abs_diff(waiting + 10_000) < 10, "{system}: {waiting}, {polling}");
+    }
+}
+
+#[test]
+fn the_worst_phase_of_the_deadline_check_is_found() {
+    // A 15.05 s pause at 10.99 s makes a holder step down if it started at 0.99 s.
+    let file = lock(&json!({ "system": "etcd", "ttl": "30s" }), &json!({ "safety_margin": "5s" }));
+    assert!(millis(&file, Metric::PauseTolerance) < 15_050);
 }
 
 #[test]

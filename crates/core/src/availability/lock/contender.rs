@@ -23,6 +23,8 @@ pub(super) struct Usage {
     pub(super) retry_every: Duration,
     /// Whether the program can stop trying before it gets the lock.
     pub(super) gives_up: bool,
+    /// Whether the program makes single attempts, so that the service cannot queue or notify it.
+    pub(super) polls: bool,
     pub(super) releases: bool,
     /// The longest stretch of work without a chance to renew: the whole critical section of a
     /// client that never renews, or the longest step of a worker that renews between steps.
@@ -51,6 +53,7 @@ impl Contender {
                 Some(Self { usage: known, .. }) => {
                     known.retry_every = known.retry_every.max(usage.retry_every);
                     known.gives_up |= usage.gives_up;
+                    known.polls |= usage.polls;
                     known.releases &= usage.releases;
                     known.busy_for = known.busy_for.max(usage.busy_for);
                 }
@@ -86,7 +89,7 @@ impl Usage {
                 }
                 OpKind::TryAcquire { .. } => {
                     usage.retry_every = usage.retry_every.max(lease.retry.interval);
-                    usage.gives_up = true;
+                    (usage.gives_up, usage.polls) = (true, true);
                     held_since = Some(now);
                 }
                 OpKind::Release => (usage.releases, held_since) = (true, None),

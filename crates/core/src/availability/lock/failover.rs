@@ -153,6 +153,20 @@ impl Pair<'_> {
         if self.has_client_side_expiry && alone.freed.is_none() && self.jitter > Duration::ZERO {
             return self.with_worst_jitter(steady, starts, &mut run);
         }
+        if self.jitter > Duration::ZERO
+            && let Some((stopped, time)) = alone.stopped_at.zip(steady.time)
+        {
+            // If the service denies requests for a while after the lock is free, jitter can put an
+            // attempt just before the end of that period.
+            let first = (stopped + time - self.retry_period()).max(starts);
+            let range = (stopped + time).since(first);
+            let later =
+                peak(range, GRAIN, &mut |later| Ok(run(first + later, Vec::new())?.score()))?;
+            let late = run(first + later, Vec::new())?;
+            if late.score() > steady.score() + GRAIN.times(2).micros() {
+                return Ok(late);
+            }
+        }
         // Show the whole wait if starting whole intervals earlier gives the same result.
         let wait = starts.since(alone.stopped_at.unwrap_or(starts));
         let intervals = wait.micros() / self.slowest_retry().micros();
@@ -233,9 +247,16 @@ impl Pair<'_> {
         scenario: &Scenario,
         alone: &Watch,
         starts: Instant,
-        prelude: Vec<Action>,
+        mut prelude: Vec<Action>,
         runner: &mut Runner,
     ) -> Result<Handover> {
+        if self.successor.usage.polls && !self.has_client_side_expiry {
+            // A blocking request might be granted as soon as the lock is free.
+            let attempt = Action::TryAcquire { on_failure: Some(Else::Continue) };
+            let round_trip = self.successor.one_way().times(2);
+            let wait = Action::Wait(self.slowest_retry().saturating_sub(round_trip).max(GRAIN));
+            prelude.extend([attempt, wait]);
+        }
         let scenario = self.with_successor(scenario, starts, prelude, self.slowest_retry());
         let takeover = runner.run(&scenario, &|watch| watch.takeover_at.is_some())?.takeover_at;
         let time = takeover.map(|at| at.since(alone.stopped_at.unwrap_or(at)));

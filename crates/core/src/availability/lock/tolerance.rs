@@ -4,7 +4,8 @@ use crate::availability::lock::pair::{HOLDER, Pair, open_ended};
 use crate::availability::search::{GRAIN, Result, Runner, Threshold, around, peak};
 use crate::availability::watch::{Loss, Watch};
 use crate::availability::{Figure, Metric, Value};
-use crate::scenario::{Cut, Fault, Pause, PauseStart, SERVICE, Scenario};
+use crate::protocol::CountedFrom;
+use crate::scenario::{Action, Cut, Fault, Pause, PauseStart, SERVICE, Scenario};
 use crate::time::{Duration, Instant};
 use crate::trace::describe;
 
@@ -64,6 +65,11 @@ impl Pair<'_> {
                 self.schedule(calm, Some(failure)),
             ));
         }
+        if let Some(schedule) = self.step_down_after_waiting(runner)? {
+            let sentence = "A holder that had to wait for the lock can step down without a fault, \
+                because its deadline counts from its first request.";
+            return Ok(Figure::new(metric, Value::Never, sentence.to_owned(), schedule));
+        }
         let endless = Trial { disruption: disruptions[0], duration: self.horizon, ..calm };
         let phases = self.phases(endless, runner)?;
         let (mut threshold, mut worst) = (Threshold::new(self.horizon), endless);
@@ -120,6 +126,20 @@ impl Pair<'_> {
         Ok(Figure::new(metric, value, sentence, self.schedule(worst, failure)))
     }
 
+    /// Returns an experiment in which waiting for the lock uses up the holder's deadline, if it can.
+    fn step_down_after_waiting(&self, runner: &mut Runner) -> Result<Option<Scenario>> {
+        let counts_wait = self.lease.deadline.counted_from == CountedFrom::FirstRequest;
+        let Some(ttl) = self.ttl.filter(|_| counts_wait && !self.holder.usage.polls) else {
+            return Ok(None);
+        };
+        // The rival goes first, and keeps the lock for a full TTL.
+        let waiting = self.working(self.acquired_at.since(Instant::ZERO), self.horizon);
+        let mut scenario = self.with_successor(&waiting, Instant::ZERO, Vec::new(), ttl);
+        scenario.clients[1].steps[1].action = Action::Work(ttl);
+        let watch = runner.run(&scenario, &|watch| watch.loss.is_some())?;
+        Ok(matches!(watch.loss, Some((_, Loss::StepDown))).then_some(scenario))
+    }
+
     /// Returns a sentence, with a leading space, if the holder's work counts against its lease.
     fn work_note(&self) -> String {
         let busy_for = self.holder.usage.busy_for;
@@ -140,16 +160,28 @@ impl Pair<'_> {
         if rounds.is_empty() {
             rounds.push(vec![endless.at]);
         }
-        let range = self.scan_interval.max(self.lease.deadline.poll_interval);
         let mut phases = Vec::new();
         for starts in rounds {
             // The worst offset is the offset at which an endless disruption is noticed soonest.
-            let offset = peak(range, GRAIN, &mut |offset| {
-                let (_, watch) =
-                    self.run_alone(Trial { at: starts[0], offset, ..endless }, runner)?;
-                Ok(watch.loss.map_or(0, |(at, _)| Instant::MAX.since(at - offset).micros()))
+            // The service's expiry scan and the holder's deadline check each have their own.
+            let soonness = |at: Option<Instant>, offset| {
+                at.map_or(0, |at| Instant::MAX.since(at - offset).micros())
+            };
+            let first = Trial { at: starts[0], ..endless };
+            let for_scan = peak(self.scan_interval, GRAIN, &mut |offset| {
+                let (_, watch) = self.run_alone(Trial { offset, ..first }, runner)?;
+                Ok(soonness(watch.loss.map(|(at, _)| at), offset))
             })?;
-            phases.extend(starts.into_iter().map(|at| Trial { at, offset, ..endless }));
+            let for_deadline = peak(self.lease.deadline.poll_interval, GRAIN, &mut |offset| {
+                let trial = Trial { disruption: Disruption::Partition, offset, ..first };
+                let scenario = self.disrupted(trial, trial.end().since(Instant::ZERO));
+                let watch = runner.run(&scenario, &|watch| watch.loss_detected_at.is_some())?;
+                Ok(soonness(watch.loss_detected_at, offset))
+            })?;
+            let has_second = for_deadline != for_scan && for_deadline > Duration::ZERO;
+            for offset in [for_scan].into_iter().chain(has_second.then_some(for_deadline)) {
+                phases.extend(starts.iter().map(|&at| Trial { at, offset, ..endless }));
+            }
         }
         Ok(phases)
     }
