@@ -42,7 +42,7 @@ pub(crate) fn design_panel(
             <div class="design-results" role="group" tabindex="0" aria-labelledby="design-question"
                 aria-busy={is_busy.to_string()} data-testid="results">
                 if omits_data {
-                    <p>{ "This schedule leaves out your reads and writes. Go back to your scenario for the answer." }</p>
+                    <p>{ "This schedule leaves out your reads and writes. Go back to your scenario for the answer. Changes made here do not carry over." }</p>
                     { remedies(state, is_busy, dispatch) }
                 } else if has_steps {
                     { answer(app, state, retry, dispatch) }
@@ -260,10 +260,13 @@ fn remedy(proposal: &Proposal, dispatch: &Callback<Command>) -> Html {
     if proposal.kind == RemedyKind::Availability {
         effects.reverse();
     }
+    // Without a sentence about the data, there is no answer to show either.
+    let answer = if is_safeguard { Answer::Protected } else { proposal.answer };
+    let answer = (!proposal.sentence.is_empty()).then_some(answer);
     let [effect, side_effect] = effects.map(|text| describe::typeset(text));
     html! {
         <li data-testid={format!("remedy-{}", proposal.id)} data-answer={proposal.answer.keyword()}>
-            { answer_icon(Some(if is_safeguard { Answer::Protected } else { proposal.answer }), 16) }
+            { answer_icon(answer, 16) }
             <div>
                 <b>{ describe::typeset(&proposal.title) }</b>
                 <span>{ effect }{ " " }<small class="effect">{ side_effect }</small></span>

@@ -156,3 +156,16 @@ fn a_retry_that_reenters_the_lock_leaves_it_stuck() {
     file["clients"][0]["lease"]["unknown_acquire"] = json!("adopt");
     assert_eq!(report(&parse(&file)).verdict, Verdict::Safe);
 }
+
+#[test]
+fn a_remedy_makes_no_claim_about_data_that_the_scenario_lacks() {
+    let file = json!({
+        "leaseline": 1, "service": { "preset": "client-go" },
+        "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }],
+    });
+    let design = leaseline::availability::Design::of(&parse(&file)).unwrap();
+    let figure = design.figure(leaseline::availability::Metric::OutageTolerance);
+    let remedies = remedies(&figure.schedule.unwrap());
+    assert!(!remedies.is_empty());
+    assert!(remedies.iter().all(|remedy| remedy.sentence.is_empty()), "{remedies:?}");
+}

@@ -247,6 +247,7 @@ impl Trial {
                 if old_answer != Answer::Blocked || self.search.blocked.is_some() =>
             {
                 match answer {
+                    _ if !self.search.guarantee.has_accesses() => String::new(),
                     Answer::Protected if old_answer == answer => {
                         "The data stays protected.".to_owned()
                     }
