@@ -41,6 +41,9 @@ pub(super) fn suspects(
                 }
             }
             Some(wait) => suspects.add_blocking_settings(client, finding, wait),
+            // Stopping the rightful holder would also hide a stale write.
+            None if finding.id == FindingId::StaleWriteAccepted
+                && finding.request.is_some_and(|write| write.client != client) => {}
             None => suspects.add_lease_loss_settings(client, is_fault_free),
         }
         suspects.add_ownership_settings(client);

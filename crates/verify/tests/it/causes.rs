@@ -187,3 +187,21 @@ fn a_forgotten_fence_is_explained() {
     assert_says(&run, "At 14.0 s storage restarted and forgot its fence.");
     assert_says(&run, "because it no longer remembered token 2");
 }
+
+#[test]
+fn a_stale_write_is_not_blamed_on_the_rightful_holders_deadline() {
+    use leaseline::questionnaire::most_instructive;
+    let client = |name: &str, starts: &str| {
+        let steps =
+            json!([{ "acquire": {} }, { "work": "4s" }, { "write": name }, { "release": {} }]);
+        json!({ "name": name, "starts": starts, "steps": steps })
+    };
+    let design = json!({
+        "leaseline": 1, "service": { "preset": "etcd-concurrency" },
+        "resources": [{ "name": "storage", "check": "none" }],
+        "clients": [client("A", "0s"), client("B", "1s")],
+    });
+    let run = most_instructive(&Document::from_value(design).unwrap().scenario).explain().unwrap();
+    assert_eq!(run.report.verdict, Verdict::Violated);
+    assert!(paths(&run).iter().all(|path| !path.starts_with("clients[1]")), "{:?}", paths(&run));
+}
