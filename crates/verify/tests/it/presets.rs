@@ -206,3 +206,15 @@ fn section(preset: &'static Preset) -> String {
         source.label
     )
 }
+
+#[test]
+fn values_can_use_the_librarys_notation() {
+    for (name, key, theirs, ours) in [
+        ("shedlock", "lockAtMostFor", "PT1M30S", "90s"),
+        ("redis-py", "timeout", "None", "never"),
+        ("redisson", "leaseTime", "-1", "never"),
+    ] {
+        let with = |value| with_preset(&json!({ "name": name, key: value }));
+        assert_eq!(with(theirs), with(ours));
+    }
+}

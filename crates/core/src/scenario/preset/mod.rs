@@ -166,8 +166,10 @@ impl PresetSetting {
         }
         let result = if is_number(&self.default) {
             text.parse().map(Value::Number).map_err(|_| "must be a whole number, 0 or more".into())
-        } else if text == "never" && self.default == "never" {
+        } else if matches!(text, "never" | "None" | "-1") && self.default == "never" {
             Ok(Value::Never)
+        } else if let Some(iso_8601) = text.strip_prefix("PT") {
+            parse_duration(&iso_8601.to_ascii_lowercase()).map(Value::Duration)
         } else if is_number(text) {
             let unit = self.unit.as_deref().unwrap_or("s");
             parse_duration(&format!("{text}{unit}")).map(Value::Duration)
