@@ -99,15 +99,15 @@ impl Worker {
             send(WorkerResponse::Schedule(id, Rc::new(most_instructive(&design))));
         }
         // The second answer must not delay the first.
-        if !self.is_paused
-            && self.job.as_ref().is_none_or(|job| job.is_answered)
-            && let Some(response) = self.measure()
-        {
+        let may_measure = !self.is_paused && self.job.as_ref().is_none_or(|job| job.is_answered);
+        if may_measure && let Some(response) = self.measure() {
             send(response);
         }
+        // The remedies wait for the second answer, because each remedy needs its own measurement.
+        let may_explore = !(self.is_paused || may_measure && self.measurement.is_some());
         // Explore before computing the map: the first `Design` response is faster to produce, and
         // the page needs it sooner.
-        if let Some(job) = self.job.as_mut().filter(|_| !self.is_paused) {
+        if let Some(job) = self.job.as_mut().filter(|_| may_explore) {
             if let Some(state) = job.step() {
                 job.is_answered = state.answer.is_some();
                 send(WorkerResponse::Design(job.id, state));
