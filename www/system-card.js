@@ -15,7 +15,7 @@ const typeset = (text) => text.replace(/(\d) (?=(?:m?s|row)\b)/g, "$1\u00a0");
 
 const statusIcon = (ran) => make("span", { class: ran ? "ran" : "not-run", "aria-hidden": "true" });
 const result = (ran, text) => make("li", {}, statusIcon(ran), make("span", {}, typeset(text)));
-const list = (results) => make("ul", { class: "results" }, results.map((text) => result(true, text)));
+const list = (results, ran = true) => make("ul", { class: "results" }, results.map((text) => result(ran, text)));
 
 function facts(card) {
   const rows = [
@@ -29,14 +29,17 @@ function facts(card) {
 }
 
 function conformance(card) {
-  if (!card.checked) {
+  if (card.checked.length === 0) {
     const text = "Not run: the simulation is based on the sources and was not tested against a real server.";
-    return make("section", {}, make("h3", {}, "Checked"), make("ul", { class: "results" }, result(false, text)));
+    return [make("section", {}, make("h3", {}, "Checked"), list([text], false))];
   }
-  const { against, results } = card.checked;
-  const others = results.slice(VISIBLE_RESULTS);
-  const more = others.length > 0 && make("details", {}, make("summary", {}, `${others.length} more`), list(others));
-  return make("section", {}, make("h3", {}, `Checked against ${against}`), list(results.slice(0, VISIBLE_RESULTS)), more);
+  const visible = Math.ceil(VISIBLE_RESULTS / card.checked.length);
+  return card.checked.map(({ against, results, not_modeled: differences }) => {
+    const others = results.slice(visible);
+    const more = others.length > 0 && make("details", {}, make("summary", {}, `${others.length} more`), list(others));
+    const notModeled = differences.length > 0 && make("details", {}, make("summary", {}, `${differences.length} not modeled`), list(differences, false));
+    return make("section", {}, make("h3", {}, `Checked against ${against}`), list(results.slice(0, visible)), more, notModeled);
+  });
 }
 
 /** Renders a snippet and its test result. `selected` is the language of the active tab. */
@@ -121,7 +124,7 @@ customElements.define(
         const card = await response.json();
         // The selection may have changed during the fetch.
         if (this.getAttribute("system") !== system) return;
-        this.replaceChildren(...[facts(card), conformance(card), ...code(card), sources(card)].filter(Boolean));
+        this.replaceChildren(...[facts(card), ...conformance(card), ...code(card), sources(card)].filter(Boolean));
       } catch {
         if (this.getAttribute("system") === system) this.replaceChildren(make("p", {}, "This card could not be loaded. Check your connection."));
       }

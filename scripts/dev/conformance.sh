@@ -48,7 +48,6 @@ need_server() {
     consul) on_path consul || install_consul ;;
     redis | redlock) on_path redis-server || install_servers redis-server ;;
     database | advisory-lock) [ -d /usr/lib/postgresql ] || install_servers postgresql ;;
-    *) fail "unknown system \`$1\`; expected one of etcd, zookeeper, consul, redis, redlock, database, advisory-lock." ;;
   esac || fail "$1 could not be installed. This needs Debian, and root or sudo without a password."
 }
 
@@ -67,17 +66,33 @@ need_clients() {
   dpkg-query -W "${go[@]}" >/dev/null 2>&1 || apt_install "${go[@]}" || fail "these packages are missing: ${go[*]}"
 }
 
+# Lists the systems that `./dev conformance` accepts.
+conformance_systems() { basename --suffix .json crates/conformance/behaviors/*.json; }
+
 conformance() {
-  local systems=("$@") system
-  [ $# -gt 0 ] || systems=(etcd zookeeper consul redis redlock database advisory-lock)
+  local targets=("$@") target system
+  [ $# -gt 0 ] || mapfile -t targets < <(conformance_systems)
+  for target in "${targets[@]}"; do
+    [ -e "crates/conformance/behaviors/${target%%/*}.json" ] ||
+      fail "unknown system \`${target%%/*}\`; expected one of: $(conformance_systems | xargs)."
+  done
   need_rust
   # Every system's late-write test uses a PostgreSQL table.
-  for system in "${systems[@]}" database; do need_server "$system"; done
-  need_clients
+  need_server database
+  for target in "${targets[@]}"; do
+    system=${target%%/*}
+    if [ -d "crates/conformance/libraries/$system" ]; then
+      start_step "Preparing $system" "See the errors above."
+      crates/conformance/libraries/run "$system" install
+    else
+      need_server "$system"
+      need_clients
+    fi
+  done
   start_step "Building the conformance runner" "See the compiler output above."
   cargo build --quiet --package leaseline-conformance
-  start_step "Recording ${systems[*]}" "See the errors above."
-  cargo run --quiet --package leaseline-conformance -- record "${systems[@]}"
+  start_step "Recording ${targets[*]}" "See the errors above."
+  cargo run --quiet --package leaseline-conformance -- record "${targets[@]}"
   start_step "Comparing the models, and writing docs/conformance.md" ""
   cargo run --quiet --package leaseline-conformance -- report
   end_step

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::thread::sleep;
 use std::time::{Duration, Instant, SystemTime};
 
-use anyhow::Result;
+use anyhow::{Result, bail};
 use leaseline_verify::conformance::{Arrival, Response, Time};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -68,13 +68,14 @@ pub fn run(config: &Config) -> Result<()> {
             Step::Wait(duration) => process.wait_until(Instant::now() + duration.to_std()),
             Step::WaitUntil(at) => process.wait_until(process.start + at.to_std()),
             Step::Acquire {} => _ = process.acquire(true),
-            Step::TryAcquire { r#else } => {
-                if !process.acquire(false) && r#else.as_deref() != Some("continue") {
+            Step::TryAcquire { .. } => {
+                if !process.acquire(false) && !step.ignores_failure() {
                     break;
                 }
             }
             Step::Release {} => process.release()?,
-            Step::Write(value) => process.write(value)?,
+            Step::Write(write) => process.write(write.value())?,
+            Step::Work(_) | Step::Check(_) => bail!("unsupported step `{}`", step.keyword()),
         }
     }
     if process.next_renewal.is_none() {
@@ -109,8 +110,8 @@ impl Process<'_> {
 
     fn report(&mut self, kind: &'static str, answer: &str, token: Option<u64>) {
         let at = Arrival::At(Time::from_elapsed(self.start.elapsed()));
-        let response =
-            Response { to: self.next_request(kind), answer: answer.to_owned(), at, token };
+        let (to, answer) = (self.next_request(kind), answer.to_owned());
+        let response = Response { to, answer, at, token, detail: None };
         println!("{}", json!(Message::Response(response)));
     }
 

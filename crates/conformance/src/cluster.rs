@@ -4,7 +4,7 @@ use anyhow::{Context as _, Error, Result, bail};
 use leaseline::scenario::parse_duration;
 use tempfile::TempDir;
 
-use crate::script::{Fault, FaultKind, Service};
+use crate::script::{Cut, Fault, FaultKind, Service};
 use crate::server::{Node, free_port, retry};
 use crate::systems::{System, database};
 
@@ -47,7 +47,7 @@ impl Cluster {
     pub fn addresses_for(&self, client: &str, faults: &[Fault]) -> Vec<String> {
         let mut addresses = self.addresses();
         for fault in faults {
-            if let FaultKind::Partition { between: [from, to] } = &fault.kind
+            if let FaultKind::Partition(Cut::Between { between: [from, to] }) = &fault.kind
                 && from == client
                 && let Some(node) = self.index_of(to).map(|index| &self.nodes[index])
                 && let Some(address) =
@@ -91,7 +91,10 @@ impl Cluster {
         match &fault.kind {
             FaultKind::Crash { .. } => self.targets(fault).for_each(Node::kill),
             // Partitions last for the whole run; see `addresses_for`.
-            FaultKind::Partition { .. } => {}
+            FaultKind::Partition(_) => {}
+            FaultKind::Drop { .. } | FaultKind::Delay { .. } => {
+                bail!("only the suites in `libraries/` support message faults")
+            }
             FaultKind::Service(name) => match name.as_str() {
                 "restart" => self.targets(fault).try_for_each(Node::stop)?,
                 "stall" => self.targets(fault).try_for_each(|node| node.signal("STOP"))?,

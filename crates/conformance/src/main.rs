@@ -4,6 +4,7 @@
 mod client;
 mod cluster;
 mod fake_clock;
+mod library;
 mod net;
 mod record;
 mod runner;
@@ -27,7 +28,6 @@ fn main() -> Result<()> {
     let args: Vec<_> = env::args().skip(1).collect();
     match args.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         ["client", config] => client::run(&serde_json::from_str(config)?),
-        ["record"] => systems::ALL.iter().try_for_each(|system| record::record(system.key)),
         ["record", ref targets @ ..] => targets.iter().copied().try_for_each(record::record),
         ["snippets", ref keys @ ..] => keys.iter().copied().try_for_each(record::record_snippets),
         ["report"] => {
@@ -36,6 +36,6 @@ fn main() -> Result<()> {
             }
             Ok(fs::write(files::root().join("docs/conformance.md"), conformance::document())?)
         }
-        _ => bail!("usage: record [SYSTEM[/BEHAVIOR]…] | snippets SYSTEM… | report"),
+        _ => bail!("usage: record SYSTEM[/BEHAVIOR,…]… | snippets SYSTEM… | report"),
     }
 }

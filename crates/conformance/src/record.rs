@@ -3,48 +3,86 @@
 use std::fs;
 use std::process::Command;
 
-use anyhow::{Context as _, Error, Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 use leaseline::scenario::json::pretty_print;
 use leaseline::scenario::parse_duration;
-use leaseline_verify::conformance::{Behavior, Observation, Recording, Response};
+use leaseline_verify::conformance::{Behavior, Observation, Recording, Response, Snippet};
 use leaseline_verify::files;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
+use crate::library::Suite;
 use crate::systems::{self, System};
 use crate::{runner, snippets};
 
 /// The number of behaviors that run in parallel. They mostly wait for leases to expire.
 const CONCURRENCY: usize = 6;
 
-/// Records a system, such as `etcd`, or prints the result of one behavior, such as `etcd/expiry`.
+/// Records a system, such as `etcd`, or only some of its behaviors, such as `etcd/expiry,crash`.
 pub fn record(target: &str) -> Result<()> {
-    let (key, id_filter) = target.split_once('/').unwrap_or((target, ""));
-    let system = systems::find(key)?;
+    let (key, ids) = target.split_once('/').map_or((target, None), |(key, ids)| (key, Some(ids)));
     let mut behaviors = Behavior::load(key);
-    behaviors.retain(|behavior| id_filter.is_empty() || behavior.id == id_filter);
+    let order: Vec<_> = behaviors.iter().map(|behavior| behavior.id.clone()).collect();
+    if let Some(ids) = ids {
+        for id in ids.split(',') {
+            ensure!(order.iter().any(|known| known == id), "{key}: expected one of {order:?}");
+        }
+        behaviors.retain(|behavior| ids.split(',').any(|id| id == behavior.id));
+    }
+    let mut recording = match Suite::find(key) {
+        Some(suite) => suite.record(&behaviors)?,
+        None => record_requests(systems::find(key)?, &behaviors)?,
+    };
+    if files::exists(&Recording::path(key)) {
+        report_changes(key, &recording.behaviors);
+        if ids.is_some() {
+            recording = merge(Recording::load(key), recording, &order);
+        }
+    }
+    save(key, &recording)
+}
+
+/// Records a system that the runner's own client speaks to, one request at a time.
+fn record_requests(system: &'static System, behaviors: &[Behavior]) -> Result<Recording> {
     let runs = behaviors.par_iter().with_max_len(1).map(|behavior| {
-        observe(system, behavior).with_context(|| format!("{key}/{}", behavior.id))
+        observe(system, behavior).with_context(|| format!("{}/{}", system.key, behavior.id))
     });
     let pool = rayon::ThreadPoolBuilder::new().num_threads(CONCURRENCY).build()?;
-    let observations = pool.install(|| runs.collect::<Result<Vec<_>>>())?;
-    if files::exists(&Recording::path(key)) {
-        report_changes(key, &observations);
-    }
-    if !id_filter.is_empty() {
-        println!("{}", pretty_print(&json!(observations), 0, 0));
-        return Ok(());
-    }
-    let today = Command::new("date").args(["-u", "+%F"]).output()?.stdout;
-    let recording = Recording {
+    Ok(Recording {
         system: system.name.to_owned(),
         version: (system.version)()?,
-        day: String::from_utf8(today)?.trim().to_owned(),
-        behaviors: observations,
+        client: None,
+        day: today()?,
+        behaviors: pool.install(|| runs.collect::<Result<_>>())?,
         found: snippets::run_probes(system)?,
         snippets: snippets::run(system)?,
+    })
+}
+
+/// Adds the behaviors and snippets that `new` lacks from `old`. `order` lists the behaviors' ids.
+fn merge(old: Recording, mut new: Recording, order: &[String]) -> Recording {
+    let mut observations: Vec<_> = new.behaviors.into_iter().chain(old.behaviors).collect();
+    let take = |id: &String| {
+        let index = observations.iter().position(|observation| observation.id == *id)?;
+        Some(observations.remove(index))
     };
-    save(key, &recording)
+    new.behaviors = order.iter().filter_map(take).collect();
+    let mut snippets = old.snippets;
+    for snippet in new.snippets {
+        let is_same =
+            |old: &&mut Snippet| old.title == snippet.title && old.language == snippet.language;
+        match snippets.iter_mut().find(is_same) {
+            Some(old) => *old = snippet,
+            None => snippets.push(snippet),
+        }
+    }
+    Recording { snippets, ..new }
+}
+
+/// Returns the date in UTC, as `YYYY-MM-DD`.
+pub fn today() -> Result<String> {
+    let date = Command::new("date").args(["-u", "+%F"]).output()?.stdout;
+    Ok(String::from_utf8(date)?.trim().to_owned())
 }
 
 /// Records only the example code of a system.
@@ -81,10 +119,11 @@ fn observe(system: &'static System, behavior: &Behavior) -> Result<Observation> 
             first.at = first.at.union(next.at);
         }
     }
-    let title = render_title(&behavior.title, &answers)?;
+    let title = render_title(&behavior.title, &answers);
     eprintln!("{}: {title}", system.key);
     let Behavior { within, followers_frozen, .. } = *behavior;
-    Ok(Observation { id: behavior.id.clone(), title, within, followers_frozen, scenario, answers })
+    let (id, not_modeled) = (behavior.id.clone(), behavior.not_modeled.clone());
+    Ok(Observation { id, title, within, followers_frozen, not_modeled, scenario, answers })
 }
 
 /// Adds the keys that all scenarios of a system share.
@@ -108,28 +147,29 @@ fn with_defaults(system: &System, partial: &Value) -> Value {
 }
 
 /// Fills in placeholders: `{B.acquire#1}`, `{B.acquire#1 token}` and `{B.acquire#1 after 3s}`.
-fn render_title(template: &str, responses: &[Response]) -> Result<String> {
+///
+/// A placeholder without a response stays as it is, so that the run is saved and a test reports it.
+pub fn render_title(template: &str, responses: &[Response]) -> String {
     let mut title = String::new();
     let mut pieces = template.split(['{', '}']);
     while let Some(text) = pieces.next() {
         title += text;
         let Some(placeholder) = pieces.next() else { break };
-        let words: Vec<_> = placeholder.split(' ').collect();
-        let response = responses.iter().find(|response| response.to == words[0]);
-        let response = response.with_context(|| format!("no response to {}", words[0]))?;
-        title += &match words[1..] {
-            ["token"] => response.token.map_or("none".to_owned(), |token| token.to_string()),
-            ["after", instant] => {
-                let origin = parse_duration(instant).map_err(Error::msg)?.seconds();
-                let [min, max] = response.at.bounds().map(|at| at.seconds() - origin);
-                if max - min < 0.05 {
-                    format!("{max:.1} s")
-                } else {
-                    format!("{min:.1} to {max:.1} s")
-                }
-            }
-            _ => response.answer.clone(),
-        };
+        title += &fill(placeholder, responses).unwrap_or_else(|| format!("{{{placeholder}}}"));
     }
-    Ok(title)
+    title
+}
+
+fn fill(placeholder: &str, responses: &[Response]) -> Option<String> {
+    let words: Vec<_> = placeholder.split(' ').collect();
+    let response = responses.iter().find(|response| response.to == words[0])?;
+    Some(match words[1..] {
+        ["token"] => response.token.map_or("none".to_owned(), |token| token.to_string()),
+        ["after", instant] => {
+            let origin = parse_duration(instant).ok()?.seconds();
+            let [min, max] = response.at.bounds().map(|at| at.seconds() - origin);
+            if max - min < 0.05 { format!("{max:.1} s") } else { format!("{min:.1} to {max:.1} s") }
+        }
+        _ => response.answer.clone(),
+    })
 }

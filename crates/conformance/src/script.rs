@@ -2,6 +2,7 @@
 
 use leaseline_verify::conformance::Time;
 use serde::Deserialize;
+use serde_json::Value;
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
@@ -29,6 +30,7 @@ pub struct Service {
 
 #[derive(Deserialize)]
 pub struct Resource {
+    #[serde(default)]
     pub check: String,
 }
 
@@ -65,20 +67,75 @@ pub enum Interval {
 pub enum Step {
     Wait(Time),
     WaitUntil(Time),
+    Work(Time),
     Acquire {},
     TryAcquire { r#else: Option<String> },
+    Check(Value),
     Release {},
-    Write(String),
+    Write(Write),
+}
+
+impl Step {
+    pub fn keyword(&self) -> &'static str {
+        match self {
+            Self::Wait(_) => "wait",
+            Self::WaitUntil(_) => "wait_until",
+            Self::Work(_) => "work",
+            Self::Acquire {} => "acquire",
+            Self::TryAcquire { .. } => "try_acquire",
+            Self::Check(_) => "check",
+            Self::Release {} => "release",
+            Self::Write(_) => "write",
+        }
+    }
+
+    /// Returns whether the program continues after a denial or a failed check.
+    pub fn ignores_failure(&self) -> bool {
+        match self {
+            Self::TryAcquire { r#else } => r#else.as_deref() == Some("continue"),
+            Self::Check(options) => options["else"] == "continue",
+            _ => false,
+        }
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(untagged)]
+pub enum Write {
+    Short(String),
+    Long { value: String, key: Option<String>, token: Option<String> },
+}
+
+impl Write {
+    pub fn value(&self) -> &str {
+        let (Self::Short(value) | Self::Long { value, .. }) = self;
+        value
+    }
+
+    /// Returns the command for a driver, whose arguments cannot contain spaces.
+    pub fn command(&self) -> String {
+        let (key, token) = match self {
+            Self::Short(_) => (None, None),
+            Self::Long { key, token, .. } => (key.as_deref(), token.as_deref()),
+        };
+        let arguments = [self.value(), token.unwrap_or("own"), key.unwrap_or("-")];
+        format!("write {}", arguments.map(|argument| argument.replace(' ', "_")).join(" "))
+    }
 }
 
 #[derive(Deserialize)]
 pub struct Pause {
+    #[serde(default)]
     pub at: Time,
+    /// The step after which the pause starts, such as `acquire#1`. Replaces `at`.
+    pub after: Option<String>,
     pub r#for: Time,
 }
 
 #[derive(Deserialize)]
 pub struct Fault {
+    /// Zero for a message fault.
+    #[serde(default)]
     pub at: Time,
     pub r#for: Option<Time>,
     pub node: Option<String>,
@@ -92,11 +149,27 @@ pub struct Fault {
 #[serde(rename_all = "snake_case")]
 pub enum FaultKind {
     Crash { process: String, restart_after: Option<Time> },
-    Partition { between: [String; 2] },
+    Partition(Cut),
+    Drop { message: String },
+    Delay { message: String, by: Time },
     Service(String),
 }
 
+#[derive(Deserialize)]
+#[serde(untagged)]
+pub enum Cut {
+    Between { between: [String; 2] },
+    OneWay { from: String, to: String },
+}
+
 impl Fault {
+    pub fn service_fault(&self) -> Option<&str> {
+        match &self.kind {
+            FaultKind::Service(name) => Some(name),
+            _ => None,
+        }
+    }
+
     /// Returns the name of the affected process, if the fault names one.
     pub fn target(&self) -> Option<&str> {
         match &self.kind {
@@ -115,13 +188,13 @@ impl Fault {
 
 #[cfg(test)]
 mod tests {
-    use leaseline_verify::conformance::Behavior;
+    use leaseline_verify::conformance::{Behavior, recorded_systems};
 
     use super::*;
 
     #[test]
     fn every_behavior_is_executable() {
-        for behavior in crate::systems::ALL.iter().flat_map(|system| Behavior::load(system.key)) {
+        for behavior in recorded_systems().iter().flat_map(|system| Behavior::load(system)) {
             Script::deserialize(&behavior.scenario).expect(&behavior.id);
         }
     }

@@ -4,7 +4,7 @@ use std::fs;
 use std::net::TcpListener;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU16, Ordering};
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -14,11 +14,19 @@ use crate::fake_clock;
 
 /// Returns an unused port below the ephemeral range.
 pub fn free_port() -> u16 {
-    static NEXT: AtomicU16 = AtomicU16::new(0);
+    free_ports(1)
+}
+
+/// Returns the first of `count` consecutive unused ports below the ephemeral range.
+pub fn free_ports(count: u16) -> u16 {
+    static NEXT: AtomicU32 = AtomicU32::new(0);
+    // Servers bind their ports later, so concurrent runners must search in different places.
+    let offset = std::process::id() % 101 * 148;
     loop {
-        let port = 15_000 + NEXT.fetch_add(1, Ordering::Relaxed) % 15_000;
-        if TcpListener::bind(("127.0.0.1", port)).is_ok() {
-            return port;
+        let next = offset + NEXT.fetch_add(count.into(), Ordering::Relaxed);
+        let first = 15_000 + (next % 15_000) as u16;
+        if (first..first + count).all(|port| TcpListener::bind(("127.0.0.1", port)).is_ok()) {
+            return first;
         }
     }
 }

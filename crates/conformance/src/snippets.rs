@@ -9,7 +9,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Result, anyhow, ensure};
+use anyhow::{Context as _, Result, anyhow, ensure};
 use leaseline_verify::conformance::{Probe, Snippet};
 
 use crate::cluster::Cluster;
@@ -135,11 +135,6 @@ fn extract(program: &Path, title: &str, result: &str) -> Result<Snippet> {
     let invalid = |message: &str| anyhow!("{}: {message}", program.display());
     let (_, rest) = text.split_once(" shown, with ").ok_or_else(|| invalid("no start marker"))?;
     let (package, rest) = rest.split_once('\n').ok_or_else(|| invalid("empty snippet"))?;
-    let lines: Vec<_> =
-        rest.lines().take_while(|line| !matches!(line.trim(), "# end" | "// end")).collect();
-    if lines.len() > MAX_LINES {
-        return Err(invalid("the snippet is too long for a card"));
-    }
     let mut version_query =
         if is_go(program) { Command::new("dpkg-query") } else { Command::new(python()) };
     if is_go(program) {
@@ -154,14 +149,23 @@ fn extract(program: &Path, title: &str, result: &str) -> Result<Snippet> {
         text.lines().filter_map(|line| line.split('"').nth(1)).find(|path| path.contains('.'));
     let name = if is_go(program) { import.unwrap_or(package) } else { package };
     let version = version.rsplit(':').next().and_then(|version| version.split('-').next());
-    let nonblank_lines = lines.iter().filter(|line| !line.trim().is_empty());
-    let indent = nonblank_lines.map(|line| line.len() - line.trim_start().len()).min().unwrap_or(0);
-    let code: Vec<_> = lines.iter().map(|line| line.get(indent..).unwrap_or_default()).collect();
     Ok(Snippet {
         title: title.to_owned(),
         language: if is_go(program) { "Go" } else { "Python" }.to_owned(),
         client: format!("{name} {}", version.unwrap_or_default()),
-        code: code.join("\n").trim_end().to_owned(),
+        code: marked_code(rest).with_context(|| program.display().to_string())?,
         result: result.to_owned(),
     })
+}
+
+/// Returns the lines of `text` up to the end marker, without their common indentation.
+pub fn marked_code(text: &str) -> Result<String> {
+    let lines: Vec<_> =
+        text.lines().take_while(|line| !matches!(line.trim(), "# end" | "// end")).collect();
+    let nonblank_lines = lines.iter().filter(|line| !line.trim().is_empty());
+    let indent = nonblank_lines.map(|line| line.len() - line.trim_start().len()).min().unwrap_or(0);
+    let code: Vec<_> = lines.iter().map(|line| line.get(indent..).unwrap_or_default()).collect();
+    let code = code.join("\n").trim_end().to_owned();
+    ensure!(code.lines().count() <= MAX_LINES, "a card has room for {MAX_LINES} lines:\n{code}");
+    Ok(code)
 }

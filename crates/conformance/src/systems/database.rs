@@ -56,7 +56,7 @@ fn nodes(dir: &Path, _: usize, _: &Service) -> Result<Vec<Node>> {
     command.args(as_owner).args(["--pdeathsig", "KILL"]);
     command.arg(binary_path("postgres")?).args(["-h", "127.0.0.1", "-p", &port, "-k", ".."]);
     command
-        .args(["-c", "max_connections=20", "-c", "shared_buffers=16MB", "-D"])
+        .args(["-c", "max_connections=100", "-c", "shared_buffers=16MB", "-D"])
         .arg(dir.join("db"));
     let mut node = Node::new(format!("127.0.0.1:{port}"), command, dir)?;
     // SIGTERM would wait for all clients to disconnect.
@@ -67,6 +67,14 @@ fn nodes(dir: &Path, _: usize, _: &Service) -> Result<Vec<Node>> {
 pub(super) fn connect(address: &str) -> Result<postgres::Client> {
     let mut config: postgres::Config = format!("postgres://postgres@{address}").parse()?;
     Ok(config.connect_timeout(TIMEOUT).connect(postgres::NoTls)?)
+}
+
+/// Creates the tables that the drivers in `libraries/` write to.
+pub fn create_driver_tables(address: &str) -> Result<()> {
+    Ok(connect(address)?.batch_execute(
+        "CREATE TABLE report (id text PRIMARY KEY, body text DEFAULT '', fence bigint DEFAULT 0);
+        CREATE TABLE charge (key text PRIMARY KEY, note text)",
+    )?)
 }
 
 type Params<'a> = &'a [&'a (dyn ToSql + Sync)];

@@ -1,65 +1,74 @@
 //! Generates `docs/conformance.md` from the recordings and the models.
 
-use super::{Probe, RECORDED_SYSTEMS, Recording, Response, Snippet, model_responses};
+use super::{Probe, Recording, Response, Snippet, recorded_systems};
 
-const INTRO: &str = "# Models and real servers
-
-This page compares Leaseline's models with the real lock services. `./dev conformance` starts local
-servers and runs each client of a scenario as a real process. It pauses processes with SIGSTOP,
-kills servers, shifts their clocks, and records every response. The model runs the same scenario.
-Two responses match if their results and token order agree and their times are within the tolerance
-set in `crates/conformance/behaviors/`. The suite also runs the example code for these systems.
-The Python examples that get a token, or that write to PostgreSQL or Redis, are paused before each
-line while a rival takes over. The Go database example is paused between its read and its write.
+const METHOD: &str = "
+`./dev conformance` starts these servers on loopback and runs each client of a scenario as a real
+process. The model runs the same scenario. Two results match if their outcomes and token order agree
+and their times are within the tolerance set in `crates/conformance/behaviors/`. Each matching row
+also has a test that removes the rule behind it from the model and expects a mismatch.
 [corrections.md](corrections.md) lists common assumptions that proved wrong.
 
+**With a client library,** the comparison covers what the program sees: grants, reported losses,
+checks and writes. A pause is SIGSTOP. A partition is real packet loss on the client's TCP
+connections. A lost message silences its connection in that direction, and a late one is held by a
+relay. A library's random delays cannot be reproduced, so the model may use any of 32 seeds. The
+code on the cards is part of these clients.
+
+**With raw requests,** the comparison covers every response of the server, including responses that
+a library would hide. The Python examples for these systems are paused before each line while a rival
+takes over. The Go database example is paused between its read and its write.
+
+An emulator or a compatible server shows how the client library behaves, but the hosted service may
+differ. The Raft models are compared with raft-rs instead, by `./dev raft-rs`.
+
 Times are measured from the start of the run. A range gives the minimum and maximum over several
-rounds. The full scenarios and responses are in `crates/conformance/answers/`.
-
-Run the suite on an idle machine. Under load, late responses are reported as differences.
-";
-
-const NOT_RUN: &str = "
-## Not run
-
-These models are based on source code and documentation. They were not tested against a server.
-
-| System | Source |
-|---|---|
-| Kubernetes Lease | <https://github.com/kubernetes/client-go/blob/master/tools/leaderelection/leaderelection.go> |
-| Kafka producer epochs | <https://kafka.apache.org/documentation/#semantics> |
-| Kafka controller | <https://kafka.apache.org/protocol.html#protocol_error_codes>, <https://github.com/apache/kafka/pull/5101> |
-| Kafka consumer group | <https://kafka.apache.org/documentation/#consumerconfigs_session.timeout.ms> |
-| DynamoDB lock client | <https://github.com/awslabs/amazon-dynamodb-lock-client> |
-| Azure Blob lease | <https://learn.microsoft.com/rest/api/storageservices/lease-blob> |
-| Object store lock file | <https://docs.aws.amazon.com/AmazonS3/latest/userguide/conditional-writes.html> |
-| Job queue | <https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-visibility-timeout.html> |
-| Redisson | <https://github.com/redisson/redisson> |
-| Raft | <https://raft.github.io/raft.pdf> |
+rounds. The full scenarios and results are in `crates/conformance/answers/`. Run the suite on an idle
+machine. Under load, late responses are reported as differences.
 ";
 
 /// Renders the document.
 pub fn document() -> String {
-    [INTRO, &RECORDED_SYSTEMS.map(section).concat(), NOT_RUN].concat()
+    let mut summary = "# Models and real servers\n\n\
+        | System | Server | Client | Behaviors compared | Differences |\n|---|---|---|--:|--:|\n"
+        .to_owned();
+    let mut sections = String::new();
+    for key in recorded_systems() {
+        let recording = Recording::load(&key);
+        let (text, difference_count) = section(&key, &recording);
+        let Recording { system, version, client, behaviors, .. } = &recording;
+        let (client, count) = (client.as_deref().unwrap_or("raw requests"), behaviors.len());
+        summary += &format!(
+            "| [{key}](#{key}) | {system} {version} | {client} | {count} | {difference_count} |\n"
+        );
+        sections += &text;
+    }
+    summary + METHOD + &sections
 }
 
-fn section(key: &str) -> String {
-    let Recording { system, version, day, behaviors, found, snippets } = Recording::load(key);
+/// Returns the section of one recording, and the number of behaviors in which the model differs.
+fn section(key: &str, recording: &Recording) -> (String, usize) {
+    let Recording { system, version, client, day, behaviors, found, snippets } = recording;
     let anchor = |id: &str| format!("<a id=\"{key}-{id}\"></a>");
-    let mut text = format!("\n## {system} {version}\n\nRecorded on {day}.\n\n");
-    text += "| Behavior | Server | Model | Verdict |\n|---|---|---|---|\n";
+    let client = client.as_deref().unwrap_or("raw requests");
+    let mut text =
+        format!("\n## {key}\n\n{system} {version} with {client}, recorded on {day}.\n\n");
+    text += "| Behavior | Observed | Model | Verdict |\n|---|---|---|---|\n";
+    let mut difference_count = 0;
     for observation in behaviors {
-        let (model, verdict) = match model_responses(&observation.scenario) {
-            Err(_) => ("unsupported".to_owned(), "not compared"),
-            Ok(model) if observation.differences(&model).is_empty() => (cell(&model), "same"),
-            Ok(model) => (cell(&model), "**differs**"),
+        let model = recording.simulate(observation).unwrap_or_default();
+        let verdict = if observation.differences(&model).is_empty() {
+            "same".to_owned()
+        } else {
+            difference_count += 1;
+            format!("**differs.** {}", observation.not_modeled.as_deref().unwrap_or_default())
         };
-        let (title, server) =
-            (anchor(&observation.id) + &observation.title, cell(&observation.answers));
-        text += &format!("| {title} | {server} | {model} | {verdict} |\n");
+        let title = anchor(&observation.id) + &observation.title;
+        let (observed, model) = (cell(&observation.answers), cell(&model));
+        text += &format!("| {title} | {observed} | {model} | {verdict} |\n");
     }
     for Probe { id, title } in found {
-        text += &format!("\n{}{title}.\n", anchor(&id));
+        text += &format!("\n{}{title}.\n", anchor(id));
     }
     if !snippets.is_empty() {
         text += "\n| Example | Client | Result |\n|---|---|---|\n";
@@ -67,7 +76,7 @@ fn section(key: &str) -> String {
     for Snippet { title, language, client, result, .. } in snippets {
         text += &format!("| {title} | {language}, {client} | {result} |\n");
     }
-    text
+    (text, difference_count)
 }
 
 fn cell(responses: &[Response]) -> String {

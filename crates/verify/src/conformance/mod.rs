@@ -1,10 +1,14 @@
 //! Compares the responses of real lock services with those of their models.
 
 mod document;
+mod events;
 mod recording;
 
 pub use document::document;
-pub use recording::{Arrival, Behavior, Observation, Probe, Recording, Response, Snippet, Time};
+pub use events::{EventKind, EventLog};
+pub use recording::{
+    Arrival, Behavior, Intercept, Observation, Probe, Recording, Replay, Response, Snippet, Time,
+};
 
 use leaseline::protocol::{MessageName, Outcome, Payload, RequestKind};
 use leaseline::scenario::Errors;
@@ -13,16 +17,46 @@ use leaseline::trace::Role;
 use leaseline::{Document, Run};
 use serde_json::Value;
 
-/// The systems that have a recording, in the order that `docs/conformance.md` lists them.
-pub const RECORDED_SYSTEMS: [&str; 7] =
-    ["etcd", "zookeeper", "consul", "redis", "redlock", "database", "advisory-lock"];
+use crate::files;
+
+/// The number of seeds with which the model may try to match a library's random delays.
+const SEED_COUNT: u64 = 32;
+
+/// Returns the names of the recordings, in alphabetical order.
+pub fn recorded_systems() -> Vec<String> {
+    let name = |path: &String| Some(path.rsplit_once('/')?.1.strip_suffix(".json")?.to_owned());
+    let mut names: Vec<_> =
+        files::walk("crates/conformance/answers").iter().filter_map(name).collect();
+    names.sort();
+    names
+}
+
+impl Recording {
+    /// Simulates one of the recorded scenarios and returns the counterpart of its answers.
+    ///
+    /// A library's random delays cannot be reproduced, so the result comes from the first seed that
+    /// matches the recording. If no seed matches, it comes from the scenario's own.
+    ///
+    /// # Errors
+    ///
+    /// Returns the validation errors if the scenario is invalid.
+    pub fn simulate(&self, observation: &Observation) -> Result<Vec<Response>, Errors> {
+        if self.client.is_none() {
+            return model_responses(&observation.scenario);
+        }
+        let mut scenario = Document::from_value(observation.scenario.clone())?.scenario;
+        let first = events::of_run(&scenario.run()?);
+        let reseeded = (0..SEED_COUNT).filter_map(|seed| {
+            scenario.seed = Some(seed);
+            Some(events::of_run(&scenario.run().ok()?))
+        });
+        let mut runs = [first.clone()].into_iter().chain(reseeded);
+        Ok(runs.find(|events| observation.differences(events).is_empty()).unwrap_or(first))
+    }
+}
 
 /// Simulates a scenario and returns the responses that its clients received.
-///
-/// # Errors
-///
-/// Returns the validation errors if the scenario is invalid.
-pub fn model_responses(scenario: &Value) -> Result<Vec<Response>, Errors> {
+fn model_responses(scenario: &Value) -> Result<Vec<Response>, Errors> {
     let Run { plan, report, .. } = Document::from_value(scenario.clone())?.scenario.run()?;
     let mut responses = Vec::new();
     let mut votes = Votes::default();
@@ -60,7 +94,7 @@ pub fn model_responses(scenario: &Value) -> Result<Vec<Response>, Errors> {
         let to = name.format(plan.run_info.name(message.name.client));
         let at = Arrival::At(Time(at.since(Instant::ZERO)));
         let token = token.map(|token| token.0);
-        Response { to, answer: answer.to_owned(), token, at }.push_to(&mut responses);
+        Response { to, answer: answer.to_owned(), token, at, detail: None }.push_to(&mut responses);
     }
     Ok(responses)
 }
@@ -94,6 +128,17 @@ impl Votes {
 }
 
 impl Observation {
+    /// Returns whether a client was paused and had a write rejected.
+    pub fn stops_paused_client(&self) -> bool {
+        let clients = self.scenario["clients"].as_array().into_iter().flatten();
+        let paused = clients.filter(|client| client["pauses"].is_array());
+        paused.filter_map(|client| client["name"].as_str()).any(|name| {
+            let writes = format!("{name}.write");
+            (self.answers.iter())
+                .any(|response| response.to.starts_with(&writes) && response.answer == "rejected")
+        })
+    }
+
     /// Describes how `actual` differs from the recorded responses, one sentence per request.
     ///
     /// Tokens are compared by order only. Some systems use a store-wide revision as the token, so
@@ -129,14 +174,22 @@ fn token_rank(response: &Response, all: &[Response]) -> Option<usize> {
     Some(all.iter().filter_map(|other| other.token).filter(|other| *other < token).count())
 }
 
-/// Lists every difference between the models and the recordings.
+/// Lists the differences between the models and the recordings, except those that are declared as
+/// not modeled.
 pub fn model_differences() -> Vec<String> {
     let mut all = Vec::new();
-    for system in RECORDED_SYSTEMS {
-        for observation in Recording::load(system).behaviors {
-            let differences = match model_responses(&observation.scenario) {
-                Ok(responses) => observation.differences(&responses),
-                Err(errors) => vec![format!("{}: {errors}", observation.id)],
+    for system in recorded_systems() {
+        let recording = Recording::load(&system);
+        for observation in &recording.behaviors {
+            let id = &observation.id;
+            let simulated = recording.simulate(observation);
+            let differences = match simulated.map(|model| observation.differences(&model)) {
+                Err(errors) => vec![format!("{id}: {errors}")],
+                Ok(differences) if observation.not_modeled.is_none() => differences,
+                Ok(differences) if differences.is_empty() => {
+                    vec![format!("{id}: marked as not modeled, but the model agrees")]
+                }
+                Ok(_) => Vec::new(),
             };
             all.extend(differences.iter().map(|difference| format!("{system}/{difference}")));
         }

@@ -1,5 +1,6 @@
 //! The JSON files in `crates/conformance/`: behaviors to test and recorded server responses.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use leaseline::scenario::parse_duration;
@@ -21,7 +22,23 @@ pub struct Behavior {
     /// The tolerance for response times.
     pub within: Time,
     /// Overrides, keyed by JSON Pointer, that disable the rule under test.
+    #[serde(default)]
     pub broken_by: Map<String, Value>,
+    /// A sentence about what the model does instead, if it is known to differ. Replaces `broken_by`.
+    pub not_modeled: Option<String>,
+    /// Additional settings for a library's drivers.
+    #[serde(default)]
+    pub driver: Map<String, Value>,
+    /// Environment variables for a library's server, which is then not shared with other behaviors.
+    #[serde(default)]
+    pub server: BTreeMap<String, String>,
+    /// The way to recognize the message that the scenario drops or delays.
+    pub intercept: Option<Intercept>,
+    /// The titles of the snippets in a library's driver that this behavior exercises.
+    #[serde(default)]
+    pub snippets: Vec<String>,
+    /// If set, `scenario` is a design, and Leaseline supplies the schedule.
+    pub replay: Option<Replay>,
     /// The cluster size. Defaults to 1.
     pub servers: Option<usize>,
     /// The number of runs. Defaults to 1.
@@ -33,13 +50,39 @@ pub struct Behavior {
     pub scenario: Value,
 }
 
+/// Identifies a request on the wire.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Intercept {
+    /// The time at which the search for the request begins.
+    pub from: Time,
+    /// Text that the request contains. By default, any request matches.
+    #[serde(default)]
+    pub containing: String,
+}
+
+/// A schedule that Leaseline finds for a design.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum Replay {
+    /// The harmful schedule that the search finds.
+    Counterexample,
+    /// The same schedule with the first remedy applied.
+    Remedy,
+    /// The schedule behind the failover time.
+    Failover,
+}
+
 /// A file in `answers/`: everything recorded for one system.
 #[derive(Debug, Deserialize, Serialize)]
 pub struct Recording {
-    /// The system's display name.
+    /// The server's display name, which says if the server is an emulator.
     pub system: String,
     /// The server version.
     pub version: String,
+    /// The name and version of the client library. Without one, the runner sent the requests.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub client: Option<String>,
     /// The recording date in UTC, as `YYYY-MM-DD`.
     pub day: String,
     /// The result of each behavior.
@@ -85,6 +128,9 @@ pub struct Observation {
     /// See [`Behavior::followers_frozen`].
     #[serde(skip_serializing_if = "Option::is_none")]
     pub followers_frozen: Option<(Time, Time)>,
+    /// See [`Behavior::not_modeled`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_modeled: Option<String>,
     /// The complete scenario, with the measured duration of each fault.
     pub scenario: Value,
     /// The responses, in order of arrival.
@@ -105,7 +151,7 @@ pub struct Probe {
 pub struct Snippet {
     /// The heading on the card.
     pub title: String,
-    /// "Go" or "Python".
+    /// "Go", "Java" or "Python".
     pub language: String,
     /// The name and version of the client library.
     pub client: String,
@@ -115,18 +161,21 @@ pub struct Snippet {
     pub result: String,
 }
 
-/// The response to one request.
+/// The response to one request, or an [event](super::EventLog) that a client library reported.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub struct Response {
     /// The name of the request, such as `A.acquire#1`.
     pub to: String,
-    /// "granted", "refused", "renewed", "released", "accepted" or "rejected".
+    /// The outcome in one word, such as "granted" or "rejected".
     pub answer: String,
     /// The arrival time at the client.
     pub at: Arrival,
     /// The fencing token, if one was granted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<u64>,
+    /// The library's own name for the outcome, such as an exception. It is not compared.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub detail: Option<String>,
 }
 
 impl Response {
@@ -151,6 +200,9 @@ impl fmt::Display for Response {
         f.write_str(&self.answer)?;
         if let Some(token) = self.token {
             write!(f, " {token}")?;
+        }
+        if let Some(detail) = &self.detail {
+            write!(f, " (`{detail}`)")?;
         }
         let [min, max] = self.at.bounds().map(|at| format!("{:.1}", at.seconds()));
         if min == max { write!(f, " at {max} s") } else { write!(f, " at {min} to {max} s") }

@@ -1,8 +1,10 @@
 //! Checks `www/cards/`. Each card briefly answers the same questions about one lock service.
 
+use leaseline::Document;
 use leaseline::lease::System;
 use serde_json::Value;
 
+use leaseline_verify::conformance::{Recording, recorded_systems};
 use leaseline_verify::files;
 
 /// The maximum number of code lines that fit on a card.
@@ -39,32 +41,32 @@ fn every_lock_service_has_a_card_that_answers_every_question() {
     }
 }
 
-/// Loads the recorded snippets, falling back to handwritten ones, as `scripts/cards.mjs` does.
-fn load_snippets(keyword: &str) -> Vec<Value> {
-    let files =
-        ["answers", "snippets"].map(|dir| format!("crates/conformance/{dir}/{keyword}.json"));
-    let existing = files::walk("crates/conformance");
-    let file = files.iter().find(|file| existing.contains(file));
-    let file = file.unwrap_or_else(|| panic!("{keyword}: its card has no code"));
-    let json: Value = serde_json::from_str(&files::read(file)).expect("JSON");
-    json["snippets"].as_array().cloned().unwrap_or_default()
+/// Returns the recordings that are compared with a lock service.
+fn recordings_of(system: System) -> Vec<Recording> {
+    let is_match = |recording: &Recording| {
+        let document = Document::from_value(recording.behaviors[0].scenario.clone()).unwrap();
+        document.scenario.service.system == system
+    };
+    recorded_systems().iter().map(|name| Recording::load(name)).filter(is_match).collect()
 }
 
 #[test]
 fn every_card_has_snippets_and_only_executed_ones_have_results() {
     for system in System::ALL {
-        let (keyword, snippets) = (system.keyword, load_snippets(system.keyword));
-        assert!(!snippets.is_empty(), "{keyword}: its card has no code");
-        for snippet in snippets {
+        let (keyword, recordings) = (system.keyword, recordings_of(*system));
+        let handwritten = format!("crates/conformance/snippets/{keyword}.json");
+        if !recordings.is_empty() {
+            assert!(!files::exists(&handwritten), "{handwritten}: the card shows recorded code");
+            let has_code = recordings.iter().any(|recording| !recording.snippets.is_empty());
+            assert!(has_code, "{keyword}: its card has no code");
+            continue;
+        }
+        let file: Value = files::read(&handwritten).parse().unwrap();
+        for snippet in file["snippets"].as_array().unwrap() {
             let title = &snippet["title"];
             if let Some(other) = snippet["as_run_for"].as_str() {
-                let was_run = |candidate: &Value| {
-                    candidate["title"] == *title && candidate["result"].is_string()
-                };
-                assert!(
-                    load_snippets(other).iter().any(was_run),
-                    "{keyword}: {title} was not run for {other}"
-                );
+                let was_run = Recording::load(other).snippets.iter().any(|run| run.title == *title);
+                assert!(was_run, "{keyword}: {title} was not run for {other}");
                 continue;
             }
             for key in ["title", "language", "client", "code"] {
@@ -72,10 +74,7 @@ fn every_card_has_snippets_and_only_executed_ones_have_results() {
             }
             let line_count = snippet["code"].as_str().map_or(0, |code| code.lines().count());
             assert!(line_count <= MAX_LINES, "{keyword}: {title} has {line_count} lines");
-            let has_result = snippet["result"].is_string();
-            let was_run = files::walk("crates/conformance")
-                .contains(&format!("crates/conformance/answers/{keyword}.json"));
-            assert_eq!(has_result, was_run, "{keyword}: {title}");
+            assert!(snippet["result"].is_null(), "{keyword}: {title} was never run");
         }
     }
 }

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::documents::assert_up_to_date;
 use leaseline_verify::conformance::{
-    Behavior, RECORDED_SYSTEMS, Recording, Snippet, document, model_differences, model_responses,
+    Behavior, Recording, Snippet, document, model_differences, recorded_systems,
 };
 use leaseline_verify::files;
 
@@ -17,9 +17,12 @@ fn models_match_recorded_responses() {
 /// A `Behavior` test case proves nothing if the model still passes with the tested rule disabled.
 #[test]
 fn each_behavior_fails_without_the_rule_it_tests() {
-    for system in RECORDED_SYSTEMS {
+    for system in &recorded_systems() {
         let behaviors = Behavior::load(system);
-        for mut observation in Recording::load(system).behaviors {
+        let recording = Recording::load(system);
+        let observations = Recording::load(system).behaviors.into_iter();
+        for mut observation in observations.filter(|observation| observation.not_modeled.is_none())
+        {
             let id = &observation.id;
             let behavior = behaviors.iter().find(|behavior| behavior.id == *id).unwrap();
             for (pointer, value) in behavior.broken_by.clone() {
@@ -29,7 +32,8 @@ fn each_behavior_fails_without_the_rule_it_tests() {
                     object => object[key] = value,
                 }
             }
-            let responses = model_responses(&observation.scenario)
+            let responses = recording
+                .simulate(&observation)
                 .unwrap_or_else(|errors| panic!("{system}/{id}: {errors}"));
             assert!(!observation.differences(&responses).is_empty(), "{system}/{id} still passes");
         }
@@ -37,8 +41,20 @@ fn each_behavior_fails_without_the_rule_it_tests() {
 }
 
 #[test]
+fn every_behavior_is_recorded_with_a_complete_title() {
+    for system in &recorded_systems() {
+        let observations = Recording::load(system).behaviors;
+        let ids: Vec<_> = Behavior::load(system).into_iter().map(|behavior| behavior.id).collect();
+        assert!(observations.iter().map(|observation| &observation.id).eq(&ids), "{system}");
+        for observation in observations {
+            assert!(!observation.title.contains('{'), "{system}: {}", observation.title);
+        }
+    }
+}
+
+#[test]
 fn recordings_round_trip() {
-    for system in RECORDED_SYSTEMS {
+    for system in &recorded_systems() {
         let stored: Value = files::read(&Recording::path(system)).parse().unwrap();
         assert!(serde_json::to_value(Recording::load(system)).unwrap() == stored, "{system}");
     }
@@ -68,9 +84,11 @@ fn corrections_link_to_recorded_evidence() {
 
 #[test]
 fn recorded_snippets_match_their_sources() {
-    let paths = files::walk("crates/conformance/snippets");
+    let paths = ["snippets", "libraries"]
+        .map(|dir| files::walk(&format!("crates/conformance/{dir}")))
+        .concat();
     let programs: Vec<_> = paths.iter().map(|file| files::read(file)).collect();
-    for system in RECORDED_SYSTEMS {
+    for system in &recorded_systems() {
         for Snippet { title, code, .. } in Recording::load(system).snippets {
             let lines: Vec<_> = code.lines().map(str::trim).collect();
             let is_in_source = programs.iter().any(|program| {

@@ -1,0 +1,115 @@
+//! Runs scenarios through real client libraries. See `libraries/README.md`.
+
+mod driver;
+mod process_group;
+mod relay;
+mod replay;
+mod run;
+mod server;
+mod snippets;
+
+use std::process::{Command, Stdio};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, Result, ensure};
+use leaseline_verify::conformance::{Behavior, Observation, Recording};
+use serde::Deserialize;
+
+use crate::cluster::Cluster;
+use crate::package_path;
+use crate::record::{render_title, today};
+use crate::systems::database;
+use run::PreparedRun;
+use server::Server;
+
+/// The number of behaviors that run in parallel. Each needs a few client processes.
+const CONCURRENCY: usize = 20;
+/// The delay between the starts of parallel runs, so that their requests do not coincide.
+const STAGGER: Duration = Duration::from_millis(370);
+
+/// A directory in `libraries/`, with a server and a driver for one client library.
+#[derive(Clone, Copy)]
+pub struct Suite<'a>(&'a str);
+
+/// The output of a suite's `describe` function.
+#[derive(Deserialize)]
+struct Description {
+    server: String,
+    version: String,
+    client: String,
+}
+
+impl<'a> Suite<'a> {
+    pub fn find(name: &'a str) -> Option<Self> {
+        package_path(&format!("libraries/{name}/suite.sh")).exists().then_some(Self(name))
+    }
+
+    /// Returns the command line that calls a function of the suite's script.
+    fn command_line(self, function: &str) -> [String; 3] {
+        [package_path("libraries/run").display().to_string(), self.0.into(), function.into()]
+    }
+
+    fn command(self, function: &str) -> Command {
+        let [program, args @ ..] = self.command_line(function);
+        let mut command = Command::new(program);
+        command.args(args);
+        command
+    }
+
+    /// Runs the behaviors and extracts the snippets that they exercise.
+    pub fn record(self, behaviors: &[Behavior]) -> Result<Recording> {
+        let output = self.command("describe").stderr(Stdio::inherit()).output()?;
+        ensure!(output.status.success(), "{}: `describe` failed", self.0);
+        let Description { server, version, client } = serde_json::from_slice(&output.stdout)?;
+        let mut observations = Vec::new();
+        for batch in behaviors.chunks(CONCURRENCY) {
+            observations.extend(self.observe(batch)?);
+        }
+        let mut snippets = Vec::new();
+        for (behavior, observation) in behaviors.iter().zip(&observations) {
+            for title in &behavior.snippets {
+                snippets.push(snippets::extract(self, title, &client, observation)?);
+            }
+        }
+        Ok(Recording {
+            system: server,
+            version,
+            client: Some(client),
+            day: today()?,
+            behaviors: observations,
+            found: Vec::new(),
+            snippets,
+        })
+    }
+
+    /// Runs behaviors in parallel. All processes start first, because a starting JVM would delay
+    /// the others.
+    fn observe(self, behaviors: &[Behavior]) -> Result<Vec<Observation>> {
+        let storage = Cluster::start_storage()?;
+        let storage_address = storage.addresses().remove(0);
+        database::create_driver_tables(&storage_address)?;
+        let mut shared_server: Option<Server> = None;
+        let context = |behavior: &Behavior| format!("{}/{}", self.0, behavior.id);
+        let mut runs = Vec::new();
+        for behavior in behaviors {
+            let run = PreparedRun::new(self, behavior, &mut shared_server, &storage_address);
+            runs.push(run.with_context(|| context(behavior))?);
+        }
+        let first_start = Instant::now() + STAGGER;
+        thread::scope(|scope| {
+            let starts = (0..).map(|index| first_start + STAGGER * index);
+            let threads: Vec<_> = (runs.into_iter().zip(starts))
+                .map(|(run, start)| scope.spawn(move || run.execute(start)))
+                .collect();
+            let finish = |(thread, behavior): (thread::ScopedJoinHandle<'_, _>, &Behavior)| {
+                let result: Result<Observation> = thread.join().expect("a run panicked");
+                let mut observation = result.with_context(|| context(behavior))?;
+                observation.title = render_title(&observation.title, &observation.answers);
+                eprintln!("{}: {}", context(behavior), observation.title);
+                Ok(observation)
+            };
+            threads.into_iter().zip(behaviors).map(finish).collect()
+        })
+    }
+}

@@ -1,0 +1,51 @@
+//! A process together with its descendants.
+
+use std::process::{Child, Command, Stdio};
+
+use anyhow::Result;
+
+use crate::server::signal;
+
+/// A process group that is killed on drop, and also if this program is killed.
+pub struct ProcessGroup {
+    pub leader: Child,
+    /// Kills the group when its standard input closes, which needs no help from this program.
+    watchdog: Child,
+}
+
+impl ProcessGroup {
+    /// Runs a command line in a new Unix session.
+    pub fn spawn(command_line: &[String], configure: impl FnOnce(&mut Command)) -> Result<Self> {
+        let mut command = Command::new("setsid");
+        configure(command.args(command_line));
+        let leader = command.spawn()?;
+        let watchdog = Command::new("setsid")
+            .args(["bash", "-c", &format!("read; kill -KILL -- -{}", leader.id())])
+            .stdin(Stdio::piped())
+            .stderr(Stdio::null())
+            .spawn()?;
+        Ok(Self { leader, watchdog })
+    }
+
+    pub fn signaler(&self) -> Signaler {
+        Signaler(self.leader.id())
+    }
+}
+
+impl Drop for ProcessGroup {
+    fn drop(&mut self) {
+        // `wait` closes the watchdog's standard input. Errors cannot be handled here.
+        let _ = self.watchdog.wait();
+        let _ = self.leader.wait();
+    }
+}
+
+/// Sends signals to a process group from any thread.
+#[derive(Clone, Copy)]
+pub struct Signaler(u32);
+
+impl Signaler {
+    pub fn send(self, name: &str) -> Result<()> {
+        signal(-i64::from(self.0), name)
+    }
+}

@@ -1,0 +1,216 @@
+//! A TCP relay between one client and the server, which injects network faults.
+//!
+//! A partition is real packet loss. A socket filter makes the kernel discard the packets that reach
+//! the relay, so the sender's TCP stack retransmits them with its usual backoff.
+
+use std::io::{self, Read as _, Write as _};
+use std::net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream};
+use std::sync::mpsc::{Receiver, Sender, channel};
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::thread::{self, sleep};
+use std::time::Duration;
+
+use anyhow::Result;
+use socket2::{SockFilter, SockRef};
+
+/// The BPF instruction `ret #0`, which accepts no bytes of any packet.
+const DROP_ALL: SockFilter = SockFilter::new(0x06, 0, 0, 0);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Direction {
+    Request,
+    Response,
+}
+
+/// A fault that strikes the next matching request, or the response to it.
+pub struct Interception {
+    pub direction: Direction,
+    /// Bytes that the request must contain.
+    pub pattern: Vec<u8>,
+    /// The extra delay. With `None`, the connection delivers nothing more in that direction.
+    pub delay: Option<Duration>,
+}
+
+pub struct Relay {
+    pub address: SocketAddr,
+    state: Arc<State>,
+}
+
+struct State {
+    listener: TcpListener,
+    links: Mutex<Links>,
+}
+
+#[derive(Default)]
+struct Links {
+    /// The socket that receives each direction of each connection.
+    sockets: Vec<(Direction, Arc<TcpStream>)>,
+    partitioned: Vec<Direction>,
+    interception: Option<Interception>,
+}
+
+impl Relay {
+    /// Listens on `host` and forwards to the same port on 127.0.0.1. Keeping the port lets a driver
+    /// redirect a server that advertises its own address, by overriding name resolution.
+    pub fn start(host: Ipv4Addr, port: u16) -> Result<Self> {
+        let address = SocketAddr::from((host, port));
+        let listener = TcpListener::bind(address)?;
+        let state = Arc::new(State { listener, links: Mutex::default() });
+        let acceptor = Arc::clone(&state);
+        thread::spawn(move || {
+            for client in acceptor.listener.incoming().map_while(Result::ok) {
+                // If the server is down, the client sees its connection close.
+                let _ = acceptor.connect(client, port);
+            }
+        });
+        Ok(Self { address, state })
+    }
+
+    /// Discards all packets in the given directions, and none in the others.
+    pub fn partition(&self, directions: &[Direction]) -> Result<()> {
+        let mut links = self.state.links();
+        links.partitioned = directions.to_vec();
+        set_filter(SockRef::from(&self.state.listener), directions.contains(&Direction::Request))?;
+        Ok(links.apply_filters()?)
+    }
+
+    pub fn intercept(&self, interception: Interception) {
+        self.state.links().interception = Some(interception);
+    }
+
+    /// Returns whether an interception is still waiting for its request.
+    pub fn is_armed(&self) -> bool {
+        self.state.links().interception.is_some()
+    }
+}
+
+impl Drop for Relay {
+    /// Ends the relay's threads.
+    fn drop(&mut self) {
+        let _ = SockRef::from(&self.state.listener).shutdown(Shutdown::Both);
+        for (_, socket) in &self.state.links().sockets {
+            let _ = socket.shutdown(Shutdown::Both);
+        }
+    }
+}
+
+impl Links {
+    fn apply_filters(&self) -> io::Result<()> {
+        self.sockets.iter().try_for_each(|(direction, socket)| {
+            set_filter(SockRef::from(&**socket), self.partitioned.contains(direction))
+        })
+    }
+}
+
+fn set_filter(socket: SockRef<'_>, drops_packets: bool) -> io::Result<()> {
+    if drops_packets {
+        return socket.attach_filter(&[DROP_ALL]);
+    }
+    match socket.detach_filter() {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        result => result,
+    }
+}
+
+/// The treatment of the next bytes in one direction: a delay, or `None` to lose them.
+type Treatment = Option<Duration>;
+
+impl State {
+    fn links(&self) -> MutexGuard<'_, Links> {
+        self.links.lock().expect("a relay thread panicked")
+    }
+
+    fn connect(self: &Arc<Self>, client: TcpStream, port: u16) -> io::Result<()> {
+        let server = Arc::new(TcpStream::connect((Ipv4Addr::LOCALHOST, port))?);
+        let client = Arc::new(client);
+        client.set_nodelay(true)?;
+        server.set_nodelay(true)?;
+        let mut links = self.links();
+        // The forwarding threads of a closed connection have dropped their references.
+        links.sockets.retain(|(_, socket)| Arc::strong_count(socket) > 1);
+        links.sockets.push((Direction::Request, Arc::clone(&client)));
+        links.sockets.push((Direction::Response, Arc::clone(&server)));
+        links.apply_filters()?;
+
+        let (for_requests, request_treatments) = channel();
+        let (for_responses, response_treatments) = channel();
+        let (state, from, to) = (Arc::clone(self), Arc::clone(&client), Arc::clone(&server));
+        let inspect = move |bytes: &[u8]| state.inspect(bytes, &for_requests, &for_responses);
+        thread::spawn(move || forward(&from, &to, &request_treatments, inspect));
+        thread::spawn(move || forward(&server, &client, &response_treatments, |_| {}));
+        Ok(())
+    }
+
+    /// Triggers the interception if `request` matches it.
+    fn inspect(&self, request: &[u8], requests: &Sender<Treatment>, responses: &Sender<Treatment>) {
+        let matches = |Interception { pattern, .. }: &mut Interception| {
+            pattern.is_empty() || request.windows(pattern.len()).any(|window| window == pattern)
+        };
+        if let Some(Interception { direction, delay, .. }) =
+            self.links().interception.take_if(matches)
+        {
+            // Sending fails only if that direction is already closed.
+            let _ = if direction == Direction::Request { requests } else { responses }.send(delay);
+        }
+    }
+}
+
+/// Copies bytes until `from` closes.
+fn forward(
+    mut from: &TcpStream,
+    mut to: &TcpStream,
+    treatments: &Receiver<Treatment>,
+    inspect: impl Fn(&[u8]),
+) {
+    let mut buffer = [0; 1 << 14];
+    while let Ok(length @ 1..) = from.read(&mut buffer) {
+        inspect(&buffer[..length]);
+        match treatments.try_recv() {
+            Ok(Some(delay)) => sleep(delay),
+            // TCP cannot skip bytes, so everything after a lost message is lost too.
+            Ok(None) => return drop(io::copy(&mut from, &mut io::sink())),
+            Err(_) => {}
+        }
+        if to.write_all(&buffer[..length]).is_err() {
+            break;
+        }
+    }
+    let _ = to.shutdown(Shutdown::Write);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_response_to_the_matching_request_is_lost() -> Result<()> {
+        let server = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
+        let relay = Relay::start(Ipv4Addr::new(127, 0, 1, 1), server.local_addr()?.port())?;
+        let pattern = b"renew".to_vec();
+        relay.intercept(Interception { direction: Direction::Response, pattern, delay: None });
+        let mut client = TcpStream::connect(relay.address)?;
+        let mut connection = server.accept()?.0;
+        let mut buffer = [0; 5];
+
+        client.write_all(b"hello")?;
+        connection.read_exact(&mut buffer)?;
+        connection.write_all(b"first")?;
+        client.read_exact(&mut buffer)?;
+        assert_eq!(&buffer, b"first");
+        assert!(relay.is_armed());
+
+        client.write_all(b"renew")?;
+        connection.read_exact(&mut buffer)?;
+        assert_eq!(&buffer, b"renew");
+        connection.write_all(b"later")?;
+        drop(connection);
+        // Once both ends have closed, the relay has seen the response.
+        client.shutdown(Shutdown::Write)?;
+        while relay.state.links().sockets.iter().any(|(_, socket)| Arc::strong_count(socket) > 1) {
+            thread::yield_now();
+        }
+        drop(relay);
+        assert_eq!(client.read(&mut buffer)?, 0);
+        Ok(())
+    }
+}

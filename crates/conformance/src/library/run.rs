@@ -1,0 +1,307 @@
+//! One run of a behavior: its drivers, their programs and the faults.
+
+use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::thread::{self, sleep};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, Result, bail, ensure};
+use leaseline::scenario::parse_duration;
+use leaseline_verify::conformance::{Behavior, EventLog, Observation, Time};
+use serde::Deserialize as _;
+use serde_json::{Value, json};
+
+use super::Suite;
+use super::driver::Driver;
+use super::process_group::Signaler;
+use super::relay::{Direction, Interception, Relay};
+use super::replay;
+use super::server::Server;
+use crate::client::sleep_until;
+use crate::script::{self, Fault, FaultKind, Script, Step};
+
+/// The service faults that affect the whole server. An operator's driver injects all others.
+const SERVER_FAULTS: [&str; 2] = ["restart", "stall"];
+
+/// A run whose processes have started and are waiting for their first command.
+pub struct PreparedRun<'a> {
+    behavior: &'a Behavior,
+    title: String,
+    script: Script,
+    drivers: Vec<Driver>,
+    injector: Injector<'a>,
+}
+
+/// Applies the pauses and faults of a run.
+struct Injector<'a> {
+    /// The scenario, in which the duration of each restart is replaced with the measured one.
+    scenario: Value,
+    /// The server, unless it is shared with other runs.
+    server: Option<Server<'a>>,
+    operator: Option<Driver>,
+    clients: BTreeMap<String, (Signaler, Relay)>,
+}
+
+impl<'a> PreparedRun<'a> {
+    pub fn new(
+        suite: Suite<'a>,
+        behavior: &'a Behavior,
+        shared_server: &mut Option<Server<'a>>,
+        storage: &str,
+    ) -> Result<Self> {
+        let (scenario, title) = replay::scenario_and_title(behavior)?;
+        let script = Script::deserialize(&scenario)?;
+        let has_fault = |affects_server: bool| {
+            let mut names = script.faults.iter().filter_map(Fault::service_fault);
+            names.any(|name| SERVER_FAULTS.contains(&name) == affects_server)
+        };
+        let needs_own_server = has_fault(true) || !behavior.server.is_empty();
+        let start_server = || Server::new(suite, behavior.server.clone());
+        let server = needs_own_server.then(start_server).transpose()?;
+        let port = match (&server, &*shared_server) {
+            (Some(server), _) | (None, Some(server)) => server.port,
+            (None, None) => shared_server.insert(start_server()?).port,
+        };
+        let spawn = |client: &Value, address: String| {
+            let mut settings = settings(behavior, &scenario, client);
+            settings.extend([format!("address={address}"), format!("storage={storage}")]);
+            Driver::spawn(suite, &settings)
+        };
+        let (mut drivers, mut clients) = (Vec::new(), BTreeMap::new());
+        for (index, client) in script.clients.iter().enumerate() {
+            let relay = Relay::start(unused_loopback_address(), port)?;
+            let driver = spawn(&scenario["clients"][index], relay.address.to_string())?;
+            clients.insert(client.name.clone(), (driver.signaler(), relay));
+            drivers.push(driver);
+        }
+        let spawn_operator = || spawn(&json!({ "name": "operator" }), format!("127.0.0.1:{port}"));
+        let operator = has_fault(false).then(spawn_operator).transpose()?;
+        drivers.iter().chain(&operator).try_for_each(Driver::wait_until_ready)?;
+        let injector = Injector { scenario, server, operator, clients };
+        Ok(Self { behavior, title, script, drivers, injector })
+    }
+
+    /// Runs the scenario from `start` to its end.
+    pub fn execute(self, start: Instant) -> Result<Observation> {
+        let Self { behavior, title, script, mut drivers, mut injector } = self;
+        let end = start + script.until.to_std();
+        thread::scope(|scope| {
+            let programs: Vec<_> = (drivers.iter_mut().zip(&script.clients))
+                .map(|(driver, client)| {
+                    scope.spawn(move || run_program(driver, client, start, end))
+                })
+                .collect();
+            injector.run(behavior, &script, start, end)?;
+            programs.into_iter().try_for_each(|thread| thread.join().expect("a program panicked"))
+        })?;
+        sleep_until(end);
+        let mut log = EventLog::default();
+        for (driver, client) in drivers.iter_mut().zip(&script.clients) {
+            driver.check_status()?;
+            driver.append_events(&client.name, start, &mut log)?;
+        }
+        let is_armed = injector.clients.values().any(|(_, relay)| relay.is_armed());
+        ensure!(!is_armed, "no request matched `intercept`");
+        Ok(Observation {
+            id: behavior.id.clone(),
+            title,
+            within: behavior.within,
+            followers_frozen: None,
+            not_modeled: behavior.not_modeled.clone(),
+            scenario: injector.scenario,
+            answers: log.into_responses(),
+        })
+    }
+}
+
+/// Returns an address in 127.1.0.0/16 that no other relay uses.
+fn unused_loopback_address() -> Ipv4Addr {
+    static NEXT: AtomicU32 = AtomicU32::new(Ipv4Addr::new(127, 1, 0, 1).to_bits());
+    Ipv4Addr::from_bits(NEXT.fetch_add(1, Ordering::Relaxed))
+}
+
+/// Returns a client's settings as `KEY=VALUE`, with durations in milliseconds.
+fn settings(behavior: &Behavior, scenario: &Value, client: &Value) -> Vec<String> {
+    let service = &scenario["service"];
+    let general = json!({
+        "lock": behavior.id,
+        "identity": client.get("identity").unwrap_or(&client["name"]),
+        "preset": service["preset"].get("name").unwrap_or(&service["preset"]),
+        "check": scenario["resources"][0]["check"],
+    });
+    let sources = [service, &service["preset"], &client["lease"], &general];
+    let entries = sources.into_iter().filter_map(Value::as_object).flatten();
+    let format = |(key, value): (&String, &Value)| {
+        let value = match value {
+            Value::String(text) => parse_duration(text)
+                .map_or_else(|_| text.clone(), |duration| (duration.micros() / 1000).to_string()),
+            Value::Number(_) | Value::Bool(_) => value.to_string(),
+            _ => return None,
+        };
+        Some(format!("{key}={value}"))
+    };
+    entries.chain(&behavior.driver).filter_map(format).collect()
+}
+
+/// Sends a client's steps to its driver. A paused driver handles a command once it resumes.
+fn run_program(
+    driver: &mut Driver,
+    client: &script::Client,
+    start: Instant,
+    end: Instant,
+) -> Result<()> {
+    sleep_until(start + client.starts.to_std());
+    let mut counts = BTreeMap::<&str, usize>::new();
+    for step in &client.steps {
+        // After a sleep, a round trip makes the next step wait for the end of a pause.
+        let sleep_then_ping = |wake_at: Instant| {
+            sleep_until(wake_at.min(end));
+            "work 0".to_owned()
+        };
+        let command = match step {
+            Step::Wait(duration) => sleep_then_ping(Instant::now() + duration.to_std()),
+            Step::WaitUntil(at) => sleep_then_ping(start + at.to_std()),
+            Step::Work(duration) => format!("work {}", duration.to_std().as_millis()),
+            Step::Write(write) => write.command(),
+            _ => step.keyword().to_owned(),
+        };
+        if Instant::now() >= end {
+            break;
+        }
+        let Some(response) = driver.request(&command, end)? else { break };
+        if matches!(response.answer.as_str(), "denied" | "not-held") && !step.ignores_failure() {
+            driver.signaler().send("KILL")?;
+            break;
+        }
+        let count = counts.entry(step.keyword()).or_default();
+        *count += 1;
+        let name = format!("{}#{count}", step.keyword());
+        for pause in client.pauses.iter().filter(|pause| pause.after.as_ref() == Some(&name)) {
+            driver.signaler().send("STOP")?;
+            sleep(pause.r#for.to_std());
+            driver.signaler().send("CONT")?;
+        }
+    }
+    Ok(())
+}
+
+enum Event<'a> {
+    Signal { client: &'a str, name: &'static str },
+    StartFault(usize),
+    EndFault(usize),
+}
+
+impl Injector<'_> {
+    fn run(
+        &mut self,
+        behavior: &Behavior,
+        script: &Script,
+        start: Instant,
+        end: Instant,
+    ) -> Result<()> {
+        for (at, event) in schedule(script, behavior) {
+            if start + at > end {
+                break;
+            }
+            sleep_until(start + at);
+            match event {
+                Event::Signal { client, name } => self.client(client)?.0.send(name)?,
+                Event::StartFault(index) => {
+                    self.start_fault(&script.faults[index], behavior, end)?
+                }
+                Event::EndFault(index) => self.end_fault(&script.faults[index], index, start)?,
+            }
+        }
+        Ok(())
+    }
+
+    fn client(&self, name: &str) -> Result<&(Signaler, Relay)> {
+        self.clients.get(name).with_context(|| format!("`{name}` is not a client"))
+    }
+
+    fn start_fault(&mut self, fault: &Fault, behavior: &Behavior, end: Instant) -> Result<()> {
+        match (&fault.kind, &mut self.server) {
+            (FaultKind::Crash { process, restart_after }, _) => {
+                ensure!(restart_after.is_none(), "use a second client instead of `restart_after`");
+                self.client(process)?.0.send("KILL")
+            }
+            (FaultKind::Partition(cut), _) => {
+                let (client, directions) = partitioned_link(cut)?;
+                self.client(client)?.1.partition(directions)
+            }
+            (FaultKind::Drop { message }, _) => self.intercept(behavior, message, None),
+            (FaultKind::Delay { message, by }, _) => self.intercept(behavior, message, Some(*by)),
+            (FaultKind::Service(name), Some(server)) if name == "restart" => server.stop(),
+            (FaultKind::Service(name), Some(server)) if name == "stall" => server.signal("STOP"),
+            (FaultKind::Service(name), _) => {
+                let operator = self.operator.as_mut().context("no operator")?;
+                let response = operator.request(&format!("fault {name}"), end)?;
+                response.map(drop).with_context(|| format!("cannot inject `{name}`"))
+            }
+        }
+    }
+
+    fn end_fault(&mut self, fault: &Fault, index: usize, start: Instant) -> Result<()> {
+        match (&fault.kind, &mut self.server) {
+            (FaultKind::Partition(cut), _) => {
+                self.client(partitioned_link(cut)?.0)?.1.partition(&[])
+            }
+            (FaultKind::Service(name), Some(server)) if name == "stall" => server.signal("CONT"),
+            (FaultKind::Service(name), Some(server)) if name == "restart" => {
+                server.start()?;
+                let downtime = Time::from_elapsed((start + fault.at.to_std()).elapsed());
+                self.scenario["faults"][index]["for"] = json!(downtime);
+                Ok(())
+            }
+            _ => bail!("only partitions, stalls and restarts can have a duration"),
+        }
+    }
+
+    fn intercept(&self, behavior: &Behavior, message: &str, delay: Option<Time>) -> Result<()> {
+        let intercept = behavior.intercept.as_ref().context("a message fault needs `intercept`")?;
+        let client = message.split('.').next().unwrap_or_default();
+        let is_response = message.ends_with(".reply");
+        self.client(client)?.1.intercept(Interception {
+            direction: if is_response { Direction::Response } else { Direction::Request },
+            pattern: intercept.containing.clone().into_bytes(),
+            delay: delay.map(Time::to_std),
+        });
+        Ok(())
+    }
+}
+
+/// Returns the client that a partition cuts off from the service, and the directions that it cuts.
+fn partitioned_link(cut: &script::Cut) -> Result<(&str, &'static [Direction])> {
+    Ok(match cut {
+        script::Cut::Between { between: [client, to] } if to == "service" => {
+            (client, &[Direction::Request, Direction::Response])
+        }
+        script::Cut::OneWay { from, to } if to == "service" => (from, &[Direction::Request]),
+        script::Cut::OneWay { from, to } if from == "service" => (to, &[Direction::Response]),
+        _ => bail!("a partition must be between a client and `service`"),
+    })
+}
+
+/// Returns the start and end of every timed pause and every fault, sorted by time.
+fn schedule<'a>(script: &'a Script, behavior: &Behavior) -> Vec<(Duration, Event<'a>)> {
+    let mut events = Vec::new();
+    for client in &script.clients {
+        let signal = |name| Event::Signal { client: &client.name, name };
+        for pause in client.pauses.iter().filter(|pause| pause.after.is_none()) {
+            events.push((pause.at.to_std(), signal("STOP")));
+            events.push((pause.at.to_std() + pause.r#for.to_std(), signal("CONT")));
+        }
+    }
+    for (index, fault) in script.faults.iter().enumerate() {
+        let at = match (&fault.kind, &behavior.intercept) {
+            (FaultKind::Drop { .. } | FaultKind::Delay { .. }, Some(intercept)) => intercept.from,
+            _ => fault.at,
+        };
+        events.push((at.to_std(), Event::StartFault(index)));
+        let ends_at = fault.duration().map(|duration| at.to_std() + duration.to_std());
+        events.extend(ends_at.map(|at| (at, Event::EndFault(index))));
+    }
+    events.sort_by_key(|(at, _)| *at);
+    events
+}

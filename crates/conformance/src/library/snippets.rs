@@ -1,0 +1,40 @@
+//! Extracts the code that a card shows from the driver that ran it.
+
+use anyhow::{Context as _, Result, ensure};
+use leaseline_verify::conformance::{Observation, Snippet};
+use leaseline_verify::files;
+
+use super::Suite;
+use crate::snippets::marked_code;
+
+const LANGUAGES: [(&str, &str); 3] = [(".java", "Java"), (".go", "Go"), (".py", "Python")];
+
+/// Returns the code after the marker `snippet: TITLE`, in the suite's driver or in the common code
+/// of the driver's language. Fails unless `observation` shows a paused client being stopped.
+pub fn extract(
+    suite: Suite<'_>,
+    title: &str,
+    client: &str,
+    observation: &Observation,
+) -> Result<Snippet> {
+    let id = &observation.id;
+    ensure!(observation.stops_paused_client(), "{id}: no paused client's write was rejected");
+    let list = |dir| files::walk(&format!("crates/conformance/libraries/{dir}"));
+    let own_files = list(suite.0);
+    let (extension, language) = LANGUAGES
+        .into_iter()
+        .find(|(extension, _)| own_files.iter().any(|file| file.ends_with(extension)))
+        .context("the suite has no driver")?;
+    let sources = [own_files, list("common")].concat();
+    let marker = format!("snippet: {title}\n");
+    let code = (sources.iter().filter(|file| file.ends_with(extension)))
+        .find_map(|file| Some(marked_code(files::read(file).split_once(&marker)?.1)))
+        .with_context(|| format!("{id}: there is no snippet called `{title}`"))??;
+    Ok(Snippet {
+        title: title.to_owned(),
+        language: language.to_owned(),
+        client: client.to_owned(),
+        code,
+        result: format!("{}.", observation.title),
+    })
+}

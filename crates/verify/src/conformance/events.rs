@@ -1,0 +1,104 @@
+//! The events that a program sees through a client library, which hides the individual requests.
+
+use leaseline::Run;
+use leaseline::id::ProcessId;
+use leaseline::protocol::{BeliefEnd, LossSignal, Note, Outcome};
+use leaseline::time::Instant;
+use leaseline::trace::RecordKind;
+
+use super::{Arrival, Response, Time};
+
+/// The subject of an event.
+#[derive(Clone, Copy, Debug)]
+pub enum EventKind {
+    /// The program got the lock, or gave up on it.
+    Acquire,
+    /// The library reported that the lock is lost.
+    Loss,
+    /// The program asked the library whether it holds the lock.
+    Check,
+    /// A write was accepted or rejected.
+    Write,
+}
+
+/// A list of events, named like requests: `A.loss#2` is the second loss that client A saw.
+#[derive(Debug, Default)]
+pub struct EventLog(Vec<Response>);
+
+impl EventLog {
+    /// Appends and returns an event. Each client's events must be appended in order.
+    pub fn push(
+        &mut self,
+        client: &str,
+        kind: EventKind,
+        answer: &str,
+        at: Time,
+        token: Option<u64>,
+    ) -> &mut Response {
+        let prefix = format!("{client}.{}#", format!("{kind:?}").to_lowercase());
+        let number = 1 + self.0.iter().filter(|event| event.to.starts_with(&prefix)).count();
+        let (to, answer) = (format!("{prefix}{number}"), answer.to_owned());
+        self.0.push_mut(Response { to, answer, at: Arrival::At(at), token, detail: None })
+    }
+
+    /// Returns the events, sorted by time.
+    pub fn into_responses(mut self) -> Vec<Response> {
+        self.0.sort_by_key(|event| event.at.bounds());
+        self.0
+    }
+}
+
+#[derive(Clone, Copy, Default)]
+struct ClientState {
+    is_acquiring: bool,
+    /// Whether one grant has just replaced another, which a library does without telling anyone.
+    is_replacing: bool,
+}
+
+/// Returns the events that the clients of a simulated run would have seen.
+pub(super) fn of_run(run: &Run) -> Vec<Response> {
+    let info = &run.plan.run_info;
+    let mut states = vec![ClientState::default(); info.names.len()];
+    let mut log = EventLog::default();
+    for record in &run.trace.records {
+        let RecordKind::Note { note, .. } = record.kind else { continue };
+        let at = Time(record.at.since(Instant::ZERO));
+        let mut push = |client: ProcessId, kind, answer, token| {
+            log.push(info.name(client), kind, answer, at, token);
+        };
+        let (client, state) = (record.process, &mut states[record.process.index()]);
+        match note {
+            Note::StepStarted { .. } | Note::ProgramEnded | Note::Exited { .. } => {
+                if state.is_acquiring {
+                    push(client, EventKind::Acquire, "denied", None);
+                }
+                state.is_acquiring = matches!(note, Note::StepStarted { step, .. }
+                    if info.steps[client.index()][step.index()].kind.ends_with("acquire"));
+            }
+            Note::BeliefEnded { reason: BeliefEnd::Replaced, .. } => state.is_replacing = true,
+            Note::BeliefStarted { token, .. } => {
+                if state.is_acquiring || !state.is_replacing {
+                    push(client, EventKind::Acquire, "granted", token.map(|token| token.0));
+                }
+                *state = ClientState::default();
+            }
+            // The program draws these conclusions itself, without an event from the library.
+            Note::LossDetected {
+                signal:
+                    LossSignal::WriteRejected | LossSignal::CheckFailed | LossSignal::ReleaseDenied,
+                ..
+            } => {}
+            Note::LossDetected { .. } => push(client, EventKind::Loss, "lost", None),
+            Note::Checked { holds, .. } => {
+                push(client, EventKind::Check, if holds { "held" } else { "not-held" }, None);
+            }
+            Note::Decided(decision) if decision.is_write => {
+                let is_accepted = decision.outcome == Outcome::Accepted;
+                let answer = if is_accepted { "accepted" } else { "rejected" };
+                push(decision.client, EventKind::Write, answer, None);
+            }
+            _ => {}
+        }
+    }
+    log.into_responses()
+}
