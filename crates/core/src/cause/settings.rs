@@ -32,6 +32,10 @@ pub(super) fn suspects(
     let mut suspects = Suspects { scenario, run, list: Vec::new() };
     let has_held_lock =
         |client: &ProcessId| run.report.history.grants.iter().any(|grant| grant.client == *client);
+    let held_lock_by_then = |client: ProcessId| {
+        let mut grants = run.report.history.grants.iter();
+        grants.any(|grant| grant.client == client && finding.grant.is_none_or(|id| grant.id <= id))
+    };
     for client in run.plan.run_info.clients() {
         match finding.duration {
             _ if !has_held_lock(&client) => {}
@@ -41,9 +45,8 @@ pub(super) fn suspects(
                 }
             }
             Some(wait) => suspects.add_blocking_settings(client, finding, wait),
-            // Stopping the rightful holder would also hide a stale write.
-            None if finding.id == FindingId::StaleWriteAccepted
-                && finding.request.is_some_and(|write| write.client != client) => {}
+            // Stopping a later holder would also hide a stale write.
+            None if finding.id == FindingId::StaleWriteAccepted && !held_lock_by_then(client) => {}
             None => suspects.add_lease_loss_settings(client, is_fault_free),
         }
         suspects.add_ownership_settings(client);
