@@ -52,7 +52,13 @@ impl Node<'_> {
         let ballot = &mut ballots[index];
         ballot.yes_count += 1;
         ballot.held_by |= self.node_mask();
-        if ballot.grant.is_none() && ballot.yes_count >= self.majority() {
+        if let Some(grant) = ballot.grant.filter(|_| !ballot.has_quorum)
+            && ballot.held_by.count_ones() >= self.majority()
+        {
+            // Late votes have made up for keys that expired.
+            ballot.has_quorum = true;
+            note_until(Note::GrantRevived { grant }, until, out);
+        } else if ballot.grant.is_none() && ballot.yes_count >= self.majority() {
             let grant = self.next_grant();
             (ballot.grant, ballot.has_quorum) = (Some(grant), true);
             note_until(Note::Granted { grant, client, token: None }, until, out);
