@@ -20,7 +20,8 @@ pub(super) const DESCRIPTION: Description = Description {
         Setting it back revives an expired lease, unless another client has acquired the lock. \
         Each grant increments the version, which serves as the token. A renewal keeps the version, \
         and is denied once the lease has expired. A failover can lose the last write unless \
-        replication is synchronous.",
+        replication is synchronous. Several `nodes` are hosts of one database: they share the row, \
+        and each uses its own clock.",
     ttl: Ttl::After(Duration::from_seconds(10)),
     first_token: 1,
     has_independent_nodes: false,
@@ -41,7 +42,7 @@ pub(super) const DESCRIPTION: Description = Description {
         Value::Keyword("service"),
     )],
     faults: &[ADMIN_RELEASE, DELETE_RECORD, FAILOVER],
-    nodes: (1, 1),
+    nodes: (1, 5),
     acquire_code: &[
         CodeLine(
             "UPDATE lease SET holder = :client, version = version + 1,",
@@ -63,6 +64,7 @@ pub(super) const DESCRIPTION: Description = Description {
             clock: ClockKind::Wall,
             hooks: if settings.is_set_to("stamped_by", "client") { &ClientTimestamps } else { &() },
             has_replica: true,
+            is_shared: true,
             ..Rules::DEFAULT
         })
     },

@@ -137,7 +137,9 @@ impl Service {
     ) {
         let node =
             Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
-        self.nodes[index_of(settings, me)].wake(&node, wake, out);
+        let index = index_of(settings, me);
+        let index = if index > 0 && self.nodes[0].is_shared() { 0 } else { index };
+        self.nodes[index].wake(&node, wake, out);
     }
 
     /// Returns whether a write made under `grant` passes the first node's `lock-key` check when

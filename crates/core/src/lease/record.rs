@@ -77,6 +77,8 @@ pub(super) struct Rules {
     pub(super) is_in_memory: bool,
     /// Whether the system can fail over to an asynchronous replica.
     pub(super) has_replica: bool,
+    /// Whether all nodes use one record, each with its own clock.
+    pub(super) is_shared: bool,
     pub(super) hooks: &'static dyn Hooks,
 }
 
@@ -90,6 +92,7 @@ impl Rules {
         at_expiry: AtExpiry::Ends,
         is_in_memory: false,
         has_replica: false,
+        is_shared: false,
         hooks: &(),
     };
 }
@@ -192,6 +195,8 @@ pub(super) struct Record {
     /// The time of the last clean shutdown, which saves the record to disk.
     saved_at: Option<LocalTime>,
     credentials: Credentials,
+    /// The node that handled the last request. Its clock decides when the trace shows the expiry.
+    host: Option<ProcessId>,
 }
 
 /// An acquire or renew request.
@@ -227,13 +232,16 @@ impl Machine for Record {
         self.latest_token = None;
         self.subscribers.clear();
         self.replica = self.snapshot();
-        self.saved_at = None;
+        (self.saved_at, self.host) = (None, None);
         self.credentials.clear();
     }
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
         match wake {
             Wake::Message { from, thread, label, payload } => {
+                if self.host.replace(node.me).is_some_and(|host| host != node.me) {
+                    self.handle_clock_step(node.now, out);
+                }
                 let requester = Requester { client: from, thread, label };
                 if self.rules.has_replica {
                     let before = self.snapshot();
@@ -245,6 +253,7 @@ impl Machine for Record {
                     self.handle_request(node, requester, payload, out);
                 }
             }
+            Wake::Alarm | Wake::ClockStepped if self.host != Some(node.me) => {}
             Wake::Alarm => self.note_expiry(node.now, out),
             Wake::ClockStepped => self.handle_clock_step(node.now, out),
             Wake::Fault { fault } => self.apply_fault(node, fault, out),
@@ -260,6 +269,10 @@ impl Machine for Record {
     fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool {
         self.live_lease(node.now)
             .is_some_and(|lease| self.credentials.matches(node.settings, grant, lease.grant))
+    }
+
+    fn is_shared(&self) -> bool {
+        self.rules.is_shared
     }
 
     /// A failover keeps the simulated data. Replication is in order, so the replica must then also
@@ -280,6 +293,7 @@ impl Record {
             subscribers: Vec::new(),
             replica: Snapshot::default(),
             saved_at: None,
+            host: None,
             credentials: Credentials::default(),
         })
     }
