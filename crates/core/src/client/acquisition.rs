@@ -3,7 +3,7 @@
 use crate::client::context::{Context, MIN_INTERVAL, slot};
 use crate::client::program::Program;
 use crate::client::request::Request;
-use crate::kernel::{Label, Readings, Thread, When, splitmix64};
+use crate::kernel::{Label, Readings, Thread, When, scramble_seed, splitmix64};
 use crate::protocol::{CountedFrom, MessageName, Note, Payload, RequestKind, UnknownAcquire};
 use crate::time::Duration;
 
@@ -189,6 +189,6 @@ fn jitter(cx: &Context<'_>, program: &Program) -> Duration {
         return max;
     }
     let attempt = u64::from(cx.wiring.me.0) << 48 | program.attempt_id();
-    let fraction = splitmix64(cx.settings.seed ^ attempt, 0) >> 32;
+    let fraction = splitmix64(scramble_seed(cx.settings.seed) ^ attempt, 0) >> 32;
     Duration::from_micros(((u128::from(max.micros()) * u128::from(fraction)) >> 32) as u64)
 }

@@ -74,7 +74,11 @@ impl Lease {
 
     /// Returns whether the client believes that it holds a lease whose deadline has not passed.
     pub(super) fn is_held(&self, cx: &Context<'_>) -> bool {
-        self.is_unexpired(cx) && self.latest.is_some_and(|latest| latest.is_believed)
+        self.is_unexpired(cx) && self.is_believed()
+    }
+
+    pub(super) fn is_believed(&self) -> bool {
+        self.latest.is_some_and(|latest| latest.is_believed)
     }
 
     pub(super) fn set_ttl(&mut self, ttl: Ttl) {
@@ -211,7 +215,7 @@ impl Lease {
     /// Returns whether a restored lease makes an acquire step unnecessary. Only the first call
     /// after a restart can return `true`.
     pub(super) fn take_restored(&mut self) -> bool {
-        mem::take(&mut self.is_restored) && self.latest.is_some_and(|latest| latest.is_believed)
+        mem::take(&mut self.is_restored) && self.is_believed()
     }
 
     /// Returns the request that renews the lease, or `None` if it cannot be renewed.

@@ -149,10 +149,17 @@ impl Client {
 
     /// Returns the request that keeps the queue entry or lease alive, if there is either.
     fn renewal_payload(&self, cx: &Context<'_>) -> Option<Payload> {
-        if self.acquisition.is_queued() {
+        if self.acquisition.is_queued() || self.renews_session_only(cx) {
             return Some(Payload::KeepWaiting { identity: cx.identity });
         }
         self.lease.renewal_payload(cx)
+    }
+
+    /// Returns whether the client is waiting for the lock in a session that it must keep alive.
+    fn renews_session_only(&self, cx: &Context<'_>) -> bool {
+        // After a loss, a renewal would keep the abandoned session alive instead.
+        let is_new_session = !self.lease.is_believed() && self.lease.loss().is_none();
+        cx.settings.opens_session && self.acquisition.is_waiting() && is_new_session
     }
 
     /// Handles a response that implies a lost lease, unless the client ignores such responses.

@@ -40,6 +40,8 @@ impl Client {
             self.renewal.complete(cx);
             if self.acquisition.is_queued() {
                 self.handle_queue_response(cx, request, response);
+            } else if self.renews_session_only(cx) {
+                self.renewal.schedule_next(cx, &self.program);
             } else {
                 self.handle_renewal_response(cx, request, response);
             }

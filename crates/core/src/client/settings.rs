@@ -24,6 +24,8 @@ pub struct Settings {
     pub fanout: u8,
     /// Whether the lock service sees the connection close when the process dies.
     pub reports_disconnect: bool,
+    /// Whether a lock request opens a session, which needs renewals before the response arrives.
+    pub opens_session: bool,
     /// The program, with repeats unrolled.
     pub program: Vec<Op>,
     /// Pauses that start after a step, as sorted `(index in program, pause index)` pairs.

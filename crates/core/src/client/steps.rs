@@ -34,6 +34,9 @@ impl Client {
             }
             OpKind::Acquire { give_up_after, .. } => {
                 self.acquisition.start_waiting(cx, give_up_after);
+                if self.renews_session_only(cx) {
+                    self.renewal.start(cx, &self.program);
+                }
                 self.send_request(cx, RequestKind::Acquire);
             }
             OpKind::TryAcquire { .. } => {

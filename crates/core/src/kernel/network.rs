@@ -2,8 +2,9 @@
 
 use crate::copy::clone_in_place;
 use crate::id::{ProcessId, RecordId};
+use crate::kernel::retransmission::Stall;
 use crate::kernel::{FaultKind, Label, MessageFault, Setup, Thread};
-use crate::time::Duration;
+use crate::time::{Duration, Instant};
 
 /// A message that is in flight or waiting for a paused process.
 #[derive(Clone, Copy, Debug)]
@@ -35,15 +36,45 @@ pub(crate) struct Network {
     partitions: Vec<u16>,
     /// Active slowdowns as `(from, to, latency, fault)`. The latest one for a link wins.
     slowdowns: Vec<(ProcessId, ProcessId, Duration, u16)>,
+    /// The latest stall of each persistent connection that has had one.
+    stalls: Vec<Stall>,
 }
 
-clone_in_place!(Network { process_count, partitions, slowdowns });
+clone_in_place!(Network { process_count, partitions, slowdowns, stalls });
 
 impl Network {
     pub(crate) fn reset(&mut self, process_count: usize) {
         self.process_count = process_count;
         self.partitions.clear();
         self.slowdowns.clear();
+        self.stalls.clear();
+    }
+
+    /// Returns the stall that holds up new messages on a link.
+    #[inline]
+    pub(crate) fn stall(&self, link: (ProcessId, ProcessId), now: Instant) -> Option<Stall> {
+        self.stalls.iter().copied().find(|stall| stall.link == link && now < stall.until)
+    }
+
+    /// Handles a message that cannot get through at `now`. Returns the time of its successful
+    /// retransmission, if there will be one.
+    pub(crate) fn retransmit(
+        &mut self,
+        setup: &Setup,
+        link: (ProcessId, ProcessId),
+        now: Instant,
+    ) -> Option<Instant> {
+        let stall = self.stall(link, now).or_else(|| Stall::begin(setup, link, now))?;
+        if setup.connections(link.0, link.1)?.is_persistent {
+            self.stalls.retain(|other| other.link != link);
+            self.stalls.push(stall);
+        }
+        stall.recovers.then_some(stall.until)
+    }
+
+    /// Resets the connections of a process that has crashed.
+    pub(crate) fn disconnect(&mut self, process: ProcessId) {
+        self.stalls.retain(|Stall { link, .. }| link.0 != process && link.1 != process);
     }
 
     fn link_index(&self, from: ProcessId, to: ProcessId) -> usize {

@@ -7,3 +7,8 @@ pub(crate) const fn splitmix64(seed: u64, index: u64) -> u64 {
     state = (state ^ (state >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
     state ^ (state >> 31)
 }
+
+/// Maps consecutive seeds to unrelated numbers. The default seed, 0, maps to itself.
+pub(crate) const fn scramble_seed(seed: u64) -> u64 {
+    splitmix64(seed, 0) ^ splitmix64(0, 0)
+}

@@ -33,7 +33,8 @@ pub enum RecordKind<P, N> {
         label: Label,
         /// The contents of the message.
         payload: P,
-        /// The expected arrival time, or `None` if the message was lost immediately.
+        /// The expected arrival time, or `None` if the message was lost immediately. The message
+        /// arrives later if it has to be retransmitted on the way.
         arrives_at: Option<Instant>,
     },
     /// A message or a duplicate of it arrived. A paused process handles it after resuming.

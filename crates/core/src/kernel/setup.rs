@@ -39,6 +39,15 @@ pub struct Setup {
 }
 
 impl Setup {
+    /// Returns the connections that carry messages in either direction between two processes.
+    pub(crate) fn connections(&self, a: ProcessId, b: ProcessId) -> Option<&Connections> {
+        [(a, b), (b, a)].into_iter().find_map(|(client, peer)| {
+            let server = self.processes[peer.index()].hosted_by.unwrap_or(peer);
+            let connections = self.processes[client.index()].connections.as_ref();
+            connections.filter(|connections| connections.servers.contains(&server))
+        })
+    }
+
     /// Returns whether a message's fault applies on the given hop.
     ///
     /// A fault must affect a relayed message only once. A drop takes effect on the first hop. A
@@ -65,6 +74,18 @@ pub struct ProcessSetup {
     pub(crate) clock_steps: Vec<(Instant, Offset)>,
     /// The process's host, if any. The host's pauses and crashes also affect the hosted process.
     pub(crate) hosted_by: Option<ProcessId>,
+    /// The process's TCP connections. On all other links, a partition loses messages.
+    pub(crate) connections: Option<Connections>,
+}
+
+/// TCP connections from one process to a range of servers, and to the processes that they host.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Connections {
+    pub(crate) servers: RangeInclusive<ProcessId>,
+    /// The time for which a message is retransmitted before its connection is abandoned.
+    pub(crate) timeout: Duration,
+    /// Whether all messages on a link share a connection, so that they wait for a lost one.
+    pub(crate) is_persistent: bool,
 }
 
 /// A pause of one process.

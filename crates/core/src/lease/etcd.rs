@@ -7,7 +7,7 @@ use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, EVICT};
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, TokenSource};
 use crate::lease::{CodeLine, CodeValue, Description, Effects, Owner, Settings, Vocabulary};
-use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, SessionNames, Ttl};
+use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, SessionNames, Transport, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
 
@@ -45,8 +45,9 @@ pub(super) const DESCRIPTION: Description = Description {
             key: "release",
             kind: Kind::Keyword(|| vec!["3.5", "3.4"]),
             description: "The etcd version. Up to `3.4`, expiry checks follow the wall clock: \
-                setting it back extends a lease, and setting it forward adds up to 7 s. `3.5` also \
-                covers later versions",
+                setting it back extends a lease, and setting it forward adds up to 7 s. A waiter \
+                whose lease has expired is still told that it has the lock. `3.5` also covers \
+                later versions",
         },
         Value::Keyword("3.5"),
     )],
@@ -80,6 +81,7 @@ fn rules(settings: &Settings) -> Rules {
         scan_interval: Duration::from_millis(500),
         failover_grace: Duration::from_seconds(1),
         token_source: TokenSource::Revision,
+        grants_to_expired_waiters: settings.is_set_to("release", "3.4"),
         hooks: if settings.is_set_to("release", "3.4") { &WallClockExpiry } else { &() },
         ..Rules::DEFAULT
     }
@@ -114,6 +116,7 @@ impl Hooks for WallClockExpiry {
 fn client_defaults(ttl: Ttl) -> LeaseSettings {
     let mut lease = LeaseSettings::plain(ttl);
     lease.renew_every = ttl.duration().map(|ttl| ttl.divided_by(3));
+    lease.retry.transport = Transport::PersistentTcp;
     lease.retry.renewal_timeout = Some(Duration::from_millis(500));
     lease.deadline.poll_interval = Duration::from_seconds(1);
     lease.loss.detection = LossDetection::Deadline;

@@ -5,7 +5,7 @@ use crate::lease::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, RESTART_WITHOUT_STATE, Record, Rules,
 };
 use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
-use crate::protocol::{ErrorNames, LeaseSettings, Ttl};
+use crate::protocol::{ErrorNames, LeaseSettings, Transport, Ttl};
 use crate::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
@@ -26,7 +26,11 @@ pub(super) const DESCRIPTION: Description = Description {
     owner: Owner::Name,
     releases_on_disconnect: false,
     errors: ErrorNames::NONE,
-    client_defaults: LeaseSettings::plain,
+    client_defaults: |ttl| {
+        let mut lease = LeaseSettings::plain(ttl);
+        lease.retry.transport = Transport::Datagram;
+        lease
+    },
     validate: |_| None,
     settings: &[],
     faults: &[RESTART_WITHOUT_STATE, EVICT, ADMIN_RELEASE, DELETE_RECORD],

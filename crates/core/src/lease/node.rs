@@ -32,6 +32,12 @@ pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
     /// Called when a resource in the service's own store accepts a write.
     fn store_changed(&mut self, _now: Readings) {}
 
+    /// Returns whether all nodes are hosts of one store, so that the first node's machine serves
+    /// them all.
+    fn is_shared(&self) -> bool {
+        false
+    }
+
     /// Returns the TTL that the service grants when a client asks for `requested`.
     fn granted_ttl(&self, _: &Settings, requested: Ttl) -> Ttl {
         requested
@@ -71,6 +77,8 @@ pub struct Settings {
     pub first_node: ProcessId,
     /// The number of nodes.
     pub node_count: u8,
+    /// The seed for races between clients.
+    pub seed: u64,
     /// The values of the system-specific settings, in the order in which the system lists them.
     pub values: Vec<Value>,
     /// The keyword of each service fault, with its index in

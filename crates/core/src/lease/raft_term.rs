@@ -4,7 +4,7 @@
 use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, AtExpiry, Record, Rules};
 use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
-use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, ReadMode, Ttl};
+use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, ReadMode, Transport, Ttl};
 use crate::time::Duration;
 
 const ELECTION_TIMEOUT: Duration = Duration::from_seconds(1);
@@ -37,6 +37,7 @@ pub(super) const DESCRIPTION: Description = Description {
         lease.retry.interval = ttl.duration().unwrap_or(ELECTION_TIMEOUT);
         lease.deadline.limit = ttl.duration();
         lease.loss.detection = LossDetection::Deadline;
+        lease.retry.transport = Transport::Datagram;
         lease
     },
     validate: |_| None,

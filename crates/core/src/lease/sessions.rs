@@ -6,7 +6,7 @@
 use std::fmt;
 
 use crate::id::{FencingToken, GrantId, IdentityId};
-use crate::kernel::{Effect, Label, Readings, Thread, Wake, When};
+use crate::kernel::{Effect, Label, Readings, Thread, Wake, When, scramble_seed};
 use crate::lease::promises::{ComparedValue, TokenReset};
 use crate::lease::{
     Effects, FaultEffect, Features, Machine, Node, Requester, ServiceFault, Settings, note_until,
@@ -57,6 +57,8 @@ pub(super) struct Rules {
     pub(super) renews_after_ttl: bool,
     /// Whether waiters get the lock in order. Otherwise all are notified and race for it.
     pub(super) is_fair: bool,
+    /// Whether a waiter whose session has expired is still told when its turn comes.
+    pub(super) grants_to_expired_waiters: bool,
     pub(super) token_source: TokenSource,
     /// Whether the system ignores [`Settings::first_token`].
     pub(super) has_fixed_first_token: bool,
@@ -76,6 +78,7 @@ impl Rules {
         lock_delay: Duration::ZERO,
         renews_after_ttl: false,
         is_fair: true,
+        grants_to_expired_waiters: false,
         token_source: TokenSource::Counter,
         has_fixed_first_token: false,
         hooks: &(),
@@ -183,6 +186,8 @@ pub(super) struct Sessions {
     pub(super) rules: Rules,
     /// The open sessions, oldest first.
     pub(super) sessions: Vec<Session>,
+    /// See [`Rules::grants_to_expired_waiters`].
+    expired_waiters: Vec<Session>,
     /// The end of the latest lock delay.
     pub(super) lock_delay_end: Option<LocalTime>,
     /// The revision of the next write to the store, which hosted resources also advance.
@@ -216,6 +221,7 @@ impl Machine for Sessions {
             has_fixed_first_token: rules.has_fixed_first_token,
             recognizes_holder: true,
             has_events: true,
+            has_sessions: true,
             capped_setting: Some(("lock_delay", rules.lock_delay)),
             tracks_requests: true,
             ..Features::default()
@@ -287,6 +293,7 @@ impl Sessions {
             make_rules,
             rules: Rules::DEFAULT,
             sessions: Vec::new(),
+            expired_waiters: Vec::new(),
             lock_delay_end: None,
             revision: 0,
             counter_base: 0,
@@ -344,6 +351,7 @@ impl Sessions {
     ) {
         match payload {
             Payload::Acquire { identity, ttl, watch, waits, .. } => {
+                self.expired_waiters.retain(|session| session.identity != identity);
                 let existing =
                     self.sessions.iter().position(|session| session.identity == identity);
                 let index = existing.unwrap_or(self.sessions.len());
@@ -606,6 +614,9 @@ impl Sessions {
         match session.status {
             Status::Holding => self.free_lock(node, session, by, out),
             Status::Waiting | Status::Notified => {
+                if self.rules.grants_to_expired_waiters && by == GrantEnd::Expiry {
+                    self.expired_waiters.push(session);
+                }
                 self.next_revision();
                 out.push(Effect::Note(Note::Dequeued { client: session.requester.client }));
             }
@@ -632,22 +643,38 @@ impl Sessions {
             self.rules.hooks.on_invalidate(self, node, out);
         }
         if self.rules.is_fair && !is_deleted {
-            let waiting = self
-                .sessions
-                .iter()
-                .enumerate()
-                .filter(|(_, session)| session.status == Status::Waiting);
-            if let Some((next, _)) = waiting.min_by_key(|(_, session)| session.create_revision) {
-                self.grant(node, next, out);
-            }
-            return;
+            return self.serve_queue(node, out);
         }
         self.serve_committing(node, out);
-        for index in 0..self.sessions.len() {
+        // The waiter that is notified first wins the race.
+        let random = scramble_seed(node.settings.seed).rotate_left(self.event_count.into());
+        let first = random.checked_rem(self.sessions.len() as u64).unwrap_or(0) as usize;
+        for index in (first..self.sessions.len()).chain(0..first) {
             if self.sessions[index].status == Status::Waiting {
                 self.sessions[index].status = Status::Notified;
                 self.notify(self.sessions[index].requester, Payload::LockAvailable, out);
             }
+        }
+    }
+
+    /// Grants the free lock to the first waiter, and to any expired waiters ahead of it.
+    fn serve_queue(&mut self, node: &Node<'_>, out: &mut Effects) {
+        let waiting = self.sessions.iter().enumerate();
+        let waiting = waiting.filter(|(_, session)| session.status == Status::Waiting);
+        let next = waiting.map(|(index, session)| (session.create_revision, index)).min();
+        let is_ahead = |session: &mut Session| {
+            next.is_none_or(|(revision, _)| session.create_revision < revision)
+        };
+        self.expired_waiters.sort_by_key(|session| session.create_revision);
+        for session in self.expired_waiters.extract_if(.., is_ahead) {
+            let (grant, token) = (node.next_grant(), Some(session.token));
+            let client = session.requester.client;
+            out.push(Effect::Note(Note::Granted { grant, client, token }));
+            out.push(Effect::Note(Note::GrantEnded { grant, by: GrantEnd::Expiry }));
+            session.requester.respond(Payload::Granted { grant, token }, out);
+        }
+        if let Some((_, index)) = next {
+            self.grant(node, index, out);
         }
     }
 

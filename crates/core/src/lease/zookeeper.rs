@@ -10,7 +10,7 @@ use crate::lease::{
     Settings, Vocabulary,
 };
 use crate::protocol::{
-    ErrorNames, LeaseSettings, LossDetection, MessageName, OnDoubt, SessionNames, Ttl,
+    ErrorNames, LeaseSettings, LossDetection, MessageName, OnDoubt, SessionNames, Transport, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
 use crate::time::{Duration, LocalTime};
@@ -188,6 +188,7 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
     let third = ttl.duration().map(|ttl| ttl.divided_by(3));
     let mut lease = LeaseSettings::plain(ttl);
     lease.renew_every = third.map(|third| third.min(Duration::from_seconds(10)));
+    lease.retry.transport = Transport::PersistentTcp;
     lease.retry.renewal_timeout = third;
     lease.deadline.doubt_timeout = third.map(|third| third.times(2));
     lease.deadline.on_doubt = OnDoubt::Loss;

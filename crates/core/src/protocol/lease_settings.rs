@@ -158,6 +158,10 @@ lease_settings! {
         renew_retry => renewal_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
         /// The time without a response after which the client stops renewing, or `never`
         renews_for => renewal_window: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        /// The transport to the lock service. A partition loses `datagram` messages. With `tcp`,
+        /// they are retransmitted until the request times out. With `persistent-tcp`, later messages
+        /// also wait for the retransmission, until `doubts_after` or for 15 minutes
+        transport => transport: Transport = Transport::Tcp, Kind::Keyword(Transport::keywords);
     }
 
     /// The client's own estimate of when its lease ends.
@@ -246,6 +250,16 @@ keyword_enums! {
         Reply = "reply",
         /// The first renewal attempt after the last success, as in client-go.
         Renewal = "renewal",
+    }
+
+    /// The way messages travel between a client and the lock service.
+    pub enum Transport {
+        /// Nothing is retransmitted.
+        Datagram = "datagram",
+        /// The client opens a new connection after a request times out.
+        Tcp = "tcp",
+        /// The client keeps using a silent connection, as with gRPC.
+        PersistentTcp = "persistent-tcp",
     }
 
     /// One of a process's two clocks.

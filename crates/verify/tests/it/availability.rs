@@ -207,7 +207,7 @@ fn the_openshift_tolerance_depends_on_the_deadline_and_the_request_timeout() {
     {
         let lease = json!({
             "ttl": "137s", "renew_deadline": "107s", "renew_every": "26s", "retry_every": "26s",
-            "counted_from": counted_from, "request_timeout": timeout
+            "counted_from": counted_from, "request_timeout": timeout, "transport": "datagram"
         });
         let found =
             millis(&lock(&json!({ "system": "kubernetes" }), &lease), Metric::OutageTolerance);

@@ -8,7 +8,7 @@ use leaseline::time::{Duration, Instant};
 use leaseline_verify::files;
 
 /// Returns the differences between a run and its expectation.
-fn differences(document: &Document) -> Vec<String> {
+pub(crate) fn differences(document: &Document) -> Vec<String> {
     let Run { plan, trace, report, .. } = document.scenario.run().expect("a document is valid");
     let expect = document.expect.as_ref().expect("every gallery scenario has an expectation");
     let mismatches = compare(expect, &report, &plan.run_info);

@@ -25,6 +25,7 @@ mod imports;
 mod links;
 mod metrics;
 mod model_check;
+mod observed;
 mod outages;
 mod presets;
 mod questionnaire;

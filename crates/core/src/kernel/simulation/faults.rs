@@ -101,6 +101,7 @@ impl<P: Copy> Kernel<P> {
         state.is_down = true;
         state.incarnation += 1;
         state.cancel_timers();
+        self.network.disconnect(process);
         let number = self.record(process, RecordKind::Crashed, observer);
         self.cause = Some(number);
         if let Some(downtime) = restart_after {

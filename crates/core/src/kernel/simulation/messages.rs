@@ -18,11 +18,15 @@ impl<P: Copy> Kernel<P> {
         payload: P,
         observer: &mut O,
     ) {
-        let delivery = self.network.delivery(setup, from, to, label);
+        let mut delivery = self.network.delivery(setup, from, to, label);
         let loss = if delivery.is_dropped {
             Some(LossCause::Dropped)
-        } else if self.network.is_partitioned(from, to) {
-            Some(LossCause::Partition)
+        } else if self.network.is_partitioned(from, to)
+            || self.network.stall((from, to), self.now).is_some()
+        {
+            let resent_at = self.network.retransmit(setup, (from, to), self.now);
+            delivery.delay += resent_at.unwrap_or(self.now).since(self.now);
+            resent_at.is_none().then_some(LossCause::Partition)
         } else {
             None
         };
@@ -57,6 +61,7 @@ impl<P: Copy> Kernel<P> {
 
     pub(super) fn deliver<N: Copy, O: Observer<P, N>>(
         &mut self,
+        setup: &Setup,
         key: Key,
         index: u32,
         observer: &mut O,
@@ -70,6 +75,10 @@ impl<P: Copy> Kernel<P> {
             None
         };
         if let Some(reason) = loss {
+            if let Some(arrives_at) = self.network.retransmit(setup, (from, to), self.now) {
+                self.queue.push(arrives_at, Class::Delivery, Event::Deliver { message: index });
+                return None;
+            }
             let kind = RecordKind::Lost { message: sent, from, label, reason };
             self.record_with_cause(to, Some(sent), kind, observer);
             self.free_slots.push(index);

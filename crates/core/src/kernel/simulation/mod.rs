@@ -165,7 +165,7 @@ impl<P: Copy> Kernel<P> {
         observer: &mut O,
     ) -> Option<(ProcessId, Wake<P>)> {
         match event {
-            Event::Deliver { message } => self.deliver(key, message, observer),
+            Event::Deliver { message } => self.deliver(setup, key, message, observer),
             Event::Handle { message, incarnation } => {
                 let waiting = self.messages[message as usize];
                 if self.processes[waiting.to.index()].incarnation != incarnation {

@@ -58,6 +58,7 @@ impl<'a> Compiler<'a> {
             lease,
             fanout: if uses_all_nodes { self.service.node_count } else { 1 },
             reports_disconnect: self.scenario.service.system.releases_on_disconnect,
+            opens_session: self.scenario.service.features().has_sessions,
             program,
             pinned_pauses,
         }

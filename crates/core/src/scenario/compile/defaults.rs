@@ -41,6 +41,7 @@ pub(super) fn service(service: &Service, first_node: ProcessId, node_count: u8) 
         first_token: FencingToken(service.first_token.unwrap_or(service.system.first_token)),
         first_node,
         node_count,
+        seed: 0,
         values: service.system.settings.iter().map(value).collect(),
         faults: Vec::new(),
     }

@@ -95,11 +95,14 @@ impl<'a> Compiler<'a> {
                 ..RunInfo::default()
             },
             kernel: kernel::Setup { until, ..kernel::Setup::default() },
-            service: defaults::service(
-                &scenario.service,
-                ProcessId(scenario.clients.len() as u8),
-                names.nodes().count() as u8,
-            ),
+            service: lease::Settings {
+                seed: scenario.seed.unwrap_or_default(),
+                ..defaults::service(
+                    &scenario.service,
+                    ProcessId(scenario.clients.len() as u8),
+                    names.nodes().count() as u8,
+                )
+            },
             warnings: Vec::new(),
         }
     }
@@ -114,6 +117,7 @@ impl<'a> Compiler<'a> {
                 self.add_pause(process, index, pause);
             }
         }
+        self.compile_connections(&clients);
         self.compile_faults(&clients);
         self.compile_outages(&clients);
         self.mark_forwarded_writes(&clients);
@@ -194,7 +198,7 @@ fn process_setup(clock: &Clock) -> ProcessSetup {
         rate_ppm: clock.rate_ppm.unwrap_or(0),
         offset: clock.offset.unwrap_or_default(),
         clock_steps,
-        hosted_by: None,
+        ..ProcessSetup::default()
     }
 }
 

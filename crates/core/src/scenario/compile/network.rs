@@ -1,10 +1,14 @@
 //! Links and their delays.
 
+use crate::client::Settings;
 use crate::id::ProcessId;
+use crate::kernel::Connections;
+use crate::protocol::{LeaseSettings, Transport};
 use crate::resource::Check;
 use crate::scenario::Resource;
 use crate::scenario::compile::Compiler;
 use crate::scenario::names::SERVICE;
+use crate::time::Duration;
 
 /// Returns whether a resource lives in the lock service's own store.
 pub(super) fn is_hosted(resource: &Resource) -> bool {
@@ -31,6 +35,25 @@ impl Compiler<'_> {
                     self.kernel.one_way[b.index() * n + a.index()] = link.one_way;
                 }
             }
+        }
+    }
+
+    /// Connects the clients that use TCP to the lock service.
+    pub(super) fn compile_connections(&mut self, clients: &[Settings]) {
+        /// The time after which Linux gives up on a connection (`tcp_retries2`).
+        const KERNEL_TIMEOUT: Duration = Duration::from_seconds(924);
+        for (process, client) in self.kernel.processes.iter_mut().zip(clients) {
+            let LeaseSettings { retry, deadline, .. } = client.lease;
+            let timeout = match retry.transport {
+                Transport::Datagram => continue,
+                Transport::Tcp => retry.timeout,
+                Transport::PersistentTcp => deadline.doubt_timeout.unwrap_or(KERNEL_TIMEOUT),
+            };
+            process.connections = Some(Connections {
+                servers: client.node..=ProcessId(client.node.0 + client.fanout - 1),
+                timeout,
+                is_persistent: retry.transport == Transport::PersistentTcp,
+            });
         }
     }
 

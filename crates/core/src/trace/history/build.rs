@@ -173,7 +173,11 @@ impl Builder<'_> {
         let index = self.message_indices[message.index()] as usize;
         let Some(message) = self.history.messages.get_mut(index) else { return };
         match &mut message.arrival {
-            first @ None => *first = Some(arrival),
+            first @ None => {
+                *first = Some(arrival);
+                // A retransmission may have delayed the message.
+                message.arrives_at = message.arrives_at.map(|_| record.at);
+            }
             Some(_) => message.duplicates.push(arrival),
         }
     }

@@ -1,0 +1,54 @@
+//! TCP retransmission, which turns a short outage into a delay.
+//!
+//! The backoff is that of Linux on a fast network (`TCP_RTO_MIN` and `TCP_RTO_MAX`).
+
+use crate::id::ProcessId;
+use crate::kernel::{FaultKind, FaultSetup, Setup};
+use crate::time::{Duration, Instant};
+
+const MIN_BACKOFF: Duration = Duration::from_millis(200);
+const MAX_BACKOFF: Duration = Duration::from_seconds(120);
+
+/// A period in which one direction of a connection delivers nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Stall {
+    pub(crate) link: (ProcessId, ProcessId),
+    /// The first retransmission after the outage, or the time at which the connection is abandoned.
+    pub(crate) until: Instant,
+    /// Whether the stall ends with a retransmission.
+    pub(crate) recovers: bool,
+}
+
+impl Stall {
+    /// Returns the stall that begins when a message is lost at `now`, or `None` if the message is
+    /// not retransmitted.
+    ///
+    /// Only faults that have already started count, so that a run's past never depends on later
+    /// faults. The explorer relies on this when it resumes from a checkpoint.
+    pub(crate) fn begin(setup: &Setup, link: (ProcessId, ProcessId), now: Instant) -> Option<Self> {
+        let connections = setup.connections(link.0, link.1)?;
+        let receiver = setup.processes[link.1.index()].hosted_by.unwrap_or(link.1);
+        let end_of_outage = |fault: &FaultSetup| {
+            let duration = match &fault.kind {
+                FaultKind::Partition(links) if links.contains(&link) => fault.duration,
+                // A client keeps trying to connect to a server that is down. A restart resets a
+                // persistent connection instead.
+                FaultKind::Crash(process, downtime) if *process == receiver => {
+                    let is_server = connections.servers.contains(process);
+                    (is_server && !connections.is_persistent).then_some(*downtime)?
+                }
+                _ => return None,
+            };
+            let end = duration.map_or(Instant::MAX, |duration| fault.at + duration);
+            (fault.at <= now && now < end).then_some(end)
+        };
+        let reopens_at = setup.faults.iter().filter_map(end_of_outage).max()?;
+        let abandoned_at = now + connections.timeout;
+        let (mut retry_at, mut backoff) = (now, MIN_BACKOFF);
+        while retry_at < reopens_at.min(abandoned_at) {
+            retry_at += backoff;
+            backoff = backoff.times(2).min(MAX_BACKOFF);
+        }
+        Some(Self { link, until: retry_at.min(abandoned_at), recovers: retry_at < abandoned_at })
+    }
+}

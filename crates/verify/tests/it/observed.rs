@@ -1,0 +1,96 @@
+//! Checks the models against `observed/`, whose expectations are what real systems did.
+
+use std::collections::BTreeSet;
+
+use leaseline::Document;
+use leaseline::protocol::Note;
+use leaseline::time::Instant;
+use leaseline::trace::RecordKind;
+use leaseline_verify::files;
+use serde_json::{Value, json};
+
+use crate::gallery::differences;
+
+fn run(file: &Value) -> leaseline::Run {
+    Document::from_value(file.clone()).unwrap().scenario.run().unwrap()
+}
+
+#[test]
+fn every_file_meets_its_expectation() {
+    let mut failures = Vec::new();
+    for file in files::walk("crates/verify/tests/it/observed") {
+        let document = Document::parse(&files::read(&file));
+        let found = differences(&document.unwrap_or_else(|errors| panic!("{file}: {errors}")));
+        failures.extend(found.iter().map(|difference| format!("{file}: {difference}")));
+    }
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+}
+
+/// Returns a scenario in which four clients compete, and the first keeps the lock for 6 s.
+fn queue(system: &str, seed: u64) -> Value {
+    let client = |(starts, name): (u32, &str)| {
+        let steps = json!([{ "acquire": {} }, { "wait": "6s" }, { "release": {} }]);
+        json!({ "name": name, "starts": format!("{starts}s"), "steps": steps })
+    };
+    let clients: Vec<_> = (0..).zip(["P", "Q", "R", "S"]).map(client).collect();
+    json!({ "leaseline": 1, "seed": seed, "service": { "system": system }, "clients": clients })
+}
+
+#[test]
+fn the_seed_decides_a_race_between_waiters() {
+    let second_holder = |seed| run(&queue("consul", seed)).report.history.grants[1].client;
+    assert_eq!((0..16).map(second_holder).collect::<BTreeSet<_>>().len(), 3);
+}
+
+#[test]
+fn consecutive_seeds_give_unrelated_retry_gaps() {
+    let gaps = |seed| {
+        let mut file = queue("generic", seed);
+        file["clients"][1]["lease"] = json!({ "retry_every": "100ms", "retry_jitter": "100ms" });
+        let records = run(&file).trace.records.into_iter();
+        let denials = records.filter_map(|record| match record.kind {
+            RecordKind::Note { note: Note::Denied { client, .. }, .. } if client.0 == 1 => {
+                Some(record.at)
+            }
+            _ => None,
+        });
+        let times: Vec<Instant> = denials.take(9).collect();
+        times.windows(2).map(|pair| pair[1].since(pair[0])).collect::<Vec<_>>()
+    };
+    assert_eq!((0..4).flat_map(gaps).collect::<BTreeSet<_>>().len(), 4 * 8);
+}
+
+/// Returns the arrival time in milliseconds of each renewal, if a partition lasts from 0.5 s to 2.5 s.
+fn renewal_arrivals(transport: &str, timeout: &str) -> Vec<Option<u64>> {
+    let lease = json!({
+        "renew_every": "1s", "renew_retry": "900ms", "transport": transport, "request_timeout": timeout,
+    });
+    let file = json!({
+        "leaseline": 1, "until": "6s", "network": { "one_way": "1us" },
+        "clients": [{ "name": "A", "lease": lease, "steps": [{ "acquire": {} }] }],
+        "faults": [{ "at": "500ms", "for": "2s", "partition": "A" }],
+    });
+    let messages = run(&file).report.history.messages;
+    let renewals = messages.iter().filter(|message| !message.name.reply).skip(1).take(3);
+    renewals.map(|message| Some(message.arrives_at?.micros() / 1000)).collect()
+}
+
+#[test]
+fn tcp_retransmits_with_backoff_until_the_connection_is_abandoned() {
+    // The renewals leave at 1.0 s, 1.9 s and 2.8 s.
+    assert_eq!(renewal_arrivals("datagram", "5s"), [None, None, Some(2800)]);
+    assert_eq!(renewal_arrivals("tcp", "5s"), [Some(4000), Some(2500), Some(3500)]);
+    assert_eq!(renewal_arrivals("tcp", "2s"), [None, Some(2500), Some(3500)]);
+    assert_eq!(renewal_arrivals("persistent-tcp", "2s"), [Some(4000); 3]);
+}
+
+#[test]
+fn a_database_host_with_a_slow_clock_still_honors_the_lease() {
+    let path = "crates/verify/tests/it/observed/two-database-hosts.json";
+    let mut file: Value = files::read(path).parse().unwrap();
+    file["clients"][0]["connects_to"] = json!("west");
+    file["clients"][1]["connects_to"] = json!("east");
+    file["until"] = json!("20s");
+    let takeover = run(&file).report.history.grants[1].at;
+    assert_eq!(takeover.micros() / 1_000_000, 13);
+}
