@@ -103,7 +103,7 @@ impl Step {
 #[serde(untagged)]
 pub enum Write {
     Short(String),
-    Long { value: String, key: Option<String>, token: Option<String> },
+    Long { value: String, idempotency_key: Option<String>, token: Option<String> },
 }
 
 impl Write {
@@ -116,7 +116,7 @@ impl Write {
     pub fn command(&self) -> String {
         let (key, token) = match self {
             Self::Short(_) => (None, None),
-            Self::Long { key, token, .. } => (key.as_deref(), token.as_deref()),
+            Self::Long { idempotency_key: key, token, .. } => (key.as_deref(), token.as_deref()),
         };
         let arguments = [self.value(), token.unwrap_or("own"), key.unwrap_or("-")];
         format!("write {}", arguments.map(|argument| argument.replace(' ', "_")).join(" "))

@@ -153,7 +153,12 @@ fn run_program(
 ) -> Result<()> {
     sleep_until(start + client.starts.to_std());
     let mut counts = BTreeMap::<&str, usize>::new();
-    for step in &client.steps {
+    for (index, step) in client.steps.iter().enumerate() {
+        // A shutdown that is due during a pause waits in the driver's input, as a signal would.
+        if let (Step::WaitUntil(at), Some(Step::Release {})) = (step, client.steps.get(index + 1)) {
+            sleep_until((start + at.to_std()).min(end));
+            continue;
+        }
         // After a sleep, a round trip makes the next step wait for the end of a pause.
         let sleep_then_ping = |wake_at: Instant| {
             sleep_until(wake_at.min(end));
