@@ -9,8 +9,9 @@ use crate::id::ProcessId;
 use crate::lease::Tokens;
 use crate::property::{Cause, CauseKind, FindingId, RawFinding};
 use crate::protocol::{
-    AfterRestart, ClockKind, CountedFrom, GrantEnd, InFlight, LossDetection, Note, OnDoubt, OnLoss,
-    ReadMode, ReleaseChecks, RenewAs, RenewedBy, RenewsUntil, SafetyRule, TakeoverTtl, Ttl,
+    AfterRestart, ClockKind, CountedFrom, GrantEnd, InFlight, LossDetection, Note, OnDeniedRenewal,
+    OnDoubt, OnLoss, ReadMode, ReleaseChecks, RenewAs, RenewedBy, RenewsUntil, SafetyRule,
+    TakeoverTtl, Ttl,
 };
 use crate::scenario::{FenceOn, Plan, Run, Scenario, compile};
 use crate::setting::SettingType;
@@ -137,6 +138,12 @@ impl Suspects<'_> {
             let default_detection = self.scenario.service.default_client(lease.ttl).loss.detection;
             let safer_value = default_detection.max(LossDetection::Reply);
             self.add_lease_setting(client, "learns_of_loss", safer_value, NEVER_NOTICED);
+        }
+        if loss.detection != LossDetection::Never
+            && loss.on_denied_renewal == OnDeniedRenewal::Ignore
+        {
+            let predicate = "ignored a denied renewal";
+            self.add_lease_setting(client, "on_denied_renewal", OnDeniedRenewal::Loss, predicate);
         }
         if notes().any(|note| matches!(note, Note::LossDetected { .. })) {
             self.add_stopping_settings(client);

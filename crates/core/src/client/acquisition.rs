@@ -21,6 +21,8 @@ pub(super) struct Acquisition {
     started_at: Readings,
     is_waiting: bool,
     was_denied: bool,
+    /// Whether the acquire timeout has passed, so that the next denial ends the wait.
+    is_last_attempt: bool,
     queue_entry: Option<QueueEntry>,
     /// The holder's remaining TTL, if the service reported it. Replaces the next retry delay.
     retry_after: Option<Duration>,
@@ -42,6 +44,14 @@ impl Acquisition {
         self.was_denied
     }
 
+    pub(super) const fn is_last_attempt(&self) -> bool {
+        self.is_last_attempt
+    }
+
+    pub(super) fn allow_one_more_attempt(&mut self) {
+        self.is_last_attempt = true;
+    }
+
     /// Starts a single attempt.
     pub(super) fn start(&mut self, cx: &Context<'_>) {
         self.started_at = cx.now;
@@ -50,9 +60,9 @@ impl Acquisition {
     /// Starts a blocking acquire.
     pub(super) fn start_waiting(&mut self, cx: &mut Context<'_>, timeout: Option<Duration>) {
         self.start(cx);
-        self.is_waiting = true;
+        (self.is_waiting, self.is_last_attempt) = (true, false);
         cx.note(Note::WaitStarted);
-        if let Some(timeout) = timeout {
+        if let Some(timeout) = timeout.or(cx.lease().retry.acquire_timeout) {
             cx.set_timeout(slot::GIVE_UP, Thread::Worker, timeout);
         }
     }

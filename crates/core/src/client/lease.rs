@@ -25,6 +25,8 @@ struct GrantState {
     credentials: (GrantId, Option<FencingToken>),
     /// The end of the lease on the client's deadline clock, or `None` if there is no deadline.
     deadline: Option<LocalTime>,
+    /// The time at which the last successful request was sent.
+    requested_at: Readings,
     is_believed: bool,
     /// Whether the service has confirmed the release.
     is_released: bool,
@@ -103,6 +105,7 @@ impl Lease {
             token,
             credentials: (grant, token),
             deadline,
+            requested_at: sent_at,
             is_believed: true,
             is_released: false,
             loss: None,
@@ -131,7 +134,7 @@ impl Lease {
     pub(super) fn extend(&mut self, cx: &mut Context<'_>, sent_at: Readings) {
         let Some(latest) = &mut self.latest else { return };
         let deadline = deadline(cx, self.negotiated_ttl, sent_at);
-        latest.deadline = deadline;
+        (latest.deadline, latest.requested_at) = (deadline, sent_at);
         cx.note(Note::RenewalConfirmed { grant: latest.grant });
         if latest.is_believed {
             self.reset_timers(cx, deadline);
@@ -228,8 +231,17 @@ impl Lease {
         } else if self.is_unexpired(cx) {
             Some(self.record_write_payload(cx, Some(grant)))
         } else {
-            record_read_payload(cx)
+            // A deadline that is earlier than the TTL does not end the renewals.
+            let write = || self.record_write_payload(cx, Some(grant));
+            record_read_payload(cx).or_else(|| self.is_within_ttl(cx).then(write))
         }
+    }
+
+    fn is_within_ttl(&self, cx: &Context<'_>) -> bool {
+        let (ttl, clock) = (cx.lease().ttl.duration(), cx.lease().deadline.clock);
+        self.latest.is_some_and(|latest| {
+            cx.is_before(ttl.map(|ttl| clock.read(latest.requested_at) + ttl))
+        })
     }
 
     /// Returns whether the service has responded with a lock record, leaving expiry to its clients.

@@ -22,8 +22,8 @@ use crate::copy::clone_in_place;
 use crate::id::IdentityId;
 use crate::kernel::{Readings, Thread, Wake};
 use crate::protocol::{
-    BeliefEnd, Effects, ExitCause, LossDetection, LossSignal, MessageName, OnDoubt, OnLoss,
-    Payload, RenewsUntil, RequestKind,
+    BeliefEnd, Effects, ExitCause, LossDetection, LossSignal, MessageName, OnDeniedRenewal,
+    OnDoubt, OnLoss, Payload, RenewsUntil, RequestKind,
 };
 use crate::time::Duration;
 
@@ -119,10 +119,14 @@ impl Client {
         match slot {
             slot::STEP => self.resume_step(cx),
             slot::REQUEST_TIMEOUT => self.handle_timeout(cx),
-            slot::GIVE_UP => {
-                self.acquisition.withdraw(cx, &mut self.program);
-                self.exit(cx, ExitCause::GaveUp);
-            }
+            slot::GIVE_UP => match self.program.op(cx) {
+                Some(OpKind::Acquire { give_up_after: None, .. })
+                    if !self.acquisition.is_queued() =>
+                {
+                    self.acquisition.allow_one_more_attempt();
+                }
+                _ => self.give_up(cx),
+            },
             slot::RENEW => self.renew(cx),
             slot::RENEW_TIMEOUT => {
                 self.renewal.handle_timeout(cx, self.renewal_payload(cx), &self.program)
@@ -141,6 +145,12 @@ impl Client {
             }
             _ => {}
         }
+    }
+
+    /// Stops waiting for the lock, and ends the program.
+    fn give_up(&mut self, cx: &mut Context<'_>) {
+        self.acquisition.withdraw(cx, &mut self.program);
+        self.exit(cx, ExitCause::GaveUp);
     }
 
     fn renew(&mut self, cx: &mut Context<'_>) {
@@ -164,7 +174,9 @@ impl Client {
 
     /// Handles a response that implies a lost lease, unless the client ignores such responses.
     fn handle_reported_loss(&mut self, cx: &mut Context<'_>, signal: LossSignal) {
-        if cx.lease().loss.detection >= LossDetection::Reply {
+        let is_hidden = signal == LossSignal::RenewalDenied
+            && cx.lease().loss.on_denied_renewal == OnDeniedRenewal::Ignore;
+        if cx.lease().loss.detection >= LossDetection::Reply && !is_hidden {
             self.handle_loss(cx, signal);
         }
     }

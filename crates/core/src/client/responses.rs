@@ -56,6 +56,9 @@ impl Client {
                         self.renewal.start(cx, &self.program);
                     }
                     self.acquisition.enqueue();
+                    if self.acquisition.is_last_attempt() {
+                        self.give_up(cx);
+                    }
                 }
                 Some(Payload::Redirect { node }) => {
                     let request = *request;
@@ -198,6 +201,9 @@ impl Client {
         match self.program.op(cx) {
             Some(OpKind::TryAcquire { on_failure }) => {
                 self.fail_step(cx, *on_failure, ExitCause::NotGranted)
+            }
+            Some(OpKind::Acquire { .. }) if self.acquisition.is_last_attempt() => {
+                self.exit(cx, ExitCause::GaveUp)
             }
             Some(OpKind::Acquire { retry_every, .. }) => {
                 self.program.forget_request();

@@ -74,8 +74,10 @@ fn shorten_program(steps: &mut [Step]) {
 /// Crashes `holder` as soon as it has the lock, and checks whether a waiting client takes over.
 fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
     let waits_for_lock = |client: &ProcessId| {
-        let mut program = design.plan.clients[client.index()].program.iter();
-        program.any(|op| matches!(op.kind, OpKind::Acquire { give_up_after: None, .. }))
+        let settings = &design.plan.clients[client.index()];
+        let mut program = settings.program.iter();
+        settings.lease.retry.acquire_timeout.is_none()
+            && program.any(|op| matches!(op.kind, OpKind::Acquire { give_up_after: None, .. }))
     };
     let others = design.plan.run_info.clients().filter(|client| *client != holder);
     let successor = others.chain([holder]).find(waits_for_lock)?;

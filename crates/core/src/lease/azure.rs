@@ -7,7 +7,7 @@ use crate::lease::{
     CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
     Vocabulary,
 };
-use crate::protocol::{ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
+use crate::protocol::{ErrorNames, LeaseSettings, RenewAs, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
 
@@ -33,7 +33,7 @@ pub(super) const DESCRIPTION: Description = Description {
     description: "A blob lease lasts 15 to 60 s, or forever; other durations are rejected. A \
         leased blob accepts only writes that carry the lease id. A blob without a lease accepts \
         any write that carries no id. With the `lock-key` check, every write carries the id of its \
-        writer's lease. Ids are not ordered, so they cannot serve as fencing tokens elsewhere. An \
+        writer's lease, if the writer ever had one. Ids are not ordered, so they cannot serve as fencing tokens elsewhere. An \
         expired lease can still be renewed, as long as the blob has not been leased or modified \
         since. Acquiring again with the current id starts a new lease. A lease that an \
         administrator breaks lasts until the break period ends. A client keeps its id, so a late \
@@ -53,7 +53,8 @@ pub(super) const DESCRIPTION: Description = Description {
     },
     client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
-        lease.ownership.release_checks = ReleaseChecks::Grant;
+        // The lease id is the client's identity.
+        lease.renewal.mode = RenewAs::Owner;
         lease
     },
     validate,
@@ -81,7 +82,7 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     machine: || {
         Record::machine(|_| Rules {
-            identifies_grant: true,
+            is_writable_when_free: true,
             has_tokens: false,
             at_expiry: AtExpiry::Revivable,
             hooks: &Blob,

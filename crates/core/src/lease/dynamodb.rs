@@ -5,9 +5,13 @@ use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::DELETE_RECORD;
 use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner, Vocabulary};
 use crate::protocol::{
-    CountedFrom, ErrorNames, LeaseSettings, LossDetection, ReleaseChecks, RenewAs, RenewsUntil, Ttl,
+    CountedFrom, ErrorNames, LeaseSettings, LossDetection, OnDeniedRenewal, ReleaseChecks, RenewAs,
+    RenewsUntil, Ttl,
 };
+use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
+
+const CONDITION: &str = "condition";
 
 pub(super) const DESCRIPTION: Description = Description {
     keyword: "dynamodb",
@@ -17,27 +21,43 @@ pub(super) const DESCRIPTION: Description = Description {
     description: "The table stores an item with the owner, the lease duration and a random record \
         version number. Writes are conditional on that number; nothing expires on the server. A \
         waiting client reads the item every second. It takes over once the number has stayed the \
-        same for a full lease duration on its own clock. The owner writes a new number every 5 s \
-        and counts its lease from just before each request. The program detects a loss only if it \
-        checks (`check`) or registers a session monitor (`learns_of_loss`: `deadline`). There is \
-        no token, because the version numbers are random. A transaction can check the lock item \
-        (`lock-key`), but it compares the owner name, which does not identify a grant.",
+        same for a full lease duration on its own clock. By default, it gives up after the lease \
+        duration plus 1 s, so it replaces only an owner that stopped before the wait began. The \
+        owner writes a new number every 5 s and counts its lease from just before each request. It \
+        waits 30 s for a response, so one lost heartbeat loses the lock. The program detects a loss \
+        only if it checks (`check`) or registers a session monitor (`renew_deadline`). The monitor \
+        is only a timer: a denied heartbeat does not fire it, and heartbeats continue after it \
+        fires. There is no token, because the version numbers are random. A transaction can check \
+        the lock item (`lock-key`). It should compare a nonce, because the owner name does not \
+        identify a grant.",
     ttl: Ttl::After(Duration::from_seconds(20)),
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |_| Promises::new(Tokens::Absent, ComparedValue::Identity),
+    promises: |settings| {
+        let has_nonce = settings.is_set_to(CONDITION, "nonce");
+        let lock_key = if has_nonce { ComparedValue::Grant } else { ComparedValue::Identity };
+        Promises::new(Tokens::Absent, lock_key)
+    },
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames {
         held: "LockNotGrantedException",
         lost: "LockNotGrantedException",
-        write: "ConditionalCheckFailedException",
+        write: "TransactionCanceledException",
         ..ErrorNames::NONE
     },
     client_defaults,
     validate,
-    settings: &[],
+    settings: &[(
+        Setting {
+            key: CONDITION,
+            kind: Kind::Keyword(|| vec!["owner", "nonce"]),
+            description: "The attribute of the lock item that a transaction compares (`lock-key`): \
+                the `owner` name, or a `nonce` that the program stores with each grant",
+        },
+        Value::Keyword("owner"),
+    )],
     faults: &[DELETE_RECORD],
     nodes: (1, 1),
     acquire_code: &[
@@ -54,7 +74,8 @@ pub(super) const DESCRIPTION: Description = Description {
     machine: || CasStore::machine(Rules { ttl_unit: Duration::from_millis(1), token: |_, _| None }),
     vocabulary: Vocabulary {
         ttl: Some("lease duration"),
-        own_store_advice: "Keep the data in DynamoDB, and check the lock item in the same transaction",
+        own_store_advice: "Keep the data in DynamoDB, and check the lock item's nonce in the same transaction",
+        own_store_settings: &[(CONDITION, "nonce")],
         token: None,
         ..Vocabulary::DEFAULT
     },
@@ -65,17 +86,28 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
     // The heartbeat period does not scale with the lease duration.
     lease.renew_every = Some(Duration::from_seconds(5));
     lease.retry.interval = Duration::from_seconds(1);
+    lease.retry.acquire_timeout = ttl.duration().map(|ttl| ttl + Duration::from_seconds(1));
+    // This is the socket timeout of the AWS SDK.
+    lease.retry.timeout = Duration::from_seconds(30);
     lease.deadline.counted_from = CountedFrom::Request;
     lease.loss.detection = LossDetection::Never;
+    lease.loss.on_denied_renewal = OnDeniedRenewal::Ignore;
     lease.ownership.release_checks = ReleaseChecks::Grant;
     lease.renewal.mode = RenewAs::Grant;
     lease.renewal.until = RenewsUntil::Release;
     lease
 }
 
-/// Mirrors the validation in the constructor of `AmazonDynamoDBLockClient`.
+/// Mirrors the validation in `AmazonDynamoDBLockClient`.
 fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
     let (ttl, heartbeat) = (lease.ttl.duration()?, lease.renew_every?);
+    if let Some(limit) = lease.deadline.limit.filter(|limit| *limit <= heartbeat || ttl <= *limit) {
+        let message = format!(
+            "a session monitor's safe time must be longer than the heartbeat period and shorter \
+             than the lease duration (found {limit}, {heartbeat} and {ttl})"
+        );
+        return Some(ConfigError { settings: &["renew_deadline", "ttl", "renew_every"], message });
+    }
     let message = format!(
         "Heartbeat period must be no more than half the length of the Lease Duration, or locks might \
          expire due to the heartbeat thread taking too long to update them (found {heartbeat} and \
@@ -99,7 +131,7 @@ mod tests {
     fn paused_owner_detects_a_takeover_only_by_checking() {
         let clients = format!(
             r#"{{ "name": "A", "steps": [ {OWNER_STEPS} ], "pauses": [ {{ "at": "7s", "for": "40s" }} ] }},
-               {{ "name": "B", "starts": "1s", "steps": [ {OWNER_STEPS} ] }}"#
+               {{ "name": "B", "starts": "1s", "lease": {{ "acquire_timeout": "never" }}, "steps": [ {OWNER_STEPS} ] }}"#
         );
         insta::assert_snapshot!(run(&clients), @r"
         150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: None }
@@ -114,7 +146,8 @@ mod tests {
 
     #[test]
     fn lost_heartbeat_response_makes_the_next_heartbeat_fail() {
-        let clients = format!(r#"{{ "name": "A", "steps": [ {OWNER_STEPS} ] }}"#);
+        let lease = r#"{ "request_timeout": "5s" }"#;
+        let clients = format!(r#"{{ "name": "A", "lease": {lease}, "steps": [ {OWNER_STEPS} ] }}"#);
         let text = run(&format!(
             r#"{clients} ], "faults": [ {{ "drop": {{ "message": "A.renew#1.reply" }} }}"#
         ));
@@ -126,5 +159,7 @@ mod tests {
         insta::assert_snapshot!(run(r#"{ "name": "A", "lease": { "renew_every": "11s" } }"#), @"clients[0].lease.renew_every: Heartbeat period must be no more than half the length of the Lease Duration, or locks might expire due to the heartbeat thread taking too long to update them (found 11s and 20s)");
         let short = beliefs(r#""system": "dynamodb", "ttl": "9s""#, r#"{ "name": "A" }"#);
         assert!(short.ends_with("(found 5s and 9s)"), "{short}");
+        let monitor = run(r#"{ "name": "A", "lease": { "renew_deadline": "20s" } }"#);
+        assert!(monitor.ends_with("(found 20s, 5s and 20s)"), "{monitor}");
     }
 }

@@ -144,11 +144,14 @@ impl Service {
 
     /// Returns whether a write made under `grant` passes the first node's `lock-key` check when
     /// that node's clocks read `now`.
-    pub(crate) fn holds(&self, settings: &Settings, now: Readings, grant: GrantId) -> bool {
+    pub(crate) fn holds(&self, settings: &Settings, now: Readings, grant: Option<GrantId>) -> bool {
         let me = settings.first_node;
         let node =
             Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
-        self.nodes[0].holds(&node, grant)
+        match grant {
+            Some(grant) => self.nodes[0].holds(&node, grant),
+            None => self.nodes[0].accepts_write_without_grant(now),
+        }
     }
 
     /// Reports that a resource in the service's own store accepted a write when the first node's

@@ -29,6 +29,11 @@ pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
     /// only the value that the system's [promises](Settings::promises) declare.
     fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool;
 
+    /// Returns whether the `lock-key` check passes for a client that has never held the lock.
+    fn accepts_write_without_grant(&self, _now: Readings) -> bool {
+        false
+    }
+
     /// Called when a resource in the service's own store accepts a write.
     fn store_changed(&mut self, _now: Readings) {}
 

@@ -5,7 +5,7 @@
 use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, AtExpiry, DELETE_RECORD, Hooks, Record, Rules};
 use crate::lease::{CodeLine, CodeValue, Description, Owner, Settings, Vocabulary};
-use crate::protocol::{ClockKind, ErrorNames, LeaseSettings, Ttl};
+use crate::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::setting::{Kind, Setting, Value};
 
 const EPOCH: &str = "epoch";
@@ -34,7 +34,12 @@ pub(super) const DESCRIPTION: Description = Description {
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames { held: "412 PreconditionFailed", ..ErrorNames::NONE },
-    client_defaults: LeaseSettings::plain,
+    client_defaults: |ttl| {
+        let mut lease = LeaseSettings::plain(ttl);
+        // The delete is conditional on the ETag, which the nonce makes unique.
+        lease.ownership.release_checks = ReleaseChecks::Grant;
+        lease
+    },
     validate: |_| None,
     settings: &[(
         Setting {

@@ -79,6 +79,9 @@ pub(super) struct Rules {
     pub(super) has_replica: bool,
     /// Whether all nodes use one record, each with its own clock.
     pub(super) is_shared: bool,
+    /// Whether the system's own store accepts a write without a lease while the lock is free. Such
+    /// a write prevents the renewal of an expired lease.
+    pub(super) is_writable_when_free: bool,
     pub(super) hooks: &'static dyn Hooks,
 }
 
@@ -93,6 +96,7 @@ impl Rules {
         is_in_memory: false,
         has_replica: false,
         is_shared: false,
+        is_writable_when_free: false,
         hooks: &(),
     };
 }
@@ -149,7 +153,7 @@ pub(super) struct Lease {
     watch: bool,
     /// Whether the end of the lease has been recorded in the trace.
     has_ended: bool,
-    /// Whether an administrator has broken the lease, which prevents renewal.
+    /// Whether an administrator or a write has broken the lease, which prevents renewal.
     pub(super) is_broken: bool,
 }
 
@@ -275,9 +279,17 @@ impl Machine for Record {
         self.rules.is_shared
     }
 
+    fn accepts_write_without_grant(&self, now: Readings) -> bool {
+        self.rules.is_writable_when_free && self.live_lease(now).is_none()
+    }
+
     /// A failover keeps the simulated data. Replication is in order, so the replica must then also
     /// have every earlier write to the record.
-    fn store_changed(&mut self, _now: Readings) {
+    fn store_changed(&mut self, now: Readings) {
+        if self.accepts_write_without_grant(now) {
+            // The lease stays in the record, so that its expiry is still noted.
+            self.lease = self.lease.map(|lease| Lease { is_broken: true, ..lease });
+        }
         self.replica = self.snapshot();
     }
 }

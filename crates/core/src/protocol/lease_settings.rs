@@ -149,6 +149,9 @@ lease_settings! {
         retry_every => interval: Duration = Duration::from_millis(500), Kind::POSITIVE;
         /// The maximum random delay added between attempts
         retry_jitter => jitter: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        /// The time limit of an acquire step without `give_up_after`, or `never`. A client that is
+        /// not in a queue then makes one last attempt before it exits
+        acquire_timeout => acquire_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
         /// The time that the client waits for a response
         request_timeout => timeout: Duration = Duration::from_seconds(5), Kind::POSITIVE;
         /// The maximum number of retries after a timeout
@@ -198,6 +201,10 @@ lease_settings! {
         /// `deadline`, or from a lock service `event`. Each option includes the previous ones
         learns_of_loss => detection: LossDetection = LossDetection::Reply,
             Kind::Keyword(LossDetection::keywords);
+        /// The reaction to a denied renewal: treat it as a `loss`, or `ignore` it. Setting
+        /// `learns_of_loss` to `reply` implies `loss`
+        on_denied_renewal => on_denied_renewal: OnDeniedRenewal = OnDeniedRenewal::Loss,
+            Kind::Keyword(OnDeniedRenewal::keywords);
         /// The reaction to a lost lease: `ignore` the loss, or `stop` or `restart` the program
         on_loss => action: OnLoss = OnLoss::Stop, Kind::Keyword(OnLoss::keywords);
         /// Whether a restarted client will `forget` its lease, or restore it from disk and
@@ -280,6 +287,14 @@ keyword_enums! {
         Deadline = "deadline",
         /// A notification from the lock service.
         Event = "event",
+    }
+
+    /// A client's reaction when the lock service denies a renewal.
+    pub enum OnDeniedRenewal {
+        /// Treats the lease as lost.
+        Loss = "loss",
+        /// Keeps working, because the library does not report the denial.
+        Ignore = "ignore",
     }
 
     /// A client's reaction to losing its lease.

@@ -10,8 +10,8 @@ mod raft;
 
 pub use lease_settings::{
     AfterRestart, ClockKind, CountedFrom, Deadline, InFlight, LeaseOverrides, LeaseSettings, Loss,
-    LossDetection, OnDoubt, OnLoss, Ownership, ReleaseChecks, RenewAs, Renewal, RenewedBy,
-    RenewsUntil, Retry, TakeoverTtl, Transport, Ttl, UnknownAcquire,
+    LossDetection, OnDeniedRenewal, OnDoubt, OnLoss, Ownership, ReleaseChecks, RenewAs, Renewal,
+    RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl, UnknownAcquire,
 };
 pub use note::{BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note};
 pub use payload::{

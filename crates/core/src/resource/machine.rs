@@ -65,20 +65,21 @@ impl Resource {
         let label = MessageName::new(from, RequestKind::Write, 1).label();
         let wake = Wake::Message { from, thread: Thread::Worker, label, payload };
         let mut out = Effects::default();
-        self.wake(settings, now, wake, |_| holds_lock, &mut out);
+        self.wake(settings, now, wake, |grant| grant.is_some() && holds_lock, &mut out);
         out.iter().find_map(|effect| match effect {
             Effect::Send { payload, .. } => Some(*payload),
             _ => None,
         })
     }
 
-    /// Handles one event. `holds` reports whether a grant is current, for [`Check::LockKey`].
+    /// Handles one event. `holds` reports whether a write under a grant, or under none, passes
+    /// [`Check::LockKey`].
     pub(crate) fn wake(
         &mut self,
         settings: &Settings,
         now: Readings,
         wake: Wake<Payload>,
-        holds: impl Fn(GrantId) -> bool,
+        holds: impl Fn(Option<GrantId>) -> bool,
         out: &mut Effects,
     ) {
         if let Wake::Fault { .. } = wake {
@@ -106,7 +107,7 @@ impl Resource {
         now: Readings,
         request: MessageName,
         write: WriteRequest,
-        holds: impl Fn(GrantId) -> bool,
+        holds: impl Fn(Option<GrantId>) -> bool,
         out: &mut Effects,
     ) -> Payload {
         let client = request.client;
@@ -185,7 +186,7 @@ impl Resource {
         now: Readings,
         client: ProcessId,
         write: &WriteRequest,
-        holds: impl Fn(GrantId) -> bool,
+        holds: impl Fn(Option<GrantId>) -> bool,
     ) -> Option<Failure> {
         if self.is_fenced_out(client) {
             return Some(Failure::Rejected(Reason::FencedOut));
@@ -204,7 +205,7 @@ impl Resource {
         check: Check,
         client: ProcessId,
         write: &WriteRequest,
-        holds: &impl Fn(GrantId) -> bool,
+        holds: &impl Fn(Option<GrantId>) -> bool,
     ) -> Option<Reason> {
         match check {
             Check::None | Check::External | Check::IdempotencyKey => None,
@@ -220,7 +221,7 @@ impl Resource {
                 _ => None,
             },
             Check::Version => (write.version != self.version).then_some(Reason::VersionChanged),
-            Check::LockKey => (!write.grant.is_some_and(holds)).then_some(Reason::NotTheHolder),
+            Check::LockKey => (!holds(write.grant)).then_some(Reason::NotTheHolder),
         }
     }
 

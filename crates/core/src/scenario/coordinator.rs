@@ -87,8 +87,14 @@ impl Nodes {
         }
     }
 
-    /// Returns whether `grant` is current when the first node's clocks read `now`.
-    pub(super) fn holds(&self, coordinator: &Coordinator, now: Readings, grant: GrantId) -> bool {
+    /// Returns whether a write under `grant` passes the `lock-key` check when the first
+    /// node's clocks read `now`.
+    pub(super) fn holds(
+        &self,
+        coordinator: &Coordinator,
+        now: Readings,
+        grant: Option<GrantId>,
+    ) -> bool {
         coordinator.lock().is_some_and(|settings| self.service.holds(settings, now, grant))
     }
 

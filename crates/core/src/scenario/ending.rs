@@ -182,7 +182,9 @@ fn longest_wait(plan: &Plan) -> Duration {
     let kernel = &plan.kernel;
     let attempts = plan.clients.iter().map(|client| {
         let timers = client.program.iter().filter_map(|op| match op.kind {
-            OpKind::Acquire { retry_every, give_up_after } => retry_every.max(give_up_after),
+            OpKind::Acquire { retry_every, give_up_after } => {
+                retry_every.max(give_up_after.or(client.lease.retry.acquire_timeout))
+            }
             _ => None,
         });
         let retry = client.lease.retry;

@@ -186,6 +186,10 @@ fn each_failover_time_is_reached_but_never_exceeded() {
                 } else {
                     file["clients"][0]["steps"][1] = json!({ "wait_until": at });
                 }
+                if file["service"]["system"] == "dynamodb" {
+                    assert!(figure.sentence.contains("assumes that it keeps waiting"), "{file}");
+                    file["clients"][1]["lease"]["acquire_timeout"] = json!("never");
+                }
                 let time = failover(&parse(&file));
                 assert!(time.is_some_and(|time| time <= bound), "{time:?} > {bound}: {file}");
             }

@@ -23,6 +23,8 @@ pub(super) struct Usage {
     pub(super) retry_every: Duration,
     /// Whether the program can stop trying before it gets the lock.
     pub(super) gives_up: bool,
+    /// The shortest acquire timeout that applies to the program. Experiments wait without it.
+    pub(super) acquire_timeout: Option<Duration>,
     /// Whether the program makes single attempts, so that the service cannot queue or notify it.
     pub(super) polls: bool,
     pub(super) releases: bool,
@@ -38,12 +40,15 @@ impl Contender {
         let mut contenders: Vec<Self> = Vec::new();
         for (id, client) in plan.run_info.clients().zip(&scenario.clients) {
             let Some(usage) = Usage::of(plan, id) else { continue };
-            let client = Client {
+            let mut client = Client {
                 connects_to: client.connects_to.clone(),
                 clock: Clock { steps: Vec::new(), ..client.clock.clone() },
                 lease: client.lease,
                 ..Client::default()
             };
+            if plan.clients[id.index()].lease.retry.acquire_timeout.is_some() {
+                client.lease.acquire_timeout = Some(None);
+            }
             let delay = |node| (plan.run_info.name(node).into(), one_way(plan, id, node));
             let delays: Vec<_> = plan.run_info.nodes().map(delay).collect();
             match contenders
@@ -53,6 +58,8 @@ impl Contender {
                 Some(Self { usage: known, .. }) => {
                     known.retry_every = known.retry_every.max(usage.retry_every);
                     known.gives_up |= usage.gives_up;
+                    known.acquire_timeout =
+                        known.acquire_timeout.into_iter().chain(usage.acquire_timeout).min();
                     known.polls |= usage.polls;
                     known.releases &= usage.releases;
                     known.busy_for = known.busy_for.max(usage.busy_for);
@@ -85,6 +92,9 @@ impl Usage {
                     usage.retry_every =
                         usage.retry_every.max(retry_every.unwrap_or(lease.retry.interval));
                     usage.gives_up |= give_up_after.is_some();
+                    if give_up_after.is_none() {
+                        usage.acquire_timeout = lease.retry.acquire_timeout;
+                    }
                     held_since = Some(now);
                 }
                 OpKind::TryAcquire { .. } => {

@@ -90,6 +90,11 @@ impl Pair<'_> {
             }
             _ => String::new(),
         };
+        if let Some(timeout) = self.successor.usage.acquire_timeout.map(describe::duration) {
+            return format!(
+                "{wait} A client here gives up after {timeout}; this time assumes that it keeps waiting."
+            );
+        }
         if self.successor.usage.gives_up {
             return format!(
                 "{wait} A client here can give up; this time assumes a new attempt every {retry}."

@@ -2,8 +2,8 @@
 
 use crate::explore::remedy::editor::{Editor, any_step, holders, uses_lock};
 use crate::protocol::{
-    AfterRestart, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection, OnLoss,
-    ReleaseChecks, RenewAs, Ttl,
+    AfterRestart, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection,
+    OnDeniedRenewal, OnLoss, ReleaseChecks, RenewAs, Ttl,
 };
 use crate::scenario::{Action, CheckMethod, CheckStep, Service, Step, lease_settings};
 use crate::time::Duration;
@@ -133,6 +133,9 @@ pub(super) fn cancel_on_loss(editor: &mut Editor<'_>) -> Option<String> {
     for client in holders(editor.scenario) {
         let old = lease_settings(editor.original, &client.lease);
         cancel_work(&mut client.lease, &old, detection);
+        if old.loss.on_denied_renewal == OnDeniedRenewal::Ignore {
+            client.lease.on_denied_renewal = Some(OnDeniedRenewal::Loss);
+        }
         changed |= lease_settings(editor.original, &client.lease) != old;
     }
     changed.then(|| "Cancel the work on learning that the lease is lost".to_owned())

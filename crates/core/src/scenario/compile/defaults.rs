@@ -2,7 +2,9 @@
 
 use crate::id::{FencingToken, ProcessId};
 use crate::lease;
-use crate::protocol::{LeaseOverrides, LeaseSettings, LossDetection, OnDoubt, Ttl};
+use crate::protocol::{
+    LeaseOverrides, LeaseSettings, LossDetection, OnDeniedRenewal, OnDoubt, Ttl,
+};
 use crate::scenario::{Network, Pause, PauseCause, Scenario, Service};
 use crate::setting::{Setting, SettingType as _, Value};
 use crate::time::Duration;
@@ -126,6 +128,11 @@ pub(crate) fn lease(scenario: &Scenario, overrides: &LeaseOverrides) -> LeaseSet
     // Setting a deadline implies that the client enforces it.
     if overrides.learns_of_loss.is_none() && sets_deadline(overrides) {
         lease.loss.detection = lease.loss.detection.max(LossDetection::Deadline);
+    }
+    if overrides.learns_of_loss == Some(LossDetection::Reply)
+        && overrides.on_denied_renewal.is_none()
+    {
+        lease.loss.on_denied_renewal = OnDeniedRenewal::Loss;
     }
     // A client that never learns of a loss does not infer a loss from silence either.
     if overrides.learns_of_loss == Some(LossDetection::Never) && overrides.on_doubt.is_none() {

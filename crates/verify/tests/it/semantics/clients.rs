@@ -286,6 +286,21 @@ fn an_event_notifies_the_old_holder_of_a_new_grant() {
 }
 
 #[test]
+fn acquire_timeout_allows_one_last_attempt_unless_the_client_is_queued() {
+    for (system, holder) in [("redis", "Q"), ("etcd", "R")] {
+        assert_scenario(json!({
+            "service": { "system": system, "ttl": "30s" },
+            "clients": [
+                { "name": "P", "steps": [ { "acquire": {} }, { "wait": "4s" }, { "release": {} } ] },
+                { "name": "Q", "starts": "1s", "lease": { "acquire_timeout": "2s", "retry_every": "5s" },
+                  "steps": [ { "acquire": {} } ] },
+                { "name": "R", "starts": "8s", "steps": [ { "acquire": {} } ] } ],
+            "expect": { "holder_at": { "10s": holder } }
+        }));
+    }
+}
+
+#[test]
 fn candidate_with_a_wall_clock_takes_over_early_after_a_clock_step() {
     for system in ["kubernetes", "dynamodb"] {
         assert_scenario(json!({

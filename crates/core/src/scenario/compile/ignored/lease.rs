@@ -123,6 +123,9 @@ impl LeaseUsage<'_> {
         let waits = self.has_step(|op| matches!(op, OpKind::Acquire { .. }));
         let uses_interval = (renews && retry.renewal_timeout.is_none())
             || self.has_step(|op| matches!(op, OpKind::Acquire { retry_every: None, .. }));
+        let lacks_time_limit = |op: &_| matches!(op, OpKind::Acquire { give_up_after: None, .. });
+        let rereads_record =
+            self.features.has_client_side_expiry && self.lease.renewal.mode == RenewAs::Owner;
         let detects_loss = loss.detection != LossDetection::Never
             || (deadline.doubt_timeout.is_some() && deadline.on_doubt == OnDoubt::Loss);
         Some(match key {
@@ -131,12 +134,20 @@ impl LeaseUsage<'_> {
             // This setting also decides whether a late response to a renewal counts.
             "counted_from" if renews && retry.renewal_timeout.is_some() => return None,
             "renew_as" | "renew_retry" | "renews_for" | "renewed_by" | "renews_until"
+            | "on_denied_renewal"
                 if !renews =>
             {
                 "the client never renews; set renew_every"
             }
             "retry_every" if !uses_interval => "no acquire step or renewal uses this interval",
-            "retry_jitter" if !waits => "the client never waits for the lock",
+            "retry_jitter" | "acquire_timeout" if !waits => "the client never waits for the lock",
+            "acquire_timeout" if !self.has_step(lacks_time_limit) => "give_up_after overrides it",
+            "on_denied_renewal" if loss.detection == LossDetection::Never => {
+                "the client never detects a loss; set learns_of_loss"
+            }
+            "on_denied_renewal" if rereads_record => {
+                "the client reads the lock record again after a denial, until its deadline"
+            }
             "release_checks" if !self.has_step(|op| matches!(op, OpKind::Release)) => {
                 "the client never releases the lock"
             }
