@@ -75,7 +75,9 @@ pub fn run(config: &Config) -> Result<()> {
             }
             Step::Release {} => process.release()?,
             Step::Write(write) => process.write(write.value())?,
-            Step::Work(_) | Step::Check(_) => bail!("unsupported step `{}`", step.keyword()),
+            Step::Work(_) | Step::Check(_) | Step::Read {} => {
+                bail!("unsupported step `{}`", step.keyword())
+            }
         }
     }
     if process.next_renewal.is_none() {

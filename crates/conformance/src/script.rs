@@ -72,6 +72,7 @@ pub enum Step {
     TryAcquire { r#else: Option<String> },
     Check(Value),
     Release {},
+    Read {},
     Write(Write),
 }
 
@@ -85,6 +86,7 @@ impl Step {
             Self::TryAcquire { .. } => "try_acquire",
             Self::Check(_) => "check",
             Self::Release {} => "release",
+            Self::Read {} => "read",
             Self::Write(_) => "write",
         }
     }

@@ -25,7 +25,7 @@ def serve(client):
 
     `client` has the attribute `token` and the methods `acquire(waits)`, `is_held()`, `release()`,
     `write_guarded(value, sends_token)` and `inject(fault)`. `acquire` and `write_guarded` return
-    the line to print."""
+    the line to print. A client that supports the `version` check also has `read()`."""
     db = psycopg.connect(f"postgres://postgres@{settings['storage']}", autocommit=True)
     db.execute("INSERT INTO report (id) VALUES (%s) ON CONFLICT DO NOTHING", [settings["lock"]])
     report("ready")
@@ -39,10 +39,12 @@ def execute(client, db, command):
             return client.acquire(waits=step == "acquire")
         case ["check"]:
             return "held" if client.is_held() else "not-held"
-        case ["write", value, token, _] if settings.get("check") == "lock-key":
+        case ["write", value, token, _] if settings.get("check") in ("lock-key", "version"):
             return client.write_guarded(value, sends_token=token == "own")
         case ["write", value, _, key]:
             return "accepted" if write(db, client.token, value, key) else "rejected"
+        case ["read"]:
+            client.read()
         case ["release"]:
             client.release()
         case ["fault", name]:
@@ -66,8 +68,18 @@ def write(db, token, value, key):
     if settings.get("check") == "idempotency-key":
         return charge(db, f"{settings['lock']}/{key}", value)
     fence = token if settings.get("check") == "token" else 0
-    return db.execute("UPDATE report SET body = %s, fence = %s WHERE id = %s AND fence <= %s",
-                      [value, fence, settings["lock"], fence]).rowcount == 1
+    return update(db, settings["lock"], fence, lambda body: value)
+
+
+# snippet: Check it in a database
+def update(db, id, token, change):
+    """Returns False if a later holder has taken over. Requires autocommit."""
+    # The read raises the fence, so no earlier holder can write after it.
+    (body,) = db.execute("""UPDATE report SET fence = GREATEST(fence, %s)
+        WHERE id = %s RETURNING body""", [token, id]).fetchone()
+    return db.execute("UPDATE report SET body = %s WHERE id = %s AND fence = %s",
+                      [change(body), id, token]).rowcount == 1
+# end
 
 
 # snippet: Without tokens: an idempotency key
