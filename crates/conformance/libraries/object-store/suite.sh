@@ -1,0 +1,30 @@
+# shellcheck shell=bash
+SERVER_VERSION=4.18
+CLIENT_VERSION=1.44.5
+
+install() {
+  conda_tool seaweedfs "$SERVER_VERSION"
+  build_python "boto3==$CLIENT_VERSION"
+  [ -s "$BUILD/key" ] || od -An -N20 -tx1 -w20 /dev/urandom | tr -d ' ' >"$BUILD/key"
+}
+
+describe() { description "SeaweedFS (S3-compatible server)" "$SERVER_VERSION" "boto3 $CLIENT_VERSION"; }
+
+server() {
+  local ports=(-s3.port="$PORT") next=$PORT name
+  for name in s3.port.grpc {master,volume,filer}.port{,.grpc}; do ports+=("-$name=$((++next))"); done
+  cd "$DATA" || return
+  AWS_ACCESS_KEY_ID=leaseline AWS_SECRET_ACCESS_KEY=$(<"$BUILD/key") \
+    exec "$TOOLS/seaweedfs/bin/weed" server -s3 -dir="$DATA" -ip=127.0.0.1 -ip.bind=127.0.0.1 "${ports[@]}" \
+    -s3.port.iceberg=0 -master.telemetry=false -master.volumeSizeLimitMB=16 -volume.max=30
+}
+
+# The port opens about 20 s before the server answers conditional writes.
+is_ready() {
+  local bucket=http://127.0.0.1:$PORT/leaseline
+  local put=(curl --silent --noproxy '*' --max-time 5 --request PUT --aws-sigv4 aws:amz:us-east-1:s3
+    --user "leaseline:$(<"$BUILD/key")" --header "x-amz-content-sha256: UNSIGNED-PAYLOAD")
+  "${put[@]}" "$bucket" && "${put[@]}" --fail --header "If-None-Match: *" --data ready "$bucket/ready-$RANDOM"
+}
+
+driver() { SERVER_KEY=$(<"$BUILD/key") run_python "$@"; }
