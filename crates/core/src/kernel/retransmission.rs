@@ -1,12 +1,14 @@
 //! TCP retransmission, which turns a short outage into a delay.
 //!
-//! The backoff is that of Linux on a fast network (`TCP_RTO_MIN` and `TCP_RTO_MAX`).
+//! The backoff is that of Linux on a fast network. Measured on loopback, a lost segment is resent
+//! after 0.21, 0.42, 0.85, 1.7, 3.3, 6.8 and 13.4 s. The first attempt is a tail loss probe, which
+//! does not double the timeout.
 
 use crate::id::ProcessId;
 use crate::kernel::{FaultKind, FaultSetup, Setup};
 use crate::time::{Duration, Instant};
 
-const MIN_BACKOFF: Duration = Duration::from_millis(200);
+const MIN_BACKOFF: Duration = Duration::from_millis(210);
 const MAX_BACKOFF: Duration = Duration::from_seconds(120);
 
 /// A period in which one direction of a connection delivers nothing.
@@ -44,10 +46,9 @@ impl Stall {
         };
         let reopens_at = setup.faults.iter().filter_map(end_of_outage).max()?;
         let abandoned_at = now + connections.timeout;
-        let (mut retry_at, mut backoff) = (now, MIN_BACKOFF);
+        let mut retry_at = now;
         while retry_at < reopens_at.min(abandoned_at) {
-            retry_at += backoff;
-            backoff = backoff.times(2).min(MAX_BACKOFF);
+            retry_at += retry_at.since(now).clamp(MIN_BACKOFF, MAX_BACKOFF);
         }
         Some(Self { link, until: retry_at.min(abandoned_at), recovers: retry_at < abandoned_at })
     }

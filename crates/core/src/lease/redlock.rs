@@ -279,7 +279,7 @@ mod tests {
         let log = two_clients(json!({ "faults": [
             partition("A", "node-4"), partition("A", "node-5"), { "at": "2s", "crash": crash },
         ] }));
-        assert_eq!(log[..3], ["0.1 grants A", "2.0 ends A: state-lost", "3.2 grants B"]);
+        assert_eq!(log[..3], ["0.1 grants A", "2.0 ends A: state-lost", "3.0 grants B"]);
     }
 
     #[test]
