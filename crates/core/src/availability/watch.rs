@@ -125,6 +125,10 @@ impl Watch {
                 self.loss_detected_at.get_or_insert(at);
                 self.lose(at, Loss::StepDown);
             }
+            Note::AutoReleaseStarted { .. } if is_holder => {
+                self.loss_detected_at.get_or_insert(at);
+                self.lose(at, Loss::StepDown);
+            }
             Note::Granted { client, .. } if client.index() != self.holder => {
                 self.lose(at, Loss::Takeover);
             }

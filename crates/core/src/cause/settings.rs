@@ -9,9 +9,9 @@ use crate::id::ProcessId;
 use crate::lease::Tokens;
 use crate::property::{Cause, CauseKind, FindingId, RawFinding};
 use crate::protocol::{
-    AfterRestart, ClockKind, CountedFrom, GrantEnd, InFlight, LossDetection, Note, OnDeniedRenewal,
-    OnDoubt, OnLoss, ReadMode, ReleaseChecks, RenewAs, RenewedBy, RenewsUntil, SafetyRule,
-    TakeoverTtl, Ttl,
+    AfterRestart, AutoRelease, ClockKind, CountedFrom, GrantEnd, InFlight, LossDetection, Note,
+    OnDeniedRenewal, OnDoubt, OnLoss, ReadMode, ReleaseChecks, RenewAs, RenewedBy, RenewsUntil,
+    SafetyRule, TakeoverTtl, Ttl,
 };
 use crate::scenario::{FenceOn, Plan, Run, Scenario, compile};
 use crate::setting::SettingType;
@@ -206,6 +206,10 @@ impl Suspects<'_> {
     fn add_deadline_settings(&mut self, client: ProcessId) {
         let lease = self.run.plan.clients[client.index()].lease;
         let deadline = lease.deadline;
+        if lease.ownership.auto_release == AutoRelease::OnStop {
+            let predicate = "kept working while it tried to release its lease";
+            self.add_lease_setting(client, "auto_release", AutoRelease::Off, predicate);
+        }
         if deadline.grace_period != Some(Duration::ZERO) {
             let extra = deadline.grace_period.map_or(String::new(), |extra| duration(extra) + " ");
             let predicate = format!("trusted its lease {extra}past the TTL");

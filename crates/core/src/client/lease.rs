@@ -10,8 +10,8 @@ use crate::client::request::Request;
 use crate::id::{FencingToken, GrantId};
 use crate::kernel::{Label, Readings, Thread};
 use crate::protocol::{
-    AfterRestart, BeliefEnd, CountedFrom, LockRecord, LossDetection, LossSignal, Note, Payload,
-    RecordWrite, RenewAs, TakeoverTtl, Ttl,
+    AfterRestart, BeliefEnd, CountedFrom, LockRecord, LossDetection, LossSignal, MessageName, Note,
+    Payload, RecordWrite, ReleaseChecks, RenewAs, TakeoverTtl, Ttl,
 };
 use crate::time::LocalTime;
 
@@ -31,6 +31,8 @@ struct GrantState {
     /// Whether the service has confirmed the release.
     is_released: bool,
     loss: Option<LossSignal>,
+    /// The outstanding request of the release that the client sends at its deadline.
+    auto_release: Option<MessageName>,
 }
 
 /// The last version of the lock record that the client saw.
@@ -39,6 +41,8 @@ struct ObservedRecord {
     version: Option<Label>,
     /// The time at which this version was first seen.
     since: Readings,
+    /// Whether this version names the client as the holder.
+    is_own: bool,
 }
 
 /// Everything the client knows about the lease.
@@ -48,8 +52,8 @@ pub(super) struct Lease {
     observed: Option<ObservedRecord>,
     /// The TTL that the service chose, if it differs from the requested one.
     negotiated_ttl: Option<Ttl>,
-    /// Whether a renewal has been attempted since the deadline was last extended.
-    is_renewing: bool,
+    /// With [`CountedFrom::Renewal`], the deadline of the renewal in progress.
+    renewal_deadline: Option<LocalTime>,
     /// Whether the lease was restored after a crash and no acquire step has used it yet.
     is_restored: bool,
 }
@@ -109,6 +113,7 @@ impl Lease {
             is_believed: true,
             is_released: false,
             loss: None,
+            auto_release: None,
         });
         cx.note(Note::BeliefStarted { grant, token });
         self.reset_timers(cx, deadline);
@@ -142,7 +147,7 @@ impl Lease {
     }
 
     fn reset_timers(&mut self, cx: &mut Context<'_>, deadline: Option<LocalTime>) {
-        self.is_renewing = false;
+        self.renewal_deadline = None;
         if let Some(timeout) = cx.lease().deadline.doubt_timeout {
             cx.set_timeout(slot::DOUBT, Thread::Any, timeout);
         }
@@ -156,10 +161,34 @@ impl Lease {
     /// last success starts the deadline timer.
     pub(super) fn start_renewal(&mut self, cx: &mut Context<'_>) {
         let settings = &cx.lease().deadline;
-        let is_first = !mem::replace(&mut self.is_renewing, true);
-        if is_first && settings.counted_from == CountedFrom::Renewal {
+        if self.renewal_deadline.is_none() && settings.counted_from == CountedFrom::Renewal {
             let duration = settings.limit.or(cx.lease().ttl.duration());
-            set_deadline_timer(cx, duration.map(|duration| settings.clock.read(cx.now) + duration));
+            self.renewal_deadline = duration.map(|duration| settings.clock.read(cx.now) + duration);
+            set_deadline_timer(cx, self.renewal_deadline);
+        }
+    }
+
+    /// Returns whether the renewal in progress has missed its deadline, and the timer has yet to
+    /// fire. After a pause, the timer and a response can both be waiting.
+    pub(super) fn is_renewal_overdue(&self, cx: &Context<'_>) -> bool {
+        !cx.is_before(self.renewal_deadline)
+            && cx.lease().loss.detection >= LossDetection::Deadline
+            && self.is_active()
+    }
+
+    /// Returns whether the client believes that it holds the lock and has detected no loss.
+    pub(super) fn is_active(&self) -> bool {
+        self.latest.is_some_and(|latest| latest.is_believed && latest.loss.is_none())
+    }
+
+    /// Returns the outstanding request of an automatic release.
+    pub(super) fn auto_release(&self) -> Option<MessageName> {
+        self.latest?.auto_release.filter(|_| self.is_active())
+    }
+
+    pub(super) fn set_auto_release(&mut self, request: MessageName) {
+        if let Some(latest) = &mut self.latest {
+            latest.auto_release = Some(request);
         }
     }
 
@@ -187,6 +216,9 @@ impl Lease {
         if let Some(latest) = &mut self.latest {
             latest.is_released = true;
         }
+        if let Some(observed) = &mut self.observed {
+            observed.is_own = false;
+        }
     }
 
     pub(super) fn end_belief(&mut self, cx: &mut Context<'_>, reason: BeliefEnd) {
@@ -207,7 +239,7 @@ impl Lease {
         });
         (self.observed, self.negotiated_ttl) = (None, None);
         if let Some(latest) = &mut self.latest {
-            latest.is_believed = true;
+            (latest.is_believed, latest.auto_release) = (true, None);
             cx.note(Note::BeliefStarted { grant: latest.grant, token: latest.token });
             set_deadline_timer(cx, latest.deadline);
         }
@@ -258,7 +290,8 @@ impl Lease {
     ) -> bool {
         let unchanged = self.observed.filter(|observed| observed.version == record.version);
         let since = unchanged.map_or(cx.now, |observed| observed.since);
-        self.observed = Some(ObservedRecord { version: record.version, since });
+        let is_own = record.identity == Some(cx.identity);
+        self.observed = Some(ObservedRecord { version: record.version, since, is_own });
         let ttl = match cx.lease().ownership.takeover_ttl {
             TakeoverTtl::Own => cx.lease().ttl,
             TakeoverTtl::Record => record.ttl,
@@ -267,15 +300,15 @@ impl Lease {
         let is_expired = ttl
             .duration()
             .is_some_and(|ttl| clock.read(since) + ttl <= clock.read(request.sent_at));
-        let is_own =
-            record.identity == Some(cx.identity) && cx.lease().renewal.mode == RenewAs::Owner;
-        record.identity.is_none() || is_expired || is_own
+        let recognizes_itself = is_own && cx.lease().renewal.mode == RenewAs::Owner;
+        record.identity.is_none() || is_expired || recognizes_itself
     }
 
     /// Remembers the version of the record that `request` wrote.
     pub(super) fn observe_write(&mut self, cx: &Context<'_>, request: &Request) {
         if let Some(observed) = &mut self.observed {
-            *observed = ObservedRecord { version: Some(request.name.label()), since: cx.now };
+            let version = Some(request.name.label());
+            *observed = ObservedRecord { version, since: cx.now, is_own: true };
         }
     }
 
@@ -287,15 +320,35 @@ impl Lease {
     ) -> Payload {
         let (identity, ttl) = (cx.identity, cx.lease().ttl);
         let replaces = self.observed.and_then(|observed| observed.version);
-        Payload::WriteRecord(RecordWrite { identity, replaces, renews, ttl })
+        let is_expired = !self.is_unexpired(cx);
+        Payload::WriteRecord(RecordWrite { identity, replaces, renews, is_expired, ttl })
+    }
+
+    /// Returns the first request of a release, or `None` if there is no grant.
+    pub(super) fn release_payload(&self, cx: &Context<'_>) -> Option<Payload> {
+        let (grant, checks) = (self.grant()?, cx.lease().ownership.release_checks);
+        if checks == ReleaseChecks::Cached && self.uses_record() {
+            return Some(read_payload(cx));
+        }
+        Some(Payload::Release { identity: cx.identity, grant, checks })
+    }
+
+    /// Returns the second request of a release with [`ReleaseChecks::Cached`], after the first one
+    /// read `record`. Returns `None` if there is nothing to release.
+    pub(super) fn record_release_payload(&self, record: LockRecord) -> Option<Payload> {
+        let identity = record.identity.filter(|_| self.observed.is_some_and(|last| last.is_own))?;
+        Some(Payload::Release { identity, grant: self.grant()?, checks: ReleaseChecks::Cached })
     }
 }
 
 /// Returns a request to read the lock record, if the client renews with [`RenewAs::Owner`].
 pub(super) fn record_read_payload(cx: &Context<'_>) -> Option<Payload> {
+    (cx.lease().renewal.mode == RenewAs::Owner).then(|| read_payload(cx))
+}
+
+fn read_payload(cx: &Context<'_>) -> Payload {
     let (identity, ttl, wall) = (cx.identity, cx.lease().ttl, cx.now.wall);
-    let read = Payload::Acquire { identity, ttl, watch: false, waits: false, adopts: false, wall };
-    (cx.lease().renewal.mode == RenewAs::Owner).then_some(read)
+    Payload::Acquire { identity, ttl, watch: false, waits: false, adopts: false, wall }
 }
 
 /// Returns the deadline of a lease that was requested at `sent_at` and is confirmed now.

@@ -2,9 +2,11 @@
 //!
 //! A client is a state machine that sees only its messages and its own clocks. It has four parts,
 //! each with private state: the `program`, the `acquisition` of the lock, the `lease` as the client
-//! sees it, and its `renewal`. This module, `steps` and `responses` route events between them.
+//! sees it, and its `renewal`. This module, `steps`, `responses` and `auto_release` route events
+//! between them.
 
 mod acquisition;
+mod auto_release;
 mod context;
 mod lease;
 mod program;
@@ -42,9 +44,18 @@ pub(crate) struct Client {
     renewal: Renewal,
     restart_count: u16,
     disconnect_count: u16,
+    auto_release_count: u16,
 }
 
-clone_in_place!(Client { program, acquisition, lease, renewal, restart_count, disconnect_count });
+clone_in_place!(Client {
+    program,
+    acquisition,
+    lease,
+    renewal,
+    restart_count,
+    disconnect_count,
+    auto_release_count
+});
 
 impl Client {
     /// Resets the client for a new run, keeping its buffers.
@@ -53,7 +64,7 @@ impl Client {
         self.acquisition = Acquisition::default();
         self.lease = Lease::default();
         self.renewal = Renewal::default();
-        (self.restart_count, self.disconnect_count) = (0, 0);
+        (self.restart_count, self.disconnect_count, self.auto_release_count) = (0, 0, 0);
     }
 
     /// Handles one event.
@@ -131,7 +142,7 @@ impl Client {
             slot::RENEW_TIMEOUT => {
                 self.renewal.handle_timeout(cx, self.renewal_payload(cx), &self.program)
             }
-            slot::DEADLINE => self.handle_loss(cx, LossSignal::Deadline),
+            slot::DEADLINE => self.handle_deadline(cx),
             slot::STOP => {
                 if let Some(signal) = self.lease.loss() {
                     self.stop(cx, signal);

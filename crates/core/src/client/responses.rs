@@ -28,6 +28,10 @@ impl Client {
                 self.handle_lock_available(cx)
             }
             Payload::TtlAdjusted { ttl } => self.lease.set_ttl(ttl),
+            _ if self.lease.auto_release().is_some_and(|request| request.response() == name) => {
+                self.handle_auto_release_response(cx, payload)
+            }
+            _ if name.kind == RequestKind::Renew && self.lease.is_renewal_overdue(cx) => {}
             _ => self.route_response(cx, name, payload),
         }
     }
@@ -79,8 +83,16 @@ impl Client {
         cx.cancel_timer(slot::REQUEST_TIMEOUT);
         match response {
             Payload::Record(record)
-                if self.lease.observe(cx, &request, record)
-                    || self.acquisition.adopts_record(cx, record.version) =>
+                if request.name.kind == RequestKind::Release
+                    && let Some(payload) = self.lease.record_release_payload(record) =>
+            {
+                let name = self.program.next_message_name(cx, RequestKind::Release);
+                self.program.send(cx, cx.wiring.service, Request::new(cx, name), payload);
+            }
+            Payload::Record(record)
+                if request.name.kind == RequestKind::Acquire
+                    && (self.lease.observe(cx, &request, record)
+                        || self.acquisition.adopts_record(cx, record.version)) =>
             {
                 let name = self.program.next_message_name(cx, RequestKind::Acquire);
                 let payload = self.lease.record_write_payload(cx, None);

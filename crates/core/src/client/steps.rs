@@ -191,10 +191,7 @@ impl Client {
             },
             (RequestKind::Token, _) => Payload::GetLatestToken,
             (RequestKind::Check, _) => Payload::Check { identity, grant: self.lease.grant()? },
-            (RequestKind::Release, _) => {
-                let checks = cx.lease().ownership.release_checks;
-                Payload::Release { identity, grant: self.lease.grant()?, checks }
-            }
+            (RequestKind::Release, _) => self.lease.release_payload(cx)?,
             _ => return None,
         };
         Some((cx.wiring.service, payload))

@@ -207,7 +207,9 @@ impl CasStore {
         };
         let client = requester.client;
         let holder = previous.holder.map(|holder| Holder { grant, client, ..holder });
-        let row = Row { version: requester.label, holder, ttl: write.ttl, ..previous };
+        // A holder copies the count from memory only while it trusts its lease.
+        let takeovers = if self.row.is_none() && write.is_expired { 0 } else { previous.takeovers };
+        let row = Row { version: requester.label, holder, ttl: write.ttl, takeovers };
         self.store(node, row, note, out);
         requester.respond(Payload::Renewed { grant }, out);
     }

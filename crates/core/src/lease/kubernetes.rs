@@ -1,4 +1,4 @@
-//! A Kubernetes Lease with the `leaderelection` package of client-go 0.36.
+//! A Kubernetes Lease with the `leaderelection` package of client-go 0.37.
 
 use crate::id::FencingToken;
 use crate::lease::cas_store::{CasStore, Rules};
@@ -8,8 +8,8 @@ use crate::lease::{
     CodeLine, CodeValue, ConfigError, Description, Owner, ServiceFault, Vocabulary,
 };
 use crate::protocol::{
-    CountedFrom, ErrorNames, InFlight, LeaseSettings, LossDetection, ReleaseChecks, RenewAs,
-    RenewsUntil, Ttl,
+    AutoRelease, CountedFrom, ErrorNames, InFlight, LeaseSettings, LossDetection, ReleaseChecks,
+    RenewAs, RenewsUntil, Transport, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
@@ -22,11 +22,12 @@ pub(super) const DESCRIPTION: Description = Description {
     description: "The API server stores a Lease object and checks its `resourceVersion` on every \
         update; nothing expires on the server. A candidate reads the Lease every 2 s to 4.4 s. It \
         takes over once it has seen no change for a full lease duration on its own clock. The \
-        leader renews every 2 s and stops if renewals fail for 10 s. After a long pause it still \
-        tries for those 10 s, even if it has been replaced. A release clears the holder's name. \
-        These intervals do not scale with the lease duration, which defaults to 15 s. At 11 s, a \
-        new leader can start before the old one stops. At 10 s or less, the client fails to \
-        start.",
+        leader renews every 2 s and gives up if renewals fail for 10 s. After a long pause it still \
+        tries for those 10 s, even if it has been replaced. The default client behaves like \
+        kube-scheduler 1.34, which sets `ReleaseOnCancel`: it spends up to 5 s more on a release \
+        before it stops, so a new leader can start first. A release clears the holder's name, even \
+        a successor's that the client has not seen yet. These intervals do not scale with the lease \
+        duration, which defaults to 15 s. At 10 s or less, the client fails to start.",
     ttl: Ttl::After(Duration::from_seconds(15)),
     first_token: 0,
     has_independent_nodes: false,
@@ -99,7 +100,7 @@ pub(super) const DESCRIPTION: Description = Description {
     },
 };
 
-/// Returns the control plane's defaults, which do not scale with the lease duration.
+/// Returns kube-scheduler's defaults, which do not scale with the lease duration.
 fn client_defaults(ttl: Ttl) -> LeaseSettings {
     const RETRY_PERIOD: Duration = Duration::from_seconds(2);
     let mut lease = LeaseSettings::plain(ttl);
@@ -107,12 +108,15 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
     lease.retry.interval = RETRY_PERIOD;
     lease.retry.jitter = Duration::from_micros(RETRY_PERIOD.micros() * 6 / 5);
     lease.retry.timeout = Duration::from_seconds(5);
+    // Requests share one HTTP/2 connection.
+    lease.retry.transport = Transport::PersistentTcp;
     lease.deadline.limit = Some(Duration::from_seconds(10));
     lease.deadline.counted_from = CountedFrom::Renewal;
     lease.loss.detection = LossDetection::Deadline;
     // Control plane components exit when they lose leadership.
     lease.loss.in_flight = InFlight::Cancel;
-    lease.ownership.release_checks = ReleaseChecks::Owner;
+    lease.ownership.release_checks = ReleaseChecks::Cached;
+    lease.ownership.auto_release = AutoRelease::OnStop;
     lease.renewal.mode = RenewAs::Owner;
     lease.renewal.until = RenewsUntil::Release;
     lease
@@ -176,8 +180,8 @@ mod tests {
         24.023058s service: GrantEnded { grant: GrantId(1), by: Takeover }
         24.023058s service: Granted { grant: GrantId(2), client: ProcessId(1), token: Some(FencingToken(1)) }
         24.073058s B: BeliefStarted { grant: GrantId(2), token: Some(FencingToken(1)) }
-        55s A: LossDetected { grant: GrantId(1), signal: Deadline }
-        55s A: BeliefEnded { grant: GrantId(1), reason: Lost(Deadline) }
+        55.1s A: LossDetected { grant: GrantId(1), signal: Deadline }
+        55.1s A: BeliefEnded { grant: GrantId(1), reason: Lost(Deadline) }
         ");
     }
 
@@ -223,7 +227,7 @@ mod tests {
         150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: Some(FencingToken(0)) }
         200ms A: BeliefStarted { grant: GrantId(1), token: Some(FencingToken(0)) }
         5.2s A: BeliefEnded { grant: GrantId(1), reason: Released }
-        5.25s service: GrantEnded { grant: GrantId(1), by: Release }
+        5.35s service: GrantEnded { grant: GrantId(1), by: Release }
         5.476095s service: Granted { grant: GrantId(2), client: ProcessId(1), token: Some(FencingToken(1)) }
         5.526095s B: BeliefStarted { grant: GrantId(2), token: Some(FencingToken(1)) }
         ");
@@ -231,7 +235,7 @@ mod tests {
         150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: Some(FencingToken(1)) }
         200ms A: BeliefStarted { grant: GrantId(1), token: Some(FencingToken(1)) }
         5.2s A: BeliefEnded { grant: GrantId(1), reason: Released }
-        5.25s service: GrantEnded { grant: GrantId(1), by: Release }
+        5.35s service: GrantEnded { grant: GrantId(1), by: Release }
         5.476095s service: Granted { grant: GrantId(2), client: ProcessId(1), token: Some(FencingToken(5)) }
         5.526095s B: BeliefStarted { grant: GrantId(2), token: Some(FencingToken(5)) }
         ");

@@ -223,7 +223,7 @@ impl Machine for Record {
             recognizes_holder: rules.hooks.on_reentry(1).is_some(),
             has_events: rules.has_events,
             renewal_modes: &RenewAs::ALL,
-            release_checks: &ReleaseChecks::ALL,
+            release_checks: &[ReleaseChecks::Nothing, ReleaseChecks::Owner, ReleaseChecks::Grant],
             tracks_requests: true,
             ..Features::default()
         }

@@ -186,7 +186,8 @@ lease_settings! {
         on_doubt => on_doubt: OnDoubt = OnDoubt::Ignore, Kind::Keyword(OnDoubt::keywords);
         /// The event that the deadline counts from: sending the `request`; the `first-request` for
         /// the lock, even if a later one was granted; handling the `reply`; or starting the next
-        /// `renewal`, so that a client gets the full time to renew even after a pause
+        /// `renewal`, so that a client gets the full time to renew even after a pause. That deadline
+        /// cancels the renewal, even if its response is waiting
         counted_from => counted_from: CountedFrom = CountedFrom::Reply,
             Kind::Keyword(CountedFrom::keywords);
         /// The clock that measures the deadline, and a candidate's wait before it takes over a lock
@@ -223,9 +224,14 @@ lease_settings! {
         /// the `record`, or its `own`. Applies only to systems in which clients decide expiry
         judges_by => takeover_ttl: TakeoverTtl = TakeoverTtl::Record,
             Kind::Keyword(TakeoverTtl::keywords);
-        /// The condition for a release: `none`, a matching `owner`, or a matching `grant`
+        /// The condition for a release: `none`, a matching `owner`, a matching `grant`, or a matching
+        /// owner in the client's `cached` copy of the lock record, which may be out of date
         release_checks => release_checks: ReleaseChecks = ReleaseChecks::Owner,
             Kind::Keyword(ReleaseChecks::keywords);
+        /// Whether the client releases the lock by itself: `off`, or `on-stop`, which means at a clean
+        /// shutdown and at its deadline. It keeps working until that release ends or times out
+        auto_release => auto_release: AutoRelease = AutoRelease::Off,
+            Kind::Keyword(AutoRelease::keywords);
         /// The handling of a lock request that timed out and may have been granted: `ignore` it,
         /// `release` the lock, or retry and `adopt` the lock
         unknown_acquire => unknown_acquire: UnknownAcquire = UnknownAcquire::Ignore,
@@ -387,6 +393,17 @@ keyword_enums! {
         Owner = "owner",
         /// The grant must match.
         Grant = "grant",
+        /// The last lock record that the client saw must name it. The client then reads the record
+        /// again and releases whichever holder it finds.
+        Cached = "cached",
+    }
+
+    /// The occasions on which a client releases the lock without a release step.
+    pub enum AutoRelease {
+        /// Only a release step releases the lock.
+        Off = "off",
+        /// A clean shutdown, and the client's deadline. The client reports the loss afterward.
+        OnStop = "on-stop",
     }
 }
 
@@ -413,7 +430,7 @@ impl ReleaseChecks {
     pub(crate) const fn allow(self, owner_matches: bool, grant_matches: bool) -> bool {
         match self {
             Self::Nothing => true,
-            Self::Owner => owner_matches,
+            Self::Owner | Self::Cached => owner_matches,
             Self::Grant => grant_matches,
         }
     }

@@ -9,9 +9,9 @@ mod payload;
 mod raft;
 
 pub use lease_settings::{
-    AfterRestart, ClockKind, CountedFrom, Deadline, InFlight, LeaseOverrides, LeaseSettings, Loss,
-    LossDetection, OnDeniedRenewal, OnDoubt, OnLoss, Ownership, ReleaseChecks, RenewAs, Renewal,
-    RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl, UnknownAcquire,
+    AfterRestart, AutoRelease, ClockKind, CountedFrom, Deadline, InFlight, LeaseOverrides,
+    LeaseSettings, Loss, LossDetection, OnDeniedRenewal, OnDoubt, OnLoss, Ownership, ReleaseChecks,
+    RenewAs, Renewal, RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl, UnknownAcquire,
 };
 pub use note::{BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note};
 pub use payload::{

@@ -162,6 +162,11 @@ pub enum Note {
     WriteSkipped,
     /// A resource restarted and lost its fence.
     FenceForgotten,
+    /// A client's deadline passed, and it tries to release the lock before it reports the loss.
+    AutoReleaseStarted {
+        /// The grant concerned.
+        grant: GrantId,
+    },
 }
 
 /// A resource's decision about one read or write.

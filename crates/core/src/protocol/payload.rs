@@ -227,6 +227,8 @@ pub struct RecordWrite {
     pub(crate) replaces: Option<Label>,
     /// The grant being renewed, or `None` to acquire the lock.
     pub(crate) renews: Option<GrantId>,
+    /// Whether the lease has expired by the writer's own clock.
+    pub(crate) is_expired: bool,
     /// The TTL to store.
     pub(crate) ttl: Ttl,
 }

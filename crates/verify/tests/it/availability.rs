@@ -199,7 +199,7 @@ fn each_failover_time_is_reached_but_never_exceeded() {
 
 #[test]
 fn the_kubernetes_failover_bound_covers_the_measured_times() {
-    // A real API server took 15.9 s to 20.5 s. The bound is the lease plus two intervals of 4.4 s.
+    // A real API server took 15.7 s to 21.0 s. The bound is the lease plus two intervals of 4.4 s.
     let file = lock(&json!({ "system": "kubernetes" }), &json!({}));
     assert_eq!(millis(&file, Metric::Failover) / 100, 238);
 }
@@ -216,6 +216,26 @@ fn the_openshift_tolerance_depends_on_the_deadline_and_the_request_timeout() {
         let found =
             millis(&lock(&json!({ "system": "kubernetes" }), &lease), Metric::OutageTolerance);
         assert!(found.abs_diff(expected) < 5, "{found} with {lease}");
+    }
+}
+
+#[test]
+fn the_client_go_preset_has_the_documented_figures() {
+    let tenths =
+        |preset, metric| millis(&lock(&json!({ "preset": preset }), &json!({})), metric) / 100;
+    let openshift = json!({ "name": "client-go", "LeaseDuration": 137, "RenewDeadline": 107, "RetryPeriod": 26 });
+    assert_eq!(tenths(openshift, Metric::OutageTolerance), 803);
+    assert_eq!(tenths(json!("client-go"), Metric::OutageTolerance), 49);
+    assert_eq!(tenths(json!("client-go"), Metric::PauseTolerance), 99);
+}
+
+#[test]
+fn release_on_cancel_shortens_the_failover_after_a_shutdown() {
+    for (releases, expected) in [(false, 238), (true, 44)] {
+        let service = json!({ "preset": { "name": "client-go", "ReleaseOnCancel": releases } });
+        let clients = json!([{ "name": "A", "steps": [{ "acquire": {} }] }]);
+        let file = json!({ "leaseline": 1, "service": service, "clients": clients });
+        assert_eq!(millis(&file, Metric::CleanFailover) / 100, expected);
     }
 }
 

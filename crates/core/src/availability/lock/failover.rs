@@ -5,7 +5,7 @@ use crate::availability::search::{GRAIN, Result, Runner, peak, upper_bound};
 use crate::availability::watch::Watch;
 use crate::availability::{Figure, Metric, Value};
 use crate::client::Else;
-use crate::protocol::{GrantEnd, RenewsUntil};
+use crate::protocol::{AutoRelease, GrantEnd, RenewsUntil};
 use crate::scenario::{Action, Cut, Fault, Scenario};
 use crate::time::{Duration, Instant};
 use crate::trace::describe;
@@ -35,7 +35,9 @@ impl Handover {
 
 impl Pair<'_> {
     pub(super) fn failover(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
-        let releases = metric == Metric::CleanFailover && self.holder.usage.releases;
+        let releases = metric == Metric::CleanFailover
+            && (self.holder.usage.releases
+                || self.lease.ownership.auto_release == AutoRelease::OnStop);
         // A lease has the most time left just after it was renewed or granted.
         let renewed = self.baseline.round_times(1).first().map(|at| at.since(self.acquired_at));
         let mut worst = self.slowest_handover(GRAIN, releases, runner)?;

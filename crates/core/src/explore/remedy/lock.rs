@@ -2,7 +2,7 @@
 
 use crate::explore::remedy::editor::{Editor, any_step, holders, uses_lock};
 use crate::protocol::{
-    AfterRestart, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection,
+    AfterRestart, AutoRelease, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection,
     OnDeniedRenewal, OnLoss, ReleaseChecks, RenewAs, Ttl,
 };
 use crate::scenario::{Action, CheckMethod, CheckStep, Service, Step, lease_settings};
@@ -112,6 +112,9 @@ pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
         client.lease.counted_from = Some(CountedFrom::Request);
         let settings = lease_settings(editor.original, &old);
         cancel_work(&mut client.lease, &settings, LossDetection::Deadline);
+        if settings.ownership.auto_release == AutoRelease::OnStop {
+            client.lease.auto_release = Some(AutoRelease::Off);
+        }
         if settings.deadline.grace_period != Some(Duration::ZERO) {
             client.lease.overtime = Some(Some(Duration::ZERO));
         }
@@ -149,6 +152,20 @@ fn cancel_work(lease: &mut LeaseOverrides, old: &LeaseSettings, detection: LossD
     if old.loss.action == OnLoss::Ignore {
         lease.on_loss = Some(OnLoss::Stop);
     }
+}
+
+pub(super) fn stop_without_release(editor: &mut Editor<'_>) -> Option<String> {
+    // Without a fault, the release takes no time worth saving.
+    editor.original.faults.first()?;
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        if lease_settings(editor.original, &client.lease).ownership.auto_release != AutoRelease::Off
+        {
+            client.lease.auto_release = Some(AutoRelease::Off);
+            changed = true;
+        }
+    }
+    changed.then(|| "Stop at the deadline, without trying to release the lease first".to_owned())
 }
 
 pub(super) fn release_only_if_held(editor: &mut Editor<'_>) -> Option<String> {

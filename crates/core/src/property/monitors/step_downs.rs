@@ -82,10 +82,14 @@ impl StepDowns {
             Note::Renewed { grant } | Note::GrantRevived { grant } | Note::TtlReset { grant } => {
                 let Some(client) = self.client_of(grant, grants) else { return };
                 let holder = &mut self.holders[client.index()];
+                // A retransmitted renewal can succeed long after the lease was free for the taking.
+                let was_kept =
+                    record.at <= holder.expires_at || matches!(note, Note::TtlReset { .. });
                 holder.extend(record.at, expiry);
                 let state = holder.state;
                 match state {
                     State::Lapsed(_) => holder.state = State::Holding,
+                    State::GaveUp(_) if !was_kept => holder.state = State::NotHolding,
                     State::GaveUp(finding) if self.is_reachable(client, record.at) => {
                         findings.push(finding);
                         self.holders[client.index()].state = State::NotHolding;
@@ -103,6 +107,9 @@ impl StepDowns {
                     self.on_grant_ended(record, client, by);
                 }
             }
+            // The client stepped down earlier, when its automatic release started.
+            Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. }
+                if matches!(self.holders[client.index()].state, State::GaveUp(_)) => {}
             // The `Exited` note that follows has the cause.
             Note::BeliefEnded { reason: BeliefEnd::Exited, .. }
             | Note::Exited { reason: ExitCause::Loss } => {}
@@ -111,7 +118,7 @@ impl StepDowns {
             {
                 findings.extend(self.on_step_down(record));
             }
-            Note::Exited { reason: ExitCause::CheckFailed } => {
+            Note::Exited { reason: ExitCause::CheckFailed } | Note::AutoReleaseStarted { .. } => {
                 findings.extend(self.on_step_down(record));
             }
             Note::BeliefEnded { .. } | Note::Exited { .. } => {

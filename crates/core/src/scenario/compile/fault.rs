@@ -4,7 +4,7 @@ use crate::client::{OpKind, Settings};
 use crate::id::ProcessId;
 use crate::kernel::{FaultKind, FaultSetup, MessageFault};
 use crate::lease::{FaultEffect, ServiceFault};
-use crate::protocol::{MessageName, RequestKind};
+use crate::protocol::{AutoRelease, MessageName, RequestKind};
 use crate::scenario::compile::Compiler;
 use crate::scenario::names::SERVICE;
 use crate::scenario::{Cut, Fault};
@@ -119,6 +119,9 @@ impl<'a> Compiler<'a> {
         };
         let is_never_sent = match name.kind {
             RequestKind::Renew => client.lease.renew_every.is_none(),
+            RequestKind::Release if client.lease.ownership.auto_release != AutoRelease::Off => {
+                false
+            }
             _ => !client.program.iter().any(|op| op.n == name.n && sends(&op.kind)),
         };
         if is_never_sent {

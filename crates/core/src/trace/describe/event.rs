@@ -4,7 +4,7 @@ use crate::id::{FencingToken, GrantId, StepId};
 use crate::kernel::Thread;
 use crate::protocol::{
     BeliefEnd, Decision, DenialReason, ErrorNames, GrantEnd, LockRecord, MessageName, Note,
-    Outcome, Payload, Reason, RequestKind, Ttl,
+    Outcome, Payload, Reason, ReleaseChecks, RequestKind, Ttl,
 };
 use crate::time::Instant;
 use crate::trace::describe::{
@@ -175,6 +175,12 @@ impl EventFormatter<'_> {
         let to = process(self.run_info, message.to);
         let again = if message.name.attempt > 1 { " again" } else { "" };
         match &message.payload {
+            Payload::Acquire { .. } if message.name.kind == RequestKind::Release => {
+                format!("{subject} reads the lock record in order to release it")
+            }
+            Payload::Release { checks: ReleaseChecks::Cached, .. } => {
+                format!("{subject} releases the lease")
+            }
             Payload::Acquire { .. } => format!("{subject} asks for the lease{again}"),
             Payload::Renew { .. } => format!("{subject} asks to renew its lease{again}"),
             Payload::KeepWaiting { .. } => format!("{subject} asks to stay in the queue{again}"),
@@ -259,6 +265,9 @@ impl EventFormatter<'_> {
                 )
             }
             Note::InDoubt { .. } => format!("{subject} is no longer sure that it holds the lease"),
+            Note::AutoReleaseStarted { .. } => {
+                format!("{subject} gives up renewing, but keeps working until its release ends")
+            }
             Note::LossDetected { signal, .. } => {
                 format!("{subject} learns that its lease is gone: {}", loss_signal(*signal))
             }

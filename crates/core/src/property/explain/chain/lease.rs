@@ -109,6 +109,15 @@ impl Chain<'_> {
     pub(super) fn add_grant_end(&mut self, priority: Priority, grant: &Grant, suffix: &str) {
         let (Some((at, cause)), Some(record)) = (grant.ended, grant.end_record) else { return };
         let (facts, name) = (self.facts, self.facts.name(grant.client));
+        let mut notes = facts.history.clients[grant.client.index()].notes.iter();
+        let release =
+            notes.find(|entry| entry.note == Note::AutoReleaseStarted { grant: grant.id });
+        if let Some(entry) = release.filter(|entry| entry.record < record) {
+            let clause = format!(
+                "{name} gave up renewing, but kept working while it tried to release the lease"
+            );
+            self.add(Helpful, entry.record, clause);
+        }
         let next = facts.history.grants.get(grant.id.index() + 1).filter(|next| next.at == at);
         let successor = next.map_or("another client", |next| facts.name(next.client));
         let clause = match (cause, grant.foreign_release(facts.trace)) {
@@ -119,6 +128,7 @@ impl Chain<'_> {
                 let service = describe::service(facts.run_info);
                 let reason = match checks {
                     ReleaseChecks::Nothing => &format!("{service} did not check the owner"),
+                    ReleaseChecks::Cached => "its copy of the lock record was out of date",
                     _ => "both have the same identity",
                 };
                 format!(

@@ -3,8 +3,8 @@
 use crate::client::{OpKind, Settings};
 use crate::lease::Features;
 use crate::protocol::{
-    AfterRestart, CountedFrom, LeaseOverrides, LeaseSettings, LossDetection, OnDoubt, OnLoss,
-    ReleaseChecks, RenewAs,
+    AfterRestart, AutoRelease, CountedFrom, LeaseOverrides, LeaseSettings, LossDetection, OnDoubt,
+    OnLoss, ReleaseChecks, RenewAs,
 };
 use crate::scenario::Client;
 use crate::scenario::compile::Compiler;
@@ -104,6 +104,12 @@ impl LeaseUsage<'_> {
         self.ttl_sets_deadline() || deadline.limit.is_some() || counts_from_renewal
     }
 
+    fn stops_at_deadline(&self) -> bool {
+        self.lease.loss.detection >= LossDetection::Deadline
+            && self.has_deadline()
+            && !self.gives_up_before_deadline()
+    }
+
     fn is_supported(&self, key: &str) -> bool {
         let Self { lease, features, .. } = self;
         match key {
@@ -148,7 +154,10 @@ impl LeaseUsage<'_> {
             "on_denied_renewal" if rereads_record => {
                 "the client reads the lock record again after a denial, until its deadline"
             }
-            "release_checks" if !self.has_step(|op| matches!(op, OpKind::Release)) => {
+            "release_checks"
+                if !self.has_step(|op| matches!(op, OpKind::Release))
+                    && self.lease.ownership.auto_release == AutoRelease::Off =>
+            {
                 "the client never releases the lock"
             }
             "on_doubt"
@@ -216,6 +225,9 @@ impl LeaseUsage<'_> {
         Some(match key {
             "learns_of_loss" | "on_loss" if is_never_told => {
                 "only a renewal would reveal a loss; set renew_every"
+            }
+            "auto_release" if !self.stops_at_deadline() => {
+                "affects only the failover after a shutdown, because no deadline stops the client"
             }
             "renews_for" if retries_too_late => "the deadline passes before a renewal is retried",
             "in_flight" if learns_between_steps => {

@@ -1,0 +1,50 @@
+//! The release that a client attempts when its deadline passes, before it reports the loss.
+//!
+//! The program keeps working in the meantime, so a slow release lets it overlap with a successor.
+
+use crate::client::context::{Context, slot};
+use crate::client::{Client, OpKind};
+use crate::kernel::Thread;
+use crate::protocol::{AutoRelease, LossSignal, MessageName, Note, Payload, RequestKind};
+
+impl Client {
+    /// Handles the deadline timer, which also serves as the timeout of the release.
+    pub(super) fn handle_deadline(&mut self, cx: &mut Context<'_>) {
+        let releases = cx.lease().ownership.auto_release == AutoRelease::OnStop
+            && self.lease.is_active()
+            && self.lease.auto_release().is_none();
+        let (true, Some(grant), Some(payload)) =
+            (releases, self.lease.grant(), self.lease.release_payload(cx))
+        else {
+            return self.handle_loss(cx, LossSignal::Deadline);
+        };
+        cx.note(Note::AutoReleaseStarted { grant });
+        self.renewal.clear();
+        self.auto_release_count = self.auto_release_count.saturating_add(1);
+        // The numbers continue after those of the program's release steps.
+        let steps = cx.settings.program.iter().filter(|op| op.kind == OpKind::Release);
+        let n = steps.map(|op| op.n).max().unwrap_or(0).saturating_add(self.auto_release_count);
+        self.send_auto_release(
+            cx,
+            MessageName::new(cx.wiring.me, RequestKind::Release, n),
+            payload,
+        );
+    }
+
+    pub(super) fn handle_auto_release_response(&mut self, cx: &mut Context<'_>, response: Payload) {
+        if let Payload::Record(record) = response
+            && let Some(payload) = self.lease.record_release_payload(record)
+            && let Some(read) = self.lease.auto_release()
+        {
+            return self.send_auto_release(cx, MessageName { attempt: 2, ..read }, payload);
+        }
+        cx.cancel_timer(slot::DEADLINE);
+        self.handle_loss(cx, LossSignal::Deadline);
+    }
+
+    fn send_auto_release(&mut self, cx: &mut Context<'_>, name: MessageName, payload: Payload) {
+        self.lease.set_auto_release(name);
+        cx.send(cx.wiring.service, Thread::Any, name, payload);
+        cx.set_timeout(slot::DEADLINE, Thread::Any, cx.lease().retry.timeout);
+    }
+}
