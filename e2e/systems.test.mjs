@@ -45,9 +45,11 @@ test("the card describes the token and marks untested code", async (t) => {
   await press(page, "about-system");
   const card = page.getByTestId("system");
   await card.getByText("leaseTransitions of the Lease").waitFor();
+  await card.getByRole("heading", { name: /^Checked against kube-apiserver \d/ }).waitFor();
+  await page.getByTestId("service").selectOption("raft-term");
   await card.getByText(/^Not run/).first().waitFor();
   await card.getByRole("tab", { name: "Python" }).click();
-  await card.getByText("Not written in Python yet. In Go:").waitFor();
+  await card.getByText("Not written in Python yet. In Go:").first().waitFor();
   await page.getByTestId("service").selectOption("redis");
   await card.getByRole("heading", { name: /^Checked against Redis \d/ }).waitFor();
   assert.equal(await card.getByText("leaseTransitions").count(), 0);

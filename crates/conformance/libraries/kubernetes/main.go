@@ -1,0 +1,124 @@
+// The driver for the leader election of client-go.
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"os"
+	"strconv"
+	"time"
+
+	"github.com/go-logr/logr"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/leaderelection"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
+	"k8s.io/klog/v2"
+
+	"leaseline/libraries/common"
+)
+
+const namespace = "default"
+
+var name, identity = common.Settings["lock"], common.Settings["identity"]
+
+type client struct {
+	config  *rest.Config
+	leases  coordination.LeaseInterface
+	elector *leaderelection.LeaderElector
+	cancel  context.CancelFunc
+	stopped chan struct{}
+	token   int64
+}
+
+// Acquire runs an elector. The library has no default durations, so these are the control plane's.
+func (c *client) Acquire(bool) string {
+	renewDeadline := common.Duration("RenewDeadline", 10*time.Second)
+	lock := common.Must(resourcelock.NewFromKubeconfig(resourcelock.LeasesResourceLock, namespace, name,
+		resourcelock.ResourceLockConfig{Identity: identity}, c.config, renewDeadline))
+	ctx, cancel := context.WithCancel(context.Background())
+	tokens, stopped := make(chan int64), make(chan struct{})
+	c.cancel, c.stopped = cancel, stopped
+	c.elector = common.Must(leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
+		Lock:            lock,
+		LeaseDuration:   common.Duration("LeaseDuration", 15*time.Second),
+		RenewDeadline:   renewDeadline,
+		RetryPeriod:     common.Duration("RetryPeriod", 2*time.Second),
+		ReleaseOnCancel: common.Settings["ReleaseOnCancel"] == "true",
+		Callbacks: leaderelection.LeaderCallbacks{
+			OnStartedLeading: func(ctx context.Context) { tokens <- common.Must(readToken(ctx, c.leases)) },
+			OnStoppedLeading: func() {
+				if ctx.Err() == nil {
+					fmt.Println("event lost # OnStoppedLeading")
+					os.Exit(0)
+				}
+				close(stopped)
+			},
+		},
+	}))
+	go c.elector.Run(ctx)
+	c.token = <-tokens
+	return fmt.Sprint("granted ", c.token)
+}
+
+func readToken(ctx context.Context, leases coordination.LeaseInterface) (int64, error) {
+	// snippet: Get the token
+	// Run this once in OnStartedLeading, before any work. The elector can
+	// silently retake the Lease, so a later read could give old work a new token.
+	lease, err := leases.Get(ctx, name, metav1.GetOptions{})
+	if err != nil {
+		return 0, err
+	}
+	// The token is yours only if the same read names you as the holder.
+	if holder := lease.Spec.HolderIdentity; holder == nil || *holder != identity {
+		return 0, errors.New("no longer the leader")
+	}
+	token := int64(*lease.Spec.LeaseTransitions)
+	// end
+	if common.Settings["token_field"] == "resource-version" {
+		return strconv.ParseInt(lease.ResourceVersion, 10, 64)
+	}
+	return token, nil
+}
+
+func (c *client) IsHeld() bool { return c.elector.IsLeader() }
+
+func (c *client) Token() int64 { return c.token }
+
+func (c *client) WriteGuarded(string) string {
+	panic("the API server cannot make a write depend on a Lease")
+}
+
+// Release cancels the elector's context, as a program does on SIGTERM.
+func (c *client) Release() {
+	c.cancel()
+	<-c.stopped
+}
+
+func (c *client) Inject(fault string) {
+	switch ctx := context.Background(); fault {
+	case "admin-release":
+		patch := []byte(`{"spec": {"holderIdentity": ""}}`)
+		common.Must(c.leases.Patch(ctx, name, types.MergePatchType, patch, metav1.PatchOptions{}))
+	case "delete-record":
+		common.Must(0, c.leases.Delete(ctx, name, metav1.DeleteOptions{}))
+	default:
+		log.Fatalf("unknown fault %s", fault)
+	}
+}
+
+func main() {
+	klog.SetLogger(logr.Discard())
+	config := &rest.Config{
+		Host:            "https://" + common.Settings["address"],
+		BearerTokenFile: common.Settings["token_file"],
+		// The server's certificate is self-signed and does not name the relay's address.
+		TLSClientConfig: rest.TLSClientConfig{Insecure: true},
+	}
+	leases := coordination.NewForConfigOrDie(config).Leases(namespace)
+	common.Serve(&client{config: config, leases: leases})
+}
