@@ -134,6 +134,7 @@ impl Suspects<'_> {
             }
         }
         self.add_worker_renewal(client);
+        self.add_work_limit(client);
         if loss.detection == LossDetection::Never {
             let default_detection = self.scenario.service.default_client(lease.ttl).loss.detection;
             let safer_value = default_detection.max(LossDetection::Reply);
@@ -176,6 +177,17 @@ impl Suspects<'_> {
                 OnDoubt::Loss,
                 "kept working while in doubt",
             );
+        }
+    }
+
+    /// Adds the work limit, if the client exceeded it.
+    fn add_work_limit(&mut self, client: ProcessId) {
+        let mut notes = self.run.report.history.clients[client.index()].notes.iter();
+        if let Some(limit) = self.run.plan.clients[client.index()].lease.renewal.work_limit
+            && notes.any(|entry| matches!(entry.note, Note::WorkLimitExceeded { .. }))
+        {
+            let predicate = format!("did not poll for {}", duration(limit));
+            self.add_lease_setting(client, "work_limit", None::<Duration>, &predicate);
         }
     }
 

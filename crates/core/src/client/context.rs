@@ -21,6 +21,7 @@ pub(super) mod slot {
     /// The end of the delay between detecting a loss and stopping.
     pub(crate) const STOP: u8 = 6;
     pub(crate) const DOUBT: u8 = 7;
+    pub(crate) const WORK_LIMIT: u8 = 8;
 }
 
 /// The addresses that a client needs.

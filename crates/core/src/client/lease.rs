@@ -63,6 +63,11 @@ impl Lease {
         self.latest.map(|latest| latest.grant)
     }
 
+    /// Returns the grant that the client believes it holds.
+    pub(super) fn believed_grant(&self) -> Option<GrantId> {
+        self.latest.filter(|latest| latest.is_believed).map(|latest| latest.grant)
+    }
+
     /// Returns the grant and token that the program's reads and writes carry.
     pub(super) fn credentials(&self) -> (Option<GrantId>, Option<FencingToken>) {
         let (grant, token) = self.latest.map(|latest| latest.credentials).unzip();

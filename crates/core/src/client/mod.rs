@@ -2,13 +2,14 @@
 //!
 //! A client is a state machine that sees only its messages and its own clocks. It has four parts,
 //! each with private state: the `program`, the `acquisition` of the lock, the `lease` as the client
-//! sees it, and its `renewal`. This module, `steps`, `responses` and `auto_release` route events
-//! between them.
+//! sees it, and its `renewal`. This module, `steps`, `responses`, `auto_release` and `polling`
+//! route events between them.
 
 mod acquisition;
 mod auto_release;
 mod context;
 mod lease;
+mod polling;
 mod program;
 mod renewal;
 mod request;
@@ -32,6 +33,7 @@ use crate::time::Duration;
 use acquisition::Acquisition;
 use context::{Context, slot};
 use lease::Lease;
+use polling::Polling;
 use program::{Phase, Program};
 use renewal::Renewal;
 
@@ -42,8 +44,10 @@ pub(crate) struct Client {
     acquisition: Acquisition,
     lease: Lease,
     renewal: Renewal,
+    polling: Polling,
     restart_count: u16,
-    disconnect_count: u16,
+    /// The number of messages that neither a step nor a renewal has sent.
+    event_count: u16,
     auto_release_count: u16,
 }
 
@@ -52,8 +56,9 @@ clone_in_place!(Client {
     acquisition,
     lease,
     renewal,
+    polling,
     restart_count,
-    disconnect_count,
+    event_count,
     auto_release_count
 });
 
@@ -64,7 +69,8 @@ impl Client {
         self.acquisition = Acquisition::default();
         self.lease = Lease::default();
         self.renewal = Renewal::default();
-        (self.restart_count, self.disconnect_count, self.auto_release_count) = (0, 0, 0);
+        self.polling = Polling::default();
+        (self.restart_count, self.event_count, self.auto_release_count) = (0, 0, 0);
     }
 
     /// Handles one event.
@@ -92,8 +98,8 @@ impl Client {
         }
         if settings.reports_disconnect && was_alive && !self.program.is_alive() {
             // The operating system closes the connections of a dead process.
-            self.disconnect_count = self.disconnect_count.saturating_add(1);
-            let name = MessageName::new(wiring.me, RequestKind::Event, self.disconnect_count);
+            self.event_count = self.event_count.saturating_add(1);
+            let name = MessageName::new(wiring.me, RequestKind::Event, self.event_count);
             cx.send(wiring.service, Thread::Any, name, Payload::Disconnected);
         }
     }
@@ -143,6 +149,7 @@ impl Client {
                 self.renewal.handle_timeout(cx, self.renewal_payload(cx), &self.program)
             }
             slot::DEADLINE => self.handle_deadline(cx),
+            slot::WORK_LIMIT => self.exceed_work_limit(cx),
             slot::STOP => {
                 if let Some(signal) = self.lease.loss() {
                     self.stop(cx, signal);
@@ -252,6 +259,7 @@ impl Client {
         self.lease.end_belief(cx, BeliefEnd::Crashed);
         self.acquisition.take_unanswered();
         self.program.crash();
+        self.polling = Polling::default();
         self.renewal.clear();
     }
 

@@ -5,8 +5,8 @@ use crate::client::lease::record_read_payload;
 use crate::client::request::Request;
 use crate::client::{Client, OpKind, WriteElse};
 use crate::protocol::{
-    DenialReason, ExitCause, LossSignal, MessageName, Note, Outcome, Payload, Reason, RenewsUntil,
-    RequestKind,
+    DenialReason, ExitCause, LossSignal, MessageName, Note, OnRejection, Outcome, Payload, Reason,
+    RenewsUntil, RequestKind,
 };
 
 impl Client {
@@ -129,7 +129,9 @@ impl Client {
             }
             Payload::ReadResponse { rejection: reason, .. }
             | Payload::WriteResponse { reason, .. } => {
-                if reason.is_some_and(Reason::implies_loss) {
+                if reason.is_some_and(Reason::implies_loss)
+                    && cx.lease().loss.on_rejection == OnRejection::Loss
+                {
                     self.handle_reported_loss(cx, LossSignal::WriteRejected);
                 }
                 self.finish_step(cx, reason.is_none());

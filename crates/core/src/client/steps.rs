@@ -14,7 +14,7 @@ use crate::time::Instant;
 impl Client {
     /// Starts the next step. Without pauses, the step would have started at `scheduled_at`.
     pub(super) fn step(&mut self, cx: &mut Context<'_>, scheduled_at: Instant) {
-        if !self.program.prepare_step(cx) {
+        if !self.program.prepare_step(cx) || !self.poll(cx) {
             return;
         }
         if self.renewal.is_due(cx) {

@@ -184,8 +184,10 @@ mod tests {
     /// B's first request gets two responses: first "queued", then "granted".
     #[test]
     fn responses_to_one_request_form_one_family() {
-        let entry = crate::scenario::gallery_entry("old-commit").unwrap();
-        let scenario = Document::parse(entry.json).unwrap().scenario;
+        let json = r#"{ "leaseline": 1, "service": { "system": "etcd" }, "clients": [
+            { "name": "A", "steps": [{ "acquire": {} }, { "work": "20s" }, { "release": {} }] },
+            { "name": "B", "starts": "2s", "steps": [{ "acquire": {} }, { "work": "1s" }] } ] }"#;
+        let scenario = Document::parse(json).unwrap().scenario;
         let mut harness = Harness::new(scenario.clone()).unwrap();
         let bounds = Options::default().bounds(&scenario).unwrap();
         let dropped_responses = |harness: &mut Harness, from| {

@@ -6,7 +6,7 @@ use crate::kernel::{PauseSetup, ProcessSetup, Thread};
 use crate::time::{Duration, Instant, LocalTime};
 
 /// The number of timers per process.
-pub(crate) const TIMER_SLOTS: usize = 8;
+pub(crate) const TIMER_SLOTS: usize = 9;
 
 const MILLION: i64 = 1_000_000;
 

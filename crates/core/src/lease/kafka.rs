@@ -1,10 +1,13 @@
 //! Kafka's producer epoch: the newest producer with a `transactional.id` fences all earlier ones.
 //!
-//! There is no lease and no waiting. The model matches Kafka 3.9.
+//! There is no lease and no waiting. The model matches Kafka 4.4. On 3.9, a commit does not raise
+//! the epoch.
 
 use crate::id::{FencingToken, GrantId};
-use crate::kernel::{Effect, Wake};
+use crate::kernel::{Effect, Readings, Wake};
+use crate::lease::node::ID_EXPIRY_KEY;
 use crate::lease::promises::{ComparedValue, Promises, TokenReset, Tokens};
+use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::{
     CodeLine, CodeValue, Description, Effects, FaultEffect, Features, Machine, Node, Owner,
     Requester, ServiceFault, Settings, Vocabulary,
@@ -13,12 +16,16 @@ use crate::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, ReleaseChecks, RequestKind,
     Ttl,
 };
+use crate::setting::{Kind, Setting, Value};
+use crate::time::{Duration, LocalTime};
 
 /// The highest epoch of a producer id: `i16::MAX - 1`.
 const MAX_EPOCH: u64 = 32_766;
 /// A scenario that starts within this many epochs of the maximum cannot assume that the epoch
 /// never wraps around.
 const WRAP_MARGIN: u64 = 1000;
+/// The default of `transactional.id.expiration.ms`.
+const ID_EXPIRY: Duration = Duration::from_seconds(7 * 24 * 3600);
 
 const EXPIRE_ID: ServiceFault = ServiceFault {
     keyword: "expire-id",
@@ -38,16 +45,19 @@ pub(super) const DESCRIPTION: Description = Description {
     title: "Kafka cluster",
     server: Some("Kafka"),
     description: "Clients are producers that share a `transactional.id`. Calling \
-        `initTransactions` returns the next epoch immediately; there is no waiting and no expiry. \
+        `initTransactions` returns the next epoch immediately; there is no lease and no waiting. \
         Kafka rejects writes to its own log that carry an older epoch, which is how a producer \
-        learns that it has been replaced. No other resource is protected. An epoch has 16 bits: \
-        after 32766, Kafka assigns a new producer id and resets the epoch to 0.",
+        learns that it has been replaced. No other resource is protected. Each write to Kafka is \
+        a whole transaction, and its commit raises the epoch too (on 4.4, but not on 3.9). Kafka \
+        assigns a new producer id and resets the epoch to 0 after epoch 32766, and after the id \
+        has been idle for 7 days.",
     ttl: Ttl::Never,
     first_token: 0,
     has_independent_nodes: false,
     supports_lock_key: true,
     promises: |settings| {
-        let tokens = if settings.first_token.0 > MAX_EPOCH - WRAP_MARGIN {
+        let expires_early = settings.duration(ID_EXPIRY_KEY).is_some_and(|idle| idle < ID_EXPIRY);
+        let tokens = if expires_early || settings.first_token.0 > MAX_EPOCH - WRAP_MARGIN {
             Tokens::Repeating
         } else {
             Tokens::Counter
@@ -67,8 +77,16 @@ pub(super) const DESCRIPTION: Description = Description {
         lease
     },
     validate: |_| None,
-    settings: &[],
-    faults: &[EXPIRE_ID],
+    settings: &[(
+        Setting {
+            key: ID_EXPIRY_KEY,
+            kind: Kind::POSITIVE,
+            description: "The idle time after which the coordinator forgets the \
+                `transactional.id` (`transactional.id.expiration.ms`)",
+        },
+        Value::Duration(ID_EXPIRY),
+    )],
+    faults: &[ADMIN_RELEASE, EXPIRE_ID],
     nodes: (1, 1),
     acquire_code: &[
         CodeLine("fn init_producer_id(transactional_id) {", None),
@@ -93,6 +111,8 @@ struct Coordinator {
     newest_grant: Option<(GrantId, bool)>,
     epoch: Option<FencingToken>,
     next_epoch: FencingToken,
+    /// The time of the last initialization or commit, on the monotonic clock.
+    last_activity: Option<LocalTime>,
 }
 
 impl Machine for Coordinator {
@@ -105,11 +125,16 @@ impl Machine for Coordinator {
     }
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
-        if let Wake::Fault { fault } = wake
-            && node.settings.fault_keyword(fault) == EXPIRE_ID.keyword
-        {
+        let fault = match wake {
+            Wake::Fault { fault } => node.settings.fault_keyword(fault),
+            _ => "",
+        };
+        if fault == EXPIRE_ID.keyword || self.is_expired(node) {
             self.end_grant(GrantEnd::RecordDeleted, out);
             *self = Self::default();
+        } else if fault == ADMIN_RELEASE.keyword {
+            self.end_grant(GrantEnd::AdminRelease, out);
+            self.advance_epoch(node.now);
         }
         let Wake::Message { from, thread, label, payload } = wake else { return };
         let requester = Requester { client: from, thread, label };
@@ -141,19 +166,34 @@ impl Machine for Coordinator {
         }
     }
 
-    fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
-        self.newest_grant == Some((grant, true))
+    fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool {
+        self.newest_grant == Some((grant, true)) && !self.is_expired(node)
+    }
+
+    fn store_changed(&mut self, now: Readings) {
+        self.advance_epoch(now);
     }
 }
 
 impl Coordinator {
+    /// Returns whether the id has been idle for too long. A timer would make every run last a week.
+    fn is_expired(&self, node: &Node<'_>) -> bool {
+        let times = self.last_activity.zip(node.settings.duration(ID_EXPIRY_KEY));
+        times.is_some_and(|(since, expiry)| since + expiry <= node.now.monotonic)
+    }
+
+    fn advance_epoch(&mut self, now: Readings) {
+        let is_last = self.next_epoch.0 >= MAX_EPOCH;
+        self.next_epoch = FencingToken(if is_last { 0 } else { self.next_epoch.0 + 1 });
+        self.last_activity = Some(now.monotonic);
+    }
+
     fn init_producer_id(&mut self, node: &Node<'_>, requester: Requester, out: &mut Effects) {
         self.end_grant(GrantEnd::Takeover, out);
         let (grant, client, token) = (node.next_grant(), requester.client, Some(self.next_epoch));
         self.newest_grant = Some((grant, true));
         self.epoch = token;
-        let is_last = self.next_epoch.0 >= MAX_EPOCH;
-        self.next_epoch = FencingToken(if is_last { 0 } else { self.next_epoch.0 + 1 });
+        self.advance_epoch(node.now);
         out.push(Effect::Note(Note::Granted { grant, client, token }));
         requester.respond(Payload::Granted { grant, token }, out);
     }
@@ -204,6 +244,16 @@ mod tests {
             "10.3 storage accepted A",
             "other resources are unprotected"
         );
+    }
+
+    #[test]
+    fn each_commit_raises_the_epoch() {
+        let log = decisions(json!({
+            "service": { "system": "kafka" },
+            "clients": [producer("A", "0s"), producer("B", "20s")],
+            "resources": [{ "name": "topic", "check": "lock-key" }],
+        }));
+        assert_eq!(log[3], "20.1 grants B #2");
     }
 
     #[test]

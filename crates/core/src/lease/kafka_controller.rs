@@ -3,10 +3,10 @@
 
 use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::ADMIN_RELEASE;
-use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions};
+use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions, SharedIdentity};
 use crate::lease::zookeeper;
 use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
-use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, Ttl};
+use crate::protocol::{ErrorNames, LossDetection, OnDoubt, OnLoss, OnRejection, Ttl};
 use crate::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
@@ -17,9 +17,10 @@ pub(super) const DESCRIPTION: Description = Description {
     description: "Clients are brokers competing to be the controller. The broker that creates the \
         `/controller` node in ZooKeeper is the controller until its session ends; then the others \
         race to replace it. A partitioned controller cannot tell that its session has expired, so \
-        it keeps working until it reconnects. Each new controller increments the controller epoch. \
-        Brokers reject requests with an epoch older than the latest they have seen: model this \
-        with the `token` check. ZooKeeper also rejects writes from a former controller \
+        it keeps working until it reconnects. It then resigns and joins the next election. Each \
+        new controller increments the controller epoch. Brokers reject requests with an epoch \
+        older than the latest they have seen: model this with the `token` check. The controller \
+        only logs such a rejection. ZooKeeper also rejects writes from a former controller \
         (`lock-key`). Since Kafka 4, the controller is the leader of a Raft group instead: see \
         `raft-term`.",
     ttl: Ttl::After(Duration::from_seconds(18)),
@@ -35,11 +36,14 @@ pub(super) const DESCRIPTION: Description = Description {
         ..ErrorNames::NONE
     },
     client_defaults: |ttl| {
-        let mut lease = LeaseSettings::plain(ttl);
-        lease.renew_every = ttl.duration().map(|ttl| ttl.divided_by(3));
+        let mut lease = (zookeeper::DESCRIPTION.client_defaults)(ttl);
+        lease.retry.renewal_timeout = None;
+        lease.deadline.on_doubt = OnDoubt::Ignore;
         // The controller resigns only when ZooKeeper reports that its session has expired.
         lease.deadline.grace_period = None;
         lease.loss.detection = LossDetection::Event;
+        lease.loss.on_rejection = OnRejection::Ignore;
+        lease.loss.action = OnLoss::Restart;
         lease
     },
     validate: |_| None,
@@ -61,7 +65,11 @@ pub(super) const DESCRIPTION: Description = Description {
     },
 };
 
-const RULES: Rules = Rules { is_fair: false, ..zookeeper::server_rules(zookeeper::TICK) };
+const RULES: Rules = Rules {
+    is_fair: false,
+    shared_identity: SharedIdentity::Denied,
+    ..zookeeper::server_rules(zookeeper::TICK)
+};
 
 #[cfg(test)]
 mod tests {
@@ -96,6 +104,7 @@ mod tests {
         21.4 storage accepted B
         30.3 storage rejected A
         30.3 denies A renew
+        30.5 queues A
         ");
         assert!(paused_controller("none").iter().any(|line| line.ends_with("storage accepted A")));
     }
@@ -106,6 +115,6 @@ mod tests {
             "faults": [ { "at": "5s", "for": "40s", "partition": "A" }"#;
         let log = beliefs(r#""system": "kafka-controller""#, clients);
         let loss_line = log.lines().find(|line| line.contains("LossDetected")).unwrap_or_default();
-        assert!(loss_line.contains("RenewalDenied") && loss_line.starts_with('4'), "{log}");
+        assert!(loss_line.contains("RenewalDenied") && loss_line.starts_with("51."), "{log}");
     }
 }

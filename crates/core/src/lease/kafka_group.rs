@@ -1,11 +1,13 @@
 //! A Kafka consumer group with one partition. The assigned consumer holds the lock, and the group's
 //! generation is the token.
 
+use crate::lease::node::CLEANUP_INTERVAL_KEY;
 use crate::lease::promises::{ComparedValue, Promises, TokenReset, Tokens};
-use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Sessions};
+use crate::lease::record::ADMIN_RELEASE;
+use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Sessions, SharedIdentity};
 use crate::lease::{
     CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
-    Vocabulary,
+    Settings, Vocabulary,
 };
 use crate::protocol::{ErrorNames, LeaseSettings, OnLoss, Ttl};
 use crate::setting::{Kind, Setting, Value};
@@ -13,6 +15,10 @@ use crate::time::{Duration, LocalTime};
 
 /// The interval at which the coordinator deletes empty groups.
 const CLEANUP_INTERVAL: Duration = Duration::from_seconds(600);
+/// The default of `request.timeout.ms`.
+const REQUEST_TIMEOUT: Duration = Duration::from_seconds(30);
+/// The default of `max.poll.interval.ms`.
+const MAX_POLL_INTERVAL: Duration = Duration::from_seconds(300);
 
 const DELETE_GROUP: ServiceFault = ServiceFault {
     keyword: "delete-group",
@@ -30,16 +36,16 @@ pub(super) const DESCRIPTION: Description = Description {
     title: "consumer group coordinator",
     server: Some("Kafka"),
     description: "Clients are consumers of one partition. One is assigned the partition while the \
-        others wait in the group. A consumer that sends no heartbeat within the session timeout is \
-        removed, and the partition is reassigned with a higher generation. The session timeout \
-        must be between 6 s and 30 min. The coordinator checks that an offset commit comes from a \
-        current member (`lock-key`), not that the member owns the partition. A removed consumer \
-        rejoins with its next heartbeat, as in the new consumer protocol. The generation restarts \
-        when an empty group is cleaned up. \
-        Nothing else checks the generation, so a consumer's other side \
-        effects are unprotected. Here the generation increases only on reassignment; in Kafka it \
-        also increases whenever a member joins or leaves. The default client sends 15 heartbeats \
-        per timeout from a background thread, and keeps working until its next commit fails.",
+        others wait in the group. A consumer loses the partition if it sends no heartbeat within \
+        the session timeout (6 s to 30 min), or works for 5 minutes without polling \
+        (`work_limit`). The next consumer gets the partition with its next heartbeat, under a \
+        higher generation. The coordinator checks that an offset commit comes from a current \
+        member (`lock-key`), not that the member owns the partition. The generation is a poor \
+        token for other stores: it restarts when an empty group is cleaned up, and a static \
+        member's successor can get the same one. A shared `identity` stands for a shared \
+        `group.instance.id`. Here the generation increases only on reassignment; in Kafka it also \
+        increases whenever a member joins or leaves. The default client sends 15 heartbeats per \
+        timeout from a background thread, and keeps working after a loss.",
     ttl: Ttl::After(Duration::from_seconds(45)),
     first_token: 1,
     has_independent_nodes: false,
@@ -59,21 +65,46 @@ pub(super) const DESCRIPTION: Description = Description {
     client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         lease.renew_every = ttl.duration().map(|ttl| ttl.divided_by(15));
+        // A consumer also drops a connection that has been silent for the session timeout.
+        lease.retry.timeout =
+            ttl.duration().map_or(REQUEST_TIMEOUT, |ttl| ttl.min(REQUEST_TIMEOUT));
         lease.loss.action = OnLoss::Ignore;
+        lease.renewal.work_limit = Some(MAX_POLL_INTERVAL);
         lease
     },
     validate,
-    settings: &[(
-        Setting {
-            key: "group_metadata",
-            kind: Kind::Keyword(|| vec!["current", "captured"]),
-            description: "The generation that a commit carries: the consumer's `current` one, \
+    settings: &[
+        (
+            Setting {
+                key: "group_metadata",
+                kind: Kind::Keyword(|| vec!["current", "captured"]),
+                description: "The generation that a commit carries: the consumer's `current` one, \
                 which is valid again once the consumer rejoins, or the one `captured` with \
                 `groupMetadata()` right after `poll`",
-        },
-        Value::Keyword("current"),
-    )],
-    faults: &[LEADER_CHANGE, DELETE_GROUP],
+            },
+            Value::Keyword("current"),
+        ),
+        (
+            Setting {
+                key: "protocol",
+                kind: Kind::Keyword(|| vec!["consumer", "classic"]),
+                description: "The `group.protocol`. Under `consumer`, a removed consumer rejoins with \
+                its next heartbeat, and a duplicate identity is denied. Under `classic`, it \
+                rejoins at its next acquire step, and a duplicate identity takes over",
+            },
+            Value::Keyword("consumer"),
+        ),
+        (
+            Setting {
+                key: CLEANUP_INTERVAL_KEY,
+                kind: Kind::POSITIVE,
+                description: "The interval at which the coordinator deletes empty groups \
+                (`offsets.retention.check.interval.ms`)",
+            },
+            Value::Duration(CLEANUP_INTERVAL),
+        ),
+    ],
+    faults: &[LEADER_CHANGE, ADMIN_RELEASE, DELETE_GROUP],
     nodes: (1, 1),
     acquire_code: &[
         CodeLine("fn rebalance(group) {", None),
@@ -90,7 +121,7 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("    member.ends = now + session_timeout;", Some(CodeValue::Expires)),
         CodeLine("}", None),
     ],
-    machine: || Sessions::machine(|_| RULES),
+    machine: || Sessions::machine(rules),
     vocabulary: Vocabulary {
         ttl: Some("session.timeout.ms"),
         own_store_advice: "Write in a Kafka transaction, with groupMetadata() captured at poll",
@@ -102,9 +133,24 @@ pub(super) const DESCRIPTION: Description = Description {
 const RULES: Rules = Rules {
     min_ttl: Duration::from_seconds(6),
     max_ttl: Duration::from_seconds(1800),
+    pushes_grants: false,
     hooks: &Cleanup,
     ..Rules::DEFAULT
 };
+
+fn rules(settings: &Settings) -> Rules {
+    let is_classic = settings.is_set_to("protocol", "classic");
+    Rules {
+        shared_identity: if is_classic {
+            SharedIdentity::TakesOver
+        } else {
+            SharedIdentity::Denied
+        },
+        rejoins_on_renewal: !is_classic,
+        cleanup_interval: settings.duration(CLEANUP_INTERVAL_KEY).unwrap_or(CLEANUP_INTERVAL),
+        ..RULES
+    }
+}
 
 /// The deletion of an empty group. Committed offsets would postpone it, but are not modeled.
 #[derive(Debug)]
@@ -112,7 +158,8 @@ struct Cleanup;
 
 impl Hooks for Cleanup {
     fn on_create_entry(&self, server: &mut Sessions, now: LocalTime) {
-        if server.idle_since().is_some_and(|idle| idle.next_multiple(CLEANUP_INTERVAL) <= now) {
+        let interval = server.rules.cleanup_interval;
+        if server.idle_since().is_some_and(|idle| idle.next_multiple(interval) <= now) {
             server.reset_counter();
         }
     }
@@ -160,7 +207,7 @@ mod tests {
         1.1 queues B
         45.1 ends A: expiry
         45.1 grants B #2
-        45.3 storage accepted B
+        46.1 storage accepted B
         60.3 storage rejected A
         60.3 denies A renew
         ");

@@ -14,6 +14,11 @@ use crate::time::Duration;
 /// The key of the setting that takes the place of a TTL if a lock belongs to a connection.
 pub(crate) const IDLE_TIMEOUT: &str = "idle_timeout";
 
+/// The key of the setting for the interval at which the server deletes unused locks.
+pub(super) const CLEANUP_INTERVAL_KEY: &str = "cleanup_interval";
+/// The key of the setting for the idle time after which the server forgets a lock.
+pub(super) const ID_EXPIRY_KEY: &str = "id_expiry";
+
 /// The state machine of one node. It sees only its messages, clocks and settings.
 pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
     /// Returns the optional behavior that this state machine implements.
@@ -95,6 +100,13 @@ impl Settings {
     /// Returns the time after which the server closes a silent holder's connection, if it does.
     pub fn idle_timeout(&self) -> Option<Duration> {
         self.duration(IDLE_TIMEOUT)
+    }
+
+    /// Returns the system-specific durations that can delay a failover.
+    pub(crate) fn timeouts(&self) -> impl Iterator<Item = Duration> {
+        let keys = self.system.settings.iter().map(|(setting, _)| setting.key);
+        keys.filter(|key| ![CLEANUP_INTERVAL_KEY, ID_EXPIRY_KEY].contains(key))
+            .filter_map(|key| self.duration(key))
     }
 
     /// Returns the value of a system-specific setting.

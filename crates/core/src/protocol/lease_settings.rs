@@ -208,6 +208,10 @@ lease_settings! {
             Kind::Keyword(OnDeniedRenewal::keywords);
         /// The reaction to a lost lease: `ignore` the loss, or `stop` or `restart` the program
         on_loss => action: OnLoss = OnLoss::Stop, Kind::Keyword(OnLoss::keywords);
+        /// The reaction to a read or write that is rejected as stale: treat it as a `loss`, or
+        /// `ignore` it
+        on_rejection => on_rejection: OnRejection = OnRejection::Loss,
+            Kind::Keyword(OnRejection::keywords);
         /// Whether a restarted client will `forget` its lease, or restore it from disk and
         /// `believe` in it until the deadline
         after_restart => after_restart: AfterRestart = AfterRestart::Forget,
@@ -249,6 +253,10 @@ lease_settings! {
         /// the program ends (`exit`); or only when the process crashes (`for-ever`)
         renews_until => until: RenewsUntil = RenewsUntil::Exit,
             Kind::Keyword(RenewsUntil::keywords);
+        /// The longest time that a holder may work without polling, or `never`. It polls in every
+        /// acquire or wait step. After this time, the library releases the lock, and the program
+        /// is told at its next poll
+        work_limit => work_limit: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
     }
 }
 
@@ -327,6 +335,14 @@ keyword_enums! {
         Ignore = "ignore",
         /// Treats the lease as lost.
         Loss = "loss",
+    }
+
+    /// A client's reaction when a resource rejects its request as stale.
+    pub enum OnRejection {
+        /// Treats the lease as lost.
+        Loss = "loss",
+        /// Draws no conclusion about the lease.
+        Ignore = "ignore",
     }
 
     /// The treatment of a step that is in progress when a loss is detected.

@@ -10,8 +10,9 @@ mod raft;
 
 pub use lease_settings::{
     AfterRestart, AutoRelease, ClockKind, CountedFrom, Deadline, InFlight, LeaseOverrides,
-    LeaseSettings, Loss, LossDetection, OnDeniedRenewal, OnDoubt, OnLoss, Ownership, ReleaseChecks,
-    RenewAs, Renewal, RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl, UnknownAcquire,
+    LeaseSettings, Loss, LossDetection, OnDeniedRenewal, OnDoubt, OnLoss, OnRejection, Ownership,
+    ReleaseChecks, RenewAs, Renewal, RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl,
+    UnknownAcquire,
 };
 pub use note::{BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note};
 pub use payload::{

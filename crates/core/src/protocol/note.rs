@@ -167,6 +167,11 @@ pub enum Note {
         /// The grant concerned.
         grant: GrantId,
     },
+    /// A client's library gave up a grant, because the program worked too long without polling.
+    WorkLimitExceeded {
+        /// The grant concerned.
+        grant: GrantId,
+    },
 }
 
 /// A resource's decision about one read or write.
@@ -236,6 +241,8 @@ pub enum LossSignal {
     Event,
     /// The client's watch on the lock failed.
     WatchFailed,
+    /// The client polled after its library had given up the lock at the work limit.
+    WorkLimit,
 }
 
 /// The reason that a program ended early.
@@ -282,5 +289,8 @@ keyword_enums! {
         Disconnected = "disconnected",
         /// The server closed the holder's connection, because the holder had sent nothing.
         IdleTimeout = "idle-timeout",
+        /// The holder's library released the lock at the work limit. The lock service sees an
+        /// ordinary release, so only the history has this cause.
+        WorkLimit = "work-limit",
     }
 }

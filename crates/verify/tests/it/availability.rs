@@ -122,6 +122,7 @@ fn phases(file: &Json) -> Vec<(Json, Duration)> {
             file["clients"][1]["starts"] = json!(acquired + part(part(window, 1), 5));
             if renews {
                 file["clients"][0]["steps"][1] = json!({ "work": scale.times(8) });
+                file["clients"][0]["lease"]["work_limit"] = json!("never");
             }
         }
         (file, acquired + part(window, 1))
@@ -163,6 +164,15 @@ fn the_holder_survives_each_tolerance_at_every_phase_and_fails_just_above_it() {
             }
         }
     }
+}
+
+#[test]
+fn a_holder_that_exceeds_its_work_limit_tolerates_nothing() {
+    let mut file = lock(&json!({ "system": "kafka-group" }), &json!({}));
+    file["clients"][0]["steps"][1] = json!({ "work": "6m" });
+    let figure = design(&file).figure(Metric::PauseTolerance);
+    assert_eq!(figure.value, Value::Never);
+    assert!(events(&schedule(&figure)).loss.is_some());
 }
 
 #[test]

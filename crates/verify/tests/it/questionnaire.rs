@@ -25,11 +25,13 @@ fn the_schedule_does_harm_unless_the_design_is_protected() {
         for guard in guards {
             let answers = answers(preset, work, guard);
             let healthy = answers.design().unwrap().run().unwrap();
-            assert_eq!(healthy.report.verdict, Verdict::Safe, "{answers:?}");
+            // A new producer takes over without waiting, so harm needs no fault.
+            let preempts = preset.system.keyword == "kafka";
+            assert!(preempts || healthy.report.verdict == Verdict::Safe, "{answers:?}");
             let scenario = answers.scenario().unwrap();
             let run = scenario.run().unwrap();
             assert_eq!(run.warnings, [""; 0], "{answers:?}");
-            if scenario.service.effective_ttl() == Ttl::Never {
+            if scenario.service.effective_ttl() == Ttl::Never && !preempts {
                 assert!(matches!(scenario.faults[..], [Fault::Crash { .. }]), "{answers:?}");
             } else {
                 let is_protected = scenario.guarantee().unwrap().is_covered();

@@ -31,6 +31,8 @@ pub(super) struct Usage {
     /// The longest stretch of work without a chance to renew: the whole critical section of a
     /// client that never renews, or the longest step of a worker that renews between steps.
     pub(super) busy_for: Duration,
+    /// The longest time that the program holds the lock without polling.
+    unpolled_for: Duration,
 }
 
 impl Contender {
@@ -48,6 +50,11 @@ impl Contender {
             };
             if plan.clients[id.index()].lease.retry.acquire_timeout.is_some() {
                 client.lease.acquire_timeout = Some(None);
+            }
+            // An experiment's holder never polls, so it keeps only a limit that the program hits.
+            let work_limit = plan.clients[id.index()].lease.renewal.work_limit;
+            if work_limit.is_some_and(|limit| usage.unpolled_for < limit) {
+                client.lease.work_limit = Some(None);
             }
             let delay = |node| (plan.run_info.name(node).into(), one_way(plan, id, node));
             let delays: Vec<_> = plan.run_info.nodes().map(delay).collect();
@@ -85,6 +92,7 @@ impl Usage {
         let to_resource = |resource| round_trip(plan.run_info.resource(resource));
         let (mut usage, mut now, mut held_since) = (Self::default(), settings.starts_at, None);
         let mut repeat_starts = [Instant::ZERO; MAX_REPEAT_DEPTH];
+        let mut polled_at = now;
         for op in &settings.program {
             let step_start = now;
             match op.kind {
@@ -115,6 +123,10 @@ impl Usage {
                 OpKind::Exit => break,
                 _ => {}
             }
+            if op.kind.polls() || held_since.is_none() {
+                polled_at = now;
+            }
+            usage.unpolled_for = usage.unpolled_for.max(now.since(polled_at));
             // A sleep needs the lock only if more work follows under the same grant.
             let is_sleep = matches!(
                 op.kind,

@@ -5,7 +5,6 @@ use crate::availability::search::{GRAIN, Result, Runner, Unknown};
 use crate::availability::watch::Watch;
 use crate::protocol::LeaseSettings;
 use crate::scenario::{Action, Client, Link, MAX_STEPS, Scenario, Step, compile, lease_settings};
-use crate::setting::SettingType as _;
 use crate::time::{Duration, HORIZON, Instant};
 
 pub(super) const HOLDER: &str = "holder";
@@ -50,7 +49,8 @@ impl<'a> Pair<'a> {
         let ttls = || leases.iter().filter_map(granted);
         let expiry =
             ttls().max().map(|ttl| (service.system.machine)().failover_time(&service, ttl));
-        let timeouts = (service.values.iter().copied().filter_map(Duration::from_value))
+        let timeouts = service
+            .timeouts()
             .chain(expiry)
             .chain(leases.iter().map(client_timeouts).max())
             .chain([

@@ -49,6 +49,9 @@ impl Trial {
 impl Pair<'_> {
     /// Measures the pause tolerance or the outage tolerance.
     pub(super) fn tolerance(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
+        if let Some(figure) = self.overwork(metric) {
+            return Ok(figure);
+        }
         let disruptions: &[_] = match metric {
             Metric::PauseTolerance => &[Disruption::Pause],
             _ => &[Disruption::Partition, Disruption::Restart],
@@ -124,6 +127,17 @@ impl Pair<'_> {
             ),
         };
         Ok(Figure::new(metric, value, sentence, self.schedule(worst, failure)))
+    }
+
+    /// Returns the figure of a holder whose program exceeds its work limit.
+    fn overwork(&self, metric: Metric) -> Option<Figure> {
+        let limit = self.lease.renewal.work_limit?;
+        let sentence = format!(
+            "Even without a fault, the lock is lost. The holder works for {} without polling.",
+            describe::duration(limit)
+        );
+        let schedule = self.holding(Duration::ZERO, limit + self.margin(), false);
+        Some(Figure::new(metric, Value::Never, sentence, open_ended(schedule)))
     }
 
     /// Returns an experiment in which waiting for the lock uses up the holder's deadline, if it can.

@@ -268,6 +268,9 @@ impl EventFormatter<'_> {
             Note::AutoReleaseStarted { .. } => {
                 format!("{subject} gives up renewing, but keeps working until its release ends")
             }
+            Note::WorkLimitExceeded { .. } => {
+                format!("{subject} has not polled for too long, so its library releases the lease")
+            }
             Note::LossDetected { signal, .. } => {
                 format!("{subject} learns that its lease is gone: {}", loss_signal(*signal))
             }

@@ -238,6 +238,7 @@ pub(crate) const fn loss_signal(signal: LossSignal) -> &'static str {
         LossSignal::Deadline => "its own deadline had passed",
         LossSignal::Silence => "it had heard nothing for too long",
         LossSignal::Event => "the lock service notified it",
+        LossSignal::WorkLimit => "it had worked too long without polling",
         LossSignal::WatchFailed => "its watch on the lock had failed",
     }
 }
@@ -279,6 +280,7 @@ pub const fn grant_end(cause: GrantEnd) -> &'static str {
         GrantEnd::Takeover => "another client took it over",
         GrantEnd::Disconnected => "its connection was closed",
         GrantEnd::IdleTimeout => "the server closed its idle connection",
+        GrantEnd::WorkLimit => "its holder worked too long without polling",
         GrantEnd::AdminRelease => "an administrator released it",
         GrantEnd::Evicted => "the lock service lost its record",
         GrantEnd::RecordDeleted => "its record was deleted",

@@ -44,6 +44,7 @@ impl History {
             history,
             message_indices: vec![0; trace.records.len()],
             active_grants: Vec::new(),
+            abandoned_grants: Vec::new(),
             newest_token: None,
             trackers: vec![ActivityTracker::default(); run_info.client_count],
         };
@@ -62,6 +63,8 @@ struct Builder<'a> {
     message_indices: Vec<u32>,
     /// The active grants.
     active_grants: Vec<GrantId>,
+    /// The grants whose holders exceeded their work limit.
+    abandoned_grants: Vec<GrantId>,
     newest_token: Option<FencingToken>,
     trackers: Vec<ActivityTracker>,
 }
@@ -133,6 +136,10 @@ impl Builder<'_> {
             RecordKind::Restarted => self.on_restart(process, at),
             RecordKind::ClockStepped { by } => {
                 self.history.clock_steps.push(ClockStep { process, at, by, record: record_id });
+            }
+            RecordKind::Note { note: ref note @ Note::WorkLimitExceeded { grant }, .. } => {
+                self.abandoned_grants.push(grant);
+                self.on_client_note(record, note);
             }
             RecordKind::Note { ref note, refers_to } => match self.run_info.role(process) {
                 Role::Client => self.on_client_note(record, note),
@@ -217,6 +224,9 @@ impl Builder<'_> {
                 grant.expires_at = refers_to;
             }
             Note::GrantEnded { grant: grant_id, by } => {
+                let is_abandoned =
+                    by == GrantEnd::Release && self.abandoned_grants.contains(&grant_id);
+                let by = if is_abandoned { GrantEnd::WorkLimit } else { by };
                 let is_held = self.active_grants.contains(&grant_id);
                 let grant = grants.get_mut(grant_id.index()).filter(|_| is_held);
                 let Some(grant) = grant else { return };

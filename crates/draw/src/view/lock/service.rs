@@ -112,6 +112,7 @@ pub(super) const fn end_cause(cause: GrantEnd) -> &'static str {
         GrantEnd::RecordDeleted => "record deleted",
         GrantEnd::StateLost => "state lost",
         GrantEnd::Disconnected => "disconnected",
+        GrantEnd::WorkLimit => "no poll",
         GrantEnd::IdleTimeout => "idle timeout",
     }
 }

@@ -138,6 +138,11 @@ impl Chain<'_> {
             }
             (GrantEnd::Expiry, _) => format!("{name}'s lease expired"),
             (GrantEnd::Release, _) => format!("{name} released the lease"),
+            (GrantEnd::WorkLimit, _) => {
+                format!(
+                    "{name} had worked too long without polling, so its library released the lease"
+                )
+            }
             (GrantEnd::Reacquired, _) if successor == name => {
                 format!("{name} was granted the lease again")
             }

@@ -6,6 +6,7 @@ use crate::protocol::{
     AfterRestart, AutoRelease, CountedFrom, LeaseOverrides, LeaseSettings, LossDetection, OnDoubt,
     OnLoss, ReleaseChecks, RenewAs,
 };
+use crate::resource::Check;
 use crate::scenario::Client;
 use crate::scenario::compile::Compiler;
 use crate::scenario::error::Path;
@@ -24,7 +25,15 @@ impl Compiler<'_> {
         settings: &Settings,
         features: Features,
     ) {
-        let usage = LeaseUsage { settings, lease: &settings.lease, features };
+        let mut checks =
+            self.scenario.resources.iter().filter_map(|resource| resource.check.as_ref());
+        let has_fenced_resource = checks.any(|checks| {
+            checks
+                .as_slice()
+                .iter()
+                .any(|check| check.compares_tokens() || *check == Check::LockKey)
+        });
+        let usage = LeaseUsage { settings, lease: &settings.lease, features, has_fenced_resource };
         if client.identity.is_some() && !usage.acquires() {
             self.warn_no_effect(path.key("identity"), NEVER_ACQUIRES);
         } else if client.identity.is_some() && !usage.uses_identity() {
@@ -60,6 +69,7 @@ struct LeaseUsage<'a> {
     settings: &'a Settings,
     lease: &'a LeaseSettings,
     features: Features,
+    has_fenced_resource: bool,
 }
 
 impl LeaseUsage<'_> {
@@ -168,6 +178,11 @@ impl LeaseUsage<'_> {
             "on_loss" | "stop_after" | "in_flight" if !detects_loss => {
                 "the client never detects a loss; set learns_of_loss"
             }
+            "on_rejection" if loss.detection == LossDetection::Never => {
+                "the client never detects a loss; set learns_of_loss"
+            }
+            "on_rejection" if !self.has_fenced_resource => "no resource rejects a former holder",
+            "work_limit" if !self.has_step(|op| !op.polls()) => "the client only waits",
             "stop_after" if loss.action != OnLoss::Stop => "on_loss is not \"stop\"",
             "in_flight" if loss.action == OnLoss::Ignore => "on_loss is \"ignore\"",
             "renew_deadline" | "safety_margin" | "overtime" | "looks_every" | "counted_from"

@@ -3,38 +3,22 @@
 //! A client opens a session when it requests the lock, keeps it alive while it waits or works, and
 //! closes it on release. When the holder's session ends, the lock passes to a waiter.
 
+mod faults;
+mod members;
+
+pub(super) use faults::{LEADER_CHANGE, OLD_LEADER};
+pub(super) use members::SharedIdentity;
+
 use std::fmt;
 
 use crate::id::{FencingToken, GrantId, IdentityId};
 use crate::kernel::{Effect, Label, Readings, Thread, Wake, When, scramble_seed};
-use crate::lease::promises::{ComparedValue, TokenReset};
+use crate::lease::promises::ComparedValue;
 use crate::lease::{
-    Effects, FaultEffect, Features, Machine, Node, Requester, ServiceFault, Settings, note_until,
-    notify_client,
+    Effects, Features, Machine, Node, Requester, Settings, note_until, notify_client,
 };
 use crate::protocol::{DenialReason, GrantEnd, MessageName, Note, Payload, RequestKind, Ttl};
 use crate::time::{Duration, LocalTime};
-
-pub(super) const LEADER_CHANGE: ServiceFault = ServiceFault {
-    keyword: "leader-change",
-    predicate: "elected a new leader (which resets TTLs)",
-    title: "lock service leader change",
-    description: "another server becomes the leader and resets the TTL of every session; `for` \
-        sets the time without a leader",
-    effect: FaultEffect::Restart,
-    token_reset: TokenReset::Never,
-};
-
-pub(super) const OLD_LEADER: ServiceFault = ServiceFault {
-    keyword: "old-leader",
-    predicate: "let a deposed leader acknowledge renewals",
-    title: "deposed leader that still responds",
-    description: "another server becomes the leader, but the old one does not notice: it keeps \
-        acknowledging the holder's renewals, which have no effect, until the next `leader-change` \
-        or `restart`",
-    effect: FaultEffect::Notify,
-    token_reset: TokenReset::Never,
-};
 
 /// The parameters of one system.
 #[derive(Clone, Copy, Debug)]
@@ -59,6 +43,14 @@ pub(super) struct Rules {
     pub(super) is_fair: bool,
     /// Whether a waiter whose session has expired is still told when its turn comes.
     pub(super) grants_to_expired_waiters: bool,
+    /// Whether a waiter is told of its grant immediately, instead of at its next keep-alive.
+    pub(super) pushes_grants: bool,
+    pub(super) shared_identity: SharedIdentity,
+    /// Whether a former holder's keep-alive makes it a member again, as its lock request does. See
+    /// [`ComparedValue::Membership`].
+    pub(super) rejoins_on_renewal: bool,
+    /// The interval at which the server deletes an unused lock, for hooks that model this.
+    pub(super) cleanup_interval: Duration,
     pub(super) token_source: TokenSource,
     /// Whether the system ignores [`Settings::first_token`].
     pub(super) has_fixed_first_token: bool,
@@ -79,6 +71,10 @@ impl Rules {
         renews_after_ttl: false,
         is_fair: true,
         grants_to_expired_waiters: false,
+        pushes_grants: true,
+        shared_identity: SharedIdentity::SharesSession,
+        rejoins_on_renewal: false,
+        cleanup_interval: Duration::ZERO,
         token_source: TokenSource::Counter,
         has_fixed_first_token: false,
         hooks: &(),
@@ -350,6 +346,11 @@ impl Sessions {
         out: &mut Effects,
     ) {
         match payload {
+            Payload::Acquire { identity, .. }
+                if let Some(index) = self.contested_session(requester, identity) =>
+            {
+                self.contest_session(node, index, requester, out);
+            }
             Payload::Acquire { identity, ttl, watch, waits, .. } => {
                 self.expired_waiters.retain(|session| session.identity != identity);
                 let existing =
@@ -425,18 +426,6 @@ impl Sessions {
                 requester.respond(Payload::LatestToken { token: self.latest_token }, out);
             }
             _ => {}
-        }
-    }
-
-    /// Makes a former holder a member again when it sends a heartbeat or a lock request.
-    fn rejoin(&mut self, request: &Payload) {
-        if !self.members.is_empty()
-            && let Payload::Acquire { identity, .. } | Payload::Renew { identity, .. } = *request
-            && self.holder().is_none_or(|index| self.sessions[index].identity != identity)
-        {
-            for (owner, has_rejoined) in &mut self.members {
-                *has_rejoined |= *owner == identity;
-            }
         }
     }
 
@@ -541,10 +530,13 @@ impl Sessions {
     fn grant(&mut self, node: &Node<'_>, index: usize, out: &mut Effects) {
         let grant = node.next_grant();
         let session = &mut self.sessions[index];
+        let responds = self.rules.pushes_grants || session.status != Status::Waiting;
         (session.status, session.grant, session.hold_count) = (Status::Holding, Some(grant), 1);
         let (client, token) = (session.requester.client, Some(session.token));
         session.note(Note::Granted { grant, client, token }, out);
-        session.requester.respond(Payload::Granted { grant, token }, out);
+        if responds {
+            session.requester.respond(Payload::Granted { grant, token }, out);
+        }
         self.latest_token = token;
         if node.settings.promises().lock_key == ComparedValue::Membership {
             self.members.push((session.identity, false));
@@ -707,35 +699,6 @@ impl Sessions {
             let until = now + self.rules.lock_delay;
             self.lock_delay_end = Some(until);
             out.push(Effect::NoteUntil(Note::LockDelayed, When::Monotonic(until)));
-        }
-    }
-
-    /// Gives every session a full TTL, because a new leader does not know when each was renewed.
-    fn become_leader(&mut self, node: &Node<'_>, out: &mut Effects) {
-        for session in &mut self.sessions {
-            session.extend(&self.rules, node.now, self.rules.failover_grace);
-            if let (Status::Holding, Some(grant)) = (session.status, session.grant) {
-                session.note(Note::TtlReset { grant }, out);
-            }
-        }
-        self.rules.hooks.on_new_leader(self, node, out);
-        self.replays_log = true;
-    }
-
-    fn apply_fault(&mut self, node: &Node<'_>, fault: &str, out: &mut Effects) {
-        match (fault, self.holder()) {
-            ("restart" | "leader-change" | "old-leader", holder) => {
-                self.replays_log = fault == "restart";
-                let holder = holder.filter(|_| fault == OLD_LEADER.keyword);
-                self.grant_at_old_leader = holder.and_then(|index| self.sessions[index].grant);
-                // If the fault includes downtime, the crash cancels this timer, and
-                // `Wake::Restarted` calls `become_leader` instead.
-                out.push(timer(slot::NEW_LEADER, node.now.monotonic + Duration::from_micros(1)));
-            }
-            ("admin-release", Some(index)) => self.close(node, index, GrantEnd::AdminRelease, out),
-            ("evict", Some(index)) => self.delete_entry(node, index, GrantEnd::Evicted, out),
-            ("delete-record", _) => self.delete_lock(node, out),
-            _ => self.rules.hooks.on_fault(self, node, fault, out),
         }
     }
 
