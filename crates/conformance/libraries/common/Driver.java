@@ -85,7 +85,7 @@ abstract class Driver {
     }
   }
 
-  private String write(String value, String key) throws Exception {
+  String write(String value, String key) throws Exception {
     String id = settings.get("lock"), check = settings.getOrDefault("check", "none");
     if (check.equals("lock-key")) return writeGuarded(value);
     boolean isAccepted = check.equals("idempotency-key")

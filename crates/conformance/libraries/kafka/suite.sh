@@ -1,0 +1,6 @@
+# shellcheck shell=bash
+source "$LIBRARIES/common/kafka.sh"
+
+describe() { description Kafka "$KAFKA_VERSION" "kafka-clients $KAFKA_VERSION (producer)"; }
+
+driver() { run_kafka_driver ProducerDriver "$@"; }
