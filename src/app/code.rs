@@ -134,7 +134,7 @@ fn client(run: &Run, client: ProcessId, at: Instant) -> Code {
     let first = step.unwrap_or(0).saturating_sub(MAX_PROGRAM_LINES / 2);
     let ops = settings.program.iter().enumerate().skip(first).take(MAX_PROGRAM_LINES);
     let lines = ops.map(|(index, op)| Line {
-        text: statement(run, op),
+        text: statement(run, client, op),
         values: (step == Some(index)).then(|| status.clone()),
     });
     let mut lines: Vec<Line> = lines.collect();
@@ -164,7 +164,7 @@ fn keep_alive(run: &Run, client: ProcessId, at: Instant) -> Option<Line> {
     Some(Line { text, values: values.map(str::to_owned) })
 }
 
-fn statement(run: &Run, op: &Op) -> String {
+fn statement(run: &Run, client: ProcessId, op: &Op) -> String {
     let run_info = &run.plan.run_info;
     let resource = |id| run_info.name(run_info.resource(id)).to_owned();
     match &op.kind {
@@ -173,6 +173,9 @@ fn statement(run: &Run, op: &Op) -> String {
         OpKind::Work(duration) => format!("work({});", describe::duration(*duration)),
         OpKind::Wait(duration) => format!("sleep({});", describe::duration(*duration)),
         OpKind::WaitUntil(at) => format!("sleep_until({});", run.plan.run_info.time.instant(*at)),
+        OpKind::CheckLocal { .. } if !run_info.checks_clock(client) => {
+            "if !lease.is_held { stop }".to_owned()
+        }
         OpKind::CheckLocal { .. } => "if my_clock() > lease.deadline { stop }".to_owned(),
         OpKind::CheckService { .. } => "if !lock.still_holds(lease) { stop }".to_owned(),
         OpKind::Read { cached: true, .. } => "let data = my_copy();".to_owned(),

@@ -9,9 +9,9 @@ use crate::id::ProcessId;
 use crate::lease::Tokens;
 use crate::property::{Cause, CauseKind, FindingId, RawFinding};
 use crate::protocol::{
-    AfterRestart, AutoRelease, ClockKind, CountedFrom, GrantEnd, InFlight, LossDetection, Note,
-    OnDeniedRenewal, OnDoubt, OnLoss, ReadMode, ReleaseChecks, RenewAs, RenewedBy, RenewsUntil,
-    SafetyRule, TakeoverTtl, Ttl,
+    AfterRestart, AutoRelease, ClockKind, CountedFrom, GrantEnd, InFlight, LocalCheck,
+    LossDetection, Note, OnDeniedRenewal, OnDoubt, OnLoss, ReadMode, ReleaseChecks, RenewAs,
+    RenewedBy, RenewsUntil, SafetyRule, TakeoverTtl, Ttl,
 };
 use crate::scenario::{FenceOn, Plan, Run, Scenario, compile};
 use crate::setting::SettingType;
@@ -167,6 +167,12 @@ impl Suspects<'_> {
                 LossDetection::Deadline,
                 "had no deadline of its own",
             );
+        }
+        if deadline.local_check != LocalCheck::Deadline
+            && notes().any(|note| matches!(note, Note::Checked { at_service: false, holds: true }))
+        {
+            let predicate = "checked its lease without reading a clock";
+            self.add_lease_setting(client, "local_check", LocalCheck::Deadline, predicate);
         }
         if deadline.on_doubt == OnDoubt::Ignore
             && notes().any(|note| matches!(note, Note::InDoubt { .. }))

@@ -3,7 +3,9 @@
 use crate::client::Settings;
 use crate::id::{IdentityId, ProcessId, ResourceId};
 use crate::kernel::{Effect, Readings, Thread, When};
-use crate::protocol::{Effects, LeaseSettings, LossDetection, MessageName, Note, Payload};
+use crate::protocol::{
+    AfterLoss, Effects, LeaseSettings, LossDetection, MessageName, Note, OnLoss, Payload,
+};
 use crate::time::{Duration, LocalTime};
 
 /// The shortest interval between attempts. With zero, simulated time would stop advancing.
@@ -62,6 +64,15 @@ impl<'a> Context<'a> {
     /// Returns whether the client subscribes to loss events.
     pub(super) fn watches_lock(&self) -> bool {
         self.lease().loss.detection == LossDetection::Event
+    }
+
+    /// Returns whether the client requests a lost lock again in the background.
+    pub(super) fn reacquires(&self) -> bool {
+        let LeaseSettings { loss, renew_every, .. } = self.lease();
+        loss.after_loss == AfterLoss::Reacquire
+            && loss.action != OnLoss::Ignore
+            && renew_every.is_some()
+            && self.settings.opens_session
     }
 
     /// Returns whether the deadline clock has yet to reach `deadline`. `None` is never reached.

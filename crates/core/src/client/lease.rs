@@ -10,8 +10,8 @@ use crate::client::request::Request;
 use crate::id::{FencingToken, GrantId};
 use crate::kernel::{Label, Readings, Thread};
 use crate::protocol::{
-    AfterRestart, BeliefEnd, CountedFrom, LockRecord, LossDetection, LossSignal, MessageName, Note,
-    Payload, RecordWrite, ReleaseChecks, RenewAs, TakeoverTtl, Ttl,
+    AfterRestart, BeliefEnd, CountedFrom, LocalCheck, LockRecord, LossDetection, LossSignal,
+    MessageName, Note, Payload, RecordWrite, ReleaseChecks, RenewAs, TakeoverTtl, Ttl,
 };
 use crate::time::LocalTime;
 
@@ -33,6 +33,10 @@ struct GrantState {
     loss: Option<LossSignal>,
     /// The outstanding request of the release that the client sends at its deadline.
     auto_release: Option<MessageName>,
+    /// The monotonic time from which [`LocalCheck::Flag`] shows the loss.
+    flag_cleared_at: Option<LocalTime>,
+    /// The number of holds beyond the first, for [`LocalCheck::HoldCount`].
+    nested_holds: u16,
 }
 
 /// The last version of the lock record that the client saw.
@@ -92,6 +96,36 @@ impl Lease {
         self.latest.is_some_and(|latest| latest.is_believed)
     }
 
+    /// Returns the result of a local check.
+    pub(super) fn passes_local_check(&self, cx: &Context<'_>) -> bool {
+        self.latest.is_some_and(|latest| match cx.lease().deadline.local_check {
+            LocalCheck::Deadline => cx.is_before(latest.deadline),
+            LocalCheck::Flag => {
+                latest.is_believed && latest.flag_cleared_at.is_none_or(|at| cx.now.monotonic < at)
+            }
+            LocalCheck::HoldCount => latest.is_believed,
+        })
+    }
+
+    /// Adds a hold without asking the service, if the client counts holds and already has one.
+    pub(super) fn reenter(&mut self, cx: &mut Context<'_>) -> bool {
+        let counts_holds = cx.lease().deadline.local_check == LocalCheck::HoldCount;
+        let Some(latest) = self.latest.as_mut().filter(|latest| counts_holds && latest.is_believed)
+        else {
+            return false;
+        };
+        latest.nested_holds = latest.nested_holds.saturating_add(1);
+        cx.note(Note::BeliefEnded { grant: latest.grant, reason: BeliefEnd::Replaced });
+        cx.note(Note::BeliefStarted { grant: latest.grant, token: latest.token });
+        true
+    }
+
+    /// Removes a hold that [`Self::reenter`] added. Returns `false` if there is none.
+    pub(super) fn release_nested_hold(&mut self) -> bool {
+        let latest = self.latest.as_mut().filter(|latest| latest.nested_holds > 0);
+        latest.map(|latest| latest.nested_holds -= 1).is_some()
+    }
+
     pub(super) fn set_ttl(&mut self, ttl: Ttl) {
         self.negotiated_ttl = Some(ttl);
     }
@@ -119,13 +153,15 @@ impl Lease {
             is_released: false,
             loss: None,
             auto_release: None,
+            flag_cleared_at: None,
+            nested_holds: 0,
         });
         cx.note(Note::BeliefStarted { grant, token });
         self.reset_timers(cx, deadline);
     }
 
-    /// Adopts a grant that a renewal obtained. A library that retakes a lock record in its renewal
-    /// loop does not tell the program, which therefore keeps its earlier token.
+    /// Adopts a grant that a renewal obtained. If a library retakes a lock record or reacquires a
+    /// lost lock in the background, the program keeps its earlier token.
     pub(super) fn adopt_from_renewal(
         &mut self,
         cx: &mut Context<'_>,
@@ -133,7 +169,9 @@ impl Lease {
         grant: GrantId,
         token: Option<FencingToken>,
     ) {
-        let previous = self.latest.filter(|_| self.uses_record());
+        let previous = self
+            .latest
+            .filter(|latest| self.uses_record() || latest.loss.is_some() && cx.reacquires());
         self.adopt(cx, sent_at, grant, token);
         if let (Some(latest), Some(previous)) = (&mut self.latest, previous) {
             latest.credentials = previous.credentials;
@@ -213,6 +251,7 @@ impl Lease {
             return false;
         };
         latest.loss = Some(signal);
+        latest.flag_cleared_at = Some(cx.now.monotonic + cx.lease().loss.stop_delay);
         cx.note(Note::LossDetected { grant: latest.grant, signal });
         true
     }
@@ -228,7 +267,7 @@ impl Lease {
 
     pub(super) fn end_belief(&mut self, cx: &mut Context<'_>, reason: BeliefEnd) {
         if let Some(latest) = self.latest.as_mut().filter(|latest| latest.is_believed) {
-            latest.is_believed = false;
+            (latest.is_believed, latest.nested_holds) = (false, 0);
             cx.note(Note::BeliefEnded { grant: latest.grant, reason });
             cx.cancel_timer(slot::DEADLINE);
         }

@@ -96,6 +96,9 @@ impl Client {
             Wake::Restarted => self.recover(cx),
             Wake::Alarm | Wake::ClockStepped | Wake::Fault { .. } => {}
         }
+        if !self.program.is_alive() {
+            self.renewal.stop_reacquiring();
+        }
         if settings.reports_disconnect && was_alive && !self.program.is_alive() {
             // The operating system closes the connections of a dead process.
             self.event_count = self.event_count.saturating_add(1);
@@ -155,12 +158,7 @@ impl Client {
                     self.stop(cx, signal);
                 }
             }
-            slot::DOUBT => {
-                let is_in_doubt = self.lease.note_doubt(cx);
-                if is_in_doubt && cx.lease().deadline.on_doubt == OnDoubt::Loss {
-                    self.handle_loss(cx, LossSignal::Silence);
-                }
-            }
+            slot::DOUBT => self.handle_doubt(cx, LossSignal::Silence),
             _ => {}
         }
     }
@@ -171,12 +169,31 @@ impl Client {
         self.exit(cx, ExitCause::GaveUp);
     }
 
+    fn handle_doubt(&mut self, cx: &mut Context<'_>, signal: LossSignal) {
+        let is_in_doubt = self.lease.note_doubt(cx);
+        if is_in_doubt && cx.lease().deadline.on_doubt == OnDoubt::Loss {
+            self.handle_loss(cx, signal);
+        }
+    }
+
     fn renew(&mut self, cx: &mut Context<'_>) {
         self.renewal.renew(cx, self.renewal_payload(cx), &mut self.lease);
     }
 
     /// Returns the request that keeps the queue entry or lease alive, if there is either.
     fn renewal_payload(&self, cx: &Context<'_>) -> Option<Payload> {
+        if self.renewal.is_reacquiring() {
+            let (identity, ttl, wall) = (cx.identity, cx.lease().ttl, cx.now.wall);
+            let watch = cx.watches_lock();
+            return Some(Payload::Acquire {
+                identity,
+                ttl,
+                watch,
+                waits: true,
+                adopts: false,
+                wall,
+            });
+        }
         if self.acquisition.is_queued() || self.renews_session_only(cx) {
             return Some(Payload::KeepWaiting { identity: cx.identity });
         }
@@ -203,6 +220,18 @@ impl Client {
         let is_new = self.lease.mark_lost(cx, signal);
         if !is_new || !matches!(self.program.phase(), Phase::Running | Phase::Idle) {
             return;
+        }
+        // The library does not see the responses from which the program itself infers a loss.
+        let is_seen_by_library = !matches!(
+            signal,
+            LossSignal::WriteRejected | LossSignal::CheckFailed | LossSignal::ReleaseDenied
+        );
+        if is_seen_by_library
+            && cx.reacquires()
+            && self.lease.is_believed()
+            && !self.program.is_acquiring(cx)
+        {
+            self.renewal.start_reacquiring(cx, &self.program, signal == LossSignal::Disconnected);
         }
         let loss = &cx.lease().loss;
         match loss.action {

@@ -189,13 +189,24 @@ impl Program {
     /// Returns whether the current step must run to completion after the client loses its lease.
     /// An acquire step is always canceled instead.
     pub(super) fn must_finish_step(&self, cx: &Context<'_>) -> bool {
-        let is_acquire =
-            matches!(self.op(cx), Some(OpKind::Acquire { .. } | OpKind::TryAcquire { .. }));
-        self.is_busy && !is_acquire && cx.lease().loss.in_flight == InFlight::Finish
+        self.is_busy && !self.is_acquiring(cx) && cx.lease().loss.in_flight == InFlight::Finish
+    }
+
+    /// Returns whether an acquire step is in progress.
+    pub(super) fn is_acquiring(&self, cx: &Context<'_>) -> bool {
+        self.is_busy
+            && matches!(self.op(cx), Some(OpKind::Acquire { .. } | OpKind::TryAcquire { .. }))
     }
 
     pub(super) fn stop_after_step(&mut self) {
         self.phase = Phase::Stopping;
+    }
+
+    /// Undoes [`Self::stop_after_step`].
+    pub(super) fn cancel_stop(&mut self) {
+        if self.phase == Phase::Stopping {
+            self.phase = Phase::Running;
+        }
     }
 
     pub(super) fn restart_after_step(&mut self) {

@@ -6,7 +6,7 @@ use crate::client::program::{Phase, Program};
 use crate::client::request::Request;
 use crate::kernel::{Thread, When};
 use crate::protocol::{CountedFrom, MessageName, Payload, RenewedBy, RenewsUntil, RequestKind};
-use crate::time::LocalTime;
+use crate::time::{Duration, LocalTime};
 
 /// The renewal schedule and the outstanding renewal request. Times are on the monotonic clock.
 #[derive(Clone, Copy, Debug, Default)]
@@ -17,6 +17,16 @@ pub(super) struct Renewal {
     /// The time of the next renewal, if the worker sends it.
     worker_due_at: Option<LocalTime>,
     sent_count: u16,
+    reacquisition: Option<Reacquisition>,
+}
+
+/// The state of a loop that requests a lost lock instead of renewing it.
+#[derive(Clone, Copy, Debug)]
+struct Reacquisition {
+    has_requested: bool,
+    /// Whether the server has been down since the loss. It refuses connections, so that attempts
+    /// fail without a timeout.
+    is_refused: bool,
 }
 
 impl Renewal {
@@ -27,9 +37,45 @@ impl Renewal {
         self.schedule_next(cx, program);
     }
 
+    /// Replaces renewals with lock requests, the first of which follows after one retry interval.
+    pub(super) fn start_reacquiring(
+        &mut self,
+        cx: &mut Context<'_>,
+        program: &Program,
+        is_refused: bool,
+    ) {
+        self.complete(cx);
+        self.is_active = true;
+        self.reacquisition = Some(Reacquisition { has_requested: false, is_refused });
+        self.schedule_retry(cx, program);
+    }
+
+    pub(super) const fn is_reacquiring(&self) -> bool {
+        self.reacquisition.is_some()
+    }
+
+    /// Stops any background requests for the lock. Returns whether one was sent.
+    pub(super) fn stop_reacquiring(&mut self) -> bool {
+        let Some(reacquisition) = self.reacquisition else { return false };
+        self.clear();
+        reacquisition.has_requested
+    }
+
+    /// Schedules a request one retry interval from now.
+    pub(super) fn schedule_retry(&mut self, cx: &mut Context<'_>, program: &Program) {
+        self.schedule(cx, program, cx.now.monotonic + cx.lease().retry.interval.max(MIN_INTERVAL));
+    }
+
+    /// Returns the delay between an unanswered request and the next one, if the client has one.
+    fn resend_interval(&self, cx: &Context<'_>) -> Option<Duration> {
+        let retry = &cx.lease().retry;
+        let is_refused = self.reacquisition.is_some_and(|state| state.is_refused);
+        is_refused.then_some(retry.interval).or(retry.renewal_timeout)
+    }
+
     /// Stops renewing, unless the client is configured to continue past `milestone`.
     pub(super) fn stop_at(&mut self, cx: &mut Context<'_>, milestone: RenewsUntil) {
-        if self.is_active && cx.lease().renewal.until <= milestone {
+        if self.is_active && !self.is_reacquiring() && cx.lease().renewal.until <= milestone {
             self.clear();
             cx.cancel_timer(slot::RENEW);
             cx.cancel_timer(slot::RENEW_TIMEOUT);
@@ -39,6 +85,7 @@ impl Renewal {
     /// Stops renewing unconditionally. Timers that are still set will have no effect.
     pub(super) fn clear(&mut self) {
         (self.is_active, self.request, self.worker_due_at) = (false, None, None);
+        self.reacquisition = None;
     }
 
     /// Schedules a renewal one interval from now.
@@ -89,7 +136,10 @@ impl Renewal {
         }
         let Some(payload) = payload else { return self.clear() };
         self.worker_due_at = None;
-        lease.start_renewal(cx);
+        match &mut self.reacquisition {
+            Some(reacquisition) => reacquisition.has_requested = true,
+            None => lease.start_renewal(cx),
+        }
         self.sent_count = self.sent_count.saturating_add(1);
         let name = MessageName::new(cx.wiring.me, RequestKind::Renew, self.sent_count);
         self.send(cx, Request::new(cx, name), payload);
@@ -105,8 +155,7 @@ impl Renewal {
     fn send(&mut self, cx: &mut Context<'_>, request: Request, payload: Payload) {
         self.request = Some(request);
         cx.send(cx.wiring.service, renewal_thread(cx), request.name, payload);
-        let retry = &cx.lease().retry;
-        let timeout = retry.renewal_timeout.unwrap_or(retry.timeout);
+        let timeout = self.resend_interval(cx).unwrap_or(cx.lease().retry.timeout);
         cx.set_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx), timeout);
     }
 
@@ -129,6 +178,9 @@ impl Renewal {
     pub(super) fn complete(&mut self, cx: &mut Context<'_>) {
         self.request = None;
         self.last_response = cx.now.monotonic;
+        if let Some(reacquisition) = &mut self.reacquisition {
+            reacquisition.is_refused = false;
+        }
         cx.cancel_timer(slot::RENEW_TIMEOUT);
     }
 
@@ -148,7 +200,7 @@ impl Renewal {
         } else if retry.renewal_window.is_some_and(|window| self.last_response + window < now) {
             self.clear();
         } else {
-            let interval = retry.renewal_timeout.unwrap_or(retry.interval).max(MIN_INTERVAL);
+            let interval = self.resend_interval(cx).unwrap_or(retry.interval).max(MIN_INTERVAL);
             self.schedule(cx, program, (request.sent_at.monotonic + interval).max(now));
         }
     }

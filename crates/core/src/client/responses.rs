@@ -5,8 +5,8 @@ use crate::client::lease::record_read_payload;
 use crate::client::request::Request;
 use crate::client::{Client, OpKind, WriteElse};
 use crate::protocol::{
-    DenialReason, ExitCause, LossSignal, MessageName, Note, OnRejection, Outcome, Payload, Reason,
-    RenewsUntil, RequestKind,
+    DenialReason, ExitCause, LossSignal, MessageName, Note, OnRejection, OnUnansweredAcquire,
+    Outcome, Payload, Reason, RenewsUntil, RequestKind,
 };
 
 impl Client {
@@ -23,6 +23,17 @@ impl Client {
             }
             Payload::WatchFailed { grant } if is_watched(grant) => {
                 self.handle_loss(cx, LossSignal::WatchFailed)
+            }
+            Payload::Disconnected if cx.lease().deadline.doubt_timeout.is_some() => {
+                cx.cancel_timer(slot::DOUBT);
+                self.handle_doubt(cx, LossSignal::Disconnected)
+            }
+            // The turn of a background request has come. A new request confirms it.
+            Payload::LockAvailable | Payload::Granted { .. }
+                if self.renewal.is_reacquiring()
+                    && self.renewal.request_for(cx, name).is_none() =>
+            {
+                self.renew(cx)
             }
             Payload::LockAvailable if name.kind == RequestKind::Event => {
                 self.handle_lock_available(cx)
@@ -42,7 +53,9 @@ impl Client {
             let Some(response) = request.tally(cx, response) else { return };
             let request = *request;
             self.renewal.complete(cx);
-            if self.acquisition.is_queued() {
+            if self.renewal.is_reacquiring() {
+                self.handle_reacquire_response(cx, request, response);
+            } else if self.acquisition.is_queued() {
                 self.handle_queue_response(cx, request, response);
             } else if self.renews_session_only(cx) {
                 self.renewal.schedule_next(cx, &self.program);
@@ -174,6 +187,13 @@ impl Client {
             return self.resend(cx, request, None);
         }
         match request.name.kind {
+            RequestKind::Acquire
+                if self.acquisition.is_waiting()
+                    && cx.lease().ownership.on_unanswered_acquire == OnUnansweredAcquire::Fail =>
+            {
+                self.acquisition.record_failure(cx, &request);
+                self.exit(cx, ExitCause::GaveUp);
+            }
             RequestKind::Acquire => self.handle_denial(cx, request),
             RequestKind::Check => {
                 cx.note(Note::Checked { at_service: true, holds: false });
@@ -255,6 +275,25 @@ impl Client {
             }
         }
         self.renewal.schedule_next(cx, &self.program);
+    }
+
+    /// Handles the response to a background request for a lost lock.
+    fn handle_reacquire_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: Request,
+        response: Payload,
+    ) {
+        match response {
+            Payload::Granted { grant, token } => {
+                self.renewal.stop_reacquiring();
+                self.lease.adopt_from_renewal(cx, request.sent_at, grant, token);
+                self.renewal.start(cx, &self.program);
+                self.program.cancel_stop();
+            }
+            Payload::Queued => self.renewal.schedule_next(cx, &self.program),
+            _ => self.renewal.schedule_retry(cx, &self.program),
+        }
     }
 
     fn handle_renewal_response(

@@ -64,7 +64,7 @@ pub enum OpKind {
     Wait(Duration),
     /// Sleeps until an instant of true time.
     WaitUntil(Instant),
-    /// Compares the client's clock with its deadline.
+    /// Checks the lease without a request, by default against the client's deadline.
     CheckLocal {
         /// The reaction to a failed check.
         on_failure: Else,

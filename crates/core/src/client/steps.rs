@@ -5,7 +5,7 @@ use crate::client::context::Context;
 use crate::client::request::Request;
 use crate::client::{Client, Else, OpKind, TokenChoice, WriteElse, WriteOp};
 use crate::id::{ProcessId, ResourceId};
-use crate::kernel::When;
+use crate::kernel::{Thread, When};
 use crate::protocol::{
     BeliefEnd, ExitCause, Note, Payload, RenewsUntil, RequestKind, WriteRequest,
 };
@@ -27,8 +27,13 @@ impl Client {
     }
 
     fn execute(&mut self, cx: &mut Context<'_>, op: &OpKind) {
+        if self.program.is_acquiring(cx) {
+            self.renewal.stop_reacquiring();
+        }
         match *op {
-            OpKind::Acquire { .. } | OpKind::TryAcquire { .. } if self.lease.take_restored() => {
+            OpKind::Acquire { .. } | OpKind::TryAcquire { .. }
+                if self.lease.take_restored() || self.lease.reenter(cx) =>
+            {
                 self.acquisition.record_success();
                 self.program.complete_step(cx);
             }
@@ -50,7 +55,7 @@ impl Client {
                 self.send_request(cx, RequestKind::Check);
             }
             OpKind::CheckLocal { on_failure } | OpKind::CheckService { on_failure } => {
-                let holds = self.lease.is_unexpired(cx);
+                let holds = self.lease.passes_local_check(cx);
                 cx.note(Note::Checked { at_service: false, holds });
                 if holds {
                     self.program.complete_step(cx);
@@ -90,6 +95,14 @@ impl Client {
 
     /// Releases the client's grant, and any lock that an unanswered request may have created.
     fn release(&mut self, cx: &mut Context<'_>) {
+        if self.lease.release_nested_hold() {
+            return self.program.complete_step(cx);
+        }
+        if self.renewal.stop_reacquiring() {
+            let name = self.program.next_message_name(cx, RequestKind::Release);
+            let payload = Payload::Withdraw { identity: cx.identity };
+            cx.send(cx.wiring.service, Thread::Worker, name, payload);
+        }
         if let Some(attempt) = self.acquisition.take_unanswered() {
             let name = self.program.next_message_name(cx, RequestKind::Release);
             roll_back(cx, name, attempt);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::client::{Else, Op, OpKind, WriteElse, WriteOp};
 use crate::id::{ProcessId, ResourceId, StepId};
 use crate::lease::Owner;
-use crate::protocol::{AfterRestart, MessageName, OnLoss, RenewAs, RequestKind};
+use crate::protocol::{AfterRestart, LocalCheck, MessageName, OnLoss, RenewAs, RequestKind};
 use crate::scenario::Plan;
 
 /// A read or write, with the facts that hold on every path that leads to it.
@@ -55,9 +55,9 @@ fn client_sites(plan: &Plan, client: ProcessId) -> Vec<AccessSite<'_>> {
     let acquires_again =
         restarts || changes_grant || program.iter().filter(|op| is_acquire(op)).count() > 1;
     // A session that still holds the lock, perhaps because its release was lost, gets the same
-    // grant when it asks again.
-    let keeps_grant =
-        plan.coordinator.lock().is_some_and(|service| service.system.owner == Owner::Session);
+    // grant when it asks again. A client that counts its holds does not even ask.
+    let keeps_grant = lease.deadline.local_check == LocalCheck::HoldCount
+        || plan.coordinator.lock().is_some_and(|service| service.system.owner == Owner::Session);
     let can_rerun = lease.loss.after_restart == AfterRestart::Believe || (restarts && keeps_grant);
 
     let mut sites: Vec<AccessSite<'_>> = Vec::new();

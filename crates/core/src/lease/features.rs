@@ -18,6 +18,8 @@ pub(crate) struct Features {
     pub(crate) recognizes_holder: bool,
     /// Whether a client can release or adopt the lock that an unanswered request created.
     pub(crate) tracks_requests: bool,
+    /// Whether a denial tells the client when to retry.
+    pub(crate) reports_remaining_ttl: bool,
     /// Whether the server can notify a holder of a lost lock.
     pub(crate) has_events: bool,
     /// Whether a lock request opens a session, which the client must keep alive from then on.

@@ -6,7 +6,9 @@ use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::sessions::{LEADER_CHANGE, Rules, Sessions, SharedIdentity};
 use crate::lease::zookeeper;
 use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
-use crate::protocol::{ErrorNames, LossDetection, OnDoubt, OnLoss, OnRejection, Ttl};
+use crate::protocol::{
+    AfterLoss, ErrorNames, LocalCheck, LossDetection, OnDoubt, OnLoss, OnRejection, Ttl,
+};
 use crate::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
@@ -44,6 +46,10 @@ pub(super) const DESCRIPTION: Description = Description {
         lease.loss.detection = LossDetection::Event;
         lease.loss.on_rejection = OnRejection::Ignore;
         lease.loss.action = OnLoss::Restart;
+        // Brokers use ZooKeeper's client without Curator's latch.
+        lease.loss.after_loss = AfterLoss::GiveUp;
+        lease.loss.stop_delay = Duration::ZERO;
+        lease.deadline.local_check = LocalCheck::Deadline;
         lease
     },
     validate: |_| None,
@@ -115,6 +121,6 @@ mod tests {
             "faults": [ { "at": "5s", "for": "40s", "partition": "A" }"#;
         let log = beliefs(r#""system": "kafka-controller""#, clients);
         let loss_line = log.lines().find(|line| line.contains("LossDetected")).unwrap_or_default();
-        assert!(loss_line.contains("RenewalDenied") && loss_line.starts_with("51."), "{log}");
+        assert!(loss_line.contains("RenewalDenied") && loss_line.starts_with("46."), "{log}");
     }
 }

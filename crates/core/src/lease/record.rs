@@ -118,6 +118,11 @@ pub(super) trait Hooks: fmt::Debug + Sync {
         Payload::Denied { reason: DenialReason::Held }
     }
 
+    /// Returns whether [`Self::on_contention`] tells the client when to retry.
+    fn reports_remaining_ttl(&self) -> bool {
+        false
+    }
+
     /// Called for a fault that the shared state machine does not handle.
     fn on_fault(&self, _: &mut Record, _: &Node<'_>, _fault: &str, _: &mut Effects) {}
 }
@@ -222,6 +227,7 @@ impl Machine for Record {
             has_tokens: rules.has_tokens,
             recognizes_holder: rules.hooks.on_reentry(1).is_some(),
             has_events: rules.has_events,
+            reports_remaining_ttl: rules.hooks.reports_remaining_ttl(),
             renewal_modes: &RenewAs::ALL,
             release_checks: &[ReleaseChecks::Nothing, ReleaseChecks::Owner, ReleaseChecks::Grant],
             tracks_requests: true,
@@ -509,9 +515,7 @@ impl Record {
             // Delete the record. Otherwise the next `acquire` would tell this holder that it has
             // lost the lease.
             self.lease = None;
-            for client in self.subscribers.drain(..) {
-                notify_client(client, lease.grant.0.get() as u16, Payload::LockAvailable, out);
-            }
+            self.notify_subscribers(lease.grant, out);
             if lease.client != requester.client {
                 notify_loss(&lease, out);
             }
@@ -602,6 +606,16 @@ impl Record {
             && let Some(lease) = before
         {
             notify_loss(&lease, out);
+            if by == GrantEnd::AdminRelease {
+                self.notify_subscribers(lease.grant, out);
+            }
+        }
+    }
+
+    /// Tells the waiting clients that `grant` has been released.
+    fn notify_subscribers(&mut self, grant: GrantId, out: &mut Effects) {
+        for client in self.subscribers.drain(..) {
+            notify_client(client, grant.0.get() as u16, Payload::LockAvailable, out);
         }
     }
 

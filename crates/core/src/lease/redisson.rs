@@ -9,7 +9,8 @@ use crate::lease::record::{
 use crate::lease::redis::{APPENDONLY, TOKEN, promises, rules};
 use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
 use crate::protocol::{
-    DenialReason, ErrorNames, LeaseSettings, LossDetection, Payload, RenewAs, Ttl,
+    DenialReason, ErrorNames, LeaseSettings, LossDetection, OnUnansweredAcquire, Payload, RenewAs,
+    Ttl,
 };
 use crate::time::Duration;
 
@@ -22,12 +23,13 @@ pub(super) const DESCRIPTION: Description = Description {
     title: "Redis server behind Redisson",
     server: Some("Redis"),
     description: "Redisson is a client library for Redis. Its watchdog renews a 30 s lock every 10 \
-        s, even while the worker thread is paused. The watchdog runs only for locks acquired \
-        without a `leaseTime`, so a TTL other than 30 s is not renewed unless you set \
-        `renew_every`. If a renewal finds the lock gone, the watchdog stops silently; only \
+        s, even while the worker thread is paused. Any `leaseTime` turns the watchdog off, even one \
+        of 30 s; the `redisson` preset has that setting. Without the preset, a TTL other than 30 s \
+        stands for a `leaseTime`. After 3 s without a response, `lock` throws, although its request \
+        may have taken the lock. A renewal that times out is repeated only 10 s later. If a renewal finds the lock gone, the watchdog stops silently; only \
         `unlock` throws. Waiting clients retry when they are notified of an unlock or when the \
         lock is due to expire. The lock is reentrant: each acquire needs a matching release. \
-        Redisson's fenced lock takes its token from a counter.",
+        Redisson's fenced lock takes a new token from a counter for each acquire.",
     ttl: WATCHDOG_TTL,
     first_token: 1,
     has_independent_nodes: false,
@@ -40,6 +42,10 @@ pub(super) const DESCRIPTION: Description = Description {
         let mut lease = LeaseSettings::plain(ttl);
         lease.renew_every = (ttl == WATCHDOG_TTL).then_some(Duration::from_seconds(10));
         lease.renewal.mode = RenewAs::Owner;
+        lease.retry.timeout = Duration::from_seconds(3);
+        // After a timeout, the watchdog waits for its usual interval.
+        lease.retry.renewal_timeout = lease.renew_every.map(|every| lease.retry.timeout + every);
+        lease.ownership.on_unanswered_acquire = OnUnansweredAcquire::Fail;
         lease.loss.detection = LossDetection::Never;
         lease
     },
@@ -82,6 +88,10 @@ struct Redisson;
 impl Hooks for Redisson {
     fn on_reentry(&self, hold_count: u32) -> Option<u32> {
         Some(hold_count + 1)
+    }
+
+    fn reports_remaining_ttl(&self) -> bool {
+        true
     }
 
     /// The lock script returns the remaining TTL, and the client subscribes to unlock messages.

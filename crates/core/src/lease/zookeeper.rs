@@ -10,7 +10,8 @@ use crate::lease::{
     Settings, Vocabulary,
 };
 use crate::protocol::{
-    ErrorNames, LeaseSettings, LossDetection, MessageName, OnDoubt, SessionNames, Transport, Ttl,
+    AfterLoss, ErrorNames, LeaseSettings, LocalCheck, LossDetection, MessageName, OnDoubt, Payload,
+    RequestKind, SessionNames, Transport, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
 use crate::time::{Duration, LocalTime};
@@ -19,6 +20,8 @@ use crate::time::{Duration, LocalTime};
 pub(super) const TICK: Duration = Duration::from_seconds(3);
 /// The interval at which the server deletes empty container nodes.
 const CONTAINER_CHECK_INTERVAL: Duration = Duration::from_seconds(60);
+/// The time that the client takes to close a dead connection and tell its recipes.
+const DISCONNECT_DELAY: Duration = Duration::from_millis(200);
 
 pub(super) const DESCRIPTION: Description = Description {
     keyword: "zookeeper",
@@ -29,11 +32,12 @@ pub(super) const DESCRIPTION: Description = Description {
         waits until the preceding node is gone. The TTL is the session timeout, between 2 and 20 \
         ticks. Sessions expire only on a tick, so up to one tick late. A restart or leader change \
         resets the timeout of every session. A write to ZooKeeper itself can check the node in the \
-        same transaction (`lock-key`). Curator, the standard client, becomes SUSPENDED after two \
-        thirds of the timeout without a response. Its `LeaderLatch` treats that as a loss, and so \
-        do the simulated clients. Its `InterProcessMutex` does not: with `on_doubt` set to \
-        `ignore`, a client keeps working until its session is LOST, after four thirds of the \
-        timeout. The lock is reentrant: each acquire needs a matching release.",
+        same transaction (`lock-key`). Curator, the standard client, becomes SUSPENDED when its \
+        connection closes, or after two thirds of the timeout without a response. After five thirds, \
+        its session is LOST. The simulated clients behave like its `LeaderLatch`: they step down 0.2 \
+        s after SUSPENDED and request the lock again in the background. A local check only reads a \
+        flag. For `InterProcessMutex`, which ignores the connection state, use the `curator-mutex` \
+        preset. The lock is reentrant: each acquire needs a matching release.",
     ttl: Ttl::After(Duration::from_seconds(60)),
     // The transaction id (zxid) of the first lock node on a fresh server, after the node's parents
     // have been created.
@@ -73,8 +77,8 @@ pub(super) const DESCRIPTION: Description = Description {
                 key: "token_from",
                 kind: Kind::Keyword(|| vec!["czxid", "sequence", "version"]),
                 description: "The source of the token: the id of the transaction that created the \
-                    node (`czxid`); the `sequence` number in its name, which resets to 0 when the \
-                    periodic cleanup finds the parent node empty; or the node's `version`, which is \
+                    node (`czxid`); the `sequence` number in its name, which resets to 0 whenever \
+                    the once-a-minute cleanup finds the parent node empty, however briefly; or the node's `version`, which is \
                     always 0",
             },
             Value::Keyword("czxid"),
@@ -164,10 +168,20 @@ impl Hooks for ZooKeeper {
         }
     }
 
-    /// Curator's mutex is reentrant: each `acquire` step adds a hold, but a retry does not.
+    /// Curator's mutex is reentrant: each `acquire` step adds a hold, but a retry or a background
+    /// request does not.
     fn on_reentry(&self, session: &mut Session, requester: Requester) {
-        let step = |requester: Requester| MessageName::from_label(requester.label).n;
-        session.hold_count += u32::from(step(session.requester) != step(requester));
+        let [old, new] =
+            [session.requester, requester].map(|from| MessageName::from_label(from.label));
+        let are_steps = old.kind == RequestKind::Acquire && new.kind == RequestKind::Acquire;
+        session.hold_count += u32::from(are_steps && old.n != new.n);
+    }
+
+    /// A server closes its connections when it stops or loses its leader.
+    fn on_shutdown(&self, server: &mut Sessions, out: &mut Effects) {
+        if let Some(index) = server.holder() {
+            server.notify(server.sessions[index].requester, Payload::Disconnected, out);
+        }
     }
 
     /// The upper 32 bits of a zxid are the leader's epoch.
@@ -187,12 +201,15 @@ impl Hooks for ZooKeeper {
 fn client_defaults(ttl: Ttl) -> LeaseSettings {
     let third = ttl.duration().map(|ttl| ttl.divided_by(3));
     let mut lease = LeaseSettings::plain(ttl);
-    lease.renew_every = third.map(|third| third.min(Duration::from_seconds(10)));
+    lease.renew_every = third;
     lease.retry.transport = Transport::PersistentTcp;
     lease.retry.renewal_timeout = third;
     lease.deadline.doubt_timeout = third.map(|third| third.times(2));
     lease.deadline.on_doubt = OnDoubt::Loss;
-    lease.deadline.grace_period = third.or(Some(Duration::ZERO));
+    lease.deadline.grace_period = Some(third.unwrap_or_default().times(2));
+    lease.deadline.local_check = LocalCheck::Flag;
+    lease.loss.stop_delay = DISCONNECT_DELAY;
+    lease.loss.after_loss = AfterLoss::Reacquire;
     lease.loss.detection = LossDetection::Deadline;
     lease
 }
@@ -219,6 +236,32 @@ mod tests {
         let log = beliefs(r#""system": "zookeeper", "tick": "1s""#, clients);
         let loss_line = log.lines().find(|line| line.contains("LossDetected")).unwrap_or_default();
         assert!(loss_line.starts_with("13."), "{log}");
+    }
+
+    /// A is partitioned until its session has expired, and writes after it has led again.
+    fn write_after_partition(check: &str) -> Vec<String> {
+        let steps = json!([{ "acquire": {} }, { "wait_until": "50s" }, { "write": "old" }]);
+        let successor = json!([{ "acquire": {} }, { "write": "new" }, { "wait_until": "40s" }, { "release": {} }]);
+        let mut log = decisions(json!({
+            "service": { "system": "zookeeper", "tick": "1s", "ttl": "12s" },
+            "until": "55s",
+            "resources": [{ "name": "storage", "check": check }],
+            "clients": [{ "name": "A", "steps": steps }, { "name": "B", "starts": "1s", "steps": successor }],
+            "faults": [{ "at": "2s", "for": "20s", "partition": { "between": ["A", "service"] } }],
+        }));
+        log.retain(|line| !line.contains("renews"));
+        log
+    }
+
+    #[test]
+    fn program_keeps_its_old_token_when_the_latch_leads_again() {
+        for (check, outcome) in
+            [("none", "accepted"), ("token", "rejected"), ("lock-key", "rejected")]
+        {
+            let log = write_after_partition(check);
+            assert_eq!(log.iter().filter(|line| line.contains("grants A")).count(), 2, "{log:?}");
+            assert!(log.iter().any(|line| line.ends_with(&format!("{outcome} A"))), "{log:?}");
+        }
     }
 
     fn lock_twice(service: Value) -> Vec<String> {

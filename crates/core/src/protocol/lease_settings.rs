@@ -194,6 +194,11 @@ lease_settings! {
         /// record: `monotonic` or `wall`
         deadline_clock => clock: ClockKind = ClockKind::Monotonic,
             Kind::Keyword(ClockKind::keywords);
+        /// The state that a local check reads: the `deadline`; a `flag` that is cleared `stop_after`
+        /// a loss is detected; or a `hold-count`, which a loss does not change and which also lets
+        /// a holder acquire again without a request
+        local_check => local_check: LocalCheck = LocalCheck::Deadline,
+            Kind::Keyword(LocalCheck::keywords);
     }
 
     /// Detection of a lost lease, and the reaction to it.
@@ -212,6 +217,9 @@ lease_settings! {
         /// `ignore` it
         on_rejection => on_rejection: OnRejection = OnRejection::Loss,
             Kind::Keyword(OnRejection::keywords);
+        /// Whether the client will `give-up` a lost lock, or `reacquire` it in the background. If
+        /// that succeeds before the program has stopped, the program continues with its old token
+        after_loss => after_loss: AfterLoss = AfterLoss::GiveUp, Kind::Keyword(AfterLoss::keywords);
         /// Whether a restarted client will `forget` its lease, or restore it from disk and
         /// `believe` in it until the deadline
         after_restart => after_restart: AfterRestart = AfterRestart::Forget,
@@ -240,6 +248,10 @@ lease_settings! {
         /// `release` the lock, or retry and `adopt` the lock
         unknown_acquire => unknown_acquire: UnknownAcquire = UnknownAcquire::Ignore,
             Kind::Keyword(UnknownAcquire::keywords);
+        /// Whether an `acquire` step will `retry` a request that timed out, or `fail` and end the
+        /// program
+        on_unanswered_acquire => on_unanswered_acquire: OnUnansweredAcquire = OnUnansweredAcquire::Retry,
+            Kind::Keyword(OnUnansweredAcquire::keywords);
     }
 
     /// The way renewals are sent.
@@ -319,6 +331,32 @@ keyword_enums! {
         Stop = "stop",
         /// Runs the program again from its first step.
         Restart = "restart",
+    }
+
+    /// The state that a local check reads.
+    pub enum LocalCheck {
+        /// The client's clock and deadline.
+        Deadline = "deadline",
+        /// A flag that a background thread clears when it detects a loss.
+        Flag = "flag",
+        /// The number of acquires without a matching release.
+        HoldCount = "hold-count",
+    }
+
+    /// A client's handling of a lock that it has lost.
+    pub enum AfterLoss {
+        /// Only an acquire step requests the lock again.
+        GiveUp = "give-up",
+        /// The renewal loop requests the lock until it is granted or the program ends.
+        Reacquire = "reacquire",
+    }
+
+    /// The reaction of a blocking acquire when a request and its retries time out.
+    pub enum OnUnansweredAcquire {
+        /// Keeps requesting the lock.
+        Retry = "retry",
+        /// Ends the program.
+        Fail = "fail",
     }
 
     /// A client's handling of its lease after a crash and restart.

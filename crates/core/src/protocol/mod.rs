@@ -9,10 +9,10 @@ mod payload;
 mod raft;
 
 pub use lease_settings::{
-    AfterRestart, AutoRelease, ClockKind, CountedFrom, Deadline, InFlight, LeaseOverrides,
-    LeaseSettings, Loss, LossDetection, OnDeniedRenewal, OnDoubt, OnLoss, OnRejection, Ownership,
-    ReleaseChecks, RenewAs, Renewal, RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl,
-    UnknownAcquire,
+    AfterLoss, AfterRestart, AutoRelease, ClockKind, CountedFrom, Deadline, InFlight,
+    LeaseOverrides, LeaseSettings, LocalCheck, Loss, LossDetection, OnDeniedRenewal, OnDoubt,
+    OnLoss, OnRejection, OnUnansweredAcquire, Ownership, ReleaseChecks, RenewAs, Renewal,
+    RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl, UnknownAcquire,
 };
 pub use note::{BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note};
 pub use payload::{

@@ -243,6 +243,8 @@ pub enum LossSignal {
     WatchFailed,
     /// The client polled after its library had given up the lock at the work limit.
     WorkLimit,
+    /// The lock service closed the connection.
+    Disconnected,
 }
 
 /// The reason that a program ended early.
@@ -254,7 +256,7 @@ pub enum ExitCause {
     CheckFailed,
     /// A `try_acquire` step failed.
     NotGranted,
-    /// An `acquire` step reached its time limit.
+    /// An `acquire` step reached its time limit, or failed after a timeout.
     GaveUp,
     /// A write was rejected.
     WriteRejected,

@@ -181,7 +181,7 @@ pub enum Payload {
         client: ProcessId,
     },
 
-    /// Tells the lock service that the connection of a dead client has closed.
+    /// Reports that the connection has closed, because the client died or the server went down.
     Disconnected,
 
     /// The response to `Acquire` from a service that only stores a lock record.

@@ -72,6 +72,8 @@ pub struct RunInfo {
 pub(crate) struct LeaseInfo {
     pub(crate) ttl: Option<Duration>,
     pub(crate) renew_every: Option<Duration>,
+    /// Whether a local check reads the library's own state instead of a clock.
+    pub(crate) checks_state: bool,
 }
 
 /// The settings of a Raft group.
@@ -173,6 +175,11 @@ pub enum Role {
 }
 
 impl RunInfo {
+    /// Returns whether a client's local checks read its clock, rather than a flag or a hold count.
+    pub fn checks_clock(&self, client: ProcessId) -> bool {
+        self.leases.get(client.index()).is_none_or(|lease| !lease.checks_state)
+    }
+
     /// Returns a process's name.
     pub fn name(&self, process: ProcessId) -> &str {
         &self.names[process.index()]

@@ -51,6 +51,8 @@ impl EventLog {
 #[derive(Clone, Copy, Default)]
 struct ClientState {
     is_acquiring: bool,
+    /// Whether a release is in progress. Releasing one of several holds is not a new grant.
+    is_releasing: bool,
     /// Whether one grant has just replaced another, which a library does without telling anyone.
     is_replacing: bool,
 }
@@ -74,10 +76,12 @@ pub(super) fn of_run(run: &Run) -> Vec<Response> {
                 }
                 state.is_acquiring = matches!(note, Note::StepStarted { step, .. }
                     if info.steps[client.index()][step.index()].kind.ends_with("acquire"));
+                state.is_releasing = matches!(note, Note::StepStarted { step, .. }
+                    if info.steps[client.index()][step.index()].kind == "release");
             }
             Note::BeliefEnded { reason: BeliefEnd::Replaced, .. } => state.is_replacing = true,
             Note::BeliefStarted { token, .. } => {
-                if state.is_acquiring || !state.is_replacing {
+                if state.is_acquiring || !(state.is_replacing || state.is_releasing) {
                     push(client, EventKind::Acquire, "granted", token.map(|token| token.0));
                 }
                 *state = ClientState::default();

@@ -115,6 +115,9 @@ pub(super) trait Hooks: fmt::Debug + Sync {
     /// Called when the holder's session has expired or been revoked, before the lock passes on.
     fn on_invalidate(&self, _: &mut Sessions, _: &Node<'_>, _: &mut Effects) {}
 
+    /// Called when the server or its leader goes down.
+    fn on_shutdown(&self, _: &mut Sessions, _: &mut Effects) {}
+
     /// Called after a new leader has taken over the sessions.
     fn on_new_leader(&self, _: &mut Sessions, _: &Node<'_>, _: &mut Effects) {}
 
@@ -246,12 +249,17 @@ impl Machine for Sessions {
                 self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
             Wake::Timer { slot: slot::EXPIRY } => self.expire_sessions(node, out),
-            Wake::Timer { .. } | Wake::Restarted => self.become_leader(node, out),
+            Wake::Timer { .. } => {
+                self.rules.hooks.on_shutdown(self, out);
+                self.become_leader(node, out);
+            }
+            Wake::Restarted => self.become_leader(node, out),
+            Wake::Crashed => return self.rules.hooks.on_shutdown(self, out),
             Wake::Fault { fault } => {
                 self.apply_fault(node, node.settings.fault_keyword(fault), out)
             }
             Wake::ClockStepped => return self.rules.hooks.on_clock_step(self, node.now, out),
-            Wake::Alarm | Wake::Crashed | Wake::Step { .. } => return,
+            Wake::Alarm | Wake::Step { .. } => return,
         }
         self.set_expiry_timer(out);
     }
@@ -382,6 +390,12 @@ impl Sessions {
                     self.rules.hooks.on_reentry(session, requester);
                 }
                 session.requester = requester;
+                // A background request for a lost lock also serves as a keep-alive.
+                if MessageName::from_label(requester.label).kind == RequestKind::Renew
+                    && matches!(session.status, Status::Holding | Status::Waiting)
+                {
+                    return self.renew(node, requester, Some(index), true, out);
+                }
                 self.acquire(node, index, waits, out);
             }
             // The deposed leader serves only renewals. Other requests need a quorum, so they go

@@ -43,11 +43,15 @@ impl Compiler<'_> {
         /// The time after which Linux gives up on a connection (`tcp_retries2`).
         const KERNEL_TIMEOUT: Duration = Duration::from_seconds(924);
         for (process, client) in self.kernel.processes.iter_mut().zip(clients) {
-            let LeaseSettings { retry, deadline, .. } = client.lease;
+            let LeaseSettings { retry, deadline, renew_every, .. } = client.lease;
+            // The silence began one renewal interval before the first renewal was lost.
+            let silence_left = deadline.doubt_timeout.map(|limit| {
+                limit.saturating_sub(renew_every.filter(|every| *every < limit).unwrap_or_default())
+            });
             let timeout = match retry.transport {
                 Transport::Datagram => continue,
                 Transport::Tcp => retry.timeout,
-                Transport::PersistentTcp => deadline.doubt_timeout.unwrap_or(KERNEL_TIMEOUT),
+                Transport::PersistentTcp => silence_left.unwrap_or(KERNEL_TIMEOUT),
             };
             process.connections = Some(Connections {
                 servers: client.node..=ProcessId(client.node.0 + client.fanout - 1),

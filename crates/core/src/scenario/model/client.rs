@@ -131,7 +131,7 @@ pub enum Action {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CheckStep {
-    /// Whether to check the local deadline or ask the lock service.
+    /// Whether to check locally or ask the lock service.
     #[serde(rename = "how")]
     pub method: CheckMethod,
     /// The reaction to a lost lease (default `exit`).

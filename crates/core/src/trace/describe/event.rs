@@ -280,6 +280,9 @@ impl EventFormatter<'_> {
             Note::Checked { at_service: true, holds: false } => {
                 format!("{subject} learns that it does not hold the lease")
             }
+            Note::Checked { holds, .. } if !self.run_info.checks_clock(record.process) => {
+                format!("{subject} asks its library whether it holds the lease: {}", yes_no(*holds))
+            }
             Note::Checked { holds: true, .. } => format!("{subject} checks its clock: lease valid"),
             Note::Checked { .. } => format!("{subject} checks its clock: lease expired"),
             Note::CacheRead { resource, .. } => {

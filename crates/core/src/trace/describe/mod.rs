@@ -239,6 +239,7 @@ pub(crate) const fn loss_signal(signal: LossSignal) -> &'static str {
         LossSignal::Silence => "it had heard nothing for too long",
         LossSignal::Event => "the lock service notified it",
         LossSignal::WorkLimit => "it had worked too long without polling",
+        LossSignal::Disconnected => "its connection had closed",
         LossSignal::WatchFailed => "its watch on the lock had failed",
     }
 }

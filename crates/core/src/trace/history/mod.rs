@@ -125,9 +125,12 @@ impl History {
                     SessionState::Connected
                 }
                 Note::InDoubt { .. } => SessionState::InDoubt,
-                // After a silence, the client only assumes that its lease is lost. Nothing has
+                // Without a connection, the client only assumes that its lease is lost. Nothing has
                 // confirmed the loss, so the session state does not change.
-                Note::LossDetected { signal: LossSignal::Silence, .. } => continue,
+                Note::LossDetected {
+                    signal: LossSignal::Silence | LossSignal::Disconnected,
+                    ..
+                } => continue,
                 Note::LossDetected { .. } => SessionState::Lost,
                 _ => continue,
             };

@@ -1,5 +1,6 @@
 //! Labels for the events on a client's line.
 
+use leaseline::id::ProcessId;
 use leaseline::protocol::{BeliefEnd, ExitCause, Note, Payload, RequestKind};
 use leaseline::time::Instant;
 use leaseline::trace::describe;
@@ -47,7 +48,7 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
             Note::TimedOut { .. } => Priority::Repetition,
             _ => Priority::Event,
         };
-        let texts = note_texts(canvas, &entry.note);
+        let texts = note_texts(canvas, client, &entry.note);
         if !texts.is_empty() && texts != previous_texts {
             label(canvas, track, priority, entry.at, texts.clone());
             previous_texts = texts;
@@ -149,7 +150,7 @@ fn label_delayed_write(canvas: &mut Canvas<'_>, track: &ClientTrack, at: Instant
 }
 
 /// Returns the alternative texts of a note's label. Most notes have no label.
-fn note_texts(canvas: &Canvas<'_>, note: &Note) -> Vec<String> {
+fn note_texts(canvas: &Canvas<'_>, client: ProcessId, note: &Note) -> Vec<String> {
     let layers = canvas.layout.layers;
     match *note {
         Note::BeliefStarted { .. } if !layers.tokens => texts!["gets the lock", "gets it"],
@@ -158,12 +159,14 @@ fn note_texts(canvas: &Canvas<'_>, note: &Note) -> Vec<String> {
             None => texts!["granted token {token}", "granted {token}"],
         },
         Note::BeliefStarted { grant, .. } => texts!["granted (grant {grant})", "granted"],
-        Note::Checked { holds, at_service } => match (holds, at_service) {
-            (true, true) => texts!["check: still the holder", "check: yes"],
-            (true, false) => texts!["own clock: still valid", "valid"],
-            (false, true) => texts!["check: no longer the holder", "check: no"],
-            (false, false) => texts!["own clock: expired", "expired"],
-        },
+        Note::Checked { holds, at_service: false } if canvas.info.checks_clock(client) => {
+            match holds {
+                true => texts!["own clock: still valid", "valid"],
+                false => texts!["own clock: expired", "expired"],
+            }
+        }
+        Note::Checked { holds: true, .. } => texts!["check: still the holder", "check: yes"],
+        Note::Checked { .. } => texts!["check: no longer the holder", "check: no"],
         Note::Exited { .. } if !layers.remarks => Vec::new(),
         Note::Exited { reason: ExitCause::Step } => texts!["exits"],
         Note::Exited { reason } => {

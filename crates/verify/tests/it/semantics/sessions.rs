@@ -170,17 +170,17 @@ fn zookeeper_tokens_depend_on_their_source() {
 fn a_partitioned_session_is_suspended_and_then_lost() {
     let run = |lease: Value, believed_after_expiry: &str| {
         assert_scenario(json!({
-            "service": { "system": "zookeeper" }, "until": "100s",
-            "clients": [ { "name": "A", "lease": lease, "steps": [ {"acquire": {}}, {"work": "95s"} ] } ],
+            "service": { "system": "zookeeper" }, "until": "120s",
+            "clients": [ { "name": "A", "lease": lease, "steps": [ {"acquire": {}}, {"work": "115s"} ] } ],
             "faults": [ { "partition": { "between": ["A", "service"] }, "at": "1s" } ],
             "expect": { "holder_at": { "62.9s": "A", "63s": null },
                 "believed_after_expiry": believed_after_expiry }
         }))
     };
     run(json!({ "in_flight": "cancel" }), "0s");
-    let report = run(json!({ "in_flight": "cancel", "on_doubt": "ignore" }), "17.2s");
+    let report = run(json!({ "in_flight": "cancel", "on_doubt": "ignore" }), "37.4s");
     let state = |millis| report.history.session_at(ProcessId(0), at(millis));
-    let states = [100, 40_100, 40_300, 80_300].map(state);
+    let states = [100, 40_100, 40_300, 100_300].map(state);
     let [connected, in_doubt] = [SessionState::Connected, SessionState::InDoubt].map(Some);
     assert_eq!(states, [None, connected, in_doubt, Some(SessionState::Lost)]);
 }

@@ -109,6 +109,9 @@ impl Chain<'_> {
             entry.record < record && entry.note == Note::Checked { at_service: false, holds: true }
         });
         let verb = match (operation.late && sent_at >= ended_at, just_resumed, believed) {
+            (true, ..) if passed_local_check && !facts.run_info.checks_clock(client) => {
+                "was told by its library that it still held the lease, and sent"
+            }
             (true, ..) if passed_local_check => {
                 "found its lease still valid by its own clock and sent"
             }

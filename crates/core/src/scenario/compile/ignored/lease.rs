@@ -3,8 +3,8 @@
 use crate::client::{OpKind, Settings};
 use crate::lease::Features;
 use crate::protocol::{
-    AfterRestart, AutoRelease, CountedFrom, LeaseOverrides, LeaseSettings, LossDetection, OnDoubt,
-    OnLoss, ReleaseChecks, RenewAs,
+    AfterLoss, AfterRestart, AutoRelease, CountedFrom, LeaseOverrides, LeaseSettings, LocalCheck,
+    LossDetection, OnDoubt, OnLoss, OnUnansweredAcquire, ReleaseChecks, RenewAs,
 };
 use crate::resource::Check;
 use crate::scenario::Client;
@@ -99,8 +99,20 @@ impl LeaseUsage<'_> {
         deadline.on_doubt == OnDoubt::Loss && deadline.doubt_timeout.is_some_and(precedes_deadline)
     }
 
+    /// Returns whether the program has a local check that reads `state`.
+    fn checks(&self, state: LocalCheck) -> bool {
+        self.lease.deadline.local_check == state
+            && self.has_step(|op| matches!(op, OpKind::CheckLocal { .. }))
+    }
+
     fn checks_locally(&self) -> bool {
-        self.has_step(|op| matches!(op, OpKind::CheckLocal { .. }))
+        self.checks(LocalCheck::Deadline)
+    }
+
+    fn acquires_twice(&self) -> bool {
+        let ops = self.settings.program.iter().map(|op| &op.kind);
+        ops.filter(|op| matches!(op, OpKind::Acquire { .. } | OpKind::TryAcquire { .. })).count()
+            > 1
     }
 
     fn ttl_sets_deadline(&self) -> bool {
@@ -124,6 +136,7 @@ impl LeaseUsage<'_> {
         let Self { lease, features, .. } = self;
         match key {
             "unknown_acquire" => features.tracks_requests,
+            "after_loss" => features.has_sessions || lease.loss.after_loss == AfterLoss::GiveUp,
             "judges_by" => features.has_client_side_expiry,
             "renew_as" => features.renewal_modes.contains(&lease.renewal.mode),
             "release_checks" => features.release_checks.contains(&lease.ownership.release_checks),
@@ -149,20 +162,25 @@ impl LeaseUsage<'_> {
             "renew_as" | "deadline_clock" if self.features.has_client_side_expiry => return None,
             // This setting also decides whether a late response to a renewal counts.
             "counted_from" if renews && retry.renewal_timeout.is_some() => return None,
-            "renew_as" | "renew_retry" | "renews_for" | "renewed_by" | "renews_until"
-            | "on_denied_renewal"
+            "after_loss" | "renew_as" | "renew_retry" | "renews_for" | "renewed_by"
+            | "renews_until" | "on_denied_renewal"
                 if !renews =>
             {
                 "the client never renews; set renew_every"
             }
             "retry_every" if !uses_interval => "no acquire step or renewal uses this interval",
-            "retry_jitter" | "acquire_timeout" if !waits => "the client never waits for the lock",
+            "retry_jitter" | "on_unanswered_acquire" | "acquire_timeout" if !waits => {
+                "the client never waits for the lock"
+            }
             "acquire_timeout" if !self.has_step(lacks_time_limit) => "give_up_after overrides it",
             "on_denied_renewal" if loss.detection == LossDetection::Never => {
                 "the client never detects a loss; set learns_of_loss"
             }
             "on_denied_renewal" if rereads_record => {
                 "the client reads the lock record again after a denial, until its deadline"
+            }
+            "local_check" if !self.checks(deadline.local_check) && !self.acquires_twice() => {
+                "the program has no local check"
             }
             "release_checks"
                 if !self.has_step(|op| matches!(op, OpKind::Release))
@@ -175,7 +193,7 @@ impl LeaseUsage<'_> {
             {
                 "the lease is never in doubt; set doubts_after"
             }
-            "on_loss" | "stop_after" | "in_flight" if !detects_loss => {
+            "on_loss" | "after_loss" | "stop_after" | "in_flight" if !detects_loss => {
                 "the client never detects a loss; set learns_of_loss"
             }
             "on_rejection" if loss.detection == LossDetection::Never => {
@@ -183,8 +201,10 @@ impl LeaseUsage<'_> {
             }
             "on_rejection" if !self.has_fenced_resource => "no resource rejects a former holder",
             "work_limit" if !self.has_step(|op| !op.polls()) => "the client only waits",
-            "stop_after" if loss.action != OnLoss::Stop => "on_loss is not \"stop\"",
-            "in_flight" if loss.action == OnLoss::Ignore => "on_loss is \"ignore\"",
+            "stop_after" if loss.action != OnLoss::Stop && !self.checks(LocalCheck::Flag) => {
+                "on_loss is not \"stop\""
+            }
+            "after_loss" | "in_flight" if loss.action == OnLoss::Ignore => "on_loss is \"ignore\"",
             "renew_deadline" | "safety_margin" | "overtime" | "looks_every" | "counted_from"
             | "deadline_clock" => return self.why_deadline_is_unused(key),
             _ => return None,
@@ -228,6 +248,9 @@ impl LeaseUsage<'_> {
             && deadline
                 .limit
                 .is_some_and(|limit| limit <= retry.renewal_timeout.unwrap_or(retry.interval));
+        let retries_at_expiry = self.features.reports_remaining_ttl
+            && self.lease.ownership.on_unanswered_acquire == OnUnansweredAcquire::Fail
+            && ttl.duration().is_some();
         let learns_between_steps = loss.detection == LossDetection::Reply
             && renew_every.is_none()
             && deadline.on_doubt == OnDoubt::Ignore
@@ -243,6 +266,9 @@ impl LeaseUsage<'_> {
             }
             "auto_release" if !self.stops_at_deadline() => {
                 "affects only the failover after a shutdown, because no deadline stops the client"
+            }
+            "retry_every" | "retry_jitter" if retries_at_expiry => {
+                "a waiting client retries only when the lock is released or due to expire"
             }
             "renews_for" if retries_too_late => "the deadline passes before a renewal is retried",
             "in_flight" if learns_between_steps => {
