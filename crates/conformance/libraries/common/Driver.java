@@ -37,6 +37,11 @@ abstract class Driver {
 
   abstract void inject(String fault) throws Exception;
 
+  /** Asks the lock service for the latest token, for a write with `reread`. */
+  long latestToken() throws Exception {
+    throw new UnsupportedOperationException("reread");
+  }
+
   /** Runs while no command is pending. It must return promptly. */
   void idle() throws Exception {
     Thread.sleep(20);
@@ -70,7 +75,9 @@ abstract class Driver {
     switch (command[0]) {
       case "acquire", "try_acquire": return acquire(command[0].equals("acquire"));
       case "check": return isHeld() ? "held" : "not-held";
-      case "write": return write(command[1], command[3]);
+      case "write":
+        if (command[2].equals("reread")) token = latestToken();
+        return write(command[1], command[3]);
       case "release": release(); return "done";
       case "fault": inject(command[1]); return "done";
       case "work":

@@ -1,26 +1,47 @@
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.redisson.Redisson;
 import org.redisson.api.RFencedLock;
+import org.redisson.api.RLock;
+import org.redisson.api.RScript;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.RedisException;
+import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 
-/** The driver for Redisson's locks. */
+/** The driver for Redisson's RLock and, with `token=counter`, its RFencedLock. */
 class RedissonDriver extends Driver {
   private final RedissonClient redisson;
-  private final RFencedLock lock;
+  private final String name = settings.get("lock");
+  private final boolean isFenced = "counter".equals(settings.get("token"));
+  private final RLock lock;
 
   RedissonDriver(String[] arguments) throws Exception {
     super(arguments);
     var config = new Config();
     config.useSingleServer().setAddress("redis://" + settings.get("address"));
     redisson = Redisson.create(config);
-    lock = redisson.getFencedLock(settings.get("lock"));
+    RFencedLock warmUp = redisson.getFencedLock("warm-up-" + redisson.getId());
+    acquire(warmUp);
+    warmUp.unlock();
+    lock = isFenced ? redisson.getFencedLock(name) : redisson.getLock(name);
   }
+
+  // snippet: Get the token
+  long acquire(RFencedLock lock) { // from redisson.getFencedLock("report")
+    // Waits until the lock is free. Without a leaseTime, the watchdog renews it.
+    // Keep this token: after a pause, getToken() returns the next holder's.
+    return lock.lockAndGetToken();
+  }
+  // end
 
   @Override String acquire(boolean waits) {
     try {
-      token = lock.lockAndGetToken();
-      return "granted " + token;
+      if (isFenced) return "granted " + (token = acquire((RFencedLock) lock));
+      String leaseTime = settings.get("leaseTime");
+      if (leaseTime == null) lock.lock();
+      else lock.lock(Long.parseLong(leaseTime), TimeUnit.MILLISECONDS);
+      return "granted";
     } catch (RedisException error) {
       return because("denied", error);
     }
@@ -30,13 +51,30 @@ class RedissonDriver extends Driver {
     return lock.isHeldByCurrentThread();
   }
 
+  @Override long latestToken() {
+    return ((RFencedLock) lock).getToken();
+  }
+
   @Override void release() {
     lock.unlock();
   }
 
   @Override String writeGuarded(String value) {
-    throw new UnsupportedOperationException();
+    return write(lock, name + ":data", value) ? "accepted" : "rejected";
   }
+
+  // snippet: Check it in Redis itself
+  boolean write(RLock lock, String key, String value) {
+    // The lock is a hash with one field, which names the client and its thread.
+    String owner = redisson.getId() + ":" + Thread.currentThread().getId();
+    String script = """
+        if redis.call('hexists', KEYS[1], ARGV[1]) == 0 then return 0 end
+        redis.call('set', KEYS[2], ARGV[2])
+        return 1""";
+    return redisson.getScript(StringCodec.INSTANCE).eval(RScript.Mode.READ_WRITE, script,
+        RScript.ReturnType.BOOLEAN, List.of(lock.getName(), key), owner, value);
+  }
+  // end
 
   @Override void inject(String fault) {
     lock.forceUnlock();
