@@ -65,7 +65,7 @@ impl Network {
         now: Instant,
     ) -> Option<Instant> {
         let stall = self.stall(link, now).or_else(|| Stall::begin(setup, link, now))?;
-        if setup.connections(link.0, link.1)?.is_persistent {
+        if stall.is_shared {
             self.stalls.retain(|other| other.link != link);
             self.stalls.push(stall);
         }

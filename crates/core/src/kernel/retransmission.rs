@@ -19,6 +19,8 @@ pub(crate) struct Stall {
     pub(crate) until: Instant,
     /// Whether the stall ends with a retransmission.
     pub(crate) recovers: bool,
+    /// Whether later messages on the link have to wait too.
+    pub(crate) is_shared: bool,
 }
 
 impl Stall {
@@ -30,26 +32,29 @@ impl Stall {
     pub(crate) fn begin(setup: &Setup, link: (ProcessId, ProcessId), now: Instant) -> Option<Self> {
         let connections = setup.connections(link.0, link.1)?;
         let receiver = setup.processes[link.1.index()].hosted_by.unwrap_or(link.1);
-        let end_of_outage = |fault: &FaultSetup| {
-            let duration = match &fault.kind {
-                FaultKind::Partition(links) if links.contains(&link) => fault.duration,
-                // A client keeps trying to connect to a server that is down. A restart resets a
-                // persistent connection instead.
-                FaultKind::Crash(process, downtime) if *process == receiver => {
-                    let is_server = connections.servers.contains(process);
-                    (is_server && !connections.is_persistent).then_some(*downtime)?
+        let outage = |fault: &FaultSetup| {
+            let (duration, shared_timeout) = match &fault.kind {
+                FaultKind::Partition(links) if links.contains(&link) => {
+                    (fault.duration, connections.shared_timeout)
+                }
+                // A crash resets every connection, and each request then tries to open a new one.
+                FaultKind::Crash(process, downtime)
+                    if *process == receiver && connections.servers.contains(process) =>
+                {
+                    (*downtime, None)
                 }
                 _ => return None,
             };
             let end = duration.map_or(Instant::MAX, |duration| fault.at + duration);
-            (fault.at <= now && now < end).then_some(end)
+            (fault.at <= now && now < end).then_some((end, shared_timeout))
         };
-        let reopens_at = setup.faults.iter().filter_map(end_of_outage).max()?;
-        let abandoned_at = now + connections.timeout;
+        let (reopens_at, shared_timeout) = setup.faults.iter().filter_map(outage).max()?;
+        let abandoned_at = now + shared_timeout.unwrap_or(connections.timeout);
         let mut retry_at = now;
         while retry_at < reopens_at.min(abandoned_at) {
             retry_at += retry_at.since(now).clamp(MIN_BACKOFF, MAX_BACKOFF);
         }
-        Some(Self { link, until: retry_at.min(abandoned_at), recovers: retry_at < abandoned_at })
+        let (until, recovers) = (retry_at.min(abandoned_at), retry_at < abandoned_at);
+        Some(Self { link, until, recovers, is_shared: shared_timeout.is_some() })
     }
 }

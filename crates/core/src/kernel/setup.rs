@@ -82,10 +82,10 @@ pub struct ProcessSetup {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Connections {
     pub(crate) servers: RangeInclusive<ProcessId>,
-    /// The time for which a message is retransmitted before its connection is abandoned.
+    /// The time for which a message on a connection of its own is retransmitted.
     pub(crate) timeout: Duration,
-    /// Whether all messages on a link share a connection, so that they wait for a lost one.
-    pub(crate) is_persistent: bool,
+    /// If all messages on a link share one connection, the time after which a partition ends it.
+    pub(crate) shared_timeout: Option<Duration>,
 }
 
 /// A pause of one process.

@@ -235,7 +235,7 @@ fn the_client_go_preset_has_the_documented_figures() {
         |preset, metric| millis(&lock(&json!({ "preset": preset }), &json!({})), metric) / 100;
     let openshift = json!({ "name": "client-go", "LeaseDuration": 137, "RenewDeadline": 107, "RetryPeriod": 26 });
     assert_eq!(tenths(openshift, Metric::OutageTolerance), 803);
-    assert_eq!(tenths(json!("client-go"), Metric::OutageTolerance), 49);
+    assert_eq!(tenths(json!("client-go"), Metric::OutageTolerance), 67);
     assert_eq!(tenths(json!("client-go"), Metric::PauseTolerance), 99);
 }
 

@@ -48,16 +48,14 @@ impl Compiler<'_> {
             let silence_left = deadline.doubt_timeout.map(|limit| {
                 limit.saturating_sub(renew_every.filter(|every| *every < limit).unwrap_or_default())
             });
-            let timeout = match retry.transport {
+            let shared_timeout = match retry.transport {
                 Transport::Datagram => continue,
-                Transport::Tcp => retry.timeout,
-                Transport::PersistentTcp => silence_left.unwrap_or(KERNEL_TIMEOUT),
+                Transport::Tcp => None,
+                Transport::PersistentTcp => Some(silence_left.unwrap_or(KERNEL_TIMEOUT)),
             };
-            process.connections = Some(Connections {
-                servers: client.node..=ProcessId(client.node.0 + client.fanout - 1),
-                timeout,
-                is_persistent: retry.transport == Transport::PersistentTcp,
-            });
+            let servers = client.node..=ProcessId(client.node.0 + client.fanout - 1);
+            process.connections =
+                Some(Connections { servers, timeout: retry.timeout, shared_timeout });
         }
     }
 
