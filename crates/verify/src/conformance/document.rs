@@ -15,6 +15,10 @@ connections. A lost message silences its connection in that direction, and a lat
 relay. A library's random delays cannot be reproduced, so the model may use any of 32 seeds. The
 code on the cards is part of these clients.
 
+The rows `counterexample` and `remedy` replay the schedule that the search finds for an unfenced design,
+against PostgreSQL, without and with the first remedy. The pause is a few seconds longer than the
+shortest harmful one, because real timing varies. `failover` replays the worst crash.
+
 **With raw requests,** the comparison covers every response of the server, including responses that
 a library would hide. The Python examples for these systems are paused before each line while a rival
 takes over. The Go database example is paused between its read and its write.

@@ -1,10 +1,13 @@
 //! Checks the models against the server responses that `./dev conformance` recorded.
 
+use leaseline::availability::{Design, Metric};
+use leaseline::scenario::Fault;
+use leaseline::{Document, Scenario, Verdict};
 use serde_json::Value;
 
 use crate::documents::assert_up_to_date;
 use leaseline_verify::conformance::{
-    Behavior, Recording, Snippet, document, model_differences, recorded_systems,
+    Behavior, Observation, Recording, Snippet, document, model_differences, recorded_systems,
 };
 use leaseline_verify::files;
 
@@ -49,6 +52,37 @@ fn every_behavior_is_recorded_with_a_complete_title() {
         for observation in observations {
             assert!(!observation.title.contains('{'), "{system}: {}", observation.title);
         }
+    }
+}
+
+fn scenario_of(observation: &Observation) -> Scenario {
+    Document::from_value(observation.scenario.clone()).unwrap().scenario
+}
+
+/// Returns the times, in microseconds, and the answers of the recorded events of one kind.
+fn events<'a>(observation: &'a Observation, kind: &str) -> Vec<(u64, &'a str)> {
+    let events = observation.answers.iter().filter(|event| event.to.contains(kind));
+    events.map(|event| (event.at.bounds()[1].micros(), event.answer.as_str())).collect()
+}
+
+#[test]
+fn counterexamples_and_remedies_work_on_real_servers() {
+    for system in ["redis-py", "etcd-concurrency", "curator", "kubernetes"] {
+        let observations = Recording::load(system).behaviors;
+        let find = |id| observations.iter().find(|observation| observation.id == id).expect(system);
+        for (id, is_harmful, last_write) in
+            [("counterexample", true, "accepted"), ("remedy", false, "rejected")]
+        {
+            let writes: Vec<_> = events(find(id), ".write").iter().map(|write| write.1).collect();
+            assert_eq!(writes, ["accepted", last_write], "{system}/{id}");
+            let report = scenario_of(find(id)).run().unwrap().report;
+            assert_eq!(report.verdict == Verdict::Violated, is_harmful, "{system}/{id}");
+        }
+        let scenario = scenario_of(find("failover"));
+        let [Fault::Crash { at, .. }] = scenario.faults[..] else { panic!("{system}: no crash") };
+        let measured = events(find("failover"), "successor.acquire")[0].0 - at.micros();
+        let predicted = Design::of(&scenario).unwrap().figure(Metric::Failover).value.duration();
+        assert!(measured <= predicted.unwrap().micros(), "{system}: {measured} µs, {predicted:?}");
     }
 }
 

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::Document;
+use leaseline::{Document, Verdict};
+use leaseline_verify::conformance::{Recording, recorded_systems};
 use leaseline::protocol::Note;
 use leaseline::time::Instant;
 use leaseline::trace::RecordKind;
@@ -93,4 +94,32 @@ fn a_database_host_with_a_slow_clock_still_honors_the_lease() {
     file["until"] = json!("20s");
     let takeover = run(&file).report.history.grants[1].at;
     assert_eq!(takeover.micros() / 1_000_000, 13);
+}
+
+/// Taking the pauses and faults out of a harmful run must not leave a design that looks safe.
+#[test]
+fn no_design_that_did_harm_is_protected_without_naming_the_assumption_it_broke() {
+    let observed = files::walk("crates/verify/tests/it/observed").into_iter();
+    let observed = observed.map(|file| (files::read(&file).parse().unwrap(), file));
+    let recorded = recorded_systems().into_iter().flat_map(|system| {
+        let observations = Recording::load(&system).behaviors.into_iter();
+        observations.map(move |run| (run.scenario, format!("{system}/{}", run.id)))
+    });
+    let (mut harmful_count, mut failures) = (0, Vec::new());
+    for (file, name) in observed.chain(recorded) {
+        let mut design = Document::from_value(file).unwrap().scenario;
+        if design.run().unwrap().report.verdict != Verdict::Violated {
+            continue;
+        }
+        harmful_count += 1;
+        let broken = design.guarantee().unwrap().broken;
+        design.faults.clear();
+        design.clients.iter_mut().for_each(|client| client.pauses.clear());
+        let guarantee = design.guarantee().unwrap();
+        let is_shown = |id| guarantee.assumptions.iter().any(|assumption| assumption.id == id);
+        if guarantee.is_covered() && !broken.iter().any(|assumption| is_shown(assumption.id)) {
+            failures.push(name);
+        }
+    }
+    assert!(harmful_count > 20 && failures.is_empty(), "{harmful_count}: {failures:?}");
 }
