@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::{Document, Verdict};
-use leaseline_verify::conformance::{Recording, recorded_systems};
 use leaseline::protocol::Note;
 use leaseline::time::Instant;
 use leaseline::trace::RecordKind;
+use leaseline::{Document, Verdict};
+use leaseline_verify::conformance::{Recording, recorded_systems};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 
