@@ -104,7 +104,8 @@ async function newVisitor(browser, home, renderTime) {
 }
 
 async function profileVisits(browser, home, scenarios) {
-  // Slow devices take another path through Yew's scheduler. Neither may depend on the build machine.
+  // Slow devices take a different path through Yew's scheduler. Profile both paths, so that the
+  // result does not depend on the speed of the build machine.
   const [fast, slow] = [await newVisitor(browser, home, 0), await newVisitor(browser, home, 20)];
   const { visit } = fast;
   const visitThoroughly = async (query, lastDrag) => [

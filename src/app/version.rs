@@ -18,7 +18,7 @@ pub(crate) struct Source {
 }
 
 impl Source {
-    /// Returns `true` if the document has a lesson that is not built in and has something to solve.
+    /// Returns `true` if the document has a custom lesson with something to solve.
     pub(crate) fn is_exercise(&self) -> bool {
         self.lesson_name().is_none() && self.document.task_count() > 0
     }

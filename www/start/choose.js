@@ -16,7 +16,7 @@ function hasOfflineCopy() {
   }
 }
 
-/** Returns the name of the profile that covers this visit, or null if the visit may need any function. */
+/** Returns the name of the profile for this visit, or null if it needs the complete module. */
 function kindOfVisit() {
   const query = new URLSearchParams(location.search);
   const [lesson, scenario] = [query.get("lesson"), query.get("scenario")];

@@ -42,7 +42,7 @@ pub fn record(target: &str) -> Result<()> {
     save(key, &recording)
 }
 
-/// Records a system that the runner's own client speaks to, one request at a time.
+/// Records a system through the runner's own client, one request at a time.
 fn record_requests(system: &'static System, behaviors: &[Behavior]) -> Result<Recording> {
     let runs = behaviors.par_iter().with_max_len(1).map(|behavior| {
         observe(system, behavior).with_context(|| format!("{}/{}", system.key, behavior.id))
@@ -59,7 +59,7 @@ fn record_requests(system: &'static System, behaviors: &[Behavior]) -> Result<Re
     })
 }
 
-/// Adds the behaviors and snippets that `new` lacks from `old`. `order` lists the behaviors' ids.
+/// Copies any behaviors and snippets missing in `new` from `old`. `order` lists the behaviors' ids.
 fn merge(old: Recording, mut new: Recording, order: &[String]) -> Recording {
     let mut observations: Vec<_> = new.behaviors.into_iter().chain(old.behaviors).collect();
     let take = |id: &String| {

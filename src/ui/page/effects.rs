@@ -55,7 +55,7 @@ pub(super) fn use_popstate(dispatch: &Callback<Command>) {
     });
 }
 
-/// Makes the browser ask before it leaves the page, while `has_unsaved_text` is true.
+/// Makes the browser ask for confirmation before leaving the page while `has_unsaved_text` is true.
 #[hook]
 pub(super) fn use_unload_warning(has_unsaved_text: bool) {
     use_effect_with(has_unsaved_text, |&has_unsaved_text| {

@@ -11,7 +11,7 @@ import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 
-/** The driver for Curator's LeaderLatch and, with the preset `curator-mutex`, its InterProcessMutex. */
+/** The driver for Curator's LeaderLatch, or its InterProcessMutex with `preset=curator-mutex`. */
 class CuratorDriver extends Driver {
   /** Exposes the path of the lock's node. */
   private static class Mutex extends InterProcessMutex {

@@ -54,7 +54,7 @@ class DynamoDbDriver extends Driver {
   }
 
   @Override String acquire(boolean waits) throws InterruptedException {
-    // The heartbeat period counts from the client's creation, so the client is created on first use.
+    // The heartbeat period counts from the client's creation, so create it on first use.
     if (client == null) client = newClient();
     var options = AcquireLockOptions.builder(key).withTimeUnit(MILLISECONDS).withShouldSkipBlockingWait(!waits);
     String safeTime = settings.get("safeTimeWithoutHeartbeat");

@@ -1,4 +1,4 @@
-// The driver for the mutex of etcd's concurrency package.
+// The driver for the mutex in etcd's concurrency package.
 package main
 
 import (

@@ -25,7 +25,7 @@ import scala.runtime.BoxedUnit;
  * rest of the broker, whose startup would take seconds.
  */
 class ControllerDriver extends Driver {
-  /** The id of the complete broker that one driver may host, to receive the controllers' requests. */
+  /** The id of the full broker that one driver may host to receive the controllers' requests. */
   private static final int BROKER_ID = 999;
 
   private KafkaConfig config;
@@ -60,7 +60,7 @@ class ControllerDriver extends Driver {
     client.createTopLevelPaths();
   }
 
-  /** Starts a complete broker, and withdraws it from the election. */
+  /** Starts a full broker, and withdraws it from the election. */
   private void startBroker() throws Exception {
     var broker = new KafkaServer(config(BROKER_ID, settings.get("lock")), Time.SYSTEM, Option.empty(), false);
     broker.startup();

@@ -13,7 +13,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** The driver for a consumer of one partition. It polls while it acquires the partition or idles. */
+/** The driver for a consumer of one partition. It polls while acquiring and while idle. */
 class ConsumerDriver extends Driver implements ConsumerRebalanceListener {
   private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
   private static final Map<TopicPartition, OffsetAndMetadata> OFFSETS = Map.of(PARTITION, new OffsetAndMetadata(0));
@@ -51,7 +51,7 @@ class ConsumerDriver extends Driver implements ConsumerRebalanceListener {
   }
 
   @Override String acquire(boolean waits) {
-    // The classic protocol revokes the partition in every rebalance, so only a listener sees a loss.
+    // Every classic rebalance revokes the partition, so only a listener can detect a loss.
     if (consumer.subscription().isEmpty() && isClassic) consumer.subscribe(List.of(PARTITION.topic()), this);
     if (consumer.subscription().isEmpty()) consumer.subscribe(List.of(PARTITION.topic()));
     isConsuming = hasJoined = false;

@@ -1,4 +1,4 @@
-// The driver for the leader election of client-go.
+// The driver for client-go's leader election.
 package main
 
 import (

@@ -1,4 +1,4 @@
-"""The driver for the lock of redis-py."""
+"""The driver for redis-py's `Lock`."""
 
 from contextlib import suppress
 

@@ -102,7 +102,7 @@ impl Driver {
         self.processes.signaler()
     }
 
-    /// Fails if the driver has exited with an error. A signal is part of the scenario.
+    /// Fails if the driver has exited with an error. Death by a signal is part of the scenario.
     pub fn check_status(&mut self) -> Result<()> {
         let code = self.processes.leader.try_wait()?.and_then(|status| status.code());
         ensure!(code.is_none_or(|code| code == 0), "a driver failed; see its output above");

@@ -9,7 +9,8 @@ use crate::server::signal;
 /// A process group that is killed on drop, and also if this program is killed.
 pub struct ProcessGroup {
     pub leader: Child,
-    /// Kills the group when its standard input closes, which needs no help from this program.
+    /// A process that kills the group when its own standard input closes, even if this program has
+    /// died.
     watchdog: Child,
 }
 

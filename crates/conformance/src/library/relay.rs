@@ -22,7 +22,7 @@ pub enum Direction {
     Response,
 }
 
-/// A fault that strikes the next matching request, or the response to it.
+/// A fault that affects the next matching request, or the response to it.
 pub struct Interception {
     pub direction: Direction,
     /// Bytes that the request must contain.

@@ -69,7 +69,7 @@ fn adapt_pauses(mut scenario: Scenario, margin: Duration) -> Result<Scenario> {
         for pause in &mut client.pauses {
             // The search returns the shortest harmful pause for one seed.
             pause.duration += margin;
-            // Real requests take longer, so a pause near the end of a step is pinned to that step.
+            // Real requests take longer, so pin a pause near the end of a step to that step.
             let PauseStart::At(at) = pause.start else { continue };
             let distance = |end: Instant| end.since(at).max(at.since(end));
             if let Some((end, done @ [.., last])) =

@@ -46,7 +46,7 @@ pub(crate) struct Client {
     renewal: Renewal,
     polling: Polling,
     restart_count: u16,
-    /// The number of messages that neither a step nor a renewal has sent.
+    /// The number of messages sent outside of steps and renewals.
     event_count: u16,
     auto_release_count: u16,
 }

@@ -19,8 +19,8 @@ pub(super) enum Polling {
 }
 
 impl Client {
-    /// Polls if the next step waits, or else starts the timer. Returns whether the step may start,
-    /// which it may not if the poll reveals a loss that stops or restarts the program.
+    /// Polls if the next step waits, and otherwise starts the timer. Returns `false` if the step
+    /// must not start, because the poll revealed a loss that stops or restarts the program.
     pub(super) fn poll(&mut self, cx: &mut Context<'_>) -> bool {
         let Some(limit) = cx.lease().renewal.work_limit else { return true };
         if self.program.op(cx).is_some_and(|op| !op.polls()) {

@@ -24,7 +24,7 @@ pub(super) struct Renewal {
 #[derive(Clone, Copy, Debug)]
 struct Reacquisition {
     has_requested: bool,
-    /// Whether the server has been down since the loss. It refuses connections, so that attempts
+    /// Whether the server has been down since the loss. It then refuses connections, so attempts
     /// fail without a timeout.
     is_refused: bool,
 }

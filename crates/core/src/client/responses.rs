@@ -28,7 +28,7 @@ impl Client {
                 cx.cancel_timer(slot::DOUBT);
                 self.handle_doubt(cx, LossSignal::Disconnected)
             }
-            // The turn of a background request has come. A new request confirms it.
+            // A background request is next in line. Confirm this with a new request.
             Payload::LockAvailable | Payload::Granted { .. }
                 if self.renewal.is_reacquiring()
                     && self.renewal.request_for(cx, name).is_none() =>

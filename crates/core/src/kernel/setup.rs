@@ -82,7 +82,7 @@ pub struct ProcessSetup {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Connections {
     pub(crate) servers: RangeInclusive<ProcessId>,
-    /// The time for which a message on a connection of its own is retransmitted.
+    /// The time limit for retransmitting a message that has its own connection.
     pub(crate) timeout: Duration,
     /// If all messages on a link share one connection, the time after which a partition ends it.
     pub(crate) shared_timeout: Option<Duration>,

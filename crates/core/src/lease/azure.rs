@@ -33,11 +33,11 @@ pub(super) const DESCRIPTION: Description = Description {
     description: "A blob lease lasts 15 to 60 s, or forever; other durations are rejected. A \
         leased blob accepts only writes that carry the lease id. A blob without a lease accepts \
         any write that carries no id. With the `lock-key` check, every write carries the id of its \
-        writer's lease, if the writer ever had one. Ids are not ordered, so they cannot serve as fencing tokens elsewhere. An \
-        expired lease can still be renewed, as long as the blob has not been leased or modified \
-        since. Acquiring again with the current id starts a new lease. A lease that an \
-        administrator breaks lasts until the break period ends. A client keeps its id, so a late \
-        write from its earlier lease is accepted once it holds the lease again.",
+        writer's lease, if the writer ever had one. Ids are not ordered, so they cannot serve as \
+        fencing tokens elsewhere. An expired lease can still be renewed, as long as the blob has \
+        not been leased or modified since. Acquiring again with the current id starts a new lease. \
+        A lease that an administrator breaks lasts until the break period ends. A client keeps its \
+        id, so a late write from its earlier lease is accepted once it holds the lease again.",
     ttl: Ttl::After(MAX_TTL),
     first_token: 1,
     has_independent_nodes: false,

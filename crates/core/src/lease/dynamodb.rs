@@ -24,12 +24,12 @@ pub(super) const DESCRIPTION: Description = Description {
         same for a full lease duration on its own clock. By default, it gives up after the lease \
         duration plus 1 s, so it replaces only an owner that stopped before the wait began. The \
         owner writes a new number every 5 s and counts its lease from just before each request. It \
-        waits 30 s for a response, so one lost heartbeat loses the lock. The program detects a loss \
-        only if it checks (`check`) or registers a session monitor (`renew_deadline`). The monitor \
-        is only a timer: a denied heartbeat does not fire it, and heartbeats continue after it \
-        fires. There is no token, because the version numbers are random. A transaction can check \
-        the lock item (`lock-key`). It should compare a nonce, because the owner name does not \
-        identify a grant.",
+        waits 30 s for a response, so one lost heartbeat costs it the lock. The program detects a \
+        loss only if it checks (`check`) or registers a session monitor (`renew_deadline`). The \
+        monitor is only a timer: a denied heartbeat does not fire it, and heartbeats continue \
+        after it fires. There is no token, because the version numbers are random. A transaction \
+        can check the lock item (`lock-key`). It should compare a nonce, because the owner name \
+        does not identify a grant.",
     ttl: Ttl::After(Duration::from_seconds(20)),
     first_token: 1,
     has_independent_nodes: false,
@@ -74,7 +74,8 @@ pub(super) const DESCRIPTION: Description = Description {
     machine: || CasStore::machine(Rules { ttl_unit: Duration::from_millis(1), token: |_, _| None }),
     vocabulary: Vocabulary {
         ttl: Some("lease duration"),
-        own_store_advice: "Keep the data in DynamoDB, and check the lock item's nonce in the same transaction",
+        own_store_advice: "Keep the data in DynamoDB, and check the lock item's nonce in the \
+            same transaction",
         own_store_settings: &[(CONDITION, "nonce")],
         token: None,
         ..Vocabulary::DEFAULT

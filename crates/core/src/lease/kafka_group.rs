@@ -88,8 +88,8 @@ pub(super) const DESCRIPTION: Description = Description {
             Setting {
                 key: "protocol",
                 kind: Kind::Keyword(|| vec!["consumer", "classic"]),
-                description: "The `group.protocol`. Under `consumer`, a removed consumer rejoins with \
-                its next heartbeat, and a duplicate identity is denied. Under `classic`, it \
+                description: "The `group.protocol`. Under `consumer`, a removed consumer rejoins \
+                with its next heartbeat, and a duplicate identity is denied. Under `classic`, it \
                 rejoins at its next acquire step, and a duplicate identity takes over",
             },
             Value::Keyword("consumer"),

@@ -22,12 +22,13 @@ pub(super) const DESCRIPTION: Description = Description {
     description: "The API server stores a Lease object and checks its `resourceVersion` on every \
         update; nothing expires on the server. A candidate reads the Lease every 2 s to 4.4 s. It \
         takes over once it has seen no change for a full lease duration on its own clock. The \
-        leader renews every 2 s and gives up if renewals fail for 10 s. After a long pause it still \
-        tries for those 10 s, even if it has been replaced. The default client behaves like \
+        leader renews every 2 s and gives up if renewals fail for 10 s. After a long pause it \
+        still tries for those 10 s, even if it has been replaced. The default client behaves like \
         kube-scheduler 1.34, which sets `ReleaseOnCancel`: it spends up to 5 s more on a release \
         before it stops, so a new leader can start first. A release clears the holder's name, even \
-        a successor's that the client has not seen yet. These intervals do not scale with the lease \
-        duration, which defaults to 15 s. At 10 s or less, the client fails to start.",
+        if it belongs to a successor that the client has not seen yet. These intervals do not \
+        scale with the lease duration, which defaults to 15 s. At 10 s or less, the client fails \
+        to start.",
     ttl: Ttl::After(Duration::from_seconds(15)),
     first_token: 0,
     has_independent_nodes: false,

@@ -42,8 +42,8 @@ pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
     /// Called when a resource in the service's own store accepts a write.
     fn store_changed(&mut self, _now: Readings) {}
 
-    /// Returns whether all nodes are hosts of one store, so that the first node's machine serves
-    /// them all.
+    /// Returns whether all nodes are hosts of one store. If so, the first node's state machine
+    /// serves them all.
     fn is_shared(&self) -> bool {
         false
     }

@@ -22,14 +22,15 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "Redisson",
     title: "Redis server behind Redisson",
     server: Some("Redis"),
-    description: "Redisson is a client library for Redis. Its watchdog renews a 30 s lock every 10 \
-        s, even while the worker thread is paused. Any `leaseTime` turns the watchdog off, even one \
-        of 30 s; the `redisson` preset has that setting. Without the preset, a TTL other than 30 s \
-        stands for a `leaseTime`. After 3 s without a response, `lock` throws, although its request \
-        may have taken the lock. A renewal that times out is repeated only 10 s later. If a renewal finds the lock gone, the watchdog stops silently; only \
-        `unlock` throws. Waiting clients retry when they are notified of an unlock or when the \
-        lock is due to expire. The lock is reentrant: each acquire needs a matching release. \
-        Redisson's fenced lock takes a new token from a counter for each acquire.",
+    description: "Redisson is a client library for Redis. Its watchdog renews a 30 s lock every \
+        10 s, even while the worker thread is paused. Any `leaseTime` turns the watchdog off, even \
+        one of 30 s; the `redisson` preset has that setting. Without the preset, a TTL other than \
+        30 s stands for a `leaseTime`. After 3 s without a response, `lock` throws, although its \
+        request may have taken the lock. A renewal that times out is not retried for another 10 s. \
+        If a renewal finds the lock gone, the watchdog stops silently; only `unlock` throws. \
+        Waiting clients retry when they are notified of an unlock or when the lock is due to \
+        expire. The lock is reentrant: each acquire needs a matching release. Redisson's fenced \
+        lock takes a new token from a counter for each acquire.",
     ttl: WATCHDOG_TTL,
     first_token: 1,
     has_independent_nodes: false,

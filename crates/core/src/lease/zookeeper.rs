@@ -33,11 +33,11 @@ pub(super) const DESCRIPTION: Description = Description {
         ticks. Sessions expire only on a tick, so up to one tick late. A restart or leader change \
         resets the timeout of every session. A write to ZooKeeper itself can check the node in the \
         same transaction (`lock-key`). Curator, the standard client, becomes SUSPENDED when its \
-        connection closes, or after two thirds of the timeout without a response. After five thirds, \
-        its session is LOST. The simulated clients behave like its `LeaderLatch`: they step down 0.2 \
-        s after SUSPENDED and request the lock again in the background. A local check only reads a \
-        flag. For `InterProcessMutex`, which ignores the connection state, use the `curator-mutex` \
-        preset. The lock is reentrant: each acquire needs a matching release.",
+        connection closes, or after two thirds of the timeout without a response. Its session is \
+        LOST one timeout later. The simulated clients behave like its `LeaderLatch`: they step \
+        down 0.2 s after SUSPENDED and request the lock again in the background. A local check \
+        only reads a flag. For `InterProcessMutex`, which ignores the connection state, use the \
+        `curator-mutex` preset. The lock is reentrant: each acquire needs a matching release.",
     ttl: Ttl::After(Duration::from_seconds(60)),
     // The transaction id (zxid) of the first lock node on a fresh server, after the node's parents
     // have been created.
@@ -78,8 +78,8 @@ pub(super) const DESCRIPTION: Description = Description {
                 kind: Kind::Keyword(|| vec!["czxid", "sequence", "version"]),
                 description: "The source of the token: the id of the transaction that created the \
                     node (`czxid`); the `sequence` number in its name, which resets to 0 whenever \
-                    the once-a-minute cleanup finds the parent node empty, however briefly; or the node's `version`, which is \
-                    always 0",
+                    the once-a-minute cleanup finds the parent node empty, however briefly; or the \
+                    node's `version`, which is always 0",
             },
             Value::Keyword("czxid"),
         ),
@@ -238,7 +238,7 @@ mod tests {
         assert!(loss_line.starts_with("13."), "{log}");
     }
 
-    /// A is partitioned until its session has expired, and writes after it has led again.
+    /// Partitions A until its session expires. A then becomes the leader again and writes.
     fn write_after_partition(check: &str) -> Vec<String> {
         let steps = json!([{ "acquire": {} }, { "wait_until": "50s" }, { "write": "old" }]);
         let successor = json!([{ "acquire": {} }, { "write": "new" }, { "wait_until": "40s" }, { "release": {} }]);

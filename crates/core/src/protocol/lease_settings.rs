@@ -149,8 +149,8 @@ lease_settings! {
         retry_every => interval: Duration = Duration::from_millis(500), Kind::POSITIVE;
         /// The maximum random delay added between attempts
         retry_jitter => jitter: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
-        /// The time limit of an acquire step without `give_up_after`, or `never`. A client that is
-        /// not in a queue then makes one last attempt before it exits
+        /// The time limit of an acquire step without `give_up_after`, or `never`. At the limit, a
+        /// client that is not in a queue makes one last attempt before it exits
         acquire_timeout => acquire_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
         /// The time that the client waits for a response
         request_timeout => timeout: Duration = Duration::from_seconds(5), Kind::POSITIVE;
@@ -162,8 +162,8 @@ lease_settings! {
         /// The time without a response after which the client stops renewing, or `never`
         renews_for => renewal_window: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
         /// The transport to the lock service. A partition loses `datagram` messages. With `tcp`,
-        /// they are retransmitted until the request times out. With `persistent-tcp`, later messages
-        /// also wait for the retransmission, until `doubts_after` or for 15 minutes
+        /// messages are retransmitted until the request times out. With `persistent-tcp`, later
+        /// messages also wait for the retransmission, until `doubts_after` or for 15 minutes
         transport => transport: Transport = Transport::Tcp, Kind::Keyword(Transport::keywords);
     }
 
@@ -186,17 +186,17 @@ lease_settings! {
         on_doubt => on_doubt: OnDoubt = OnDoubt::Ignore, Kind::Keyword(OnDoubt::keywords);
         /// The event that the deadline counts from: sending the `request`; the `first-request` for
         /// the lock, even if a later one was granted; handling the `reply`; or starting the next
-        /// `renewal`, so that a client gets the full time to renew even after a pause. That deadline
-        /// cancels the renewal, even if its response is waiting
+        /// `renewal`, so that a client gets the full time to renew even after a pause. With
+        /// `renewal`, the deadline cancels the renewal, even if its response is waiting
         counted_from => counted_from: CountedFrom = CountedFrom::Reply,
             Kind::Keyword(CountedFrom::keywords);
         /// The clock that measures the deadline, and a candidate's wait before it takes over a lock
         /// record: `monotonic` or `wall`
         deadline_clock => clock: ClockKind = ClockKind::Monotonic,
             Kind::Keyword(ClockKind::keywords);
-        /// The state that a local check reads: the `deadline`; a `flag` that is cleared `stop_after`
-        /// a loss is detected; or a `hold-count`, which a loss does not change and which also lets
-        /// a holder acquire again without a request
+        /// The state that a local check reads: the `deadline`; a `flag` that is cleared once a loss
+        /// is detected and `stop_after` has passed; or a `hold-count`, which a loss does not
+        /// change. A hold count also lets a holder acquire again without a request
         local_check => local_check: LocalCheck = LocalCheck::Deadline,
             Kind::Keyword(LocalCheck::keywords);
     }
@@ -236,12 +236,14 @@ lease_settings! {
         /// the `record`, or its `own`. Applies only to systems in which clients decide expiry
         judges_by => takeover_ttl: TakeoverTtl = TakeoverTtl::Record,
             Kind::Keyword(TakeoverTtl::keywords);
-        /// The condition for a release: `none`, a matching `owner`, a matching `grant`, or a matching
-        /// owner in the client's `cached` copy of the lock record, which may be out of date
+        /// The condition for a release: `none`, a matching `owner`, a matching `grant`, or a
+        /// matching owner in the client's `cached` copy of the lock record, which may be out of
+        /// date
         release_checks => release_checks: ReleaseChecks = ReleaseChecks::Owner,
             Kind::Keyword(ReleaseChecks::keywords);
-        /// Whether the client releases the lock by itself: `off`, or `on-stop`, which means at a clean
-        /// shutdown and at its deadline. It keeps working until that release ends or times out
+        /// Whether the client releases the lock by itself: `off`, or `on-stop`, which means at a
+        /// clean shutdown and at its deadline. It keeps working until that release ends or times
+        /// out
         auto_release => auto_release: AutoRelease = AutoRelease::Off,
             Kind::Keyword(AutoRelease::keywords);
         /// The handling of a lock request that timed out and may have been granted: `ignore` it,

@@ -162,7 +162,7 @@ pub enum Note {
     WriteSkipped,
     /// A resource restarted and lost its fence.
     FenceForgotten,
-    /// A client's deadline passed, and it tries to release the lock before it reports the loss.
+    /// A client's deadline passed, and it began to release the lock before reporting the loss.
     AutoReleaseStarted {
         /// The grant concerned.
         grant: GrantId,

@@ -72,7 +72,7 @@ impl Resource {
         })
     }
 
-    /// Handles one event. `holds` reports whether a write under a grant, or under none, passes
+    /// Handles one event. `holds` reports whether a write, with or without a grant, passes
     /// [`Check::LockKey`].
     pub(crate) fn wake(
         &mut self,

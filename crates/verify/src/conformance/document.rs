@@ -15,20 +15,21 @@ connections. A lost message silences its connection in that direction, and a lat
 relay. A library's random delays cannot be reproduced, so the model may use any of 32 seeds. The
 code on the cards is part of these clients.
 
-The rows `counterexample` and `remedy` replay the schedule that the search finds for an unfenced design,
-against PostgreSQL, without and with the first remedy. The pause is a few seconds longer than the
-shortest harmful one, because real timing varies. `failover` replays the worst crash.
+The `counterexample` row replays, against PostgreSQL, the schedule that the search finds for an
+unfenced design. The `remedy` row repeats it with the first remedy applied. The pause is a few
+seconds longer than the shortest harmful one, because real timing varies. The `failover` row replays
+the worst crash.
 
 **With raw requests,** the comparison covers every response of the server, including responses that
-a library would hide. The Python examples for these systems are paused before each line while a rival
-takes over. The Go database example is paused between its read and its write.
+a library would hide. The Python examples for these systems are paused before each line while a
+rival takes over. The Go database example is paused between its read and its write.
 
 An emulator or a compatible server shows how the client library behaves, but the hosted service may
 differ. The Raft models are compared with raft-rs instead, by `./dev raft-rs`.
 
 Times are measured from the start of the run. A range gives the minimum and maximum over several
-rounds. The full scenarios and results are in `crates/conformance/answers/`. Run the suite on an idle
-machine. Under load, late responses are reported as differences.
+rounds. The full scenarios and results are in `crates/conformance/answers/`. Run the suite on an
+idle machine. Under load, late responses are reported as differences.
 ";
 
 /// Renders the document.

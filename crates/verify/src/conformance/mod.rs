@@ -32,10 +32,10 @@ pub fn recorded_systems() -> Vec<String> {
 }
 
 impl Recording {
-    /// Simulates one of the recorded scenarios and returns the counterpart of its answers.
+    /// Simulates one of the recorded scenarios and returns the model's responses.
     ///
     /// A library's random delays cannot be reproduced, so the result comes from the first seed that
-    /// matches the recording. If no seed matches, it comes from the scenario's own.
+    /// matches the recording. If no seed matches, the scenario's own seed is used.
     ///
     /// # Errors
     ///

@@ -24,7 +24,7 @@ pub struct Behavior {
     /// Overrides, keyed by JSON Pointer, that disable the rule under test.
     #[serde(default)]
     pub broken_by: Map<String, Value>,
-    /// A sentence about what the model does instead, if it is known to differ. Replaces `broken_by`.
+    /// A sentence on what the model does instead, if it is known to differ. Replaces `broken_by`.
     pub not_modeled: Option<String>,
     /// Additional settings for a library's drivers.
     #[serde(default)]

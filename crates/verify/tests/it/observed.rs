@@ -1,4 +1,4 @@
-//! Checks the models against `observed/`, whose expectations are what real systems did.
+//! Checks the models against `observed/`, whose expectations come from real systems.
 
 use std::collections::BTreeSet;
 
@@ -61,7 +61,7 @@ fn consecutive_seeds_give_unrelated_retry_gaps() {
     assert_eq!((0..4).flat_map(gaps).collect::<BTreeSet<_>>().len(), 4 * 8);
 }
 
-/// Returns the arrival time in milliseconds of each renewal, if a partition lasts from 0.5 s to 2.7 s.
+/// Returns each renewal's arrival time in milliseconds, given a partition from 0.5 s to 2.7 s.
 fn renewal_arrivals(transport: &str, timeout: &str) -> Vec<Option<u64>> {
     let lease = json!({
         "renew_every": "1s", "renew_retry": "900ms", "transport": transport, "request_timeout": timeout,

@@ -23,7 +23,7 @@ pub(super) struct Usage {
     pub(super) retry_every: Duration,
     /// Whether the program can stop trying before it gets the lock.
     pub(super) gives_up: bool,
-    /// The shortest acquire timeout that applies to the program. Experiments wait without it.
+    /// The shortest acquire timeout that applies to the program. Experiments ignore it.
     pub(super) acquire_timeout: Option<Duration>,
     /// Whether the program makes single attempts, so that the service cannot queue or notify it.
     pub(super) polls: bool,
@@ -51,7 +51,7 @@ impl Contender {
             if plan.clients[id.index()].lease.retry.acquire_timeout.is_some() {
                 client.lease.acquire_timeout = Some(None);
             }
-            // An experiment's holder never polls, so it keeps only a limit that the program hits.
+            // An experiment's holder never polls, so keep the limit only if the program reaches it.
             let work_limit = plan.clients[id.index()].lease.renewal.work_limit;
             if work_limit.is_some_and(|limit| usage.unpolled_for < limit) {
                 client.lease.work_limit = Some(None);

@@ -94,7 +94,8 @@ impl Pair<'_> {
         };
         if let Some(timeout) = self.successor.usage.acquire_timeout.map(describe::duration) {
             return format!(
-                "{wait} A client here gives up after {timeout}; this time assumes that it keeps waiting."
+                "{wait} A client here gives up after {timeout}; this time assumes that it keeps \
+                 waiting."
             );
         }
         if self.successor.usage.gives_up {

@@ -140,7 +140,7 @@ impl Pair<'_> {
         Some(Figure::new(metric, Value::Never, sentence, open_ended(schedule)))
     }
 
-    /// Returns an experiment in which waiting for the lock uses up the holder's deadline, if it can.
+    /// Returns an experiment, if any, in which waiting for the lock uses up the holder's deadline.
     fn step_down_after_waiting(&self, runner: &mut Runner) -> Result<Option<Scenario>> {
         let counts_wait = self.lease.deadline.counted_from == CountedFrom::FirstRequest;
         let Some(ttl) = self.ttl.filter(|_| counts_wait && !self.holder.usage.polls) else {
@@ -177,7 +177,7 @@ impl Pair<'_> {
         let mut phases = Vec::new();
         for starts in rounds {
             // The worst offset is the offset at which an endless disruption is noticed soonest.
-            // The service's expiry scan and the holder's deadline check each have their own.
+            // The service's expiry scan and the holder's deadline check each have a worst offset.
             let soonness = |at: Option<Instant>, offset| {
                 at.map_or(0, |at| Instant::MAX.since(at - offset).micros())
             };

@@ -155,7 +155,7 @@ fn cancel_work(lease: &mut LeaseOverrides, old: &LeaseSettings, detection: LossD
 }
 
 pub(super) fn stop_without_release(editor: &mut Editor<'_>) -> Option<String> {
-    // Without a fault, the release takes no time worth saving.
+    // Without a fault, the release is too quick to be worth skipping.
     editor.original.faults.first()?;
     let mut changed = false;
     for client in holders(editor.scenario) {

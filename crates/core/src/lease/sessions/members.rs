@@ -1,4 +1,4 @@
-//! The ways in which an identity joins a session-based lock for a second time.
+//! Duplicate identities and rejoining members in session-based locks.
 
 use super::{Sessions, Status};
 use crate::id::IdentityId;

@@ -82,7 +82,7 @@ impl StepDowns {
             Note::Renewed { grant } | Note::GrantRevived { grant } | Note::TtlReset { grant } => {
                 let Some(client) = self.client_of(grant, grants) else { return };
                 let holder = &mut self.holders[client.index()];
-                // A retransmitted renewal can succeed long after the lease was free for the taking.
+                // A retransmitted renewal can succeed long after a rival could have taken over.
                 let was_kept =
                     record.at <= holder.expires_at || matches!(note, Note::TtlReset { .. });
                 holder.extend(record.at, expiry);
