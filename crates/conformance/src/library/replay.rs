@@ -92,7 +92,7 @@ fn adapt_failover(schedule: &mut Scenario, jitter: Duration) -> Result<Instant> 
         bail!("expected a holder, a successor and a crash");
     };
     // The crash must follow the holder's last request, and the successor's attempt must be early.
-    *at = *at + SLACK;
+    *at += SLACK;
     let earliest = holder.starts.unwrap_or_default() + SLACK.times(2);
     successor.starts = successor.starts.map(|starts| starts.max(earliest + SLACK) - SLACK);
     let acquire = Action::Acquire { retry_every: None, give_up_after: None };

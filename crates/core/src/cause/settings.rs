@@ -116,22 +116,8 @@ impl Suspects<'_> {
         let lease = self.run.plan.clients[client.index()].lease;
         let (deadline, loss) = (lease.deadline, lease.loss);
         let notes = || history.clients[client.index()].notes.iter().map(|entry| entry.note);
-        let idle_timeout = self.run.plan.coordinator.lock().and_then(|lock| lock.idle_timeout());
-        if let Some(ttl) = idle_timeout.or(lease.ttl.duration()).filter(|_| expired_while_running) {
-            let third_of_ttl = Duration::from_micros(ttl.micros() / 3);
-            let predicate = match lease.renew_every {
-                None if is_fault_free && idle_timeout.is_some() => {
-                    Some(format!("left its connection idle for {}", duration(ttl)))
-                }
-                None if is_fault_free => Some(format!("did not renew its {} lease", duration(ttl))),
-                Some(interval) if interval.times(2) > ttl => {
-                    Some(format!("renewed only every {}", duration(interval)))
-                }
-                _ => None,
-            };
-            if let Some(predicate) = predicate {
-                self.add_lease_setting(client, "renew_every", third_of_ttl, &predicate);
-            }
+        if expired_while_running {
+            self.add_renewal_interval(client, is_fault_free);
         }
         self.add_worker_renewal(client);
         self.add_work_limit(client);
@@ -183,6 +169,28 @@ impl Suspects<'_> {
                 OnDoubt::Loss,
                 "kept working while in doubt",
             );
+        }
+    }
+
+    /// Adds the renewal interval, if the client renews too rarely or not at all.
+    fn add_renewal_interval(&mut self, client: ProcessId, is_fault_free: bool) {
+        let lease = self.run.plan.clients[client.index()].lease;
+        let idle_timeout = self.run.plan.coordinator.lock().and_then(|lock| lock.idle_timeout());
+        if let Some(ttl) = idle_timeout.or(lease.ttl.duration()) {
+            let third_of_ttl = Duration::from_micros(ttl.micros() / 3);
+            let predicate = match lease.renew_every {
+                None if is_fault_free && idle_timeout.is_some() => {
+                    Some(format!("left its connection idle for {}", duration(ttl)))
+                }
+                None if is_fault_free => Some(format!("did not renew its {} lease", duration(ttl))),
+                Some(interval) if interval.times(2) > ttl => {
+                    Some(format!("renewed only every {}", duration(interval)))
+                }
+                _ => None,
+            };
+            if let Some(predicate) = predicate {
+                self.add_lease_setting(client, "renew_every", third_of_ttl, &predicate);
+            }
         }
     }
 

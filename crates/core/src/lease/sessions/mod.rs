@@ -346,6 +346,37 @@ impl Sessions {
         revision
     }
 
+    /// Opens a session, which becomes the last in the list.
+    fn open(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        identity: IdentityId,
+        ttl: Ttl,
+        watch: bool,
+        out: &mut Effects,
+    ) {
+        let ttl = self.negotiate_ttl(requester, ttl, out);
+        self.rules.hooks.on_open(self);
+        let mut session = Session {
+            identity,
+            requester,
+            watch,
+            ttl,
+            renewed_at: LocalTime::default(),
+            expires: None,
+            wall_expiry: LocalTime::default(),
+            status: Status::Idle,
+            create_revision: 0,
+            token: FencingToken::default(),
+            grant: None,
+            hold_count: 0,
+            late_renewal: None,
+        };
+        session.extend(&self.rules, node.now, Duration::ZERO);
+        self.sessions.push(session);
+    }
+
     fn handle_request(
         &mut self,
         node: &Node<'_>,
@@ -365,25 +396,7 @@ impl Sessions {
                     self.sessions.iter().position(|session| session.identity == identity);
                 let index = existing.unwrap_or(self.sessions.len());
                 if existing.is_none() {
-                    let ttl = self.negotiate_ttl(requester, ttl, out);
-                    self.rules.hooks.on_open(self);
-                    let mut session = Session {
-                        identity,
-                        requester,
-                        watch,
-                        ttl,
-                        renewed_at: LocalTime::default(),
-                        expires: None,
-                        wall_expiry: LocalTime::default(),
-                        status: Status::Idle,
-                        create_revision: 0,
-                        token: FencingToken::default(),
-                        grant: None,
-                        hold_count: 0,
-                        late_renewal: None,
-                    };
-                    session.extend(&self.rules, node.now, Duration::ZERO);
-                    self.sessions.push(session);
+                    self.open(node, requester, identity, ttl, watch, out);
                 }
                 let session = &mut self.sessions[index];
                 if session.status == Status::Holding {
