@@ -57,6 +57,7 @@ pub(super) const LOCK: &[Candidate] = &[
     candidate("release-own", Role::Support, lock::release_only_if_held),
     candidate("forget-lease", Role::Support, lock::forget_on_restart),
     candidate("no-auto-release", Role::Mitigation, lock::stop_without_release),
+    candidate("longer-work-limit", Role::Mitigation, lock::longer_work_limit),
     candidate("longer-ttl", Role::Mitigation, lock::longer_ttl),
     candidate("renew", Role::Mitigation, lock::renew),
     candidate("check-first", Role::Mitigation, lock::check_before_write),

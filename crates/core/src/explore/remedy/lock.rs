@@ -1,6 +1,6 @@
 //! Remedies that change how clients hold the lock.
 
-use crate::explore::remedy::editor::{Editor, any_step, holders, uses_lock};
+use crate::explore::remedy::editor::{Editor, all_steps, any_step, holders, uses_lock};
 use crate::protocol::{
     AfterRestart, AutoRelease, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection,
     OnDeniedRenewal, OnLoss, ReleaseChecks, RenewAs, Ttl,
@@ -43,6 +43,23 @@ pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     let ttl = *longer.iter().find(|ttl| **ttl >= old.times(4)).or(longer.last())?;
     set_ttl(editor, ttl);
     Some(format!("Longer {name}: {}", describe::duration(ttl)))
+}
+
+pub(super) fn longer_work_limit(editor: &mut Editor<'_>) -> Option<String> {
+    let work = |step: &mut Step| match step.action {
+        Action::Work(duration) => Some(duration),
+        _ => None,
+    };
+    let longest = all_steps(editor.scenario).filter_map(work).max()?;
+    let (limit, mut changed) = (longest.times(2), false);
+    for client in holders(editor.scenario) {
+        let old = lease_settings(editor.original, &client.lease).renewal.work_limit;
+        if old.is_some_and(|old| old <= longest) {
+            (client.lease.work_limit, changed) = (Some(Some(limit)), true);
+        }
+    }
+    let name = editor.original.service.setting_name("work_limit").unwrap_or("work limit");
+    changed.then(|| format!("Longer {name}: {}", describe::duration(limit)))
 }
 
 /// Changes the TTL without turning off any client's renewals.
