@@ -13,7 +13,7 @@ mod reason;
 mod rules;
 
 pub use assumption::{Assumption, Breach, assumption_ids};
-pub(crate) use reason::durability_caveat;
+pub(crate) use reason::store_caveat;
 
 use crate::id::{ProcessId, ResourceId, StepId};
 use crate::protocol::{MessageName, SafetyRule};

@@ -30,15 +30,16 @@ pub(super) fn sentence(scenario: &Scenario, plan: &Plan, accesses: &[Access]) ->
         [harm] => harm,
         _ => "do harm",
     };
-    let limit = durability_caveat(plan, accesses);
+    let limit = store_caveat(plan, accesses);
     format!("{}, so no pause or delay can {harm}{limit}.", capitalized(&mechanisms.join(", and ")))
 }
 
-/// Returns a closing clause if the data lives in a lock service that can lose confirmed writes.
-pub(crate) fn durability_caveat(plan: &Plan, accesses: &[Access]) -> &'static str {
-    let loses_writes = accesses.iter().any(|access| access.cover == Ok(Guard::Transaction))
-        && plan.coordinator.lock().is_some_and(|service| service.promises().loses_writes);
-    if loses_writes { "; a crash or failover can still lose the data itself" } else { "" }
+/// Returns a closing clause if the data lives in a lock service's own store that has a caveat.
+pub(crate) fn store_caveat(plan: &Plan, accesses: &[Access]) -> String {
+    let uses_store = accesses.iter().any(|access| access.cover == Ok(Guard::Transaction));
+    let service = plan.coordinator.lock().filter(|_| uses_store);
+    let caveat = service.and_then(|service| service.promises().caveat);
+    caveat.map(|clause| format!("; {clause}")).unwrap_or_default()
 }
 
 fn name(scenario: &Scenario, resource: ResourceId) -> &str {

@@ -232,14 +232,15 @@ impl<'a> Analysis<'a> {
         service: &lease::Settings,
         site: &AccessSite<'_>,
     ) -> Result<Vec<Breach>, Gap> {
-        // Each node has a counter of its own.
+        // In most systems, each node has a counter of its own.
         let node = self.plan.clients[site.client.index()].node;
-        let uses_one_node = self.plan.clients.iter().all(|client| client.node == node);
+        let uses_one_counter = self.plan.clients.iter().all(|client| client.node == node)
+            || (service.system.machine)().features(service).is_shared;
         match service.promises().tokens {
             Tokens::Absent => Err(Gap::NoToken),
             Tokens::Repeating => Err(Gap::TokensRepeat),
             Tokens::ResetBy(fault) => Err(Gap::TokensReset(fault)),
-            _ if !uses_one_node => Err(Gap::TokensRepeat),
+            _ if !uses_one_counter => Err(Gap::TokensRepeat),
             Tokens::PerOwner if self.reuses_identity(site) => Err(Gap::TokensRepeat),
             Tokens::PerOwner | Tokens::Counter => Ok(counter_resets(service.system).collect()),
             Tokens::Durable => Ok(Vec::new()),

@@ -24,6 +24,8 @@ pub(crate) struct Features {
     pub(crate) has_events: bool,
     /// Whether a lock request opens a session, which the client must keep alive from then on.
     pub(crate) has_sessions: bool,
+    /// Whether all nodes use one record and one token counter.
+    pub(crate) is_shared: bool,
     /// The kinds of renewal that a client can choose from. Empty if there is no choice.
     pub(crate) renewal_modes: &'static [RenewAs],
     /// The kinds of release that a client can choose from. Empty if there is no choice.

@@ -27,6 +27,10 @@ const WRAP_MARGIN: u64 = 1000;
 /// The default of `transactional.id.expiration.ms`.
 const ID_EXPIRY: Duration = Duration::from_seconds(7 * 24 * 3600);
 
+/// By default, a consumer also receives the records of aborted transactions.
+pub(super) const READ_COMMITTED: &str =
+    "this assumes that consumers set isolation.level=read_committed";
+
 const EXPIRE_ID: ServiceFault = ServiceFault {
     keyword: "expire-id",
     predicate: "expired the idle transactional id",
@@ -62,7 +66,7 @@ pub(super) const DESCRIPTION: Description = Description {
         } else {
             Tokens::Counter
         };
-        Promises::new(tokens, ComparedValue::Grant)
+        Promises { tokens, lock_key: ComparedValue::Grant, caveat: Some(READ_COMMITTED) }
     },
     owner: Owner::Name,
     releases_on_disconnect: false,

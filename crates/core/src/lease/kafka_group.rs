@@ -1,6 +1,7 @@
 //! A Kafka consumer group with one partition. The assigned consumer holds the lock, and the group's
 //! generation is the token.
 
+use crate::lease::kafka::READ_COMMITTED;
 use crate::lease::node::CLEANUP_INTERVAL_KEY;
 use crate::lease::promises::{ComparedValue, Promises, TokenReset, Tokens};
 use crate::lease::record::ADMIN_RELEASE;
@@ -22,7 +23,7 @@ const MAX_POLL_INTERVAL: Duration = Duration::from_seconds(300);
 
 const DELETE_GROUP: ServiceFault = ServiceFault {
     keyword: "delete-group",
-    predicate: "deleted the empty group",
+    predicate: "dropped the assignment and reset the generation",
     title: "cleanup of the consumer group",
     description: "the coordinator drops the assignment and resets the generation, as it does \
         within 10 minutes once a group without committed offsets is empty",
@@ -53,7 +54,8 @@ pub(super) const DESCRIPTION: Description = Description {
     promises: |settings| {
         let is_captured = settings.is_set_to("group_metadata", "captured");
         let lock_key = if is_captured { ComparedValue::Grant } else { ComparedValue::Membership };
-        Promises::new(Tokens::ResetBy(DELETE_GROUP.keyword), lock_key)
+        let tokens = Tokens::ResetBy(DELETE_GROUP.keyword);
+        Promises { tokens, lock_key, caveat: Some(READ_COMMITTED) }
     },
     owner: Owner::Session,
     releases_on_disconnect: false,

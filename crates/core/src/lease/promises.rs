@@ -11,14 +11,14 @@ pub struct Promises {
     pub tokens: Tokens,
     /// The value that the `lock-key` check compares, if the system supports that check.
     pub lock_key: ComparedValue,
-    /// Whether an ordinary fault can lose confirmed writes to the service's own store. The
-    /// simulator does not model that loss.
-    pub loses_writes: bool,
+    /// A limit of the service's own store that the simulator does not model, as a lowercase clause.
+    /// Every answer that relies on `lock-key` ends with it.
+    pub caveat: Option<&'static str>,
 }
 
 impl Promises {
     pub(super) const fn new(tokens: Tokens, lock_key: ComparedValue) -> Self {
-        Self { tokens, lock_key, loses_writes: false }
+        Self { tokens, lock_key, caveat: None }
     }
 }
 

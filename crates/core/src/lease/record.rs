@@ -227,6 +227,7 @@ impl Machine for Record {
             has_tokens: rules.has_tokens,
             recognizes_holder: rules.hooks.on_reentry(1).is_some(),
             has_events: rules.has_events,
+            is_shared: rules.is_shared,
             reports_remaining_ttl: rules.hooks.reports_remaining_ttl(),
             renewal_modes: &RenewAs::ALL,
             release_checks: &[ReleaseChecks::Nothing, ReleaseChecks::Owner, ReleaseChecks::Grant],

@@ -96,7 +96,11 @@ pub(super) fn promises(settings: &Settings, lock_key: ComparedValue) -> Promises
     let rules = rules(settings);
     let fault = if rules.is_in_memory { RESTART_WITHOUT_STATE } else { FAILOVER };
     let tokens = if rules.has_tokens { Tokens::ResetBy(fault.keyword) } else { Tokens::Absent };
-    Promises { tokens, lock_key, loses_writes: true }
+    Promises {
+        tokens,
+        lock_key,
+        caveat: Some("a crash or failover can still lose the data itself"),
+    }
 }
 
 /// Returns the rules of a Redis server, which are the same for every client library.

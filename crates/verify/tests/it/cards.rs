@@ -44,8 +44,8 @@ fn every_lock_service_has_a_card_that_answers_every_question() {
 /// Returns the recordings that are compared with a lock service.
 fn recordings_of(system: System) -> Vec<Recording> {
     let is_match = |recording: &Recording| {
-        let document = Document::from_value(recording.behaviors[0].scenario.clone()).unwrap();
-        document.scenario.service.system == system
+        let document = Document::from_value(recording.behaviors[0].scenario.clone());
+        document.expect("a valid scenario").scenario.service.system == system
     };
     recorded_systems().iter().map(|name| Recording::load(name)).filter(is_match).collect()
 }

@@ -20,6 +20,7 @@ fn models_match_recorded_responses() {
 /// A `Behavior` test case proves nothing if the model still passes with the tested rule disabled.
 #[test]
 fn each_behavior_fails_without_the_rule_it_tests() {
+    let mut still_passing = Vec::new();
     for system in &recorded_systems() {
         let behaviors = Behavior::load(system);
         let recording = Recording::load(system);
@@ -38,9 +39,12 @@ fn each_behavior_fails_without_the_rule_it_tests() {
             let responses = recording
                 .simulate(&observation)
                 .unwrap_or_else(|errors| panic!("{system}/{id}: {errors}"));
-            assert!(!observation.differences(&responses).is_empty(), "{system}/{id} still passes");
+            if observation.differences(&responses).is_empty() {
+                still_passing.push(format!("{system}/{id}"));
+            }
         }
     }
+    assert!(still_passing.is_empty(), "{still_passing:?}");
 }
 
 #[test]
@@ -56,7 +60,7 @@ fn every_behavior_is_recorded_with_a_complete_title() {
 }
 
 fn scenario_of(observation: &Observation) -> Scenario {
-    Document::from_value(observation.scenario.clone()).unwrap().scenario
+    Document::from_value(observation.scenario.clone()).expect("a valid scenario").scenario
 }
 
 /// Returns the times, in microseconds, and the answers of the recorded events of one kind.

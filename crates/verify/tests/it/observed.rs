@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use leaseline::guarantee::Guarantee;
 use leaseline::protocol::Note;
 use leaseline::time::Instant;
 use leaseline::trace::RecordKind;
@@ -13,7 +14,7 @@ use serde_json::{Value, json};
 use crate::gallery::differences;
 
 fn run(file: &Value) -> leaseline::Run {
-    Document::from_value(file.clone()).unwrap().scenario.run().unwrap()
+    Document::from_value(file.clone()).and_then(|file| file.scenario.run()).expect("a valid file")
 }
 
 #[test]
@@ -122,4 +123,39 @@ fn no_design_that_did_harm_is_protected_without_naming_the_assumption_it_broke()
         }
     }
     assert!(harmful_count > 20 && failures.is_empty(), "{harmful_count}: {failures:?}");
+}
+
+fn guarantee(service: &Value, check: &str, hosts: [Option<&str>; 2]) -> Guarantee {
+    let client = |(name, host): (&str, Option<&str>)| {
+        let mut client = json!({ "name": name, "steps": [{ "acquire": {} }, { "write": name }] });
+        host.inspect(|host| client["connects_to"] = json!(host));
+        client
+    };
+    let clients: Vec<_> = ["A", "B"].into_iter().zip(hosts).map(client).collect();
+    let resources = json!([{ "name": "storage", "check": check }]);
+    let file =
+        json!({ "leaseline": 1, "service": service, "resources": resources, "clients": clients });
+    Document::from_value(file).and_then(|file| file.scenario.guarantee()).expect("a valid file")
+}
+
+#[test]
+fn hosts_of_one_database_share_their_token_counter() {
+    let service =
+        json!({ "system": "database", "nodes": [{ "name": "east" }, { "name": "west" }] });
+    assert!(guarantee(&service, "token", [Some("east"), Some("west")]).is_covered());
+}
+
+#[test]
+fn a_kafka_transaction_protects_only_consumers_that_skip_aborted_records() {
+    let reason = guarantee(&json!({ "system": "kafka" }), "lock-key", [None; 2]).reason;
+    assert!(reason.contains("read_committed"), "{reason}");
+}
+
+#[test]
+fn a_slow_consumer_is_offered_more_time_between_polls() {
+    let document = Document::parse(&files::read("scenarios/slow-consumer.json")).unwrap();
+    let options = leaseline::Options { moves: 1, ..Default::default() };
+    let remedies = document.scenario.explore(options).unwrap().remedies;
+    let remedy = remedies.iter().find(|remedy| remedy.id == "longer-work-limit").unwrap();
+    assert_ne!(remedy.scenario.run().unwrap().report.verdict, Verdict::Violated);
 }

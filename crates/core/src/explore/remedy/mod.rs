@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use crate::explore::search::{Baseline, Search};
 use crate::explore::{Answer, Bounds, Budget, Conclusion, Options, Task};
-use crate::guarantee::durability_caveat;
+use crate::guarantee::store_caveat;
 use crate::scenario::{Scenario, compile};
 use crate::setting::keyword_enums;
 use crate::time::Duration;
@@ -297,8 +297,9 @@ impl Trial {
         if answer.is_harmful()
             && let Some(old) = old_limit
             && let Some(new) = self.search.min_harmful_pause().filter(|new| *new > old)
+            && let (old, new) = (describe::duration(old), describe::duration(new))
+            && old != new
         {
-            let (old, new) = (describe::duration(old), describe::duration(new));
             return format!("Only raises the limit for this pause, from {old} to {new}.");
         }
         match answer {
@@ -319,7 +320,7 @@ impl Trial {
                     ""
                 };
                 let Search { guarantee, .. } = &self.search;
-                let limit = durability_caveat(&self.search.original().plan, &guarantee.accesses);
+                let limit = store_caveat(&self.search.original().plan, &guarantee.accesses);
                 format!("Protects against any pause or delay{assumptions}{limit}.{caveat}{cost}")
             }
             Answer::Blocked => format!("Leaves a client blocked: {sentence}"),
