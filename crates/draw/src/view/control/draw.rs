@@ -100,7 +100,7 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
 }
 
 /// Moves a knob across the time axis by the shortest distance that uncovers all text and keeps the
-/// knob inside the drawing. The knob's size is in pixels.
+/// knob inside the drawing. If there is no room, moves it along the axis. Its size is in pixels.
 fn move_off_text(canvas: &Canvas<'_>, center: Point, along: i32, across: i32) -> Point {
     let orientation = canvas.frame.orientation;
     let reach = area_around(orientation, center, along, 72);
@@ -113,10 +113,9 @@ fn move_off_text(canvas: &Canvas<'_>, center: Point, along: i32, across: i32) ->
         near_edge >= Px::ZERO && !texts.iter().any(|text| text.overlaps(knob))
     };
     let offsets = (0..=24).step_by(4).flat_map(|distance| [px(-distance), px(distance)]);
-    offsets
-        .map(|offset| orientation.shift(center, Px::ZERO, offset))
-        .find(is_clear)
-        .unwrap_or(center)
+    let moved_across = offsets.clone().map(|offset| orientation.shift(center, Px::ZERO, offset));
+    let moved_along = offsets.map(|offset| orientation.shift(center, offset, Px::ZERO));
+    moved_across.chain(moved_along).find(is_clear).unwrap_or(center)
 }
 
 fn has_duration(canvas: &Canvas<'_>, item: TimelineItem) -> bool {
