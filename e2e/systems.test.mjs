@@ -51,7 +51,7 @@ test("the card describes the token and marks untested code", async (t) => {
   await card.getByRole("tab", { name: "Python" }).click();
   await card.getByText("Not written in Python yet. In Go:").first().waitFor();
   await page.getByTestId("service").selectOption("redis");
-  await card.getByRole("heading", { name: /^Checked against Redis \d/ }).waitFor();
+  await card.getByRole("heading", { name: /^Checked against Redis .* with redis-py/ }).waitFor();
   assert.equal(await card.getByText("leaseTransitions").count(), 0);
   await press(page, "close-system");
   assert.equal(await card.count(), 0);
@@ -89,7 +89,7 @@ test("on a phone the card appears below the timeline", async (t) => {
   await choose(page, "redis");
   await press(page, "about-system");
   const card = page.getByTestId("system");
-  await card.getByRole("heading", { name: /^Checked against/ }).waitFor();
+  await card.getByRole("heading", { name: /^Checked against/ }).first().waitFor();
   const box = await card.boundingBox();
   assert.ok(box.x >= 0 && box.x + box.width <= PHONE.width, "it fits");
 });
