@@ -10,8 +10,8 @@ const make = (tag, attributes = {}, ...children) => {
   return element;
 };
 
-/** Joins numbers to their units with a non-breaking space. */
-const typeset = (text) => text.replace(/(\d) (?=(?:m?s|row)\b)/g, "$1\u00a0");
+/** Drops Markdown's backticks, and joins numbers to their units with a non-breaking space. */
+const typeset = (text) => text.replaceAll("`", "").replace(/(\d) (?=(?:m?s|row)\b)/g, "$1\u00a0");
 
 const statusIcon = (ran) => make("span", { class: ran ? "ran" : "not-run", "aria-hidden": "true" });
 const result = (ran, text) => make("li", {}, statusIcon(ran), make("span", {}, typeset(text)));
