@@ -1,5 +1,6 @@
 //! Handling responses, timeouts and notifications.
 
+use crate::client::acquisition::roll_back;
 use crate::client::context::{Context, slot};
 use crate::client::lease::record_read_payload;
 use crate::client::request::Request;
@@ -38,12 +39,29 @@ impl Client {
             Payload::LockAvailable if name.kind == RequestKind::Event => {
                 self.handle_lock_available(cx)
             }
+            Payload::Uncommitted => self.commit(cx, name),
             Payload::TtlAdjusted { ttl } => self.lease.set_ttl(ttl),
             _ if self.lease.auto_release().is_some_and(|request| request.response() == name) => {
                 self.handle_auto_release_response(cx, payload)
             }
             _ if name.kind == RequestKind::Renew && self.lease.is_renewal_overdue(cx) => {}
             _ => self.route_response(cx, name, payload),
+        }
+    }
+
+    /// Commits the transaction that sent `response`, or rolls it back if its request was abandoned.
+    fn commit(&mut self, cx: &mut Context<'_>, response: MessageName) {
+        let attempt = MessageName { reply: false, ..response };
+        match self.program.request().copied().filter(|request| request.name == attempt) {
+            Some(mut request) => {
+                request.name = self.program.next_message_name(cx, RequestKind::Acquire);
+                self.program.send(cx, cx.wiring.service, request, Payload::Commit);
+            }
+            None => {
+                self.event_count = self.event_count.saturating_add(1);
+                let name = MessageName::new(cx.wiring.me, RequestKind::Event, self.event_count);
+                roll_back(cx, name, attempt);
+            }
         }
     }
 
@@ -158,6 +176,13 @@ impl Client {
                     }
                     _ => self.exit(cx, ExitCause::NoWork),
                 }
+            }
+            Payload::Denied { reason: DenialReason::Disconnected }
+                if self.acquisition.is_waiting()
+                    && cx.lease().ownership.on_unanswered_acquire == OnUnansweredAcquire::Fail =>
+            {
+                self.acquisition.record_failure(cx, &request);
+                self.exit(cx, ExitCause::GaveUp);
             }
             Payload::HeldFor { remaining } => {
                 self.acquisition.set_retry_after(remaining);

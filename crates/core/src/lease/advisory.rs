@@ -10,7 +10,8 @@ use crate::lease::{
     Requester, Settings, Vocabulary, notify_client,
 };
 use crate::protocol::{
-    DenialReason, ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, RequestKind, Ttl,
+    DenialReason, ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, RequestKind,
+    Transport, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
 use crate::time::LocalTime;
@@ -23,8 +24,9 @@ pub(super) const DESCRIPTION: Description = Description {
     description: "The lock belongs to a connection and has no TTL, so a paused client keeps it, \
         unless the database closes the connection after `idle_timeout`. \
         When a client's process ends, the operating system closes the connection, and the next \
-        waiter gets the lock. If a partition hides this from the database, the lock stays held. \
-        TCP keepalive would notice after about two hours, but is not simulated. A database restart \
+        waiter gets the lock. A partition delays this. If the partition lasts or the machine dies, \
+        the lock stays held. TCP keepalive would notice after about two hours, but is not \
+        simulated. A database restart \
         closes all connections. A client that locks twice must unlock twice. The nodes of a \
         cluster do not share locks: each client locks only the node that it `connects_to`.",
     ttl: Ttl::Never,
@@ -39,7 +41,11 @@ pub(super) const DESCRIPTION: Description = Description {
     owner: Owner::Session,
     releases_on_disconnect: true,
     errors: ErrorNames { held: "false", lost: "false", ..ErrorNames::NONE },
-    client_defaults: LeaseSettings::plain,
+    client_defaults: |ttl| {
+        let mut lease = LeaseSettings::plain(ttl);
+        lease.retry.transport = Transport::PersistentTcp;
+        lease
+    },
     validate: |_| None,
     settings: &[
         (
@@ -388,11 +394,14 @@ mod tests {
     }
 
     #[test]
-    fn crash_releases_the_lock_unless_the_client_is_partitioned() {
+    fn crash_releases_the_lock_once_the_disconnect_arrives() {
         let crash = json!({ "at": "20s", "crash": { "process": "A" } });
         let log = two_clients(json!([crash]));
         assert_eq!(log[2..], ["20.1 ends A: disconnected", "20.1 grants B #2"]);
         let partition = json!({ "at": "19s", "for": "5s", "partition": "A" });
+        let log = two_clients(json!([partition, crash]));
+        assert_eq!(log[2..], ["26.8 ends A: disconnected", "26.8 grants B #2"]);
+        let partition = json!({ "at": "19s", "partition": "A" });
         assert_eq!(two_clients(json!([partition, crash])).len(), 2, "the disconnect is lost");
     }
 

@@ -1,23 +1,24 @@
 //! A lease stored as a SQL row with a holder, an expiry and a version.
 //!
-//! Each statement compares the expiry with the database's wall clock, like `clock_timestamp()` in
-//! PostgreSQL.
+//! By default, each statement compares the expiry with the database's wall clock, like
+//! `clock_timestamp()` in PostgreSQL.
 
 use crate::lease::promises::{ComparedValue, Promises, Tokens};
-use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, Hooks, Record, Rules};
-use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
+use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, NotReentrant, Rules};
+use crate::lease::transactions::Transactions;
+use crate::lease::{CodeLine, CodeValue, Description, Owner, Settings, Vocabulary};
 use crate::protocol::{ClockKind, ErrorNames, LeaseSettings, Ttl};
 use crate::setting::{Kind, Setting, Value};
-use crate::time::{Duration, LocalTime};
+use crate::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
     keyword: "database",
     name: "Database row",
     title: "lease row in a database",
     server: Some("the database"),
-    description: "A row stores a holder, an expiry time and a version. Each request compares the \
-        expiry with the database's wall clock. Setting that clock forward ends a lease early. \
-        Setting it back revives an expired lease, unless another client has acquired the lock. \
+    description: "A row stores a holder, an expiry time and a version. By default, each request \
+        compares the expiry with the database's wall clock. Setting that clock forward ends a \
+        lease early. Setting it back revives an expired lease, unless another client has the lock. \
         Each grant increments the version, which serves as the token. A renewal keeps the version, \
         and is denied once the lease has expired. A failover can lose the last write unless \
         replication is synchronous. Several `nodes` are hosts of one database: they share the row, \
@@ -26,21 +27,16 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |_| Promises::new(Tokens::Counter, ComparedValue::Token),
+    promises: |settings| match has_version(settings) {
+        true => Promises::new(Tokens::Counter, ComparedValue::Token),
+        false => Promises::new(Tokens::Absent, ComparedValue::Identity),
+    },
     owner: Owner::Name,
     releases_on_disconnect: false,
     errors: ErrorNames::NONE,
     client_defaults: LeaseSettings::plain,
     validate: |_| None,
-    settings: &[(
-        Setting {
-            key: "stamped_by",
-            kind: Kind::Keyword(|| vec!["service", "client"]),
-            description: "The wall clock used to compute the expiry: the database's (`service`) or \
-                the requesting client's (`client`)",
-        },
-        Value::Keyword("service"),
-    )],
+    settings: &[STAMPED_BY, COMPARED_BY, VERSION_COLUMN, REENTRANT, AUTOCOMMIT],
     faults: &[ADMIN_RELEASE, DELETE_RECORD, FAILOVER],
     nodes: (1, 5),
     acquire_code: &[
@@ -60,28 +56,76 @@ pub(super) const DESCRIPTION: Description = Description {
         ),
     ],
     machine: || {
-        Record::machine(|settings| Rules {
+        Transactions::machine(|settings| Rules {
             clock: ClockKind::Wall,
-            hooks: if settings.is_set_to("stamped_by", "client") { &ClientTimestamps } else { &() },
+            is_stamped_by_client: settings.is_set_to("stamped_by", "client"),
+            is_compared_by_client: settings.is_set_to("compared_by", "client"),
+            has_tokens: has_version(settings),
+            hooks: if settings.is_set_to("reentrant", "no") { &NotReentrant } else { &() },
             has_replica: true,
             is_shared: true,
             ..Rules::DEFAULT
         })
     },
     vocabulary: Vocabulary {
-        own_store_advice: "Keep the data in the same database, and check the lease row in each write",
-        ..Vocabulary::with_token("the lease row's version", &[])
+        own_store_advice: "Keep the data in the same database, and check the lease row's version in each write",
+        own_store_settings: &[("version_column", "yes")],
+        ..Vocabulary::with_token("a version column in the lease row", &[("version_column", "yes")])
     },
 };
 
-/// The client computes the expiry from its own wall clock.
-#[derive(Debug)]
-struct ClientTimestamps;
+const STAMPED_BY: (Setting, Value) = (
+    Setting {
+        key: "stamped_by",
+        kind: Kind::Keyword(|| vec!["service", "client"]),
+        description: "The wall clock used to compute the expiry: the database's (`service`) or the \
+            requesting client's (`client`)",
+    },
+    Value::Keyword("service"),
+);
 
-impl Hooks for ClientTimestamps {
-    fn ttl_start(&self, _server: LocalTime, client: LocalTime) -> LocalTime {
-        client
-    }
+const COMPARED_BY: (Setting, Value) = (
+    Setting {
+        key: "compared_by",
+        kind: Kind::Keyword(|| vec!["service", "client"]),
+        description: "The wall clock that a lock request or renewal compares the expiry with: the \
+            database's (`service`) or the requesting client's (`client`). The timeline always \
+            shows the expiry by the database's clock",
+    },
+    Value::Keyword("service"),
+);
+
+const VERSION_COLUMN: (Setting, Value) = (
+    Setting {
+        key: "version_column",
+        kind: Kind::Keyword(|| vec!["yes", "no"]),
+        description: "Whether the row has a version. Without one, there is no token, and the \
+            `lock-key` check compares the holder's name",
+    },
+    Value::Keyword("yes"),
+);
+
+const REENTRANT: (Setting, Value) = (
+    Setting {
+        key: "reentrant",
+        kind: Kind::Keyword(|| vec!["yes", "no"]),
+        description: "Whether a request with the holder's name is granted before the lease expires",
+    },
+    Value::Keyword("yes"),
+);
+
+const AUTOCOMMIT: (Setting, Value) = (
+    Setting {
+        key: "autocommit",
+        kind: Kind::Keyword(|| vec!["yes", "no"]),
+        description: "Whether a lock request commits by itself. Otherwise the row stays locked, \
+            regardless of the TTL, until the client commits or its connection closes",
+    },
+    Value::Keyword("yes"),
+);
+
+fn has_version(settings: &Settings) -> bool {
+    settings.is_set_to("version_column", "yes")
 }
 
 #[cfg(test)]
@@ -149,6 +193,25 @@ mod tests {
         };
         assert_eq!(expiries("client"), [40]);
         assert_eq!(expiries("service"), [101]);
+    }
+
+    #[test]
+    fn clients_with_equally_wrong_clocks_exclude_each_other_if_they_compare_the_expiry() {
+        let grants = |compared_by: &str| {
+            let (mut a, mut b) = (holder("A", "0s", "15s"), holder("B", "1s", "0s"));
+            a["steps"].as_array_mut().expect("steps").push(json!({ "release": {} }));
+            a["lease"] = json!({ "renew_every": "4s" });
+            for client in [&mut a, &mut b] {
+                client["clock"] = json!({ "offset": "-1h" });
+            }
+            let service =
+                json!({ "system": "database", "stamped_by": "client", "compared_by": compared_by });
+            let mut log = decisions(json!({ "service": service, "clients": [a, b] }));
+            log.retain(|line| line.contains("grants B"));
+            log
+        };
+        assert_eq!(grants("service"), ["1.1 grants B #2"]);
+        assert_eq!(grants("client"), ["15.6 grants B #2"]);
     }
 
     #[test]

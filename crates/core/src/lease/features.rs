@@ -16,6 +16,10 @@ pub(crate) struct Features {
     pub(crate) has_fixed_first_token: bool,
     /// Whether a lock request from the identity that holds the lock is treated differently.
     pub(crate) recognizes_holder: bool,
+    /// Whether a check of the lock compares the holder's identity.
+    pub(crate) checks_identity: bool,
+    /// Whether an identity is only a label, so that sharing one has no effect.
+    pub(crate) ignores_identity: bool,
     /// Whether a client can release or adopt the lock that an unanswered request created.
     pub(crate) tracks_requests: bool,
     /// Whether a denial tells the client when to retry.
@@ -24,6 +28,8 @@ pub(crate) struct Features {
     pub(crate) has_events: bool,
     /// Whether a lock request opens a session, which the client must keep alive from then on.
     pub(crate) has_sessions: bool,
+    /// Whether a lock request opens a transaction, which ends with a commit or a disconnect.
+    pub(crate) has_transactions: bool,
     /// Whether all nodes use one record and one token counter.
     pub(crate) is_shared: bool,
     /// The kinds of renewal that a client can choose from. Empty if there is no choice.

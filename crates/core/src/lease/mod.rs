@@ -18,6 +18,7 @@ mod record;
 mod sessions;
 #[cfg(test)]
 mod tests;
+mod transactions;
 mod vocabulary;
 
 use std::cell::{Cell, RefCell};

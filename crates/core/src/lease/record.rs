@@ -67,6 +67,11 @@ pub(super) const FAILOVER: ServiceFault = ServiceFault {
 pub(super) struct Rules {
     /// The server clock that expiry times are compared with.
     pub(super) clock: ClockKind,
+    /// Whether a TTL counts from the client's wall clock instead.
+    pub(super) is_stamped_by_client: bool,
+    /// Whether lock requests and renewals compare the expiry with the client's wall clock instead.
+    /// The trace still shows the expiry by the server's clock.
+    pub(super) is_compared_by_client: bool,
     /// Whether the record identifies the grant, by a random value, instead of the holder.
     pub(super) identifies_grant: bool,
     pub(super) has_tokens: bool,
@@ -89,6 +94,8 @@ impl Rules {
     /// A durable record with a token counter, checked against the monotonic clock.
     pub(super) const DEFAULT: Self = Self {
         clock: ClockKind::Monotonic,
+        is_stamped_by_client: false,
+        is_compared_by_client: false,
         identifies_grant: false,
         has_tokens: true,
         has_events: true,
@@ -103,11 +110,6 @@ impl Rules {
 
 /// System-specific behavior. A system that needs only the defaults uses `()`.
 pub(super) trait Hooks: fmt::Debug + Sync {
-    /// Returns the time from which a TTL counts, given both parties' clocks.
-    fn ttl_start(&self, server: LocalTime, _client: LocalTime) -> LocalTime {
-        server
-    }
-
     /// Returns the new hold count when the holder acquires again, or `None` to deny the request.
     fn on_reentry(&self, _hold_count: u32) -> Option<u32> {
         Some(1)
@@ -128,6 +130,16 @@ pub(super) trait Hooks: fmt::Debug + Sync {
 }
 
 impl Hooks for () {}
+
+/// A lock that denies even its holder's requests.
+#[derive(Debug)]
+pub(super) struct NotReentrant;
+
+impl Hooks for NotReentrant {
+    fn on_reentry(&self, _hold_count: u32) -> Option<u32> {
+        None
+    }
+}
 
 /// The behavior of a lease at its expiry time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -215,6 +227,8 @@ struct Request {
     kind: RequestKind,
     identity: IdentityId,
     ttl: Ttl,
+    /// The client's wall clock when it sent the request.
+    wall: LocalTime,
     expires: Option<LocalTime>,
     watch: bool,
 }
@@ -226,6 +240,7 @@ impl Machine for Record {
             has_ttl: true,
             has_tokens: rules.has_tokens,
             recognizes_holder: rules.hooks.on_reentry(1).is_some(),
+            checks_identity: !rules.identifies_grant,
             has_events: rules.has_events,
             is_shared: rules.is_shared,
             reports_remaining_ttl: rules.hooks.reports_remaining_ttl(),
@@ -303,7 +318,11 @@ impl Machine for Record {
 
 impl Record {
     pub(super) fn machine(make_rules: fn(&Settings) -> Rules) -> Box<dyn Machine> {
-        Box::new(Self {
+        Box::new(Self::new(make_rules))
+    }
+
+    pub(super) fn new(make_rules: fn(&Settings) -> Rules) -> Self {
+        Self {
             make_rules,
             rules: Rules::DEFAULT,
             lease: None,
@@ -314,7 +333,7 @@ impl Record {
             saved_at: None,
             host: None,
             credentials: Credentials::default(),
-        })
+        }
     }
 
     /// Returns the replicated state. `has_ended` is cleared, because expiring is not a write.
@@ -331,6 +350,20 @@ impl Record {
             .filter(|lease| !lease.has_ended && (outlives_ttl || self.is_unexpired(now, lease)))
     }
 
+    /// Returns the lease if it is valid for a request that was sent at the client's `wall` time.
+    fn lease_seen_by(&self, now: Readings, wall: LocalTime) -> Option<Lease> {
+        if self.rules.is_compared_by_client {
+            self.lease.filter(|lease| lease.expires.is_none_or(|expires| wall < expires))
+        } else {
+            self.live_lease(now).copied()
+        }
+    }
+
+    /// Returns whether a request that was sent at the client's `wall` time finds no valid lease.
+    pub(super) fn is_free(&self, now: Readings, wall: LocalTime) -> bool {
+        self.lease_seen_by(now, wall).is_none()
+    }
+
     /// Returns the valid lease if `attempt` or an earlier attempt of that request created it.
     fn lease_created_by(&self, now: Readings, attempt: Label) -> Option<Lease> {
         let lease = self.live_lease(now).copied();
@@ -343,7 +376,7 @@ impl Record {
 
     /// Returns the expiry of a lease that starts now. `wall` is the client's wall clock.
     fn expiry(&self, now: Readings, ttl: Ttl, wall: LocalTime) -> Option<LocalTime> {
-        let from = self.rules.hooks.ttl_start(self.rules.clock.read(now), wall);
+        let from = if self.rules.is_stamped_by_client { wall } else { self.rules.clock.read(now) };
         ttl.duration().map(|ttl| from + ttl)
     }
 
@@ -363,12 +396,13 @@ impl Record {
                 }
                 let expires = self.expiry(now, ttl, wall);
                 let (kind, watch) = (RequestKind::Acquire, watch && self.rules.has_events);
-                self.acquire(node, Request { requester, kind, identity, ttl, expires, watch }, out);
+                let request = Request { requester, kind, identity, ttl, wall, expires, watch };
+                self.acquire(node, request, out);
             }
             Payload::Renew { identity, grant, renew_as, ttl, watch, wall } => {
                 let expires = self.expiry(now, ttl, wall);
                 let (kind, watch) = (RequestKind::Renew, watch && self.rules.has_events);
-                let request = Request { requester, kind, identity, ttl, expires, watch };
+                let request = Request { requester, kind, identity, ttl, wall, expires, watch };
                 match renew_as {
                     RenewAs::Reacquire => self.acquire(node, request, out),
                     RenewAs::Overwrite => self.overwrite(now, request, grant, out),
@@ -414,12 +448,12 @@ impl Record {
     fn acquire(&mut self, node: &Node<'_>, request: Request, out: &mut Effects) {
         let Request { requester, kind, identity, expires, .. } = request;
         let mut hold_count = 1;
-        if let Some(lease) = self.live_lease(node.now) {
+        if let Some(lease) = self.lease_seen_by(node.now, request.wall) {
             let is_own = lease.identity == identity && !lease.is_broken;
             if is_own && let Some(count) = self.rules.hooks.on_reentry(lease.hold_count) {
                 hold_count = count;
                 self.end_grant(GrantEnd::Reacquired, out);
-            } else if self.is_unexpired(node.now, lease) {
+            } else if self.rules.is_compared_by_client || self.is_unexpired(node.now, &lease) {
                 let (client, reason) = (requester.client, DenialReason::Held);
                 out.push(Effect::Note(Note::Denied { client, request: kind, reason }));
                 requester.respond(self.rules.hooks.on_contention(self, node.now, client), out);
@@ -429,6 +463,8 @@ impl Record {
             }
         } else {
             self.note_expiry(node.now, out);
+            // The lease may have expired only by the client's clock.
+            self.end_grant(GrantEnd::Takeover, out);
         }
         if let Some(lease) = self.lease.as_ref().filter(|lease| lease.client != requester.client) {
             notify_loss(lease, out);
@@ -453,8 +489,9 @@ impl Record {
     ) {
         let is_revivable = self.rules.at_expiry == AtExpiry::Revivable;
         let was_live = self.live_lease(now).is_some();
+        let is_valid = self.lease_seen_by(now, request.wall).is_some();
         let is_renewable =
-            |lease: &Lease| is_match(lease) && !lease.is_broken && (was_live || is_revivable);
+            |lease: &Lease| is_match(lease) && !lease.is_broken && (is_valid || is_revivable);
         let Some(lease) = self.lease.filter(is_renewable) else {
             request.requester.deny(request.kind, self.denial_reason(is_match), out);
             return;
@@ -520,10 +557,10 @@ impl Record {
             if lease.client != requester.client {
                 notify_loss(&lease, out);
             }
-        } else if self.rules.at_expiry == AtExpiry::Revivable
+        } else if (self.rules.at_expiry == AtExpiry::Revivable || self.rules.is_compared_by_client)
             && self.lease.is_some_and(|lease| is_match(&lease))
         {
-            // Releasing an expired lease prevents its revival.
+            // An expired lease may still be revived, or look valid to a client whose clock is behind.
             self.lease = None;
         } else if checks != ReleaseChecks::Nothing {
             requester.deny(RequestKind::Release, self.denial_reason(is_match), out);

@@ -4,8 +4,8 @@
 
 use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{
-    ADMIN_RELEASE, AtExpiry, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record,
-    Rules,
+    ADMIN_RELEASE, AtExpiry, DELETE_RECORD, EVICT, FAILOVER, NotReentrant, RESTART_WITHOUT_STATE,
+    Record, Rules,
 };
 use crate::lease::{CodeLine, CodeValue, Description, Owner, Settings, Vocabulary};
 use crate::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
@@ -27,7 +27,10 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |settings| promises(settings, ComparedValue::Grant),
+    promises: |settings| match has_random_value(settings) {
+        true => promises(settings, ComparedValue::Grant),
+        false => promises(settings, ComparedValue::Identity),
+    },
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames { held: "nil", lost: "0", ..ErrorNames::NONE },
@@ -37,7 +40,7 @@ pub(super) const DESCRIPTION: Description = Description {
         lease
     },
     validate: |_| None,
-    settings: &[TOKEN, APPENDONLY],
+    settings: &[TOKEN, APPENDONLY, LOCK_VALUE],
     faults: &[
         RESTART_WITHOUT_STATE.into_ordinary(),
         EVICT,
@@ -58,13 +61,14 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     machine: || {
         Record::machine(|settings| Rules {
-            hooks: &SetNx,
-            identifies_grant: true,
+            hooks: &NotReentrant,
+            identifies_grant: has_random_value(settings),
             ..rules(settings)
         })
     },
     vocabulary: Vocabulary {
-        own_store_advice: "Keep the data in Redis, and write with a script that checks the lock",
+        own_store_advice: "Keep the data in Redis, and write with a script that checks the lock's random value",
+        own_store_settings: &[("lock_value", "random")],
         ..Vocabulary::with_token(
             "an INCR counter with appendonly on",
             &[("token", "counter"), ("appendonly", "yes")],
@@ -90,6 +94,21 @@ pub(super) const APPENDONLY: (Setting, Value) = (
     Value::Keyword("no"),
 );
 
+const LOCK_VALUE: (Setting, Value) = (
+    Setting {
+        key: "lock_value",
+        kind: Kind::Keyword(|| vec!["random", "identity"]),
+        description: "The value that a check at the service and the `lock-key` check compare: a \
+            `random` one for each grant, or the client's `identity`. For releases and renewals, \
+            set `release_checks` and `renew_as`",
+    },
+    Value::Keyword("random"),
+);
+
+fn has_random_value(settings: &Settings) -> bool {
+    settings.is_set_to("lock_value", "random")
+}
+
 /// Returns the promises of a Redis server. Replication is asynchronous, so the counter can decrease
 /// even with `appendonly`.
 pub(super) fn promises(settings: &Settings, lock_key: ComparedValue) -> Promises {
@@ -112,16 +131,6 @@ pub(super) fn rules(settings: &Settings) -> Rules {
         is_in_memory: settings.is_set_to("appendonly", "no"),
         has_replica: true,
         ..Rules::DEFAULT
-    }
-}
-
-#[derive(Debug)]
-struct SetNx;
-
-impl Hooks for SetNx {
-    /// `SET NX` fails even for the holder.
-    fn on_reentry(&self, _hold_count: u32) -> Option<u32> {
-        None
     }
 }
 

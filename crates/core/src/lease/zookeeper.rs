@@ -83,6 +83,15 @@ pub(super) const DESCRIPTION: Description = Description {
             },
             Value::Keyword("czxid"),
         ),
+        (
+            Setting {
+                key: "owner_id",
+                kind: Kind::Keyword(|| vec!["session", "label"]),
+                description: "The meaning of a client's `identity`: its `session`, so that clients \
+                    with the same identity share a lock node, or a `label` that nothing compares",
+            },
+            Value::Keyword("session"),
+        ),
     ],
     faults: &[
         LEADER_CHANGE,
@@ -139,6 +148,7 @@ fn rules(settings: &Settings) -> Rules {
     Rules {
         token_source: tokens,
         has_fixed_first_token: tokens != TokenSource::Revision,
+        ignores_identity: settings.is_set_to("owner_id", "label"),
         hooks: &ZooKeeper,
         ..server_rules(settings.duration("tick").unwrap_or(TICK))
     }

@@ -250,8 +250,8 @@ lease_settings! {
         /// `release` the lock, or retry and `adopt` the lock
         unknown_acquire => unknown_acquire: UnknownAcquire = UnknownAcquire::Ignore,
             Kind::Keyword(UnknownAcquire::keywords);
-        /// Whether an `acquire` step will `retry` a request that timed out, or `fail` and end the
-        /// program
+        /// Whether an `acquire` step will `retry` a request that timed out or lost its connection,
+        /// or `fail` and end the program
         on_unanswered_acquire => on_unanswered_acquire: OnUnansweredAcquire = OnUnansweredAcquire::Retry,
             Kind::Keyword(OnUnansweredAcquire::keywords);
     }

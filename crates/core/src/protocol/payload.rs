@@ -205,6 +205,11 @@ pub enum Payload {
         /// The holder's remaining TTL.
         remaining: Duration,
     },
+
+    /// Confirms that a lock request has updated the record in a transaction that is still open.
+    Uncommitted,
+    /// Commits the client's transaction. The response is `Granted` or `Denied`.
+    Commit,
 }
 
 /// A lock record whose expiry is decided by clients.

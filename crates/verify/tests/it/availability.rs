@@ -257,6 +257,8 @@ fn a_stuck_lock_comes_with_its_cause() {
         (json!({ "ttl": "24h" }), json!({}), Value::No, "resumes"),
         (json!({ "ttl": "never" }), json!({}), Value::Yes, "crashes"),
         (json!({ "system": "advisory-lock" }), json!({}), Value::Yes, "machine dies"),
+        (json!({ "system": "database" }), json!({}), Value::No, "resumes"),
+        (json!({ "system": "database", "autocommit": "no" }), json!({}), Value::Yes, "commits"),
         (json!({}), leaked_renewals, Value::Yes, "release is lost"),
     ] {
         let figure = design(&lock(&service, &lease)).figure(Metric::StuckLock);

@@ -31,7 +31,8 @@ fn the_schedule_does_harm_unless_the_design_is_protected() {
             let scenario = answers.scenario().unwrap();
             let run = scenario.run().unwrap();
             assert_eq!(run.warnings, [""; 0], "{answers:?}");
-            if scenario.service.effective_ttl() == Ttl::Never && !preempts {
+            let crash_frees_lock = preempts || preset.system.keyword == "advisory-lock";
+            if scenario.service.effective_ttl() == Ttl::Never && !crash_frees_lock {
                 assert!(matches!(scenario.faults[..], [Fault::Crash { .. }]), "{answers:?}");
             } else {
                 let is_protected = scenario.guarantee().unwrap().is_covered();

@@ -297,9 +297,18 @@ impl Pair<'_> {
             ("the holder crashes", crashed),
             ("the holder's machine dies without closing its connection", self.dying(self.margin())),
         ];
+        let has_transactions = self.base.service.features().has_transactions;
+        if has_transactions {
+            let cause = "a client's machine dies before it commits its lock request";
+            // The statement has arrived, and its response has not.
+            let at = Instant::ZERO + self.holder.one_way().times(3).divided_by(2);
+            let cut = Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None };
+            let holding = self.holding(Duration::ZERO, self.margin(), false);
+            experiments.push((cause, Scenario { faults: vec![cut, crash(at + GRAIN)], ..holding }));
+        }
         // A client that times the lease itself reads the lock record before it writes the record.
-        let grant =
-            if self.has_client_side_expiry { "acquire#1.try2.reply" } else { "acquire#1.reply" };
+        let has_two_steps = self.has_client_side_expiry || has_transactions;
+        let grant = if has_two_steps { "acquire#1.try2.reply" } else { "acquire#1.reply" };
         let lost_grant = if self.holder.usage.gives_up {
             "the response to a lock request is lost"
         } else {

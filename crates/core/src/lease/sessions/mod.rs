@@ -46,6 +46,8 @@ pub(super) struct Rules {
     /// Whether a waiter is told of its grant immediately, instead of at its next keep-alive.
     pub(super) pushes_grants: bool,
     pub(super) shared_identity: SharedIdentity,
+    /// See [`Features::ignores_identity`].
+    pub(super) ignores_identity: bool,
     /// Whether a former holder's keep-alive makes it a member again, as its lock request does. See
     /// [`ComparedValue::Membership`].
     pub(super) rejoins_on_renewal: bool,
@@ -73,6 +75,7 @@ impl Rules {
         grants_to_expired_waiters: false,
         pushes_grants: true,
         shared_identity: SharedIdentity::SharesSession,
+        ignores_identity: false,
         rejoins_on_renewal: false,
         cleanup_interval: Duration::ZERO,
         token_source: TokenSource::Counter,
@@ -219,6 +222,7 @@ impl Machine for Sessions {
             has_tokens: true,
             has_fixed_first_token: rules.has_fixed_first_token,
             recognizes_holder: true,
+            ignores_identity: rules.ignores_identity,
             has_events: true,
             has_sessions: true,
             capped_setting: Some(("lock_delay", rules.lock_delay)),

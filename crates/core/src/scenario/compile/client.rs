@@ -42,6 +42,7 @@ impl<'a> Compiler<'a> {
             .filter(|_| !uses_all_nodes)
             .and_then(|node| self.names.node(node));
         let lease = defaults::lease(self.scenario, &client.lease);
+        let features = self.scenario.service.features();
         Settings {
             identity: self.identity(client),
             new_identity_on_restart: match self.scenario.service.system.owner {
@@ -57,8 +58,9 @@ impl<'a> Compiler<'a> {
             seed: self.scenario.seed.unwrap_or_default(),
             lease,
             fanout: if uses_all_nodes { self.service.node_count } else { 1 },
-            reports_disconnect: self.scenario.service.system.releases_on_disconnect,
-            opens_session: self.scenario.service.features().has_sessions,
+            reports_disconnect: self.scenario.service.system.releases_on_disconnect
+                || features.has_transactions,
+            opens_session: features.has_sessions,
             program,
             pinned_pauses,
         }
@@ -108,11 +110,13 @@ impl<'a> Compiler<'a> {
 
     /// Returns the client's owner ID: the index of the first client with the same identity.
     fn identity(&self, client: &Client) -> IdentityId {
-        fn identity(client: &Client) -> &str {
-            client.identity.as_deref().unwrap_or(&client.name)
+        fn identity(client: &Client, is_label: bool) -> &str {
+            client.identity.as_deref().filter(|_| !is_label).unwrap_or(&client.name)
         }
+        let is_label = self.scenario.service.features().ignores_identity;
         let mut clients = self.scenario.clients.iter();
-        let first = clients.position(|other| identity(other) == identity(client));
+        let first =
+            clients.position(|other| identity(other, is_label) == identity(client, is_label));
         IdentityId { name: first.unwrap_or(0) as u8, incarnation: 0 }
     }
 

@@ -195,6 +195,7 @@ impl EventFormatter<'_> {
                 let verb = if write.renews.is_some() { "renews" } else { "claims" };
                 format!("{subject} {verb} the lock record with a compare-and-set")
             }
+            Payload::Commit => format!("{subject} commits its lock request"),
             Payload::Read { .. } => format!("{subject} sends a read to {to}{again}"),
             Payload::Write(write) => {
                 let token = write.token.filter(|_| self.run_info.sees_tokens(message.to));
@@ -425,6 +426,7 @@ fn describe_response(errors: &ErrorNames, payload: &Payload, holder: Option<&str
         Payload::Record(_) => denial(&ErrorNames::NONE, DenialReason::Held, holder),
         Payload::Vote { .. } => "yes".to_owned(),
         Payload::HeldFor { .. } => format!("no, {}", denial(errors, DenialReason::Held, holder)),
+        Payload::Uncommitted => "updated, not yet committed".to_owned(),
         Payload::Queued => "queued".to_owned(),
         Payload::Renewed { .. } => "renewed".to_owned(),
         Payload::Released { .. } => "released".to_owned(),

@@ -83,7 +83,8 @@ impl LeaseUsage<'_> {
 
     fn uses_identity(&self) -> bool {
         let LeaseSettings { renewal, ownership, .. } = self.lease;
-        self.features.recognizes_holder
+        (self.features.recognizes_holder && !self.features.ignores_identity)
+            || self.features.checks_identity
             || (renewal.mode == RenewAs::Owner && self.is_supported("renew_as"))
             || (ownership.release_checks == ReleaseChecks::Owner
                 && self.is_supported("release_checks"))
