@@ -130,7 +130,7 @@ fn settings(behavior: &Behavior, scenario: &Value, client: &Value) -> Vec<String
         "preset": service["preset"].get("name").unwrap_or(&service["preset"]),
         "check": scenario["resources"][0]["check"],
     });
-    let sources = [service, &service["preset"], &client["lease"], &general];
+    let sources = [service, &service["preset"], &client["lease"], &client["clock"], &general];
     let entries = sources.into_iter().filter_map(Value::as_object).flatten();
     let format = |(key, value): (&String, &Value)| {
         let value = match value {

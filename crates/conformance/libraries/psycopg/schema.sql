@@ -1,0 +1,2 @@
+CREATE TABLE report (id text PRIMARY KEY, body text);
+CREATE SEQUENCE fence;
