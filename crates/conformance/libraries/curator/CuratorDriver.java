@@ -69,7 +69,7 @@ class CuratorDriver extends Driver {
 
   @Override String acquire(boolean waits) throws Exception {
     if (mutex == null) {
-      latch = new LeaderLatch(client, path);
+      latch = new LeaderLatch(client, path, settings.get("identity"));
       latch.addListener(new Reporter(), Executors.newSingleThreadExecutor());
       token = lead(latch);
     } else {

@@ -26,7 +26,18 @@ type client struct {
 
 func (c *client) openSession() {
 	ttl := common.Duration("WithTTL", time.Minute)
-	c.session = common.Must(concurrency.NewSession(c.etcd, concurrency.WithTTL(int(ttl.Seconds()))))
+	options := []concurrency.SessionOption{concurrency.WithTTL(int(ttl.Seconds()))}
+	// With `WithLease`, clients with the same identity use the lease of the first.
+	isShared, key := common.Settings["WithLease"] == "true", "leases/"+common.Settings["lock"]+"/"+common.Settings["identity"]
+	if isShared {
+		for _, stored := range common.Must(c.etcd.Get(ctx, key)).Kvs {
+			options = append(options, concurrency.WithLease(clientv3.LeaseID(stored.Lease)))
+		}
+	}
+	c.session = common.Must(concurrency.NewSession(c.etcd, options...))
+	if isShared {
+		common.Must(c.etcd.Put(ctx, key, "", clientv3.WithLease(c.session.Lease())))
+	}
 	c.mutex = concurrency.NewMutex(c.session, common.Settings["lock"])
 }
 

@@ -9,8 +9,10 @@ install() {
 
 describe() { description "ElasticMQ (SQS-compatible server)" "$SERVER_VERSION" "boto3 $CLIENT_VERSION"; }
 
+# With PERSISTENT=true, the server keeps its messages on disk.
 server() {
   exec "${JAVA[@]}" -Xmx256m -Drest-sqs.bind-hostname=127.0.0.1 -Drest-sqs.bind-port="$PORT" \
+    -Dmessages-storage.enabled="${PERSISTENT:-false}" -Dmessages-storage.uri="jdbc:h2:$DATA/messages" \
     -Drest-stats.enabled=false -cp "$BUILD/server/*" org.elasticmq.server.Main
 }
 

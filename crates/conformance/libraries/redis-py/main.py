@@ -20,8 +20,9 @@ class Client:
         self.lock = self.redis.lock(settings["lock"], timeout=seconds("timeout", None))
 
     def acquire(self, waits):
+        token = settings["identity"] if settings.get("acquire_token") == "fixed" else None
         try:
-            return "granted" if self.lock.acquire(blocking=waits) else "denied"
+            return "granted" if self.lock.acquire(blocking=waits, token=token) else "denied"
         except redis.RedisError as error:
             return f"denied # {type(error).__name__}"
 
