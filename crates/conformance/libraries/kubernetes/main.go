@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"net/http"
 	"os"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -37,6 +39,11 @@ type client struct {
 
 // Acquire runs an elector. The library has no default durations, so these are the control plane's.
 func (c *client) Acquire(bool) string {
+	if from := common.Duration("drop_from", 0); from > 0 {
+		dropper := &responseDropper{}
+		time.AfterFunc(from, dropper.arm)
+		c.config.Wrap(func(next http.RoundTripper) http.RoundTripper { dropper.next = next; return dropper })
+	}
 	renewDeadline := common.Duration("RenewDeadline", 10*time.Second)
 	lock := common.Must(resourcelock.NewFromKubeconfig(resourcelock.LeasesResourceLock, namespace, name,
 		resourcelock.ResourceLockConfig{Identity: identity}, c.config, renewDeadline))
@@ -63,6 +70,30 @@ func (c *client) Acquire(bool) string {
 	go c.elector.Run(ctx)
 	c.token = <-tokens
 	return fmt.Sprint("granted ", c.token)
+}
+
+// responseDropper loses one response without affecting the others on its connection.
+type responseDropper struct {
+	next    http.RoundTripper
+	isArmed atomic.Bool
+}
+
+func (d *responseDropper) arm() {
+	d.isArmed.Store(true)
+	time.Sleep(5 * time.Second)
+	if d.isArmed.Load() {
+		log.Fatal("there was no response to drop")
+	}
+}
+
+func (d *responseDropper) RoundTrip(request *http.Request) (*http.Response, error) {
+	response, err := d.next.RoundTrip(request)
+	if err != nil || !d.isArmed.Swap(false) {
+		return response, err
+	}
+	response.Body.Close()
+	<-request.Context().Done()
+	return nil, request.Context().Err()
 }
 
 func readToken(ctx context.Context, leases coordination.LeaseInterface) (int64, error) {

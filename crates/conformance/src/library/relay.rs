@@ -15,6 +15,7 @@ use socket2::{SockFilter, SockRef};
 
 /// The BPF instruction `ret #0`, which accepts no bytes of any packet.
 const DROP_ALL: SockFilter = SockFilter::new(0x06, 0, 0, 0);
+const BACKLOG: i32 = 128;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Direction {
@@ -56,14 +57,27 @@ impl Relay {
         let address = SocketAddr::from((host, port));
         let listener = TcpListener::bind(address)?;
         let state = Arc::new(State { listener, links: Mutex::default() });
-        let acceptor = Arc::clone(&state);
+        let relay = Self { address, state };
+        relay.listen()?;
+        Ok(relay)
+    }
+
+    /// Accepts connections until [`Self::refuse_connections`] is called.
+    pub fn listen(&self) -> Result<()> {
+        SockRef::from(&self.state.listener).listen(BACKLOG)?;
+        let (acceptor, port) = (Arc::clone(&self.state), self.address.port());
         thread::spawn(move || {
             for client in acceptor.listener.incoming().map_while(Result::ok) {
-                // If the server is down, the client sees its connection close.
+                // If the server is unreachable, the client sees its connection close.
                 let _ = acceptor.connect(client, port);
             }
         });
-        Ok(Self { address, state })
+        Ok(())
+    }
+
+    /// Refuses new connections, like the host of a server that is down.
+    pub fn refuse_connections(&self) -> Result<()> {
+        Ok(SockRef::from(&self.state.listener).shutdown(Shutdown::Both)?)
     }
 
     /// Discards all packets in the given directions, and none in the others.
@@ -87,7 +101,7 @@ impl Relay {
 impl Drop for Relay {
     /// Ends the relay's threads.
     fn drop(&mut self) {
-        let _ = SockRef::from(&self.state.listener).shutdown(Shutdown::Both);
+        let _ = self.refuse_connections();
         for (_, socket) in &self.state.links().sockets {
             let _ = socket.shutdown(Shutdown::Both);
         }
@@ -181,6 +195,19 @@ fn forward(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn refuses_connections_until_it_listens_again() -> Result<()> {
+        let server = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
+        let relay = Relay::start(Ipv4Addr::new(127, 0, 1, 2), server.local_addr()?.port())?;
+        relay.refuse_connections()?;
+        let error = TcpStream::connect(relay.address).err().map(|error| error.kind());
+        assert_eq!(error, Some(io::ErrorKind::ConnectionRefused));
+        relay.listen()?;
+        let _client = TcpStream::connect(relay.address)?;
+        server.accept()?;
+        Ok(())
+    }
 
     #[test]
     fn only_the_response_to_the_matching_request_is_lost() -> Result<()> {

@@ -129,6 +129,7 @@ fn settings(behavior: &Behavior, scenario: &Value, client: &Value) -> Vec<String
         "identity": client.get("identity").unwrap_or(&client["name"]),
         "preset": service["preset"].get("name").unwrap_or(&service["preset"]),
         "check": scenario["resources"][0]["check"],
+        "drop_from": behavior.intercept.as_ref().filter(|intercept| intercept.by_driver).map(|intercept| intercept.from),
     });
     let sources = [service, &service["preset"], &client["lease"], &client["clock"], &general];
     let entries = sources.into_iter().filter_map(Value::as_object).flatten();
@@ -237,7 +238,10 @@ impl Injector<'_> {
             }
             (FaultKind::Drop { message }, _) => self.intercept(behavior, message, None),
             (FaultKind::Delay { message, by }, _) => self.intercept(behavior, message, Some(*by)),
-            (FaultKind::Service(name), Some(server)) if name == "restart" => server.stop(),
+            (FaultKind::Service(name), Some(server)) if name == "restart" => {
+                self.clients.values().try_for_each(|(_, relay)| relay.refuse_connections())?;
+                server.stop()
+            }
             (FaultKind::Service(name), Some(server)) if name == "stall" => server.signal("STOP"),
             (FaultKind::Service(name), _) => {
                 let operator = self.operator.as_mut().context("no operator")?;
@@ -255,6 +259,7 @@ impl Injector<'_> {
             (FaultKind::Service(name), Some(server)) if name == "stall" => server.signal("CONT"),
             (FaultKind::Service(name), Some(server)) if name == "restart" => {
                 server.start()?;
+                self.clients.values().try_for_each(|(_, relay)| relay.listen())?;
                 let downtime = Time::from_elapsed((start + fault.at.to_std()).elapsed());
                 self.scenario["faults"][index]["for"] = json!(downtime);
                 Ok(())
@@ -265,6 +270,9 @@ impl Injector<'_> {
 
     fn intercept(&self, behavior: &Behavior, message: &str, delay: Option<Time>) -> Result<()> {
         let intercept = behavior.intercept.as_ref().context("a message fault needs `intercept`")?;
+        if intercept.by_driver {
+            return Ok(());
+        }
         let client = message.split('.').next().unwrap_or_default();
         let is_response = message.ends_with(".reply");
         self.client(client)?.1.intercept(Interception {

@@ -59,6 +59,9 @@ pub struct Intercept {
     /// Text that the request contains. By default, any request matches.
     #[serde(default)]
     pub containing: String,
+    /// Whether the driver drops the response. The relay can only silence a whole connection.
+    #[serde(default)]
+    pub by_driver: bool,
 }
 
 /// A schedule that Leaseline finds for a design.
