@@ -3,7 +3,7 @@
 use crate::app::{Command, Run, ShownScenario, describe};
 use crate::ui::panel::button::show_record;
 use crate::ui::panel::verdict_glyph;
-use leaseline::time::{Duration, Instant};
+use leaseline::time::Instant;
 use leaseline_draw::Shared;
 use yew::prelude::*;
 
@@ -21,10 +21,12 @@ pub(crate) fn outcome(run: &Shared<Run>) -> Html {
         Some(_) => "No leader heard from a majority",
         None => "No client could work",
     };
+    // Every grant takes a round trip. Mention a gap only if it is visible on the timeline.
+    let is_notable = downtime.times(200) > run.plan.until().since(Instant::ZERO);
     html! {
         <>
             { sentence(run, None) }
-            if downtime > Duration::ZERO {
+            if is_notable {
                 <p class="idle">{ format!("{subject} for {}", describe::duration(downtime)) }</p>
             }
         </>
