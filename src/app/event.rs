@@ -354,7 +354,7 @@ impl EventKind {
             RecordKind::Truncated => return None,
             RecordKind::Note { note, .. } => match note {
                 Note::Decided(_) | Note::FencedOut { .. } | Note::CacheRead { .. } => Self::Storage,
-                Note::TimedOut { .. } => Self::Messages,
+                Note::RequestFailed { .. } => Self::Messages,
                 Note::StepStarted { .. }
                 | Note::ProgramEnded
                 | Note::Exited { .. }

@@ -154,7 +154,7 @@ impl Suspects<'_> {
                 "had no deadline of its own",
             );
         }
-        if deadline.local_check != LocalCheck::Deadline
+        if !deadline.local_check.reads_clock()
             && notes().any(|note| matches!(note, Note::Checked { at_service: false, holds: true }))
         {
             let predicate = "checked its lease without reading a clock";

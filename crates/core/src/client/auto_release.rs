@@ -38,6 +38,11 @@ impl Client {
         {
             return self.send_auto_release(cx, MessageName { attempt: 2, ..read }, payload);
         }
+        self.end_auto_release(cx);
+    }
+
+    /// Reports the loss, whether or not the release succeeded.
+    pub(super) fn end_auto_release(&mut self, cx: &mut Context<'_>) {
         cx.cancel_timer(slot::DEADLINE);
         self.handle_loss(cx, LossSignal::Deadline);
     }

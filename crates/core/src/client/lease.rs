@@ -25,6 +25,8 @@ struct GrantState {
     credentials: (GrantId, Option<FencingToken>),
     /// The end of the lease on the client's deadline clock, or `None` if there is no deadline.
     deadline: Option<LocalTime>,
+    /// The deadline that the TTL alone sets, for [`LocalCheck::Ttl`].
+    ttl_deadline: Option<LocalTime>,
     /// The time at which the last successful request was sent.
     requested_at: Readings,
     is_believed: bool,
@@ -100,6 +102,7 @@ impl Lease {
     pub(super) fn passes_local_check(&self, cx: &Context<'_>) -> bool {
         self.latest.is_some_and(|latest| match cx.lease().deadline.local_check {
             LocalCheck::Deadline => cx.is_before(latest.deadline),
+            LocalCheck::Ttl => cx.is_before(latest.ttl_deadline),
             LocalCheck::Flag => {
                 latest.is_believed && latest.flag_cleared_at.is_none_or(|at| cx.now.monotonic < at)
             }
@@ -148,6 +151,7 @@ impl Lease {
             token,
             credentials: (grant, token),
             deadline,
+            ttl_deadline: ttl_deadline(cx, self.negotiated_ttl, sent_at),
             requested_at: sent_at,
             is_believed: true,
             is_released: false,
@@ -183,6 +187,7 @@ impl Lease {
         let Some(latest) = &mut self.latest else { return };
         let deadline = deadline(cx, self.negotiated_ttl, sent_at);
         (latest.deadline, latest.requested_at) = (deadline, sent_at);
+        latest.ttl_deadline = ttl_deadline(cx, self.negotiated_ttl, sent_at);
         cx.note(Note::RenewalConfirmed { grant: latest.grant });
         if latest.is_believed {
             self.reset_timers(cx, deadline);
@@ -398,15 +403,25 @@ fn read_payload(cx: &Context<'_>) -> Payload {
 /// Returns the deadline of a lease that was requested at `sent_at` and is confirmed now.
 pub(super) fn deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent_at: Readings) -> Option<LocalTime> {
     let settings = &cx.lease().deadline;
-    let ttl = ttl.unwrap_or(cx.lease().ttl).duration().zip(settings.grace_period);
-    let ttl = ttl.map(|(ttl, grace)| ttl.saturating_sub(settings.safety_margin) + grace);
-    let (start, limit) = match settings.counted_from {
-        CountedFrom::Request | CountedFrom::FirstRequest => (sent_at, settings.limit),
-        CountedFrom::Reply => (cx.now, settings.limit),
-        // The limit applies from the next renewal on; see `Lease::start_renewal`.
-        CountedFrom::Renewal => (cx.now, None),
-    };
-    Some(settings.clock.read(start) + ttl.into_iter().chain(limit).min()?)
+    // A limit that counts from the next renewal is applied by `Lease::start_renewal`.
+    let limit = settings.limit.filter(|_| settings.counted_from != CountedFrom::Renewal);
+    let limit = limit.map(|limit| lease_start(cx, sent_at) + limit);
+    ttl_deadline(cx, ttl, sent_at).into_iter().chain(limit).min()
+}
+
+/// Like [`deadline`], but ignores `renew_deadline`.
+fn ttl_deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent_at: Readings) -> Option<LocalTime> {
+    let settings = &cx.lease().deadline;
+    let ttl = ttl.unwrap_or(cx.lease().ttl).duration()?.saturating_sub(settings.safety_margin);
+    Some(lease_start(cx, sent_at) + (ttl + settings.grace_period?))
+}
+
+fn lease_start(cx: &Context<'_>, sent_at: Readings) -> LocalTime {
+    let settings = &cx.lease().deadline;
+    settings.clock.read(match settings.counted_from {
+        CountedFrom::Request | CountedFrom::FirstRequest => sent_at,
+        CountedFrom::Reply | CountedFrom::Renewal => cx.now,
+    })
 }
 
 fn set_deadline_timer(cx: &mut Context<'_>, deadline: Option<LocalTime>) {

@@ -2,8 +2,8 @@
 //!
 //! A client is a state machine that sees only its messages and its own clocks. It has four parts,
 //! each with private state: the `program`, the `acquisition` of the lock, the `lease` as the client
-//! sees it, and its `renewal`. This module, `steps`, `responses`, `auto_release` and `polling`
-//! route events between them.
+//! sees it, and its `renewal`. This module, `steps`, `responses`, `retries`, `auto_release`
+//! and `polling` route events between them.
 
 mod acquisition;
 mod auto_release;
@@ -14,6 +14,7 @@ mod program;
 mod renewal;
 mod request;
 mod responses;
+mod retries;
 mod settings;
 mod steps;
 
@@ -91,6 +92,9 @@ impl Client {
             Wake::Message { label, payload, .. } => {
                 self.handle_message(cx, MessageName::from_label(label), payload)
             }
+            Wake::ConnectionRefused { label } => {
+                self.handle_refusal(cx, MessageName::from_label(label))
+            }
             Wake::Timer { slot } => self.handle_timer(cx, slot),
             Wake::Crashed => self.crash(cx),
             Wake::Restarted => self.recover(cx),
@@ -138,7 +142,7 @@ impl Client {
     fn handle_timer(&mut self, cx: &mut Context<'_>, slot: u8) {
         match slot {
             slot::STEP => self.resume_step(cx),
-            slot::REQUEST_TIMEOUT => self.handle_timeout(cx),
+            slot::REQUEST_TIMEOUT => self.handle_request_timer(cx),
             slot::GIVE_UP => match self.program.op(cx) {
                 Some(OpKind::Acquire { give_up_after: None, .. })
                     if !self.acquisition.is_queued() =>
@@ -149,7 +153,7 @@ impl Client {
             },
             slot::RENEW => self.renew(cx),
             slot::RENEW_TIMEOUT => {
-                self.renewal.handle_timeout(cx, self.renewal_payload(cx), &self.program)
+                self.renewal.handle_timer(cx, self.renewal_payload(cx), &self.program)
             }
             slot::DEADLINE => self.handle_deadline(cx),
             slot::WORK_LIMIT => self.exceed_work_limit(cx),

@@ -332,6 +332,10 @@ impl Program {
         self.request.as_mut()
     }
 
+    pub(super) fn store_request(&mut self, request: Request) {
+        self.request = Some(request);
+    }
+
     pub(super) fn forget_request(&mut self) {
         self.request = None;
     }

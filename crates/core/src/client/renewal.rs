@@ -5,7 +5,9 @@ use crate::client::lease::Lease;
 use crate::client::program::{Phase, Program};
 use crate::client::request::Request;
 use crate::kernel::{Thread, When};
-use crate::protocol::{CountedFrom, MessageName, Payload, RenewedBy, RenewsUntil, RequestKind};
+use crate::protocol::{
+    CountedFrom, MessageName, Payload, RenewedBy, RenewsUntil, RequestError, RequestKind,
+};
 use crate::time::{Duration, LocalTime};
 
 /// The renewal schedule and the outstanding renewal request. Times are on the monotonic clock.
@@ -171,7 +173,12 @@ impl Renewal {
         let accepts_any = response.kind == RequestKind::Renew
             && cx.lease().retry.renewal_timeout.is_some()
             && cx.lease().deadline.counted_from == CountedFrom::Reply;
-        (accepts_any || request.name.response() == response).then_some(request)
+        (accepts_any || request.is_answered_by(response)).then_some(request)
+    }
+
+    /// Returns whether `attempt` is the outstanding renewal.
+    pub(super) fn awaits(&self, attempt: MessageName) -> bool {
+        self.request.is_some_and(|request| request.is_answered_by(attempt.response()))
     }
 
     /// Stops waiting for a response, because the service has been heard from.
@@ -184,25 +191,54 @@ impl Renewal {
         cx.cancel_timer(slot::RENEW_TIMEOUT);
     }
 
-    /// Retries with `payload`, schedules a new renewal, or gives up.
-    pub(super) fn handle_timeout(
+    /// Handles the end of a renewal's timeout or backoff.
+    pub(super) fn handle_timer(
         &mut self,
         cx: &mut Context<'_>,
         payload: Option<Payload>,
         program: &Program,
     ) {
+        let Some(mut request) = self.request else { return };
+        if !request.end_backoff(cx) {
+            self.handle_error(cx, RequestError::TimedOut, payload, program);
+        } else if let Some(payload) = payload {
+            self.resend(cx, request, payload);
+        } else {
+            self.clear();
+        }
+    }
+
+    /// Retries with `payload`, schedules a new renewal, or gives up.
+    pub(super) fn handle_error(
+        &mut self,
+        cx: &mut Context<'_>,
+        error: RequestError,
+        payload: Option<Payload>,
+        program: &Program,
+    ) {
         let Some(mut request) = self.request.take() else { return };
         let (retry, now) = (&cx.lease().retry, cx.now.monotonic);
-        if request.take_retry(cx)
-            && let Some(payload) = payload
+        if let Some(backoff) = request.take_retry(cx, error)
+            && payload.is_some()
         {
-            self.resend(cx, request, payload);
-        } else if retry.renewal_window.is_some_and(|window| self.last_response + window < now) {
-            self.clear();
-        } else {
-            let interval = self.resend_interval(cx).unwrap_or(retry.interval).max(MIN_INTERVAL);
-            self.schedule(cx, program, (request.sent_at.monotonic + interval).max(now));
+            self.request = Some(request);
+            return match backoff {
+                Duration::ZERO => self.handle_timer(cx, payload, program),
+                _ => cx.set_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx), backoff),
+            };
         }
+        if retry.renewal_window.is_some_and(|window| self.last_response + window < now) {
+            return self.clear();
+        }
+        let interval = match (self.resend_interval(cx), cx.lease().renew_every) {
+            // The resend interval may include a timeout, which a refused renewal does not wait for.
+            (Some(interval), Some(usual)) if error == RequestError::ConnectionRefused => {
+                interval.min(usual)
+            }
+            (interval, _) => interval.unwrap_or(retry.interval),
+        };
+        let due_at = request.sent_at.monotonic + interval.max(MIN_INTERVAL);
+        self.schedule(cx, program, due_at.max(now));
     }
 }
 

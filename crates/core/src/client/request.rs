@@ -1,10 +1,13 @@
 //! Outstanding requests: retries and quorum counting.
 
+use std::mem;
+
 use crate::client::context::Context;
 use crate::client::lease::deadline;
 use crate::id::GrantId;
 use crate::kernel::Readings;
-use crate::protocol::{DenialReason, MessageName, Note, Payload, RequestKind};
+use crate::protocol::{DenialReason, MessageName, Note, Payload, RequestError, RequestKind};
+use crate::time::Duration;
 
 /// A request that is waiting for its response.
 #[derive(Clone, Copy, Debug)]
@@ -15,6 +18,9 @@ pub(super) struct Request {
     /// The number of responses still expected. Exceeds 1 only for a request to several resources.
     pub(super) responses_left: u8,
     retries_left: u16,
+    reconnects_left: u16,
+    /// Whether the last attempt has failed, and the next one is waiting for its backoff to end.
+    is_backing_off: bool,
     votes: Votes,
 }
 
@@ -29,8 +35,21 @@ struct Votes {
 
 impl Request {
     pub(super) fn new(cx: &Context<'_>, name: MessageName) -> Self {
-        let retries_left = cx.lease().retry.limit;
-        Self { name, sent_at: cx.now, responses_left: 1, retries_left, votes: Votes::default() }
+        let retry = &cx.lease().retry;
+        Self {
+            name,
+            sent_at: cx.now,
+            responses_left: 1,
+            retries_left: retry.limit,
+            reconnects_left: retry.connect_attempts.saturating_sub(1),
+            is_backing_off: false,
+            votes: Votes::default(),
+        }
+    }
+
+    /// Returns whether `response` belongs to an attempt that is still outstanding.
+    pub(super) fn is_answered_by(&self, response: MessageName) -> bool {
+        self.name.response() == response && !self.is_backing_off
     }
 
     /// Allows a retry even if the client's limit is zero.
@@ -38,16 +57,29 @@ impl Request {
         self.retries_left = self.retries_left.max(1);
     }
 
-    /// Records a timeout. If a retry remains, uses it up and returns `true`.
-    pub(super) fn take_retry(&mut self, cx: &mut Context<'_>) -> bool {
-        let is_final = self.retries_left == 0;
-        cx.note(Note::TimedOut { request: self.name, is_final });
-        if !is_final {
-            self.retries_left -= 1;
-            self.sent_at = cx.now;
-            self.votes = Votes::default();
+    /// Records a failed attempt. If a retry remains, uses it up and returns the backoff before it.
+    pub(super) fn take_retry(
+        &mut self,
+        cx: &mut Context<'_>,
+        error: RequestError,
+    ) -> Option<Duration> {
+        let left = match error {
+            RequestError::TimedOut => &mut self.retries_left,
+            RequestError::ConnectionRefused => &mut self.reconnects_left,
+        };
+        cx.note(Note::RequestFailed { request: self.name, error, is_final: *left == 0 });
+        *left = left.checked_sub(1)?;
+        self.is_backing_off = true;
+        Some(cx.lease().retry.backoff)
+    }
+
+    /// Ends the backoff, if there is one. Returns whether the next attempt is now due.
+    pub(super) fn end_backoff(&mut self, cx: &Context<'_>) -> bool {
+        let is_due = mem::take(&mut self.is_backing_off);
+        if is_due {
+            (self.sent_at, self.votes) = (cx.now, Votes::default());
         }
-        !is_final
+        is_due
     }
 
     /// Counts a vote and returns the combined response once the outcome is certain.

@@ -1,4 +1,4 @@
-//! Handling responses, timeouts and notifications.
+//! Handling responses and notifications.
 
 use crate::client::acquisition::roll_back;
 use crate::client::context::{Context, slot};
@@ -6,8 +6,8 @@ use crate::client::lease::record_read_payload;
 use crate::client::request::Request;
 use crate::client::{Client, OpKind, WriteElse};
 use crate::protocol::{
-    DenialReason, ExitCause, LossSignal, MessageName, Note, OnRejection, OnUnansweredAcquire,
-    Outcome, Payload, Reason, RenewsUntil, RequestKind,
+    DenialReason, ExitCause, LossSignal, MessageName, Note, OnRejection, Outcome, Payload, Reason,
+    RenewsUntil, RequestKind,
 };
 
 impl Client {
@@ -81,7 +81,7 @@ impl Client {
                 self.handle_renewal_response(cx, request, response);
             }
         } else if let Some(request) = self.program.request()
-            && request.name.response() == name
+            && request.is_answered_by(name)
         {
             match request.tally(cx, response) {
                 Some(Payload::Queued) => {
@@ -197,45 +197,8 @@ impl Client {
         }
     }
 
-    /// Retries the current step's request, or continues without a response.
-    pub(super) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
-        let Some(mut request) = self.program.request().copied() else { return };
-        // A holder that locks again must not undo the lock that it already has.
-        let is_acquiring = request.name.kind == RequestKind::Acquire && !self.lease.is_held(cx);
-        if is_acquiring {
-            self.acquisition.record_timeout(cx, &mut request);
-        }
-        if request.take_retry(cx) {
-            if is_acquiring {
-                self.acquisition.release_unanswered(cx, &request);
-            }
-            return self.resend(cx, request, None);
-        }
-        match request.name.kind {
-            RequestKind::Acquire
-                if self.acquisition.is_waiting()
-                    && cx.lease().ownership.on_unanswered_acquire == OnUnansweredAcquire::Fail =>
-            {
-                self.acquisition.record_failure(cx, &request);
-                self.exit(cx, ExitCause::GaveUp);
-            }
-            RequestKind::Acquire => self.handle_denial(cx, request),
-            RequestKind::Check => {
-                cx.note(Note::Checked { at_service: true, holds: false });
-                self.program.forget_request();
-                self.finish_step(cx, false);
-            }
-            RequestKind::Token => self.send_request(cx, RequestKind::Write),
-            RequestKind::Release => {
-                self.renewal.stop_at(cx, RenewsUntil::Exit);
-                self.program.complete_step(cx);
-            }
-            _ => self.program.complete_step(cx),
-        }
-    }
-
     /// Completes the current step, or takes its `else` branch if the step failed.
-    fn finish_step(&mut self, cx: &mut Context<'_>, succeeded: bool) {
+    pub(super) fn finish_step(&mut self, cx: &mut Context<'_>, succeeded: bool) {
         if !self.program.is_busy() {
             // The response revealed a loss, which canceled the step.
             return;
@@ -255,7 +218,7 @@ impl Client {
         }
     }
 
-    fn handle_denial(&mut self, cx: &mut Context<'_>, request: Request) {
+    pub(super) fn handle_denial(&mut self, cx: &mut Context<'_>, request: Request) {
         self.acquisition.record_failure(cx, &request);
         match self.program.op(cx) {
             Some(OpKind::TryAcquire { on_failure }) => {

@@ -295,7 +295,7 @@ pub(super) fn idle_timeout(plan: &Plan) -> Duration {
             _ => None,
         });
         intervals.max().unwrap_or_default().max(client.lease.retry.interval)
-            + client.lease.retry.timeout
+            + client.lease.retry.timeout_with_backoff()
     });
     plan.coordinator.failover_time(plan.ttl) + attempts.max().unwrap_or_default()
 }

@@ -24,7 +24,7 @@ pub(crate) enum Effect<P, N> {
     },
     /// Sets a timer, replacing any other in the same slot.
     SetTimer {
-        /// The timer slot, from 0 to 7.
+        /// The timer slot.
         slot: u8,
         /// The thread that must be running for the timer to fire.
         thread: Thread,
@@ -33,7 +33,7 @@ pub(crate) enum Effect<P, N> {
     },
     /// Cancels a timer.
     CancelTimer {
-        /// The timer slot, from 0 to 7.
+        /// The timer slot.
         slot: u8,
     },
     /// Sets the alarm, which fires even while the process is paused or down.
@@ -68,9 +68,14 @@ pub(crate) enum Wake<P> {
         /// The contents of the message.
         payload: P,
     },
+    /// A server that is down refused the connection for a message that the process had sent.
+    ConnectionRefused {
+        /// The name of the message.
+        label: Label,
+    },
     /// A timer fired.
     Timer {
-        /// The timer slot, from 0 to 7.
+        /// The timer slot.
         slot: u8,
     },
     /// The alarm fired.

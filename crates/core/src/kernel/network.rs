@@ -18,6 +18,8 @@ pub(crate) struct Message<P> {
     pub(crate) payload: P,
     /// The record of its arrival, once it has arrived.
     pub(crate) delivery_record: Option<RecordId>,
+    /// Whether a refused connection has turned the message around, so that `to` is its sender.
+    pub(crate) is_refused: bool,
 }
 
 /// The combined effect of latency and faults on one message.
@@ -62,9 +64,10 @@ impl Network {
         &mut self,
         setup: &Setup,
         link: (ProcessId, ProcessId),
+        label: Label,
         now: Instant,
     ) -> Option<Instant> {
-        let stall = self.stall(link, now).or_else(|| Stall::begin(setup, link, now))?;
+        let stall = self.stall(link, now).or_else(|| Stall::begin(setup, link, label, now))?;
         if stall.is_shared {
             self.stalls.retain(|other| other.link != link);
             self.stalls.push(stall);
@@ -117,6 +120,14 @@ impl Network {
         }
     }
 
+    /// Returns the current latency of a link.
+    #[inline]
+    pub(crate) fn latency(&self, setup: &Setup, from: ProcessId, to: ProcessId) -> Duration {
+        let slowdown =
+            self.slowdowns.iter().rev().find(|slowdown| (slowdown.0, slowdown.1) == (from, to));
+        slowdown.map_or_else(|| setup.one_way[self.link_index(from, to)], |slowdown| slowdown.2)
+    }
+
     /// Computes the latency and faults of a message that is sent now.
     #[inline]
     pub(crate) fn delivery(
@@ -126,10 +137,7 @@ impl Network {
         to: ProcessId,
         label: Label,
     ) -> Delivery {
-        let slowdown =
-            self.slowdowns.iter().rev().find(|slowdown| (slowdown.0, slowdown.1) == (from, to));
-        let delay = slowdown
-            .map_or_else(|| setup.one_way[self.link_index(from, to)], |slowdown| slowdown.2);
+        let delay = self.latency(setup, from, to);
         let mut delivery = Delivery { is_dropped: false, delay, is_duplicated: false };
         if setup.message_faults.is_empty() {
             return delivery;

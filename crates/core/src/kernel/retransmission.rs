@@ -5,7 +5,7 @@
 //! does not double the timeout.
 
 use crate::id::ProcessId;
-use crate::kernel::{FaultKind, FaultSetup, Setup};
+use crate::kernel::{Connections, FaultKind, FaultSetup, Label, Setup};
 use crate::time::{Duration, Instant};
 
 const MIN_BACKOFF: Duration = Duration::from_millis(210);
@@ -29,7 +29,12 @@ impl Stall {
     ///
     /// Only faults that have already started count, so that a run's past never depends on later
     /// faults. The explorer relies on this when it resumes from a checkpoint.
-    pub(crate) fn begin(setup: &Setup, link: (ProcessId, ProcessId), now: Instant) -> Option<Self> {
+    pub(crate) fn begin(
+        setup: &Setup,
+        link: (ProcessId, ProcessId),
+        label: Label,
+        now: Instant,
+    ) -> Option<Self> {
         let connections = setup.connections(link.0, link.1)?;
         let receiver = setup.processes[link.1.index()].hosted_by.unwrap_or(link.1);
         let outage = |fault: &FaultSetup| {
@@ -49,7 +54,11 @@ impl Stall {
             (fault.at <= now && now < end).then_some((end, shared_timeout))
         };
         let (reopens_at, shared_timeout) = setup.faults.iter().filter_map(outage).max()?;
-        let abandoned_at = now + shared_timeout.unwrap_or(connections.timeout);
+        let is_notification =
+            connections.servers.contains(&link.0) && connections.notifications.contains(&label);
+        let timeout =
+            if is_notification { Connections::KERNEL_TIMEOUT } else { connections.timeout };
+        let abandoned_at = now + shared_timeout.unwrap_or(timeout);
         let mut retry_at = now;
         while retry_at < reopens_at.min(abandoned_at) {
             retry_at += retry_at.since(now).clamp(MIN_BACKOFF, MAX_BACKOFF);

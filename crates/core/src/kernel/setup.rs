@@ -41,11 +41,18 @@ pub struct Setup {
 impl Setup {
     /// Returns the connections that carry messages in either direction between two processes.
     pub(crate) fn connections(&self, a: ProcessId, b: ProcessId) -> Option<&Connections> {
-        [(a, b), (b, a)].into_iter().find_map(|(client, peer)| {
-            let server = self.processes[peer.index()].hosted_by.unwrap_or(peer);
-            let connections = self.processes[client.index()].connections.as_ref();
-            connections.filter(|connections| connections.servers.contains(&server))
-        })
+        self.connections_from(a, b).or_else(|| self.connections_from(b, a))
+    }
+
+    fn connections_from(&self, client: ProcessId, peer: ProcessId) -> Option<&Connections> {
+        let server = self.processes[peer.index()].hosted_by.unwrap_or(peer);
+        let connections = self.processes[client.index()].connections.as_ref();
+        connections.filter(|connections| connections.servers.contains(&server))
+    }
+
+    /// Returns whether `client` is told when its connection to `peer` is refused.
+    pub(crate) fn fails_fast(&self, client: ProcessId, peer: ProcessId) -> bool {
+        self.connections_from(client, peer).is_some_and(|connections| connections.fails_fast)
     }
 
     /// Returns whether a message's fault applies on the given hop.
@@ -86,6 +93,15 @@ pub(crate) struct Connections {
     pub(crate) timeout: Duration,
     /// If all messages on a link share one connection, the time after which a partition ends it.
     pub(crate) shared_timeout: Option<Duration>,
+    /// The labels of messages that a server sends unasked. No request timeout applies to them.
+    pub(crate) notifications: RangeInclusive<Label>,
+    /// Whether the process is told when a server is down, instead of waiting for it to restart.
+    pub(crate) fails_fast: bool,
+}
+
+impl Connections {
+    /// The time after which Linux gives up on a connection (`tcp_retries2`).
+    pub(crate) const KERNEL_TIMEOUT: Duration = Duration::from_seconds(924);
 }
 
 /// A pause of one process.

@@ -5,8 +5,8 @@ use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::DELETE_RECORD;
 use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner, Vocabulary};
 use crate::protocol::{
-    CountedFrom, ErrorNames, LeaseSettings, LossDetection, OnDeniedRenewal, ReleaseChecks, RenewAs,
-    RenewsUntil, Ttl,
+    CountedFrom, ErrorNames, LeaseSettings, LocalCheck, LossDetection, OnDeniedRenewal,
+    ReleaseChecks, RenewAs, RenewsUntil, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
@@ -91,6 +91,7 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
     // This is the socket timeout of the AWS SDK.
     lease.retry.timeout = Duration::from_seconds(30);
     lease.deadline.counted_from = CountedFrom::Request;
+    lease.deadline.local_check = LocalCheck::Ttl;
     lease.loss.detection = LossDetection::Never;
     lease.loss.on_denied_renewal = OnDeniedRenewal::Ignore;
     lease.ownership.release_checks = ReleaseChecks::Grant;

@@ -111,6 +111,7 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
     lease.retry.timeout = Duration::from_seconds(5);
     // Requests share one HTTP/2 connection.
     lease.retry.transport = Transport::PersistentTcp;
+    lease.retry.connect_attempts = 1;
     lease.deadline.limit = Some(Duration::from_seconds(10));
     lease.deadline.counted_from = CountedFrom::Renewal;
     lease.loss.detection = LossDetection::Deadline;

@@ -288,7 +288,10 @@ impl Machine for Record {
                     self.delete(node.settings, GrantEnd::StateLost, out);
                 }
             }
-            Wake::Restarted | Wake::Timer { .. } | Wake::Step { .. } => {}
+            Wake::Restarted
+            | Wake::Timer { .. }
+            | Wake::Step { .. }
+            | Wake::ConnectionRefused { .. } => {}
         }
     }
 

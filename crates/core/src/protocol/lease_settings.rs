@@ -156,6 +156,11 @@ lease_settings! {
         request_timeout => timeout: Duration = Duration::from_seconds(5), Kind::POSITIVE;
         /// The maximum number of retries after a timeout
         retries => limit: u16 = 0, Kind::Number(1000);
+        /// The number of refused connections after which a request fails while the lock service is
+        /// down. With 0, the client keeps connecting until the request times out
+        connect_attempts => connect_attempts: u16 = 0, Kind::Number(1000);
+        /// The delay before a request is retried after a timeout or a refused connection
+        retry_backoff => backoff: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
         /// The delay between an unanswered renewal and the next one. With `never`, the client waits
         /// for the request timeout
         renew_retry => renewal_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
@@ -194,9 +199,10 @@ lease_settings! {
         /// record: `monotonic` or `wall`
         deadline_clock => clock: ClockKind = ClockKind::Monotonic,
             Kind::Keyword(ClockKind::keywords);
-        /// The state that a local check reads: the `deadline`; a `flag` that is cleared once a loss
-        /// is detected and `stop_after` has passed; or a `hold-count`, which a loss does not
-        /// change. A hold count also lets a holder acquire again without a request
+        /// The state that a local check reads: the `deadline`; the `deadline`; the `ttl`, which ignores
+        /// `renew_deadline`; a `flag` that is cleared once a loss is detected and `stop_after` has
+        /// passed; or a `hold-count`, which a loss does not change. A hold count also lets a holder
+        /// acquire again without a request
         local_check => local_check: LocalCheck = LocalCheck::Deadline,
             Kind::Keyword(LocalCheck::keywords);
     }
@@ -339,6 +345,8 @@ keyword_enums! {
     pub enum LocalCheck {
         /// The client's clock and deadline.
         Deadline = "deadline",
+        /// The client's clock and the deadline that the TTL alone sets.
+        Ttl = "ttl",
         /// A flag that a background thread clears when it detects a loss.
         Flag = "flag",
         /// The number of acquires without a matching release.
@@ -460,6 +468,21 @@ keyword_enums! {
         Off = "off",
         /// A clean shutdown, and the client's deadline. The client reports the loss afterward.
         OnStop = "on-stop",
+    }
+}
+
+impl Retry {
+    /// Returns the timeout of a request plus the backoff before all of its retries.
+    pub(crate) fn timeout_with_backoff(&self) -> Duration {
+        let reconnects = self.connect_attempts.saturating_sub(1);
+        self.timeout + self.backoff.times(u64::from(self.limit.max(reconnects)))
+    }
+}
+
+impl LocalCheck {
+    /// Returns whether the check reads a clock, rather than the library's own state.
+    pub(crate) const fn reads_clock(self) -> bool {
+        matches!(self, Self::Deadline | Self::Ttl)
     }
 }
 

@@ -14,7 +14,7 @@ pub use lease_settings::{
     OnLoss, OnRejection, OnUnansweredAcquire, Ownership, ReleaseChecks, RenewAs, Renewal,
     RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl, UnknownAcquire,
 };
-pub use note::{BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note};
+pub use note::{BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note, RequestError};
 pub use payload::{
     DenialReason, ErrorNames, LockRecord, MessageName, Outcome, Payload, Reason, RecordWrite,
     RequestKind, SessionNames, WriteRequest,

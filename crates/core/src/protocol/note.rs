@@ -68,10 +68,12 @@ pub enum Note {
         /// The version of the copy.
         version: u32,
     },
-    /// A client's request timed out.
-    TimedOut {
-        /// The attempt that timed out.
+    /// A client stopped waiting for the response to a request.
+    RequestFailed {
+        /// The attempt that failed.
         request: MessageName,
+        /// The reason.
+        error: RequestError,
         /// Whether the retries are exhausted.
         is_final: bool,
     },
@@ -245,6 +247,15 @@ pub enum LossSignal {
     WorkLimit,
     /// The lock service closed the connection.
     Disconnected,
+}
+
+/// The reason that a request got no response.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum RequestError {
+    /// The request timed out. The receiver may have handled it.
+    TimedOut,
+    /// The server was down, so it did not handle the request.
+    ConnectionRefused,
 }
 
 /// The reason that a program ended early.

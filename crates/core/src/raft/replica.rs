@@ -239,7 +239,11 @@ impl Replica {
             Wake::Timer { .. } => self.transfer_leader(cx),
             Wake::Restarted => self.restart(cx),
             Wake::Crashed => self.volatile = VolatileState::default(),
-            Wake::Alarm | Wake::Step { .. } | Wake::ClockStepped | Wake::Fault { .. } => {}
+            Wake::Alarm
+            | Wake::Step { .. }
+            | Wake::ConnectionRefused { .. }
+            | Wake::ClockStepped
+            | Wake::Fault { .. } => {}
         }
     }
 

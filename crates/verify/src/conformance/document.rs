@@ -12,8 +12,8 @@ also has a test that removes the rule behind it from the model and expects a mis
 **With a client library,** the comparison covers what the program sees: grants, reported losses,
 checks and writes. A pause is SIGSTOP. A partition is real packet loss on the client's TCP
 connections. A lost message silences its connection in that direction, and a late one is held by a
-relay. A library's random delays cannot be reproduced, so the model may use any of 32 seeds. The
-code on the cards is part of these clients.
+relay. A server that is down refuses connections. A library's random delays cannot be reproduced, so
+the model may use any of 32 seeds. The code on the cards is part of these clients.
 
 The `counterexample` row replays, against PostgreSQL, the schedule that the search finds for an
 unfenced design. The `remedy` row repeats it with the first remedy applied. The pause is a few

@@ -62,30 +62,6 @@ fn consecutive_seeds_give_unrelated_retry_gaps() {
     assert_eq!((0..4).flat_map(gaps).collect::<BTreeSet<_>>().len(), 4 * 8);
 }
 
-/// Returns each renewal's arrival time in milliseconds, given a partition from 0.5 s to 2.7 s.
-fn renewal_arrivals(transport: &str, timeout: &str) -> Vec<Option<u64>> {
-    let lease = json!({
-        "renew_every": "1s", "renew_retry": "900ms", "transport": transport, "request_timeout": timeout,
-    });
-    let file = json!({
-        "leaseline": 1, "until": "6s", "network": { "one_way": "1us" },
-        "clients": [{ "name": "A", "lease": lease, "steps": [{ "acquire": {} }] }],
-        "faults": [{ "at": "500ms", "for": "2.2s", "partition": "A" }],
-    });
-    let messages = run(&file).report.history.messages;
-    let renewals = messages.iter().filter(|message| !message.name.reply).skip(1).take(3);
-    renewals.map(|message| Some(message.arrives_at?.micros() / 1000)).collect()
-}
-
-#[test]
-fn tcp_retransmits_with_backoff_until_the_connection_is_abandoned() {
-    // The renewals leave at 1.0 s, 1.9 s and 2.8 s.
-    assert_eq!(renewal_arrivals("datagram", "5s"), [None, None, Some(2800)]);
-    assert_eq!(renewal_arrivals("tcp", "5s"), [Some(4360), Some(2740), Some(3740)]);
-    assert_eq!(renewal_arrivals("tcp", "2s"), [None, Some(2740), Some(3740)]);
-    assert_eq!(renewal_arrivals("persistent-tcp", "2s"), [Some(4360); 3]);
-}
-
 #[test]
 fn a_database_host_with_a_slow_clock_still_honors_the_lease() {
     let path = "crates/verify/tests/it/observed/two-database-hosts.json";

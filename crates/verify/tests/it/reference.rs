@@ -294,7 +294,7 @@ impl<'a> Checker<'a> {
         });
         let end = since_sent.skip(1).find(|record| match record.kind {
             RecordKind::Delivered { label, .. } => label == request.response().label(),
-            RecordKind::Note { note: Note::TimedOut { request: timed_out, .. }, .. } => {
+            RecordKind::Note { note: Note::RequestFailed { request: timed_out, .. }, .. } => {
                 timed_out == request
             }
             RecordKind::Note { note: Note::Exited { .. } | Note::ProgramRestarted, .. } => true,

@@ -153,7 +153,7 @@ fn client_timeouts(lease: &LeaseSettings) -> Duration {
     let (retry, deadline) = (&lease.retry, &lease.deadline);
     let optional =
         [lease.renew_every, deadline.limit, deadline.grace_period, deadline.doubt_timeout];
-    let fixed = retry.timeout + retry.jitter.times(2) + deadline.poll_interval;
+    let fixed = retry.timeout_with_backoff() + retry.jitter.times(2) + deadline.poll_interval;
     optional.into_iter().flatten().fold(fixed, |sum, time| sum + time)
 }
 

@@ -1,6 +1,6 @@
 //! Sending and delivering messages.
 
-use crate::id::ProcessId;
+use crate::id::{ProcessId, RecordId};
 use crate::kernel::network::{Message, duplicate_delays};
 use crate::kernel::queue::{Class, Event, Key};
 use crate::kernel::{Kernel, Label, LossCause, Observer, RecordKind, Setup, Thread, Wake};
@@ -24,7 +24,7 @@ impl<P: Copy> Kernel<P> {
         } else if self.network.is_partitioned(from, to)
             || self.network.stall((from, to), self.now).is_some()
         {
-            let resent_at = self.network.retransmit(setup, (from, to), self.now);
+            let resent_at = self.network.retransmit(setup, (from, to), label, self.now);
             delivery.delay += resent_at.unwrap_or(self.now).since(self.now);
             resent_at.is_none().then_some(LossCause::Partition)
         } else {
@@ -39,7 +39,16 @@ impl<P: Copy> Kernel<P> {
             self.record_with_cause(to, Some(sent), kind, observer);
             return;
         }
-        let message = Message { sent, from, to, thread, label, payload, delivery_record: None };
+        let message = Message {
+            sent,
+            from,
+            to,
+            thread,
+            label,
+            payload,
+            delivery_record: None,
+            is_refused: false,
+        };
         self.schedule_delivery(delivery.delay, message);
         if delivery.is_duplicated {
             for extra_delay in duplicate_delays(setup, label) {
@@ -75,13 +84,24 @@ impl<P: Copy> Kernel<P> {
             None
         };
         if let Some(reason) = loss {
-            if let Some(arrives_at) = self.network.retransmit(setup, (from, to), self.now) {
+            let is_refused = reason == LossCause::ReceiverDown
+                && setup.fails_fast(from, to)
+                && !self.is_down(from)
+                && !self.network.is_partitioned(to, from);
+            if !is_refused
+                && let Some(arrives_at) =
+                    self.network.retransmit(setup, (from, to), label, self.now)
+            {
                 self.queue.push(arrives_at, Class::Delivery, Event::Deliver { message: index });
                 return None;
             }
             let kind = RecordKind::Lost { message: sent, from, label, reason };
-            self.record_with_cause(to, Some(sent), kind, observer);
-            self.free_slots.push(index);
+            let lost = self.record_with_cause(to, Some(sent), kind, observer);
+            if is_refused {
+                self.refuse(setup, index, lost);
+            } else {
+                self.free_slots.push(index);
+            }
             return None;
         }
         let kind = RecordKind::Delivered { message: sent, from, label };
@@ -90,10 +110,21 @@ impl<P: Copy> Kernel<P> {
         self.dispatch(key, index)
     }
 
+    /// Tells the sender of a message that its connection was refused, as a TCP reset does.
+    fn refuse(&mut self, setup: &Setup, index: u32, lost: RecordId) {
+        let message = &mut self.messages[index as usize];
+        (message.from, message.to) = (message.to, message.from);
+        (message.delivery_record, message.is_refused) = (Some(lost), true);
+        let delay = self.network.latency(setup, message.from, message.to);
+        let incarnation = self.processes[message.to.index()].incarnation;
+        let event = Event::Handle { message: index, incarnation };
+        self.queue.push(self.now + delay, Class::Delivery, event);
+    }
+
     /// Passes a delivered message to its process, or defers it while the process is paused.
     #[inline(always)]
     pub(super) fn dispatch(&mut self, key: Key, index: u32) -> Option<(ProcessId, Wake<P>)> {
-        let Message { from, to, thread, label, payload, delivery_record, .. } =
+        let Message { from, to, thread, label, payload, delivery_record, is_refused, .. } =
             self.messages[index as usize];
         let incarnation = self.processes[to.index()].incarnation;
         let event = Event::Handle { message: index, incarnation };
@@ -102,6 +133,9 @@ impl<P: Copy> Kernel<P> {
         }
         self.free_slots.push(index);
         self.cause = delivery_record;
+        if is_refused {
+            return Some((to, Wake::ConnectionRefused { label }));
+        }
         Some((to, Wake::Message { from, thread, label, payload }))
     }
 

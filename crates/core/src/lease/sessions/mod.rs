@@ -263,7 +263,7 @@ impl Machine for Sessions {
                 self.apply_fault(node, node.settings.fault_keyword(fault), out)
             }
             Wake::ClockStepped => return self.rules.hooks.on_clock_step(self, node.now, out),
-            Wake::Alarm | Wake::Step { .. } => return,
+            Wake::Alarm | Wake::Step { .. } | Wake::ConnectionRefused { .. } => return,
         }
         self.set_expiry_timer(out);
     }

@@ -107,7 +107,7 @@ impl RegisterMonitor {
                     self.dependent_writes.push(update);
                 }
             }
-            (RecordKind::Note { note: Note::TimedOut { .. }, .. }, Some(client)) => {
+            (RecordKind::Note { note: Note::RequestFailed { .. }, .. }, Some(client)) => {
                 client.pending_request = None
             }
             (RecordKind::Delivered { message, label, .. }, Some(client)) => {

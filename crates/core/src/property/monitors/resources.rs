@@ -137,7 +137,7 @@ impl Resources {
             RecordKind::Crashed => self.forget_client(client),
             RecordKind::Note { ref note, .. } => match *note {
                 Note::Exited { .. } | Note::ProgramRestarted => self.forget_client(client),
-                Note::TimedOut { request, .. } if request.kind == RequestKind::Write => {
+                Note::RequestFailed { request, .. } if request.kind == RequestKind::Write => {
                     self.confirmed.abandon(client);
                 }
                 Note::CacheRead { resource, version } => {

@@ -332,7 +332,8 @@ fn abandoned_write_is_not_confirmed() {
     let note = |note| RecordKind::Note { note, refers_to: None };
     assert_eq!(stale_reads(note(Note::ProgramEnded)), 1);
     let request = write(B, 1).request;
-    assert_eq!(stale_reads(note(Note::TimedOut { request, is_final: true })), 0);
+    let error = crate::protocol::RequestError::TimedOut;
+    assert_eq!(stale_reads(note(Note::RequestFailed { request, error, is_final: true })), 0);
     assert_eq!(stale_reads(note(Note::Exited { reason: ExitCause::Loss })), 0);
     assert_eq!(stale_reads(RecordKind::Crashed), 0);
 }

@@ -3,12 +3,11 @@
 use crate::client::Settings;
 use crate::id::ProcessId;
 use crate::kernel::Connections;
-use crate::protocol::{LeaseSettings, Transport};
+use crate::protocol::{LeaseSettings, MessageName, RequestKind, Transport};
 use crate::resource::Check;
 use crate::scenario::Resource;
 use crate::scenario::compile::Compiler;
 use crate::scenario::names::SERVICE;
-use crate::time::Duration;
 
 /// Returns whether a resource lives in the lock service's own store.
 pub(super) fn is_hosted(resource: &Resource) -> bool {
@@ -40,9 +39,7 @@ impl Compiler<'_> {
 
     /// Connects the clients that use TCP to the lock service.
     pub(super) fn compile_connections(&mut self, clients: &[Settings]) {
-        /// The time after which Linux gives up on a connection (`tcp_retries2`).
-        const KERNEL_TIMEOUT: Duration = Duration::from_seconds(924);
-        for (process, client) in self.kernel.processes.iter_mut().zip(clients) {
+        for (id, client) in self.run_info.clients().zip(clients) {
             let LeaseSettings { retry, deadline, renew_every, .. } = client.lease;
             // The silence began one renewal interval before the first renewal was lost.
             let silence_left = deadline.doubt_timeout.map(|limit| {
@@ -51,11 +48,18 @@ impl Compiler<'_> {
             let shared_timeout = match retry.transport {
                 Transport::Datagram => continue,
                 Transport::Tcp => None,
-                Transport::PersistentTcp => Some(silence_left.unwrap_or(KERNEL_TIMEOUT)),
+                Transport::PersistentTcp => {
+                    Some(silence_left.unwrap_or(Connections::KERNEL_TIMEOUT))
+                }
             };
-            let servers = client.node..=ProcessId(client.node.0 + client.fanout - 1);
-            process.connections =
-                Some(Connections { servers, timeout: retry.timeout, shared_timeout });
+            let event = |n| MessageName::new(id, RequestKind::Event, n).label();
+            self.kernel.processes[id.index()].connections = Some(Connections {
+                servers: client.node..=ProcessId(client.node.0 + client.fanout - 1),
+                timeout: retry.timeout,
+                shared_timeout,
+                notifications: event(0)..=event(u16::MAX),
+                fails_fast: retry.connect_attempts > 0 && client.fanout == 1,
+            });
         }
     }
 

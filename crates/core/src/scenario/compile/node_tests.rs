@@ -54,7 +54,7 @@ fn nodes_issue_distinct_grant_ids_and_serve_the_queue_in_order() {
     assert_eq!(grants(&plan, &trace), expected.map(|(name, n, at)| (name.to_owned(), n, at)));
     let queued = |note: &Note| matches!(note, Note::Queued { client, .. } if client.index() == 2);
     assert!(notes(&trace).any(|note| queued(&note)), "C waits in the queue");
-    let timed_out = |note: &Note| matches!(note, Note::TimedOut { .. });
+    let timed_out = |note: &Note| matches!(note, Note::RequestFailed { .. });
     assert!(!notes(&trace).any(|note| timed_out(&note)), "queued requests do not time out");
 }
 

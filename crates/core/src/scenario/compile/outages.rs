@@ -3,7 +3,6 @@
 use crate::client::Settings;
 use crate::id::ProcessId;
 use crate::kernel::{FaultKind, Setup};
-use crate::protocol::LocalCheck;
 use crate::scenario::compile::Compiler;
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::LeaseInfo;
@@ -14,7 +13,7 @@ impl Compiler<'_> {
         for (client, settings) in self.run_info.clients().zip(clients) {
             let ttl = self.service.idle_timeout().or(settings.lease.ttl.duration());
             let renew_every = settings.lease.renew_every;
-            let checks_state = settings.lease.deadline.local_check != LocalCheck::Deadline;
+            let checks_state = !settings.lease.deadline.local_check.reads_clock();
             self.run_info.leases.push(LeaseInfo { ttl, renew_every, checks_state });
             let outages = quorum_outages(&self.kernel, client, settings);
             self.run_info.outages.extend(outages.into_iter().map(|range| (client, range)));

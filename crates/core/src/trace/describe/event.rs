@@ -4,7 +4,7 @@ use crate::id::{FencingToken, GrantId, StepId};
 use crate::kernel::Thread;
 use crate::protocol::{
     BeliefEnd, Decision, DenialReason, ErrorNames, GrantEnd, LockRecord, MessageName, Note,
-    Outcome, Payload, Reason, ReleaseChecks, RequestKind, Ttl,
+    Outcome, Payload, Reason, ReleaseChecks, RequestError, RequestKind, Ttl,
 };
 use crate::time::Instant;
 use crate::trace::describe::{
@@ -292,13 +292,21 @@ impl EventFormatter<'_> {
                     name(self.run_info.resource(*resource))
                 )
             }
-            Note::TimedOut { request: timed_out, .. }
+            Note::RequestFailed {
+                request: failed,
+                error: RequestError::ConnectionRefused,
+                is_final,
+            } => {
+                let again = if *is_final { "" } else { " and will retry" };
+                format!("{subject} cannot connect to send its {}{again}", request(failed.kind))
+            }
+            Note::RequestFailed { request: timed_out, .. }
                 if timed_out.kind == RequestKind::Renew
                     && self.history.is_waiting_at(record.process, record.at) =>
             {
                 format!("{subject} times out and asks again to stay in the queue")
             }
-            Note::TimedOut { request: timed_out, is_final } => {
+            Note::RequestFailed { request: timed_out, is_final, .. } => {
                 let again = if *is_final { "" } else { " and retries" };
                 format!(
                     "{subject} stops waiting for the response to its {}{again}",

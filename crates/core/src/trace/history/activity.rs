@@ -84,7 +84,9 @@ impl ActivityTracker {
             }
             Note::WaitStarted => self.waits_for_lock = true,
             Note::WaitEnded => self.waits_for_lock = false,
-            Note::TimedOut { request, .. } if self.pending == Some(request) => self.pending = None,
+            Note::RequestFailed { request, .. } if self.pending == Some(request) => {
+                self.pending = None
+            }
             Note::Exited { reason } => self.exit_cause = Some(reason),
             Note::ProgramEnded => self.is_finished = true,
             Note::ProgramRestarted => (self.exit_cause, self.is_finished) = (None, false),

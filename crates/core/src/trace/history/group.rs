@@ -226,7 +226,7 @@ impl Builder<'_> {
             RecordKind::Note { note: Note::Raft(ref note), refers_to } => {
                 self.on_note(record, note, refers_to);
             }
-            RecordKind::Note { note: Note::TimedOut { .. }, .. } => {
+            RecordKind::Note { note: Note::RequestFailed { .. }, .. } => {
                 if let Some(pending) = self.pending.get_mut(record.process.index()) {
                     *pending = None;
                 }

@@ -1,7 +1,7 @@
 //! Labels for the events on a client's line.
 
 use leaseline::id::ProcessId;
-use leaseline::protocol::{BeliefEnd, ExitCause, Note, Payload, RequestKind};
+use leaseline::protocol::{BeliefEnd, ExitCause, Note, Payload, RequestError, RequestKind};
 use leaseline::time::Instant;
 use leaseline::trace::describe;
 use leaseline::trace::history::Message;
@@ -39,13 +39,13 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     for entry in &history.clients[client.index()].notes {
         let priority = match entry.note {
             // A waiting client has no lease to renew; its renewals are only keep-alives.
-            Note::TimedOut { request, .. }
+            Note::RequestFailed { request, .. }
                 if request.kind == RequestKind::Renew
                     && history.is_waiting_at(client, entry.at) =>
             {
                 continue;
             }
-            Note::TimedOut { .. } => Priority::Repetition,
+            Note::RequestFailed { .. } => Priority::Repetition,
             _ => Priority::Event,
         };
         let texts = note_texts(canvas, client, &entry.note);
@@ -175,7 +175,10 @@ fn note_texts(canvas: &Canvas<'_>, client: ProcessId, note: &Note) -> Vec<String
         Note::BeliefEnded { reason: BeliefEnd::Released, .. } => {
             texts!["releases the lease", "releases"]
         }
-        Note::TimedOut { request, .. } => {
+        Note::RequestFailed { error: RequestError::ConnectionRefused, .. } => {
+            texts!["connection refused", "server down"]
+        }
+        Note::RequestFailed { request, .. } => {
             let request = describe::request(request.kind);
             texts!["no response to its {request}", "no response"]
         }

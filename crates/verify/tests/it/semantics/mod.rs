@@ -5,6 +5,7 @@
 
 mod clients;
 mod clocks;
+mod connections;
 mod data;
 mod ending;
 mod faults;

@@ -4,7 +4,7 @@ use crate::property::explain::chain::Chain;
 use crate::property::explain::chain::Priority::{Essential, Helpful, Optional};
 use crate::property::explain::facts::WaitCause;
 use crate::property::{FindingId, RawFinding};
-use crate::protocol::{Note, Payload, RequestKind};
+use crate::protocol::{Note, Payload, RequestError, RequestKind};
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::Grant;
 use crate::trace::{Role, describe};
@@ -128,7 +128,7 @@ impl Chain<'_> {
         let (facts, name) = (self.facts, self.facts.name(grant.client));
         let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.id);
         let timeouts = facts.notes_between(grant.client, Instant::ZERO, range.to).filter(|entry| {
-            matches!(entry.note, Note::TimedOut { request, .. }
+            matches!(entry.note, Note::RequestFailed { request, error: RequestError::TimedOut, .. }
                 if request.kind == RequestKind::Acquire)
         });
         if let Some(belief) = beliefs.max_by_key(|belief| belief.start_record) {

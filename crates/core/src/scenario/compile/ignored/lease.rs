@@ -4,7 +4,8 @@ use crate::client::{OpKind, Settings};
 use crate::lease::Features;
 use crate::protocol::{
     AfterLoss, AfterRestart, AutoRelease, CountedFrom, LeaseOverrides, LeaseSettings, LocalCheck,
-    LossDetection, OnDoubt, OnLoss, OnUnansweredAcquire, ReleaseChecks, RenewAs,
+    LossDetection, OnDoubt, OnLoss, OnUnansweredAcquire, ReleaseChecks, RenewAs, Transport,
+    UnknownAcquire,
 };
 use crate::resource::Check;
 use crate::scenario::Client;
@@ -15,6 +16,15 @@ use crate::time::Duration;
 const GIVES_UP_BEFORE_DEADLINE: &str =
     "the client already gives up at doubts_after; set on_doubt to \"ignore\"";
 const NEVER_ACQUIRES: &str = "the client never requests a lock";
+pub(super) const RETRIES_AT_EXPIRY: &str =
+    "a waiting client retries only when the lock is released or due to expire";
+
+/// Returns whether the lock service, rather than a retry interval, times a client's attempts.
+pub(super) fn retries_at_expiry(lease: &LeaseSettings, features: Features) -> bool {
+    features.reports_remaining_ttl
+        && lease.ownership.on_unanswered_acquire == OnUnansweredAcquire::Fail
+        && lease.ttl.duration().is_some()
+}
 
 impl Compiler<'_> {
     /// Checks the identity and the lease settings of the client at `path`.
@@ -44,10 +54,9 @@ impl Compiler<'_> {
         for &key in LeaseOverrides::KEYS {
             let Some(value) = client.lease.get(key) else { continue };
             let path = path.key(key);
-            if !usage.acquires() {
-                if !matches!(key, "request_timeout" | "retries") {
-                    self.warn_no_effect(path, NEVER_ACQUIRES);
-                }
+            if !usage.acquires() && !matches!(key, "request_timeout" | "retries" | "retry_backoff")
+            {
+                self.warn_no_effect(path, NEVER_ACQUIRES);
             } else if key == "ttl" {
                 self.check_ttl(path, settings.lease.ttl, features);
             } else if defaults.get(key) == Some(value) {
@@ -107,7 +116,14 @@ impl LeaseUsage<'_> {
     }
 
     fn checks_locally(&self) -> bool {
-        self.checks(LocalCheck::Deadline)
+        self.checks(LocalCheck::Deadline) || self.checks(LocalCheck::Ttl)
+    }
+
+    fn retries(&self) -> bool {
+        let LeaseSettings { retry, ownership, .. } = self.lease;
+        retry.limit > 0
+            || (retry.connect_attempts > 1 && self.settings.fanout == 1)
+            || ownership.unknown_acquire == UnknownAcquire::Adopt
     }
 
     fn acquires_twice(&self) -> bool {
@@ -136,6 +152,7 @@ impl LeaseUsage<'_> {
     fn is_supported(&self, key: &str) -> bool {
         let Self { lease, features, .. } = self;
         match key {
+            "connect_attempts" => self.settings.fanout == 1,
             "unknown_acquire" => features.tracks_requests,
             "after_loss" => features.has_sessions || lease.loss.after_loss == AfterLoss::GiveUp,
             "judges_by" => features.has_client_side_expiry,
@@ -173,6 +190,10 @@ impl LeaseUsage<'_> {
             "retry_jitter" | "on_unanswered_acquire" | "acquire_timeout" if !waits => {
                 "the client never waits for the lock"
             }
+            "connect_attempts" if retry.transport == Transport::Datagram => {
+                "the \"datagram\" transport has no connections"
+            }
+            "retry_backoff" if !self.retries() => "no request is retried; set retries",
             "acquire_timeout" if !self.has_step(lacks_time_limit) => "give_up_after overrides it",
             "on_denied_renewal" if loss.detection == LossDetection::Never => {
                 "the client never detects a loss; set learns_of_loss"
@@ -249,9 +270,6 @@ impl LeaseUsage<'_> {
             && deadline
                 .limit
                 .is_some_and(|limit| limit <= retry.renewal_timeout.unwrap_or(retry.interval));
-        let retries_at_expiry = self.features.reports_remaining_ttl
-            && self.lease.ownership.on_unanswered_acquire == OnUnansweredAcquire::Fail
-            && ttl.duration().is_some();
         let learns_between_steps = loss.detection == LossDetection::Reply
             && renew_every.is_none()
             && deadline.on_doubt == OnDoubt::Ignore
@@ -268,8 +286,8 @@ impl LeaseUsage<'_> {
             "auto_release" if !self.stops_at_deadline() => {
                 "affects only the failover after a shutdown, because no deadline stops the client"
             }
-            "retry_every" | "retry_jitter" if retries_at_expiry => {
-                "a waiting client retries only when the lock is released or due to expire"
+            "retry_every" | "retry_jitter" if retries_at_expiry(self.lease, self.features) => {
+                RETRIES_AT_EXPIRY
             }
             "renews_for" if retries_too_late => "the deadline passes before a renewal is retried",
             "in_flight" if learns_between_steps => {

@@ -9,13 +9,15 @@ use std::fmt::Display;
 use crate::client::{self, TokenChoice};
 use crate::kernel::Thread;
 use crate::lease::Features;
-use crate::protocol::{ReadMode, RenewedBy, SafetyRule, Ttl};
+use crate::protocol::{LeaseSettings, ReadMode, RenewedBy, SafetyRule, Ttl};
 use crate::resource::{Check, Kind};
 use crate::scenario::compile::Compiler;
 use crate::scenario::error::Path;
 use crate::scenario::{Action, FenceOn, Group, Pause, PauseCause, Resource, Step, Write};
 use crate::setting::Value;
 use crate::time::Duration;
+
+use lease::{RETRIES_AT_EXPIRY, retries_at_expiry};
 
 impl Compiler<'_> {
     pub(super) fn warn_about_ignored_settings(&mut self, clients: &[client::Settings]) {
@@ -35,8 +37,8 @@ impl Compiler<'_> {
                 self.warn_no_effect(path.key("connects_to"), "the client connects to every node");
             }
             self.check_lease(&path, client, settings, features);
-            self.check_steps(&path.key("steps"), &client.steps, features);
             let lease = &settings.lease;
+            self.check_steps(&path.key("steps"), &client.steps, lease, features);
             let has_renewer =
                 lease.renew_every.is_some() && lease.renewal.sender == RenewedBy::Thread;
             self.check_pauses(&path, &client.pauses, has_renewer);
@@ -185,17 +187,28 @@ impl Compiler<'_> {
         }
     }
 
-    fn check_steps(&mut self, list: &Path<'_>, steps: &[Step], features: Features) {
+    fn check_steps(
+        &mut self,
+        list: &Path<'_>,
+        steps: &[Step],
+        lease: &LeaseSettings,
+        features: Features,
+    ) {
         for (index, step) in steps.iter().enumerate() {
             let path = list.item(index);
             let path = path.key(step.action.keyword());
             match &step.action {
+                Action::Acquire { retry_every: Some(interval), .. }
+                    if *interval != lease.retry.interval && retries_at_expiry(lease, features) =>
+                {
+                    self.warn_at(path.key("retry_every"), RETRIES_AT_EXPIRY);
+                }
                 Action::Write(write) => self.check_write(&path, write, features),
                 Action::Repeat { times, every, steps } => {
                     if *times == 1 && every.is_some() {
                         self.warn_no_effect(path.key("every"), "there is only one round");
                     }
-                    self.check_steps(&path.key("steps"), steps, features);
+                    self.check_steps(&path.key("steps"), steps, lease, features);
                 }
                 Action::Exit if index + 1 < steps.len() => {
                     return self.warn_no_effect(list.item(index + 1), "the program exits first");

@@ -1,0 +1,128 @@
+//! Retransmission, refused connections and backoff.
+
+use leaseline::availability::{Design, Metric};
+use leaseline::protocol::{Note, RequestError};
+use leaseline::trace::RecordKind;
+use leaseline::{Document, Run};
+use serde_json::{Value, json};
+
+fn run(file: &Value) -> Run {
+    Document::from_value(file.clone()).and_then(|file| file.scenario.run()).expect("a valid file")
+}
+
+/// Returns each renewal's arrival time in milliseconds, given a partition from 0.5 s to 2.7 s.
+fn renewal_arrivals(transport: &str, timeout: &str) -> Vec<Option<u64>> {
+    let lease = json!({
+        "renew_every": "1s", "renew_retry": "900ms", "transport": transport, "request_timeout": timeout,
+    });
+    let file = json!({
+        "leaseline": 1, "until": "6s", "network": { "one_way": "1us" },
+        "clients": [{ "name": "A", "lease": lease, "steps": [{ "acquire": {} }] }],
+        "faults": [{ "at": "500ms", "for": "2.2s", "partition": "A" }],
+    });
+    let messages = run(&file).report.history.messages;
+    let renewals = messages.iter().filter(|message| !message.name.reply).skip(1).take(3);
+    renewals.map(|message| Some(message.arrives_at?.micros() / 1000)).collect()
+}
+
+#[test]
+fn tcp_retransmits_with_backoff_until_the_connection_is_abandoned() {
+    // The renewals leave at 1.0 s, 1.9 s and 2.8 s.
+    assert_eq!(renewal_arrivals("datagram", "5s"), [None, None, Some(2800)]);
+    assert_eq!(renewal_arrivals("tcp", "5s"), [Some(4360), Some(2740), Some(3740)]);
+    assert_eq!(renewal_arrivals("tcp", "2s"), [None, Some(2740), Some(3740)]);
+    assert_eq!(renewal_arrivals("persistent-tcp", "2s"), [Some(4360); 3]);
+}
+
+/// Returns a scenario in which one client requests the lock once, over a link with a 1 s round trip.
+fn one_request(mut lease: Value, fault: Value) -> Value {
+    lease["transport"] = json!("tcp");
+    json!({
+        "leaseline": 1, "until": "30s", "network": { "one_way": "500ms" }, "faults": [fault],
+        "clients": [{ "name": "A", "lease": lease, "steps": [{ "try_acquire": {} }] }],
+    })
+}
+
+fn outage(duration: &str) -> Value {
+    json!({ "at": "0s", "for": duration, "service": "restart" })
+}
+
+/// Lists the failed attempts and the grants that the clients saw, with times in milliseconds.
+fn outcomes(file: &Value) -> Vec<(u64, &'static str)> {
+    let outcomes = run(file).trace.records.into_iter().filter_map(|record| {
+        let RecordKind::Note { note, .. } = record.kind else { return None };
+        let outcome = match note {
+            Note::RequestFailed { error: RequestError::TimedOut, .. } => "timeout",
+            Note::RequestFailed { error: RequestError::ConnectionRefused, .. } => "refused",
+            Note::BeliefStarted { .. } => "granted",
+            _ => return None,
+        };
+        Some((record.at.micros() / 1000, outcome))
+    });
+    outcomes.collect()
+}
+
+#[test]
+fn a_refused_request_is_retried_after_the_backoff_until_no_attempts_are_left() {
+    let lease = json!({ "connect_attempts": 2, "retry_backoff": "8s", "retries": 5 });
+    let outcomes = |downtime| outcomes(&one_request(lease.clone(), outage(downtime)));
+    assert_eq!(outcomes("2s"), [(1000, "refused"), (10_000, "granted")]);
+    assert_eq!(outcomes("12s"), [(1000, "refused"), (10_000, "refused")]);
+}
+
+#[test]
+fn a_client_without_a_limit_on_attempts_waits_for_the_server() {
+    assert_eq!(outcomes(&one_request(json!({}), outage("2s"))), [(2680, "granted")]);
+}
+
+#[test]
+fn a_paused_client_sees_a_refusal_when_it_resumes() {
+    let mut file = one_request(json!({ "connect_attempts": 1 }), outage("2s"));
+    file["clients"][0]["pauses"] = json!([{ "at": "100ms", "for": "3s" }]);
+    assert_eq!(outcomes(&file), [(3100, "refused")]);
+}
+
+#[test]
+fn a_partition_hides_a_refusal() {
+    let mut file = one_request(json!({ "connect_attempts": 1 }), outage("20s"));
+    let partition = json!({ "at": "0s", "partition": { "from": "service", "to": "A" } });
+    file["faults"] = json!([outage("20s"), partition]);
+    assert_eq!(outcomes(&file), [(5000, "timeout")]);
+}
+
+#[test]
+fn a_response_that_arrives_during_the_backoff_is_ignored() {
+    let lease = json!({ "retries": 1, "retry_backoff": "8s" });
+    let delay = json!({ "delay": { "message": "A.acquire#1.reply", "by": "6s" } });
+    assert_eq!(outcomes(&one_request(lease, delay)), [(5000, "timeout"), (14_000, "granted")]);
+}
+
+#[test]
+fn a_long_backoff_limits_the_outage_tolerance() {
+    let tolerance = |lease_duration: &str| {
+        let preset = json!({ "name": "azure-storage-blob", "lease_duration": lease_duration, "renew": "10s" });
+        let file = json!({
+            "leaseline": 1, "service": { "preset": preset }, "network": { "one_way": "1ms" },
+            "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }],
+        });
+        let design = Design::of(&Document::from_value(file).unwrap().scenario).unwrap();
+        design.figure(Metric::OutageTolerance).value.duration().unwrap().micros() / 1_000_000
+    };
+    // The retry comes 31 s after the last successful renewal.
+    assert_eq!(tolerance("30s"), 0);
+    assert!(tolerance("40s") > 20);
+}
+
+#[test]
+fn a_step_cannot_set_the_retry_interval_of_a_client_that_is_told_when_to_retry() {
+    let file = json!({
+        "leaseline": 1, "service": { "preset": "redisson" },
+        "clients": [{ "name": "A", "steps": [{ "acquire": { "retry_every": "2s" } }] }],
+    });
+    let scenario = Document::from_value(file).unwrap().scenario;
+    let warnings = leaseline::scenario::compile(&scenario).unwrap().warnings;
+    assert!(
+        matches!(&warnings[..], [only] if only.contains("acquire.retry_every")),
+        "{warnings:?}"
+    );
+}
