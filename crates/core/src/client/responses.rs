@@ -52,7 +52,7 @@ impl Client {
     /// Commits the transaction that sent `response`, or rolls it back if its request was abandoned.
     fn commit(&mut self, cx: &mut Context<'_>, response: MessageName) {
         let attempt = MessageName { reply: false, ..response };
-        match self.program.request().copied().filter(|request| request.name == attempt) {
+        match self.program.request().copied().filter(|request| request.is_answered_by(response)) {
             Some(mut request) => {
                 request.name = self.program.next_message_name(cx, RequestKind::Acquire);
                 self.program.send(cx, cx.wiring.service, request, Payload::Commit);
@@ -178,11 +178,9 @@ impl Client {
                 }
             }
             Payload::Denied { reason: DenialReason::Disconnected }
-                if self.acquisition.is_waiting()
-                    && cx.lease().ownership.on_unanswered_acquire == OnUnansweredAcquire::Fail =>
+                if self.acquisition.is_waiting() =>
             {
-                self.acquisition.record_failure(cx, &request);
-                self.exit(cx, ExitCause::GaveUp);
+                self.handle_failed_acquire(cx, request)
             }
             Payload::HeldFor { remaining } => {
                 self.acquisition.set_retry_after(remaining);

@@ -59,16 +59,20 @@ impl Client {
         }
     }
 
+    /// Handles a lock request that ended with an error instead of a grant or a denial.
+    pub(super) fn handle_failed_acquire(&mut self, cx: &mut Context<'_>, request: Request) {
+        let gives_up = cx.lease().ownership.on_unanswered_acquire == OnUnansweredAcquire::Fail;
+        if gives_up && self.acquisition.is_waiting() {
+            self.acquisition.record_failure(cx, &request);
+            self.exit(cx, ExitCause::GaveUp);
+        } else {
+            self.handle_denial(cx, request);
+        }
+    }
+
     fn abandon_request(&mut self, cx: &mut Context<'_>, request: Request) {
         match request.name.kind {
-            RequestKind::Acquire
-                if self.acquisition.is_waiting()
-                    && cx.lease().ownership.on_unanswered_acquire == OnUnansweredAcquire::Fail =>
-            {
-                self.acquisition.record_failure(cx, &request);
-                self.exit(cx, ExitCause::GaveUp);
-            }
-            RequestKind::Acquire => self.handle_denial(cx, request),
+            RequestKind::Acquire => self.handle_failed_acquire(cx, request),
             RequestKind::Check => {
                 cx.note(Note::Checked { at_service: true, holds: false });
                 self.program.forget_request();
