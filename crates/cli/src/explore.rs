@@ -70,6 +70,7 @@ struct ConclusionJson {
 struct AssumptionJson {
     id: &'static str,
     sentence: String,
+    simulated: bool,
     consequence: Option<String>,
     counterexample: Option<Scenario>,
 }
@@ -164,7 +165,9 @@ fn counterexample<'a>(conclusion: &'a Conclusion, id: &str) -> Result<&'a Scenar
     let mut matching = conclusion.assumes.iter().filter(|assumed| assumed.id == id);
     matching.find_map(|assumed| assumed.counterexample.as_ref()).ok_or_else(|| {
         let figures = Metric::keywords().join(", ");
-        if ids.contains(&id) {
+        if conclusion.assumes.iter().any(|assumed| assumed.id == id && !assumed.is_simulated) {
+            format!("there is no counterexample for {id:?}, because it is not simulated")
+        } else if ids.contains(&id) {
             format!("the search found no counterexample for {id:?}; try --thorough")
         } else if ids.is_empty() {
             format!(
@@ -189,6 +192,7 @@ fn to_json(scenario: &Scenario, conclusion: &Conclusion, figures: &Availability)
     let assumes = conclusion.assumes.iter().map(|assumed| AssumptionJson {
         id: assumed.id,
         sentence: describe::plain(&assumed.sentence),
+        simulated: assumed.is_simulated,
         consequence: assumed.consequence.as_deref().map(describe::plain),
         counterexample: assumed.counterexample.clone(),
     });
@@ -210,7 +214,12 @@ fn answer_text(conclusion: &Conclusion, figures: &Availability) -> String {
     if !conclusion.assumes.is_empty() {
         let _ = writeln!(text, "\nAssumes that");
         for assumed in &conclusion.assumes {
-            let _ = writeln!(text, "  {} (--why {})", assumed.sentence, assumed.id);
+            let (sentence, id) = (&assumed.sentence, assumed.id);
+            let _ = if assumed.is_simulated {
+                writeln!(text, "  {sentence} (--why {id})")
+            } else {
+                writeln!(text, "  {sentence} ({id}, not simulated)")
+            };
         }
     }
     let _ = writeln!(text, "\nWhat was tried");

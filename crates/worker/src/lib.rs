@@ -152,6 +152,7 @@ impl From<&Explorer> for DesignState {
         let assumes = assumes.into_iter().map(|assumed| Assumption {
             id: assumed.id.to_owned(),
             sentence: assumed.sentence,
+            is_simulated: assumed.is_simulated,
             consequence: assumed.consequence,
             counterexample: assumed.counterexample.map(Rc::new),
         });

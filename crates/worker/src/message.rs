@@ -104,6 +104,8 @@ pub struct Assumption {
     pub id: String,
     /// The condition, as a clause that follows "Assumes that".
     pub sentence: String,
+    /// Whether the simulator can break the assumption.
+    pub is_simulated: bool,
     /// A description of the harm in the counterexample.
     pub consequence: Option<String>,
     /// A scenario that breaks the assumption and does harm, if the search has found one.

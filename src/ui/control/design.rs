@@ -134,7 +134,9 @@ fn assumption(assumption: &Assumption, is_done: bool, dispatch: &Callback<Comman
     html! {
         <li data-testid={format!("assumption-{}", assumption.id)}>
             <span>{ &sentence }</span>
-            if disabled && is_done {
+            if !assumption.is_simulated {
+                <small>{ "Not simulated" }</small>
+            } else if disabled && is_done {
                 <small>{ "No example" }</small>
             } else {
                 <button type="button" class="button" {disabled} {onclick} title={assumption.consequence.clone()}

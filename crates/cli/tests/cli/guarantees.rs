@@ -44,6 +44,17 @@ fn explore_lists_assumptions_with_their_counterexamples() {
 }
 
 #[test]
+fn explore_says_which_assumptions_are_not_simulated() {
+    let mut file = design("lock-key", &json!({}));
+    file["service"] = json!({ "system": "kafka" });
+    let explore = |extra: &[&str]| run(&[&["explore", "--moves", "1"], extra].concat(), &file);
+    let text = stdout(&explore(&[]), 0);
+    assert!(text.contains("(read-committed, not simulated)"), "{text}");
+    assert_eq!(json(&explore(&["--json"]))["assumes"][0]["simulated"], false);
+    assert_bad_input(&explore(&["--why", "read-committed"]), &["not simulated"]);
+}
+
+#[test]
 fn check_refuses_assumptions_that_are_not_listed() {
     let assuming =
         |ids: &[&str]| design("token", &json!({ "protected": { "assumes": ids, "moves": 1 } }));

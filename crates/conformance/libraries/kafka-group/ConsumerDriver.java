@@ -19,9 +19,13 @@ class ConsumerDriver extends Driver implements ConsumerRebalanceListener {
   private static final Map<TopicPartition, OffsetAndMetadata> OFFSETS = Map.of(PARTITION, new OffsetAndMetadata(0));
 
   private final boolean isClassic = settings.getOrDefault("group.protocol", "classic").equals("classic");
+  private final boolean isCaptured = "captured".equals(settings.get("group_metadata"));
+  /** Whether the worker stalls between `poll` and `groupMetadata()` until its next write. */
+  private final boolean stallsAfterPoll = settings.containsKey("stalls_after_poll");
   private KafkaConsumer<String, String> consumer;
   private KafkaProducer<String, String> producer;
-  private ConsumerGroupMetadata group;
+  /** The result of the last poll in `acquire`. */
+  private Batch batch;
   private boolean isConsuming, hasJoined, isRevoked;
 
   ConsumerDriver(String[] arguments) throws Exception {
@@ -29,7 +33,7 @@ class ConsumerDriver extends Driver implements ConsumerRebalanceListener {
     String unique = "process-" + ProcessHandle.current().pid();
     consumer = newConsumer(unique);
     acquire(true);
-    if ("captured".equals(settings.get("group_metadata"))) {
+    if (isCaptured || stallsAfterPoll) {
       producer = new KafkaProducer<>(Map.of("bootstrap.servers", settings.get("address"), "transactional.id", unique),
           new StringSerializer(), new StringSerializer());
       producer.initTransactions();
@@ -44,41 +48,46 @@ class ConsumerDriver extends Driver implements ConsumerRebalanceListener {
   private KafkaConsumer<String, String> newConsumer(String groupId) {
     var config = new HashMap<String, Object>(Map.of("bootstrap.servers", settings.get("address"),
         "group.id", groupId, "client.id", settings.get("identity"), "enable.auto.commit", false));
-    for (String key : List.of("group.protocol", "max.poll.interval.ms", "group.instance.id")) {
+    for (String key : List.of("group.protocol", "max.poll.interval.ms", "group.remote.assignor")) {
       if (settings.containsKey(key)) config.put(key, settings.get(key));
     }
+    if (settings.containsKey("is_static")) config.put("group.instance.id", settings.get("identity"));
     return new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
   }
 
   @Override String acquire(boolean waits) {
     // Every classic rebalance revokes the partition, so only a listener can detect a loss.
-    if (consumer.subscription().isEmpty() && isClassic) consumer.subscribe(List.of(PARTITION.topic()), this);
+    if (consumer.subscription().isEmpty() && (isClassic || isCaptured)) subscribe(this);
     if (consumer.subscription().isEmpty()) consumer.subscribe(List.of(PARTITION.topic()));
     isConsuming = hasJoined = false;
     try {
-      do poll(); while (!isHeld() && (waits || !hasJoined));
+      do batch = poll(); while (!isHeld() && (waits || !hasJoined));
     } catch (KafkaException error) {
       return because("denied", error);
     }
     isConsuming = isHeld();
     isRevoked = false;
     if (!isConsuming) return "denied";
-    token = group.generationId();
+    token = batch.group().generationId();
     return "granted " + token;
   }
 
+  /** Records, and the membership under which they were polled. */
+  record Batch(ConsumerRecords<String, String> records, ConsumerGroupMetadata group) {}
+
   // snippet: Check it in Kafka itself
-  ConsumerRecords<String, String> poll() {
+  // Without a listener, the new protocol can rejoin between poll() and groupMetadata().
+  void subscribe(ConsumerRebalanceListener any) { consumer.subscribe(List.of("orders"), any); }
+
+  Batch poll() {
     var records = consumer.poll(Duration.ofMillis(200));
-    group = consumer.groupMetadata(); // now, because a paused consumer can rejoin unnoticed
-    return records;
+    return new Batch(records, consumer.groupMetadata()); // now, because the next poll can rejoin
   }
 
-  void commit(ProducerRecord<String, String> result, Map<TopicPartition, OffsetAndMetadata> offsets) {
+  void commit(Batch batch, ProducerRecord<String, String> result, Map<TopicPartition, OffsetAndMetadata> offsets) {
     producer.beginTransaction();
-    producer.send(result);
-    // Throws CommitFailedException if the captured membership has ended. Then abort.
-    producer.sendOffsetsToTransaction(offsets, group);
+    producer.send(result); // its readers need isolation.level=read_committed
+    producer.sendOffsetsToTransaction(offsets, batch.group()); // abort on CommitFailedException
     producer.commitTransaction();
   }
   // end
@@ -96,6 +105,8 @@ class ConsumerDriver extends Driver implements ConsumerRebalanceListener {
     if (isClassic ? isRevoked : !isHeld()) {
       if (!"never".equals(settings.get("learns_of_loss"))) event("lost");
       isConsuming = false;
+      // The new protocol confirms a revocation late unless the program keeps polling.
+      if (!isClassic && !isRevoked) poll();
     }
   }
 
@@ -121,9 +132,10 @@ class ConsumerDriver extends Driver implements ConsumerRebalanceListener {
   }
 
   @Override String writeGuarded(String value) {
+    if (stallsAfterPoll) batch = new Batch(batch.records(), consumer.groupMetadata());
     try {
       if (producer == null) consumer.commitSync(OFFSETS);
-      else commit(new ProducerRecord<>("reports", value), OFFSETS);
+      else commit(batch, new ProducerRecord<>("reports", value), OFFSETS);
       return "accepted";
     } catch (KafkaException error) {
       if (producer != null) producer.abortTransaction();
@@ -132,6 +144,8 @@ class ConsumerDriver extends Driver implements ConsumerRebalanceListener {
   }
 
   @Override void inject(String fault) throws Exception {
+    // The newcomer's request to join has started the rebalance, and the range assignor favors its name.
+    if (fault.equals("rebalance")) return;
     try (var admin = Admin.create(Map.of("bootstrap.servers", settings.get("address")))) {
       admin.removeMembersFromConsumerGroup(settings.get("lock"), new RemoveMembersFromConsumerGroupOptions()).all().get();
     }

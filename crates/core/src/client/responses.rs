@@ -5,9 +5,10 @@ use crate::client::context::{Context, slot};
 use crate::client::lease::record_read_payload;
 use crate::client::request::Request;
 use crate::client::{Client, OpKind, WriteElse};
+use crate::id::{FencingToken, GrantId};
 use crate::protocol::{
-    DenialReason, ExitCause, LossSignal, MessageName, Note, OnRejection, Outcome, Payload, Reason,
-    RenewsUntil, RequestKind,
+    DenialReason, ExitCause, LossSignal, Membership, MessageName, Note, OnRejection, Outcome,
+    Payload, Reason, RenewsUntil, RequestKind,
 };
 
 impl Client {
@@ -40,6 +41,7 @@ impl Client {
                 self.handle_lock_available(cx)
             }
             Payload::Uncommitted => self.commit(cx, name),
+            Payload::Revoke { grant } => self.handle_revoke(cx, grant),
             Payload::TtlAdjusted { ttl } => self.lease.set_ttl(ttl),
             _ if self.lease.auto_release().is_some_and(|request| request.response() == name) => {
                 self.handle_auto_release_response(cx, payload)
@@ -130,12 +132,7 @@ impl Client {
                 self.program.send(cx, cx.wiring.service, Request::new(cx, name), payload);
             }
             Payload::Granted { grant, token } | Payload::StillHeld { grant, token } => {
-                self.acquisition.stop_waiting(cx);
-                self.acquisition.record_success();
-                self.lease.observe_write(cx, &request);
-                self.lease.adopt(cx, self.acquisition.requested_at(cx, &request), grant, token);
-                self.renewal.start(cx, &self.program);
-                self.program.complete_step(cx);
+                self.handle_grant(cx, &request, grant, token)
             }
             Payload::CheckResponse { holds } => {
                 cx.note(Note::Checked { at_service: true, holds });
@@ -195,6 +192,22 @@ impl Client {
         }
     }
 
+    fn handle_grant(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: &Request,
+        grant: GrantId,
+        token: Option<FencingToken>,
+    ) {
+        self.acquisition.stop_waiting(cx);
+        self.acquisition.record_success();
+        self.polling.membership = Membership::Original;
+        self.lease.observe_write(cx, request);
+        self.lease.adopt(cx, self.acquisition.requested_at(cx, request), grant, token);
+        self.renewal.start(cx, &self.program);
+        self.program.complete_step(cx);
+    }
+
     /// Completes the current step, or takes its `else` branch if the step failed.
     pub(super) fn finish_step(&mut self, cx: &mut Context<'_>, succeeded: bool) {
         if !self.program.is_busy() {
@@ -218,6 +231,7 @@ impl Client {
 
     pub(super) fn handle_denial(&mut self, cx: &mut Context<'_>, request: Request) {
         self.acquisition.record_failure(cx, &request);
+        self.lose_membership(cx);
         match self.program.op(cx) {
             Some(OpKind::TryAcquire { on_failure }) => {
                 self.fail_step(cx, *on_failure, ExitCause::NotGranted)
@@ -300,6 +314,7 @@ impl Client {
                 self.lease.adopt_from_renewal(cx, request.sent_at, grant, token);
             }
             _ if !self.lease.uses_record() => {
+                self.lose_membership(cx);
                 self.handle_reported_loss(cx, LossSignal::RenewalDenied)
             }
             Payload::Record(record) => {

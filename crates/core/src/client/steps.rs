@@ -7,7 +7,7 @@ use crate::client::{Client, Else, OpKind, TokenChoice, WriteElse, WriteOp};
 use crate::id::{ProcessId, ResourceId};
 use crate::kernel::{Thread, When};
 use crate::protocol::{
-    BeliefEnd, ExitCause, Note, Payload, RenewsUntil, RequestKind, WriteRequest,
+    BeliefEnd, ExitCause, Membership, Note, Payload, RenewsUntil, RequestKind, WriteRequest,
 };
 use crate::time::Instant;
 
@@ -35,6 +35,7 @@ impl Client {
                 if self.lease.take_restored() || self.lease.reenter(cx) =>
             {
                 self.acquisition.record_success();
+                self.polling.membership = Membership::Original;
                 self.program.complete_step(cx);
             }
             OpKind::Acquire { give_up_after, .. } => {
@@ -191,6 +192,7 @@ impl Client {
                     key: write.key,
                     lock_denied: self.acquisition.was_denied(),
                     computed_from: write.depends_on_read.then_some(base),
+                    membership: self.polling.membership,
                 };
                 return Some((cx.wiring.resource(write.to), Payload::Write(request)));
             }

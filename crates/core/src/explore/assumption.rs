@@ -15,6 +15,8 @@ pub struct TestedAssumption {
     pub id: &'static str,
     /// A lowercase clause that can follow "Assumes that".
     pub sentence: String,
+    /// Whether the simulator can break the assumption. If not, there is no counterexample.
+    pub is_simulated: bool,
     /// A schedule that breaks the assumption and damages the data, if the search found any.
     pub counterexample: Option<Scenario>,
     /// The counterexample in words.
@@ -44,13 +46,8 @@ impl Search {
             Breach::ClockStops => bounds.clocks.may_stop = true,
             _ => {}
         }
-        Races::new(
-            self.original(),
-            &self.guarantee,
-            bounds,
-            vec![assumption.breach],
-            budget.race_records(),
-        )
+        let records = if assumption.breach.is_simulated() { budget.race_records() } else { 0 };
+        Races::new(self.original(), &self.guarantee, bounds, vec![assumption.breach], records)
     }
 
     /// Describes an assumption, including any counterexample that its `races` have found so far.
@@ -64,6 +61,7 @@ impl Search {
         TestedAssumption {
             id: assumption.id,
             sentence: assumption.sentence.clone(),
+            is_simulated: assumption.breach.is_simulated(),
             counterexample: example.map(|example| example.scenario(self.harness_of(example))),
             consequence: example.map(|example| {
                 Describer::new(original, self.harness_of(example)).counterexample(example)

@@ -7,6 +7,7 @@ use crate::explore::moves::{Move, Start};
 use crate::explore::progress::Blocked;
 use crate::explore::staging::without_faults;
 use crate::id::{ProcessId, StepId};
+use crate::lease::Precondition;
 use crate::property::{FindingId, RawFinding};
 use crate::protocol::{MessageName, RequestKind};
 use crate::scenario::{Plan, Scenario};
@@ -106,6 +107,13 @@ impl<'a> Describer<'a> {
             |scenario: &Scenario| scenario.clients.iter().any(|client| client.identity.is_some());
         if has_ids(staged) && !has_ids(scenario) {
             changes.push("clients reuse their owner IDs".to_owned());
+        }
+        for violation in Precondition::ALL.iter().filter_map(|precondition| precondition.violation)
+        {
+            let (key, _) = violation.setting;
+            if staged.service.configured(key) != scenario.service.configured(key) {
+                changes.push(violation.clause.to_owned());
+            }
         }
         for (resource, original) in staged.resources.iter().zip(&scenario.resources) {
             if let (Some(retention), None) = (resource.retention, original.retention) {

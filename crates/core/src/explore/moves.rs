@@ -67,7 +67,7 @@ impl Move {
     }
 
     /// Ranks how unusual the fault is in production. Zero is an everyday event.
-    pub(super) const fn rarity(&self) -> u8 {
+    pub(super) fn rarity(&self) -> u8 {
         match self {
             Self::Resize { .. }
             | Self::Pause { .. }
@@ -77,7 +77,10 @@ impl Move {
             | Self::SlowLink { .. }
             | Self::Isolate { .. } => 0,
             Self::Duplicate { .. } | Self::Crash { .. } | Self::Transfer { .. } => 1,
-            Self::Suspend { .. } | Self::Drift { .. } => 2,
+            // A rebalance is routine, unlike the other faults of a lock service.
+            Self::Suspend { .. }
+            | Self::Drift { .. }
+            | Self::Service { fault: "rebalance", .. } => 2,
             Self::Service { .. } | Self::ForgetFence { .. } => 3,
         }
     }

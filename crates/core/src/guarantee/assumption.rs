@@ -3,7 +3,7 @@
 use crate::guarantee::{Gap, add_distinct};
 use crate::id::ResourceId;
 use crate::kernel::MessageFault;
-use crate::lease::{System, TokenReset};
+use crate::lease::{Precondition, System, TokenReset};
 use crate::protocol::{MessageName, RequestKind};
 use crate::scenario::{Fault, Plan, Scenario};
 use crate::trace::describe::percent;
@@ -40,6 +40,8 @@ pub enum Breach {
     },
     /// A replica's monotonic clock stops.
     ClockStops,
+    /// A client does not meet a precondition of the lock service's own check.
+    Unmet(&'static Precondition),
 }
 
 /// Returns the IDs of all assumptions that the analysis can make.
@@ -55,6 +57,7 @@ pub fn assumption_ids() -> Vec<&'static str> {
     let resets = System::ALL.iter().copied().flat_map(counter_resets);
     let mut ids = Vec::new();
     add_distinct(&mut ids, resets.chain(general).map(Breach::id));
+    ids.extend(Precondition::ALL.map(|precondition| precondition.id));
     ids
 }
 
@@ -94,6 +97,7 @@ impl Assumption {
             Breach::ClockStops => {
                 "no replica's clock stops, as in a suspended virtual machine".to_owned()
             }
+            Breach::Unmet(precondition) => precondition.clause.to_owned(),
         };
         Self { id: breach.id(), sentence, breach }
     }
@@ -109,7 +113,13 @@ impl Breach {
             Self::IdentityReused => "fresh-identity",
             Self::ClockDrift { .. } => "bounded-drift",
             Self::ClockStops => "clocks-run",
+            Self::Unmet(precondition) => precondition.id,
         }
+    }
+
+    /// Returns whether a scenario can show the event.
+    pub(crate) const fn is_simulated(self) -> bool {
+        !matches!(self, Self::Unmet(Precondition { violation: None, .. }))
     }
 
     /// Returns the gap that the event opens.
@@ -122,6 +132,7 @@ impl Breach {
             Self::IdentityReused => Gap::ComparesIdentity,
             Self::ClockDrift { .. } => Gap::ClockDrift,
             Self::ClockStops => Gap::ClockStops,
+            Self::Unmet(_) => Gap::Unchecked,
         }
     }
 
@@ -139,6 +150,8 @@ impl Breach {
             // Whether a delay reorders two writes depends on timing. The guarantee against other
             // holders stands either way.
             Self::OwnWritesReordered(_) => false,
+            // A setting that violates a precondition weakens the service's promises instead.
+            Self::Unmet(_) => false,
             Self::IdentityReused => plan.kernel.message_faults.iter().any(|(label, fault)| {
                 let name = MessageName::from_label(*label);
                 let is_request = name.kind == RequestKind::Acquire && name != name.response();

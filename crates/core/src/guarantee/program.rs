@@ -19,6 +19,8 @@ pub(super) struct AccessSite<'a> {
     pub(super) lock: LockState,
     /// Whether the resource was read since the last step that acquired or released the lock.
     pub(super) follows_read: bool,
+    /// Whether the client can poll between its latest acquire step and this step.
+    pub(super) follows_poll: bool,
     /// Whether the client can get several grants without crashing in between.
     pub(super) acquires_again: bool,
     /// Whether a renewal or a loop can replace the grant between two steps.
@@ -62,10 +64,14 @@ fn client_sites(plan: &Plan, client: ProcessId) -> Vec<AccessSite<'_>> {
 
     let mut sites: Vec<AccessSite<'_>> = Vec::new();
     let mut lock = LockState::NotRequested;
+    let mut follows_poll = false;
     let mut is_read = vec![false; plan.resources.len() + 1];
     // The index in `sites` of the last write to each resource under the current grant.
     let mut last_writes = BTreeMap::new();
     for (index, op) in program.iter().enumerate() {
+        if op.kind.polls() {
+            follows_poll = !is_acquire(op);
+        }
         if let Some(next) = lock.after(&op.kind) {
             lock = next;
             is_read.fill(false);
@@ -90,6 +96,7 @@ fn client_sites(plan: &Plan, client: ProcessId) -> Vec<AccessSite<'_>> {
             write,
             lock,
             follows_read: is_read[resource.index()],
+            follows_poll: follows_poll || in_loop[index],
             acquires_again,
             changes_grant,
             shares_grant: earlier_write.is_some(),

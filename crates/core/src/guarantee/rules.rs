@@ -193,8 +193,15 @@ impl<'a> Analysis<'a> {
                 require(!self.reuses_identity(site), Gap::ComparesIdentity)?;
                 vec![Breach::IdentityReused]
             }
-            ComparedValue::Membership => return Err(Gap::ComparesMembership),
+            ComparedValue::Membership { needs_poll } => {
+                // A writer that cannot have rejoined still presents the membership of its grant.
+                let can_rejoin =
+                    !needs_poll || site.follows_poll || site.lock == LockState::Requested;
+                require(!can_rejoin, Gap::ComparesMembership)?;
+                Vec::new()
+            }
         };
+        unless.extend(service.promises().preconditions.iter().map(Breach::Unmet));
         if write.depends_on_read {
             require_read_under_same_grant(site)?;
         }

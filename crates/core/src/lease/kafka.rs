@@ -6,7 +6,7 @@
 use crate::id::{FencingToken, GrantId};
 use crate::kernel::{Effect, Readings, Wake};
 use crate::lease::node::ID_EXPIRY_KEY;
-use crate::lease::promises::{ComparedValue, Promises, TokenReset, Tokens};
+use crate::lease::promises::{ComparedValue, Precondition, Promises, TokenReset, Tokens};
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::{
     CodeLine, CodeValue, Description, Effects, FaultEffect, Features, Machine, Node, Owner,
@@ -28,8 +28,11 @@ const WRAP_MARGIN: u64 = 1000;
 const ID_EXPIRY: Duration = Duration::from_seconds(7 * 24 * 3600);
 
 /// By default, a consumer also receives the records of aborted transactions.
-pub(super) const READ_COMMITTED: &str =
-    "this assumes that consumers set isolation.level=read_committed";
+pub(super) const READ_COMMITTED: Precondition = Precondition {
+    id: "read-committed",
+    clause: "consumers set isolation.level=read_committed, which hides aborted records",
+    violation: None,
+};
 
 const EXPIRE_ID: ServiceFault = ServiceFault {
     keyword: "expire-id",
@@ -39,7 +42,8 @@ const EXPIRE_ID: ServiceFault = ServiceFault {
         the next producer gets epoch 0",
     effect: FaultEffect::Notify,
     token_reset: TokenReset::Exceptional(
-        "the epoch never restarts at 0, as it does after 7 idle days or 32,767 epochs",
+        "the epoch never restarts at 0, as it does after 7 idle days or 32,767 producers and \
+         commits",
     ),
 };
 
@@ -66,7 +70,7 @@ pub(super) const DESCRIPTION: Description = Description {
         } else {
             Tokens::Counter
         };
-        Promises { tokens, lock_key: ComparedValue::Grant, caveat: Some(READ_COMMITTED) }
+        Promises { preconditions: &[READ_COMMITTED], ..Promises::new(tokens, ComparedValue::Grant) }
     },
     owner: Owner::Name,
     releases_on_disconnect: false,
@@ -105,6 +109,12 @@ pub(super) const DESCRIPTION: Description = Description {
         ttl: None,
         own_store_advice: "Write to Kafka in a transaction, so that Kafka fences the old producer",
         token: None,
+        can_check: false,
+        tolerance_limits: Some(
+            "This holds only between transactions, and until the idle id expires. By default, a \
+             transaction times out after 60\u{a0}s, which can stop the producer. That is not \
+             simulated.",
+        ),
         ..Vocabulary::DEFAULT
     },
 };

@@ -3,7 +3,9 @@
 
 use crate::lease::kafka::READ_COMMITTED;
 use crate::lease::node::CLEANUP_INTERVAL_KEY;
-use crate::lease::promises::{ComparedValue, Promises, TokenReset, Tokens};
+use crate::lease::promises::{
+    ComparedValue, Precondition, Promises, TokenReset, Tokens, Violation,
+};
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Sessions, SharedIdentity};
 use crate::lease::{
@@ -21,14 +23,36 @@ const REQUEST_TIMEOUT: Duration = Duration::from_seconds(30);
 /// The default of `max.poll.interval.ms`.
 const MAX_POLL_INTERVAL: Duration = Duration::from_seconds(300);
 
+/// The new protocol rejoins from its background thread, unless it must first call a listener.
+pub(super) const REBALANCE_LISTENER: Precondition = Precondition {
+    id: "rebalance-listener",
+    clause: "each consumer has a rebalance listener, so it cannot rejoin between poll() and \
+        groupMetadata()",
+    violation: Some(Violation {
+        setting: ("group_metadata", "current"),
+        clause: "a consumer without a listener calls groupMetadata() late",
+    }),
+};
+
+const REBALANCE: ServiceFault = ServiceFault {
+    keyword: "rebalance",
+    predicate: "started a rebalance",
+    title: "rebalance",
+    description: "the partition is assigned to a waiting consumer, if there is one, as it can be \
+        when a consumer joins. The owner is told with its next heartbeat, gives up the partition \
+        at its next poll, and remains a member",
+    effect: FaultEffect::Notify,
+    token_reset: TokenReset::Never,
+};
+
 const DELETE_GROUP: ServiceFault = ServiceFault {
     keyword: "delete-group",
-    predicate: "dropped the assignment and reset the generation",
-    title: "cleanup of the consumer group",
-    description: "the coordinator drops the assignment and resets the generation, as it does \
-        within 10 minutes once a group without committed offsets is empty",
+    predicate: "cleaned up empty groups (which resets their generation)",
+    title: "cleanup of the empty consumer group",
+    description: "the coordinator deletes the group if it is empty, which resets the generation. \
+        Kafka does this within 10 minutes, or after 7 days if the group has committed offsets",
     effect: FaultEffect::Notify,
-    token_reset: TokenReset::Ordinary,
+    token_reset: TokenReset::WhenIdle,
 };
 
 pub(super) const DESCRIPTION: Description = Description {
@@ -39,24 +63,20 @@ pub(super) const DESCRIPTION: Description = Description {
     description: "Clients are consumers of one partition. One is assigned the partition while the \
         others wait in the group. A consumer loses the partition if it sends no heartbeat within \
         the session timeout (6 s to 30 min), or works for 5 minutes without polling \
-        (`work_limit`). The next consumer gets the partition with its next heartbeat, under a \
+        (`work_limit`). A `rebalance` can also take it from a healthy consumer, but only when that \
+        consumer polls. The next consumer gets the partition with its next heartbeat, under a \
         higher generation. The coordinator checks that an offset commit comes from a current \
         member (`lock-key`), not that the member owns the partition. The generation is a poor \
         token for other stores: it restarts when an empty group is cleaned up, and a static \
         member's successor can get the same one. A shared `identity` stands for a shared \
-        `group.instance.id`. Here the generation increases only on reassignment; in Kafka it also \
-        increases whenever a member joins or leaves. The default client sends 15 heartbeats per \
-        timeout from a background thread, and keeps working after a loss.",
+        `group.instance.id`. Here a consumer keeps the generation with which it joined; in Kafka, \
+        every rebalance raises it. The default client sends 15 heartbeats per timeout from a \
+        background thread, and keeps working after a loss.",
     ttl: Ttl::After(Duration::from_seconds(45)),
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |settings| {
-        let is_captured = settings.is_set_to("group_metadata", "captured");
-        let lock_key = if is_captured { ComparedValue::Grant } else { ComparedValue::Membership };
-        let tokens = Tokens::ResetBy(DELETE_GROUP.keyword);
-        Promises { tokens, lock_key, caveat: Some(READ_COMMITTED) }
-    },
+    promises,
     owner: Owner::Session,
     releases_on_disconnect: false,
     errors: ErrorNames {
@@ -82,7 +102,8 @@ pub(super) const DESCRIPTION: Description = Description {
                 kind: Kind::Keyword(|| vec!["current", "captured"]),
                 description: "The generation that a commit carries: the consumer's `current` one, \
                 which is valid again once the consumer rejoins, or the one `captured` with \
-                `groupMetadata()` right after `poll`",
+                `groupMetadata()` right after `poll`. Under the `consumer` protocol, `captured` \
+                assumes a rebalance listener",
             },
             Value::Keyword("current"),
         ),
@@ -92,7 +113,7 @@ pub(super) const DESCRIPTION: Description = Description {
                 kind: Kind::Keyword(|| vec!["consumer", "classic"]),
                 description: "The `group.protocol`. Under `consumer`, a removed consumer rejoins \
                 with its next heartbeat, and a duplicate identity is denied. Under `classic`, it \
-                rejoins at its next acquire step, and a duplicate identity takes over",
+                rejoins at its next poll, and a duplicate identity takes over",
             },
             Value::Keyword("consumer"),
         ),
@@ -106,7 +127,7 @@ pub(super) const DESCRIPTION: Description = Description {
             Value::Duration(CLEANUP_INTERVAL),
         ),
     ],
-    faults: &[LEADER_CHANGE, ADMIN_RELEASE, DELETE_GROUP],
+    faults: &[LEADER_CHANGE, ADMIN_RELEASE, DELETE_GROUP, REBALANCE],
     nodes: (1, 1),
     acquire_code: &[
         CodeLine("fn rebalance(group) {", None),
@@ -115,7 +136,7 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("}", None),
     ],
     renew_code: &[
-        CodeLine("fn heartbeat(member, generation) {", None),
+        CodeLine("fn heartbeat(member) {", None),
         CodeLine(
             "    if !exists(member) { return UNKNOWN_MEMBER_ID }",
             Some(CodeValue::RenewalDenied),
@@ -126,7 +147,9 @@ pub(super) const DESCRIPTION: Description = Description {
     machine: || Sessions::machine(rules),
     vocabulary: Vocabulary {
         ttl: Some("session.timeout.ms"),
-        own_store_advice: "Write in a Kafka transaction, with groupMetadata() captured at poll",
+        own_store_advice: "Write in a Kafka transaction, with a rebalance listener and \
+            groupMetadata() captured at poll",
+        can_check: false,
         own_store_settings: &[("group_metadata", "captured")],
         ..Vocabulary::with_token("the group's generation", &[])
     },
@@ -136,9 +159,21 @@ const RULES: Rules = Rules {
     min_ttl: Duration::from_seconds(6),
     max_ttl: Duration::from_seconds(1800),
     pushes_grants: false,
-    hooks: &Cleanup,
+    hooks: &Group,
     ..Rules::DEFAULT
 };
+
+fn promises(settings: &Settings) -> Promises {
+    let is_classic = settings.is_set_to("protocol", "classic");
+    let lock_key = if settings.is_set_to("group_metadata", "captured") {
+        ComparedValue::Grant
+    } else {
+        ComparedValue::Membership { needs_poll: is_classic }
+    };
+    let preconditions: &[_] =
+        if is_classic { &[READ_COMMITTED] } else { &[READ_COMMITTED, REBALANCE_LISTENER] };
+    Promises { preconditions, ..Promises::new(Tokens::ResetBy(DELETE_GROUP.keyword), lock_key) }
+}
 
 fn rules(settings: &Settings) -> Rules {
     let is_classic = settings.is_set_to("protocol", "classic");
@@ -148,17 +183,17 @@ fn rules(settings: &Settings) -> Rules {
         } else {
             SharedIdentity::Denied
         },
-        rejoins_on_renewal: !is_classic,
         cleanup_interval: settings.duration(CLEANUP_INTERVAL_KEY).unwrap_or(CLEANUP_INTERVAL),
         ..RULES
     }
 }
 
-/// The deletion of an empty group. Committed offsets would postpone it, but are not modeled.
+/// Rebalances, and the deletion of an empty group. Committed offsets would postpone the deletion,
+/// but are not modeled.
 #[derive(Debug)]
-struct Cleanup;
+struct Group;
 
-impl Hooks for Cleanup {
+impl Hooks for Group {
     fn on_create_entry(&self, server: &mut Sessions, now: LocalTime) {
         let interval = server.rules.cleanup_interval;
         if server.idle_since().is_some_and(|idle| idle.next_multiple(interval) <= now) {
@@ -166,9 +201,11 @@ impl Hooks for Cleanup {
         }
     }
 
-    fn on_fault(&self, server: &mut Sessions, node: &Node<'_>, fault: &str, out: &mut Effects) {
-        if fault == DELETE_GROUP.keyword {
-            server.delete_lock(node, out);
+    fn on_fault(&self, server: &mut Sessions, _: &Node<'_>, fault: &str, _: &mut Effects) {
+        if fault == REBALANCE.keyword {
+            server.start_rebalance();
+        } else if fault == DELETE_GROUP.keyword && server.idle_since().is_some() {
+            server.reset_counter();
         }
     }
 }
@@ -185,7 +222,7 @@ fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
+    use serde_json::{Value, json};
 
     use crate::lease::tests::{beliefs, decisions};
 
@@ -213,6 +250,39 @@ mod tests {
         60.3 storage rejected A
         60.3 denies A renew
         ");
+    }
+
+    /// Returns the grants of two consumers. B starts at `starts`.
+    fn grants(step: Value, starts: &str, fault: Value) -> Vec<String> {
+        let mut log = decisions(json!({
+            "service": { "system": "kafka-group" },
+            "clients": [
+                { "name": "A", "steps": [{ "acquire": {} }, step, { "wait": "1s" }, { "release": {} }] },
+                { "name": "B", "starts": starts, "steps": [{ "acquire": {} }] },
+            ],
+            "faults": [fault],
+        }));
+        log.retain(|line| line.contains("grants") || line.contains("ends"));
+        log.split_off(1)
+    }
+
+    #[test]
+    fn rebalance_needs_a_waiter_and_a_poll() {
+        let first_end = |step, starts| {
+            grants(step, starts, json!({ "at": "2s", "service": "rebalance" })).remove(0)
+        };
+        assert_eq!(first_end(json!({ "wait": "20s" }), "1s"), "3.5 ends A: rebalance");
+        assert_eq!(first_end(json!({ "work": "20s" }), "1s"), "20.3 ends A: rebalance");
+        assert_eq!(first_end(json!({ "wait": "20s" }), "5s"), "21.3 ends A: release");
+    }
+
+    #[test]
+    fn deletes_only_an_empty_group() {
+        let delete_at = |at| {
+            grants(json!({ "work": "2s" }), "9s", json!({ "at": at, "service": "delete-group" }))
+        };
+        assert_eq!(delete_at("1s"), ["3.3 ends A: release", "9.1 grants B #2"]);
+        assert_eq!(delete_at("5s"), ["3.3 ends A: release", "9.1 grants B #1"]);
     }
 
     #[test]

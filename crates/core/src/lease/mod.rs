@@ -28,14 +28,14 @@ pub use description::{CodeLine, CodeValue, Description, FaultEffect, Owner, Serv
 pub(crate) use features::Features;
 pub(crate) use node::IDLE_TIMEOUT;
 pub use node::Settings;
-pub use promises::{ComparedValue, Promises, TokenReset, Tokens};
+pub use promises::{ComparedValue, Precondition, Promises, TokenReset, Tokens};
 pub use raft_term::systems_using;
 pub(crate) use vocabulary::Vocabulary;
 
 use crate::copy::clone_in_place;
 use crate::id::{GrantId, ProcessId};
 use crate::kernel::{Readings, Wake};
-use crate::protocol::{Effects, Payload};
+use crate::protocol::{Effects, Membership, Payload};
 
 use ballots::Ballot;
 use node::{Machine, Node, Requester, note_until, notify_client};
@@ -145,12 +145,21 @@ impl Service {
 
     /// Returns whether a write made under `grant` passes the first node's `lock-key` check when
     /// that node's clocks read `now`.
-    pub(crate) fn holds(&self, settings: &Settings, now: Readings, grant: Option<GrantId>) -> bool {
+    pub(crate) fn holds(
+        &self,
+        settings: &Settings,
+        now: Readings,
+        grant: Option<GrantId>,
+        membership: Membership,
+    ) -> bool {
         let me = settings.first_node;
         let node =
             Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
         match grant {
-            Some(grant) => self.nodes[0].holds(&node, grant),
+            Some(grant) => {
+                self.nodes[0].holds(&node, grant)
+                    || self.nodes[0].is_member(&node, grant, membership)
+            }
             None => self.nodes[0].accepts_write_without_grant(now),
         }
     }

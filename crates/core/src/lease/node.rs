@@ -7,7 +7,9 @@ use crate::id::{FencingToken, GrantId, ProcessId};
 use crate::kernel::{Effect, Label, Readings, Thread, Wake, When};
 use crate::lease::ballots::Ballot;
 use crate::lease::{Features, System};
-use crate::protocol::{DenialReason, Effects, MessageName, Note, Payload, RequestKind, Ttl};
+use crate::protocol::{
+    DenialReason, Effects, Membership, MessageName, Note, Payload, RequestKind, Ttl,
+};
 use crate::setting::{SettingType as _, Value};
 use crate::time::Duration;
 
@@ -33,6 +35,12 @@ pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
     /// Returns whether a write made under `grant` passes the `lock-key` check, which must compare
     /// only the value that the system's [promises](Settings::promises) declare.
     fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool;
+
+    /// Returns whether the `lock-key` check passes for the former holder of `grant`, because it has
+    /// rejoined its group.
+    fn is_member(&self, _: &Node<'_>, _grant: GrantId, _: Membership) -> bool {
+        false
+    }
 
     /// Returns whether the `lock-key` check passes for a client that has never held the lock.
     fn accepts_write_without_grant(&self, _now: Readings) -> bool {

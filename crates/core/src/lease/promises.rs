@@ -2,7 +2,7 @@
 
 use crate::id::{FencingToken, GrantId, IdentityId};
 use crate::lease::record::RESTART_WITHOUT_STATE;
-use crate::lease::{ServiceFault, Settings};
+use crate::lease::{ServiceFault, Settings, kafka, kafka_group};
 
 /// The properties of a configured lock service on which the guarantee analysis relies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -14,11 +14,38 @@ pub struct Promises {
     /// A limit of the service's own store that the simulator does not model, as a lowercase clause.
     /// Every answer that relies on `lock-key` ends with it.
     pub caveat: Option<&'static str>,
+    /// The conditions that clients must meet for the `lock-key` check to protect them.
+    pub preconditions: &'static [Precondition],
+}
+
+/// A condition on the code or configuration of a lock service's clients.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Precondition {
+    /// The ID of the assumption.
+    pub(crate) id: &'static str,
+    /// A clause that completes the sentence "Assumes that ...".
+    pub(crate) clause: &'static str,
+    /// The way to simulate clients that do not meet the condition, if there is one.
+    pub(crate) violation: Option<Violation>,
+}
+
+/// A service setting that stands for an unmet [`Precondition`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Violation {
+    /// The key and its keyword.
+    pub(crate) setting: (&'static str, &'static str),
+    /// A clause that can follow "if".
+    pub(crate) clause: &'static str,
+}
+
+impl Precondition {
+    /// The preconditions of all lock services.
+    pub(crate) const ALL: [Self; 2] = [kafka::READ_COMMITTED, kafka_group::REBALANCE_LISTENER];
 }
 
 impl Promises {
     pub(super) const fn new(tokens: Tokens, lock_key: ComparedValue) -> Self {
-        Self { tokens, lock_key, caveat: None }
+        Self { tokens, lock_key, caveat: None, preconditions: &[] }
     }
 }
 
@@ -50,7 +77,10 @@ pub enum ComparedValue {
     /// The owner ID, which stays the same when its owner acquires the lock again.
     Identity,
     /// The writer's membership in a group, whether or not the writer holds the lock.
-    Membership,
+    Membership {
+        /// Whether a former holder rejoins only when it polls, and not with a heartbeat.
+        needs_poll: bool,
+    },
 }
 
 /// The effect of a service fault on the token counter.
@@ -61,6 +91,8 @@ pub enum TokenReset {
     /// The fault can reset the counter, and it occurs in normal operation of a default
     /// installation.
     Ordinary,
+    /// Like [`TokenReset::Ordinary`], but only while the lock has no holder or waiter.
+    WhenIdle,
     /// The fault can reset the counter, but a design may assume that it does not happen. The text
     /// completes the sentence "Assumes that ...".
     Exceptional(&'static str),
@@ -104,7 +136,9 @@ impl Credentials {
         match settings.promises().lock_key {
             ComparedValue::Grant => grant == current,
             ComparedValue::Token => token == current_token,
-            ComparedValue::Identity | ComparedValue::Membership => identity == current_identity,
+            ComparedValue::Identity | ComparedValue::Membership { .. } => {
+                identity == current_identity
+            }
         }
     }
 }

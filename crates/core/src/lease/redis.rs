@@ -116,9 +116,8 @@ pub(super) fn promises(settings: &Settings, lock_key: ComparedValue) -> Promises
     let fault = if rules.is_in_memory { RESTART_WITHOUT_STATE } else { FAILOVER };
     let tokens = if rules.has_tokens { Tokens::ResetBy(fault.keyword) } else { Tokens::Absent };
     Promises {
-        tokens,
-        lock_key,
         caveat: Some("a crash or failover can still lose the data itself"),
+        ..Promises::new(tokens, lock_key)
     }
 }
 

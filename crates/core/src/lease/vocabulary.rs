@@ -1,6 +1,6 @@
 //! The wording of remedies, which follows each lock service's own documentation.
 
-/// The names, phrases and settings that remedies use for one lock service.
+/// The names, phrases and settings that remedies and figures use for one lock service.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Vocabulary {
     /// The name of the TTL, or `None` if locks cannot be made to expire.
@@ -17,6 +17,8 @@ pub(crate) struct Vocabulary {
     pub(crate) own_store_settings: &'static [(&'static str, &'static str)],
     /// The name of the value that compare-and-set compares.
     pub(crate) version: &'static str,
+    /// The limits on an unlimited tolerance that the experiments do not reach, in whole sentences.
+    pub(crate) tolerance_limits: Option<&'static str>,
 }
 
 /// The most reliable source of fencing tokens in a lock service.
@@ -38,6 +40,7 @@ impl Vocabulary {
         own_store_advice: "Keep the data in the lock service's own store",
         own_store_settings: &[],
         version: "version",
+        tolerance_limits: None,
     };
 
     /// Returns the textbook vocabulary with a system-specific token.

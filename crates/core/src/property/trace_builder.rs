@@ -5,8 +5,8 @@ use crate::kernel::Label;
 use crate::kernel::Thread;
 use crate::property::{Monitors, Report};
 use crate::protocol::{
-    BeliefEnd, Decision, ErrorNames, GrantEnd, MessageName, Note, Outcome, Payload, Reason,
-    RequestKind, WriteRequest,
+    BeliefEnd, Decision, ErrorNames, GrantEnd, Membership, MessageName, Note, Outcome, Payload,
+    Reason, RequestKind, WriteRequest,
 };
 use crate::resource::{Check, Kind};
 use crate::time::{Duration, Instant};
@@ -182,6 +182,7 @@ impl TraceBuilder {
             key: None,
             lock_denied: false,
             computed_from: None,
+            membership: Membership::Original,
         };
         let payload = Payload::Write(request);
         let label = write(client, number).request.label();

@@ -16,8 +16,8 @@ pub use lease_settings::{
 };
 pub use note::{BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note, RequestError};
 pub use payload::{
-    DenialReason, ErrorNames, LockRecord, MessageName, Outcome, Payload, Reason, RecordWrite,
-    RequestKind, SessionNames, WriteRequest,
+    DenialReason, ErrorNames, LockRecord, Membership, MessageName, Outcome, Payload, Reason,
+    RecordWrite, RequestKind, SessionNames, WriteRequest,
 };
 pub use raft::{
     Command, LogEntry, LogPosition, RaftMessage, RaftNote, ReadMode, ReplicaRole, SafetyRule,

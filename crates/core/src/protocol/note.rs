@@ -247,6 +247,8 @@ pub enum LossSignal {
     WorkLimit,
     /// The lock service closed the connection.
     Disconnected,
+    /// The client polled after the lock service had asked for the lock back.
+    Revoked,
 }
 
 /// The reason that a request got no response.
@@ -305,5 +307,7 @@ keyword_enums! {
         /// The holder's library released the lock at the work limit. The lock service sees an
         /// ordinary release, so only the history has this cause.
         WorkLimit = "work-limit",
+        /// The holder gave up the lock, because the lock service had assigned it to a waiter.
+        Rebalance = "rebalance",
     }
 }

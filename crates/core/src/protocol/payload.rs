@@ -210,6 +210,17 @@ pub enum Payload {
     Uncommitted,
     /// Commits the client's transaction. The response is `Granted` or `Denied`.
     Commit,
+
+    /// Asks a holder to give up its grant at its next poll. `Revoked` follows.
+    Revoke {
+        /// The grant concerned.
+        grant: GrantId,
+    },
+    /// Gives up a grant after `Revoke`, without leaving the group. Has no response.
+    Revoked {
+        /// The grant concerned.
+        grant: GrantId,
+    },
 }
 
 /// A lock record whose expiry is decided by clients.
@@ -256,6 +267,21 @@ pub struct WriteRequest {
     /// For a read-modify-write, the version that was read, or 0 if the program has no read. Used
     /// only by monitors.
     pub computed_from: Option<u32>,
+    /// The writer's membership when it sent the write. Used only by a `lock-key` check that
+    /// compares group membership.
+    pub membership: Membership,
+}
+
+/// The events that can have given a client a new group membership since its latest grant.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Membership {
+    /// The client still uses the membership under which it got the lock.
+    #[default]
+    Original,
+    /// A renewal was denied, and the client has not polled since. Some libraries rejoin anyway.
+    Removed,
+    /// The client has polled after its grant ended, which makes every library rejoin.
+    Rejoined,
 }
 
 /// The reason that a lock service denied a request.

@@ -3,7 +3,7 @@
 use crate::copy::clone_in_place;
 use crate::id::{GrantId, ProcessId};
 use crate::kernel::{Readings, Wake};
-use crate::protocol::{Effects, Payload};
+use crate::protocol::{Effects, Membership, Payload};
 use crate::time::Duration;
 use crate::{lease, raft};
 
@@ -94,8 +94,11 @@ impl Nodes {
         coordinator: &Coordinator,
         now: Readings,
         grant: Option<GrantId>,
+        membership: Membership,
     ) -> bool {
-        coordinator.lock().is_some_and(|settings| self.service.holds(settings, now, grant))
+        coordinator
+            .lock()
+            .is_some_and(|settings| self.service.holds(settings, now, grant, membership))
     }
 
     /// Notifies the lock service that its own store accepted a write under a `lock-key` check.

@@ -4,7 +4,7 @@ use crate::client::{Client, Wiring};
 use crate::copy::clone_in_place;
 use crate::id::ProcessId;
 use crate::kernel::{Effect, Kernel, Observer, Wake};
-use crate::protocol::{Effects, Note, Outcome, Payload};
+use crate::protocol::{Effects, Membership, Note, Outcome, Payload};
 use crate::raft::Group;
 use crate::resource::{Check, Resource};
 use crate::scenario::Plan;
@@ -150,9 +150,13 @@ impl Simulator {
             Role::Service => self.nodes.wake(&plan.coordinator, process, now, wake, out),
             Role::Resource(id) => {
                 let index = id.index();
+                let membership = match wake {
+                    Wake::Message { payload: Payload::Write(write), .. } => write.membership,
+                    _ => Membership::Original,
+                };
                 let holds = |grant| {
                     let now = self.kernel.readings(plan.run_info.service());
-                    self.nodes.holds(&plan.coordinator, now, grant)
+                    self.nodes.holds(&plan.coordinator, now, grant, membership)
                 };
                 let settings = &plan.resources[index];
                 self.resources[index].wake(settings, now, wake, holds, out);

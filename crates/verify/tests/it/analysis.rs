@@ -222,7 +222,27 @@ fn a_kafka_consumer_that_rejoins_can_commit_unless_it_captured_its_generation() 
     let mut file = paused_writer("kafka-group", "lock-key", "60s");
     assert_eq!((cover(&file), does_harm(&file)), (Err(Gap::ComparesMembership), true));
     file["service"]["group_metadata"] = json!("captured");
-    assert_eq!((cover(&file), does_harm(&file)), (Ok(vec![]), false));
+    let assumptions = vec!["read-committed", "rebalance-listener"];
+    assert_eq!((cover(&file), does_harm(&file)), (Ok(assumptions), false));
+}
+
+#[test]
+fn a_classic_kafka_consumer_rejoins_only_when_it_polls() {
+    let mut file = paused_writer("kafka-group", "lock-key", "60s");
+    file["service"]["protocol"] = json!("classic");
+    assert_eq!((cover(&file), does_harm(&file)), (Ok(vec!["read-committed"]), false));
+    file["clients"][0]["steps"].as_array_mut().unwrap().insert(2, json!({ "wait": "1s" }));
+    assert_eq!((cover(&file), does_harm(&file)), (Err(Gap::ComparesMembership), true));
+}
+
+#[test]
+fn a_delayed_kafka_commit_carries_the_generation_with_which_it_was_sent() {
+    let mut file = design("kafka-group", "lock-key", "acquire write");
+    file["faults"] = json!([
+        { "delay": { "message": "A.write#1", "by": "20s" } },
+        { "at": "500ms", "service": "admin-release" },
+    ]);
+    assert!(!does_harm(&file));
 }
 
 #[test]

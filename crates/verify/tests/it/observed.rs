@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use leaseline::availability::{Design, Metric};
 use leaseline::guarantee::Guarantee;
 use leaseline::protocol::Note;
-use leaseline::time::Instant;
+use leaseline::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
-use leaseline::{Document, Verdict};
+use leaseline::{Answer, Document, Options, Verdict};
 use leaseline_verify::conformance::{Recording, recorded_systems};
 use leaseline_verify::files;
 use serde_json::{Value, json};
@@ -121,16 +122,75 @@ fn hosts_of_one_database_share_their_token_counter() {
     assert!(guarantee(&service, "token", [Some("east"), Some("west")]).is_covered());
 }
 
+/// Returns two Kafka clients that run `step` between their acquire and their write.
+fn kafka_design(service: &Value, check: &str, step: &Value) -> leaseline::Scenario {
+    let client = |name, starts| {
+        let steps = json!([{ "acquire": {} }, step, { "write": name }, { "release": {} }]);
+        json!({ "name": name, "starts": starts, "steps": steps })
+    };
+    let file = json!({
+        "leaseline": 1, "service": service, "resources": [{ "name": "storage", "check": check }],
+        "clients": [client("A", "0s"), client("B", "1s")],
+    });
+    Document::from_value(file).unwrap().scenario
+}
+
 #[test]
-fn a_kafka_transaction_protects_only_consumers_that_skip_aborted_records() {
-    let reason = guarantee(&json!({ "system": "kafka" }), "lock-key", [None; 2]).reason;
-    assert!(reason.contains("read_committed"), "{reason}");
+fn a_kafka_transaction_lists_what_it_assumes_about_consumers() {
+    let assumes = |service| {
+        let design = kafka_design(&service, "lock-key", &json!({ "work": "4s" }));
+        let options = Options { moves: 1, remedies: false, ..Options::default() };
+        let assumes = design.explore(options).unwrap().assumes.into_iter();
+        let verdict = |example: leaseline::Scenario| example.run().unwrap().report.verdict;
+        let summaries = assumes
+            .map(|assumed| (assumed.id, assumed.is_simulated, assumed.counterexample.map(verdict)));
+        summaries.collect::<Vec<_>>()
+    };
+    let read_committed = ("read-committed", false, None);
+    assert_eq!(assumes(json!({ "system": "kafka" })), [read_committed]);
+    assert_eq!(
+        assumes(json!({ "system": "kafka-group", "group_metadata": "captured" })),
+        [read_committed, ("rebalance-listener", true, Some(Verdict::Violated))]
+    );
+}
+
+#[test]
+fn the_search_finds_harm_that_needs_only_a_rebalance() {
+    let service = json!({ "preset": "kafka-consumer" });
+    let mut design = kafka_design(&service, "lock-key", &json!({ "wait": "20s" }));
+    design.clients[1].steps.remove(1);
+    // No pause of this length outlasts the session.
+    let max_duration = Some(Duration::from_seconds(1));
+    let options = Options { max_duration, moves: 1, remedies: false, ..Options::default() };
+    let conclusion = design.explore(options).unwrap();
+    assert_eq!(conclusion.answer, Answer::Lucky);
+    assert!(conclusion.sentence.starts_with("If there is a rebalance"), "{}", conclusion.sentence);
+}
+
+#[test]
+fn a_pause_defeats_the_generation_and_the_remedies_replace_its_check() {
+    let service = json!({ "preset": "kafka-consumer" });
+    let design = kafka_design(&service, "token", &json!({ "work": "4s" }));
+    let harmful = leaseline::questionnaire::most_instructive(&design);
+    assert_eq!((harmful.clients[0].pauses.len(), harmful.faults.len()), (1, 1));
+    let conclusion = harmful.explore(Options { moves: 1, ..Options::default() }).unwrap();
+    assert!(conclusion.sentence.contains("cleaned up empty groups"), "{}", conclusion.sentence);
+    let answers: Vec<_> = conclusion.remedies.iter().map(|remedy| remedy.answer).collect();
+    assert_eq!((conclusion.answer, answers[0]), (Answer::Unsafe, Answer::Protected));
+    assert!(!answers.contains(&Answer::Blocked), "{answers:?}");
+}
+
+#[test]
+fn a_kafka_producers_unlimited_tolerance_excludes_open_transactions() {
+    let design = kafka_design(&json!({ "system": "kafka" }), "lock-key", &json!({ "work": "4s" }));
+    let sentence = Design::of(&design).unwrap().figure(Metric::PauseTolerance).sentence;
+    assert!(sentence.contains("only between transactions"), "{sentence}");
 }
 
 #[test]
 fn a_slow_consumer_is_offered_more_time_between_polls() {
     let document = Document::parse(&files::read("scenarios/slow-consumer.json")).unwrap();
-    let options = leaseline::Options { moves: 1, ..Default::default() };
+    let options = Options { moves: 1, ..Options::default() };
     let remedies = document.scenario.explore(options).unwrap().remedies;
     let remedy = remedies.iter().find(|remedy| remedy.id == "longer-work-limit").unwrap();
     assert_ne!(remedy.scenario.run().unwrap().report.verdict, Verdict::Violated);

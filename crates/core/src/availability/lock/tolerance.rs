@@ -117,16 +117,18 @@ impl Pair<'_> {
                     ),
                 )
             }
-            None if metric == Metric::PauseTolerance => (
-                Value::Unlimited,
-                "The lock does not expire while its holder is paused.".to_owned(),
-            ),
-            None => (
-                Value::Unlimited,
-                "The holder can keep working without the lock service.".to_owned(),
-            ),
+            None => (Value::Unlimited, self.describe_unlimited(metric)),
         };
         Ok(Figure::new(metric, value, sentence, self.schedule(worst, failure)))
+    }
+
+    fn describe_unlimited(&self, metric: Metric) -> String {
+        let reason = match metric {
+            Metric::PauseTolerance => "The lock does not expire while its holder is paused.",
+            _ => "The holder can keep working without the lock service.",
+        };
+        let limits = self.base.service.system.vocabulary.tolerance_limits;
+        limits.map_or_else(|| reason.to_owned(), |limits| format!("{reason} {limits}"))
     }
 
     /// Returns the figure of a holder whose program exceeds its work limit.

@@ -1,13 +1,13 @@
 //! Races between two clients for one resource.
 
-use crate::client::OpKind;
+use crate::client::{Op, OpKind};
 use crate::explore::harness::{Harness, idle_timeout};
 use crate::explore::moves::{Move, Start};
 use crate::explore::race::{FAULT_OFFSET, Race, Races};
 use crate::explore::staging::{with_lineup, without_faults};
 use crate::guarantee::{Access, Breach, Gap, Guard, Pattern};
 use crate::id::{ProcessId, StepId};
-use crate::lease::FaultEffect;
+use crate::lease::{ComparedValue, FaultEffect, Precondition, TokenReset};
 use crate::protocol::{MessageName, Note, RequestKind};
 use crate::scenario::{Scenario, step_names};
 use crate::time::{Duration, Instant};
@@ -49,7 +49,13 @@ impl Races {
         // The rival waits for the lock, arrives after the lease expires, or starts simultaneously.
         let mut start_times = [next_second(sent_at), next_second(sent_at + expiry), Instant::ZERO];
         let program = &self.original.plan.clients[rival].program;
-        if program.iter().any(|op| matches!(op.kind, OpKind::TryAcquire { .. })) {
+        // A waiting rival would prevent a reset that needs an idle lock.
+        let needs_idle_lock = design.service.system.faults().any(|fault| {
+            fault.token_reset == TokenReset::WhenIdle
+                && access.cover == Err(Gap::TokensReset(fault.keyword))
+        });
+        if needs_idle_lock || program.iter().any(|op| matches!(op.kind, OpKind::TryAcquire { .. }))
+        {
             start_times.swap(0, 1);
         }
         for starts in start_times {
@@ -77,9 +83,15 @@ impl Races {
     fn base_scenario(&self) -> Scenario {
         let mut design = without_faults(&self.original.scenario);
         for breach in &self.breaches {
-            if let Breach::KeysExpire(resource) = breach {
-                let retention = self.original.strategy.time_scale.unwrap_or(SECOND);
-                design.resources[resource.index()].retention.get_or_insert(retention);
+            match breach {
+                Breach::KeysExpire(resource) => {
+                    let retention = self.original.strategy.time_scale.unwrap_or(SECOND);
+                    design.resources[resource.index()].retention.get_or_insert(retention);
+                }
+                Breach::Unmet(Precondition { violation: Some(violation), .. }) => {
+                    design.service.configure(&[violation.setting]);
+                }
+                _ => {}
             }
         }
         if self.breaches.contains(&Breach::IdentityReused) {
@@ -174,8 +186,7 @@ impl Races {
         }
         let compares_identity = matches!(
             access.cover,
-            Ok(Guard::Transaction)
-                | Err(Gap::ComparesIdentity | Gap::ComparesMembership | Gap::TokensRepeat)
+            Ok(Guard::Transaction) | Err(Gap::ComparesIdentity | Gap::TokensRepeat)
         );
         if compares_identity {
             self.try_reacquiring(&mut harness, &target, last_start, hold_duration);
@@ -292,12 +303,20 @@ fn ways_to_hold_back(
     });
     let mut holds: Vec<_> =
         [earlier_ops.len()].into_iter().chain(read).filter_map(pause_before).collect();
+    // A client that pauses right after its grant has time to rejoin its group before the write.
+    let service = harness.plan.coordinator.lock();
+    let compares_membership = service.is_some_and(|service| {
+        matches!(service.promises().lock_key, ComparedValue::Membership { .. })
+    });
+    let is_acquire =
+        |op: &Op| matches!(op.kind, OpKind::Acquire { .. } | OpKind::TryAcquire { .. });
+    let acquire = earlier_ops.iter().rposition(is_acquire).filter(|_| compares_membership);
+    holds.extend(acquire.and_then(|step| pause_before(step + 1)));
     let Some(message) = target.message else { return holds };
     let delay = Move::Delay { message, by: hold_duration };
     let crash = Move::Crash { process, at: sent_at + FAULT_OFFSET, restart_after: None };
     holds.extend([(None, delay), (Some(crash), delay)]);
     holds.push((None, Move::Duplicate { message, after: hold_duration }));
-    let service = harness.plan.coordinator.lock();
     let faults = service.into_iter().flat_map(|service| service.system.faults());
     for fault in
         faults.filter(|fault| fault.effect == FaultEffect::Notify && !fault.resets_tokens())

@@ -13,6 +13,7 @@ mod trade_off;
 
 use std::sync::Arc;
 
+use crate::explore::progress::find_blocked;
 use crate::explore::search::{Baseline, Search};
 use crate::explore::{Answer, Bounds, Budget, Conclusion, Options, Task};
 use crate::guarantee::store_caveat;
@@ -172,7 +173,12 @@ impl Search {
     }
 
     fn is_blocked_without_faults(&self) -> bool {
-        self.blocked.is_some_and(|blocked| blocked.after_crash_of.is_none())
+        // The search does not look for blocked clients if the scenario does harm. A remedy must
+        // still know whether the token check blocks them, because it would then keep doing so.
+        let checks_tokens = self.original().scenario.resources.iter().any(editor::checks_tokens);
+        let blocked =
+            self.blocked.or_else(|| checks_tokens.then(|| find_blocked(self.original()))?);
+        blocked.is_some_and(|blocked| blocked.after_crash_of.is_none())
     }
 
     /// Returns whether a client gets its turn but has no write accepted, even without faults.

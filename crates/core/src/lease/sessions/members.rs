@@ -1,10 +1,12 @@
-//! Duplicate identities and rejoining members in session-based locks.
+//! Duplicate identities, rebalances and rejoining members in session-based locks.
 
 use super::{Sessions, Status};
-use crate::id::IdentityId;
-use crate::kernel::Effect;
-use crate::lease::{Effects, Node, Requester};
-use crate::protocol::{DenialReason, GrantEnd, Note, Payload, RequestKind};
+use crate::id::{GrantId, IdentityId};
+use crate::kernel::{Effect, Thread};
+use crate::lease::{ComparedValue, Effects, Node, Requester};
+use crate::protocol::{
+    DenialReason, GrantEnd, Membership, MessageName, Note, Payload, RequestKind,
+};
 use crate::time::Duration;
 
 /// The handling of a lock request whose identity already has a session with another client.
@@ -56,16 +58,62 @@ impl Sessions {
         }
     }
 
-    /// Makes a former holder a member again when it sends a heartbeat or a lock request.
-    pub(super) fn rejoin(&mut self, request: &Payload) {
-        if !self.members.is_empty()
-            && (self.rules.rejoins_on_renewal || matches!(request, Payload::Acquire { .. }))
-            && let Payload::Acquire { identity, .. } | Payload::Renew { identity, .. } = *request
-            && self.holder().is_none_or(|index| self.sessions[index].identity != identity)
-        {
-            for (owner, has_rejoined) in &mut self.members {
-                *has_rejoined |= *owner == identity;
-            }
+    /// Returns whether the former holder of `grant` passes a check of group membership.
+    pub(super) fn has_rejoined(
+        &self,
+        node: &Node<'_>,
+        grant: GrantId,
+        membership: Membership,
+    ) -> bool {
+        let Some(&owner) = self.owners.get(grant.index()) else { return false };
+        // A client cannot rejoin while its successor uses the same identity.
+        let is_replaced = self.holder().is_some_and(|index| self.sessions[index].identity == owner);
+        let needs_poll =
+            node.settings.promises().lock_key == ComparedValue::Membership { needs_poll: true };
+        match membership {
+            Membership::Original => false,
+            Membership::Removed => !is_replaced && !needs_poll,
+            Membership::Rejoined => !is_replaced,
         }
+    }
+
+    /// Starts to move the lock to a waiter, if there is one.
+    pub(in crate::lease) fn start_rebalance(&mut self) {
+        let holder = self.holder().filter(|_| self.has_waiter());
+        self.revoked_grant = holder.and_then(|index| self.sessions[index].grant);
+    }
+
+    /// Follows each renewal of a revoked grant with a request to give the grant up.
+    pub(super) fn request_revocation(
+        &mut self,
+        grant: GrantId,
+        Requester { client, .. }: Requester,
+        out: &mut Effects,
+    ) {
+        if self.revoked_grant == Some(grant)
+            && self.session_of(grant).is_some()
+            && self.has_waiter()
+        {
+            self.event_count = self.event_count.wrapping_add(1);
+            let label = MessageName::new(client, RequestKind::Event, self.event_count).label();
+            // Only the worker can poll, so a pause of that thread holds up the rebalance.
+            let (thread, payload) = (Thread::Worker, Payload::Revoke { grant });
+            out.push(Effect::Send { to: client, thread, label, payload });
+        }
+    }
+
+    pub(super) fn complete_rebalance(
+        &mut self,
+        node: &Node<'_>,
+        grant: GrantId,
+        out: &mut Effects,
+    ) {
+        if let Some(index) = self.session_of(grant) {
+            self.close(node, index, GrantEnd::Rebalance, out);
+        }
+    }
+
+    fn has_waiter(&self) -> bool {
+        self.sessions.iter().any(|session| session.status == Status::Waiting)
     }
 }

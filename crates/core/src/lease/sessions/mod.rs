@@ -17,7 +17,9 @@ use crate::lease::promises::ComparedValue;
 use crate::lease::{
     Effects, Features, Machine, Node, Requester, Settings, note_until, notify_client,
 };
-use crate::protocol::{DenialReason, GrantEnd, MessageName, Note, Payload, RequestKind, Ttl};
+use crate::protocol::{
+    DenialReason, GrantEnd, Membership, MessageName, Note, Payload, RequestKind, Ttl,
+};
 use crate::time::{Duration, LocalTime};
 
 /// The parameters of one system.
@@ -48,9 +50,6 @@ pub(super) struct Rules {
     pub(super) shared_identity: SharedIdentity,
     /// See [`Features::ignores_identity`].
     pub(super) ignores_identity: bool,
-    /// Whether a former holder's keep-alive makes it a member again, as its lock request does. See
-    /// [`ComparedValue::Membership`].
-    pub(super) rejoins_on_renewal: bool,
     /// The interval at which the server deletes an unused lock, for hooks that model this.
     pub(super) cleanup_interval: Duration,
     pub(super) token_source: TokenSource,
@@ -76,7 +75,6 @@ impl Rules {
         pushes_grants: true,
         shared_identity: SharedIdentity::SharesSession,
         ignores_identity: false,
-        rejoins_on_renewal: false,
         cleanup_interval: Duration::ZERO,
         token_source: TokenSource::Counter,
         has_fixed_first_token: false,
@@ -204,9 +202,10 @@ pub(super) struct Sessions {
     pub(super) replays_log: bool,
     /// The grant whose renewals still go to a deposed leader.
     grant_at_old_leader: Option<GrantId>,
-    /// The owner of each grant, in order, and whether that owner has rejoined since the grant
-    /// ended. The list is kept only for [`ComparedValue::Membership`].
-    members: Vec<(IdentityId, bool)>,
+    /// The grant that a rebalance is taking from its holder.
+    revoked_grant: Option<GrantId>,
+    /// The owner of each grant, in order. Kept only for [`ComparedValue::Membership`].
+    owners: Vec<IdentityId>,
 }
 
 mod slot {
@@ -233,11 +232,11 @@ impl Machine for Sessions {
 
     fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
         self.sessions.clear();
-        self.members.clear();
+        self.owners.clear();
         *self = Self {
             rules: (self.make_rules)(node.settings),
             sessions: std::mem::take(&mut self.sessions),
-            members: std::mem::take(&mut self.members),
+            owners: std::mem::take(&mut self.owners),
             revision: node.settings.first_token.0,
             counter_base: node.settings.first_token.0,
             last_released: node.now.monotonic,
@@ -249,7 +248,6 @@ impl Machine for Sessions {
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
         match wake {
             Wake::Message { from, thread, label, payload } => {
-                self.rejoin(&payload);
                 self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
             Wake::Timer { slot: slot::EXPIRY } => self.expire_sessions(node, out),
@@ -272,7 +270,10 @@ impl Machine for Sessions {
     /// past the TTL.
     fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
         self.holder().is_some_and(|index| self.sessions[index].grant == Some(grant))
-            || self.members.get(grant.index()).is_some_and(|(_, has_rejoined)| *has_rejoined)
+    }
+
+    fn is_member(&self, node: &Node<'_>, grant: GrantId, membership: Membership) -> bool {
+        self.has_rejoined(node, grant, membership)
     }
 
     fn store_changed(&mut self, _now: Readings) {
@@ -311,7 +312,8 @@ impl Sessions {
             event_count: 0,
             replays_log: true,
             grant_at_old_leader: None,
-            members: Vec::new(),
+            revoked_grant: None,
+            owners: Vec::new(),
         }
     }
 
@@ -422,7 +424,9 @@ impl Sessions {
             }
             Payload::Renew { grant, .. } => {
                 self.renew(node, requester, self.session_of(grant), false, out);
+                self.request_revocation(grant, requester, out);
             }
+            Payload::Revoked { grant } => self.complete_rebalance(node, grant, out),
             Payload::KeepWaiting { identity } => {
                 self.renew(node, requester, self.newest_session(requester, identity), true, out);
             }
@@ -569,8 +573,8 @@ impl Sessions {
             session.requester.respond(Payload::Granted { grant, token }, out);
         }
         self.latest_token = token;
-        if node.settings.promises().lock_key == ComparedValue::Membership {
-            self.members.push((session.identity, false));
+        if let ComparedValue::Membership { .. } = node.settings.promises().lock_key {
+            self.owners.push(session.identity);
         }
     }
 

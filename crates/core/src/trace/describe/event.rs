@@ -205,6 +205,8 @@ impl EventFormatter<'_> {
                 format!("{subject} asks {to} to fence out {}", self.run_info.name(*client))
             }
             Payload::LeaseLost { .. } => format!("{subject} tells {to} that its lease is gone"),
+            Payload::Revoke { .. } => format!("{subject} asks {to} to give up its lease"),
+            Payload::Revoked { .. } => format!("{subject} gives up its lease"),
             Payload::WatchFailed { .. } => {
                 format!("{to}'s watch on its lock fails")
             }

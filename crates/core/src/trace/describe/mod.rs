@@ -239,6 +239,7 @@ pub(crate) const fn loss_signal(signal: LossSignal) -> &'static str {
         LossSignal::Silence => "it had heard nothing for too long",
         LossSignal::Event => "the lock service notified it",
         LossSignal::WorkLimit => "it had worked too long without polling",
+        LossSignal::Revoked => "a rebalance had revoked it",
         LossSignal::Disconnected => "its connection had closed",
         LossSignal::WatchFailed => "its watch on the lock had failed",
     }
@@ -282,6 +283,7 @@ pub const fn grant_end(cause: GrantEnd) -> &'static str {
         GrantEnd::Disconnected => "its connection was closed",
         GrantEnd::IdleTimeout => "the server closed its idle connection",
         GrantEnd::WorkLimit => "its holder worked too long without polling",
+        GrantEnd::Rebalance => "a rebalance revoked it",
         GrantEnd::AdminRelease => "an administrator released it",
         GrantEnd::Evicted => "the lock service lost its record",
         GrantEnd::RecordDeleted => "its record was deleted",

@@ -113,6 +113,7 @@ pub(super) const fn end_cause(cause: GrantEnd) -> &'static str {
         GrantEnd::StateLost => "state lost",
         GrantEnd::Disconnected => "disconnected",
         GrantEnd::WorkLimit => "no poll",
+        GrantEnd::Rebalance => "rebalance",
         GrantEnd::IdleTimeout => "idle timeout",
     }
 }

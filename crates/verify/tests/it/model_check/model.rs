@@ -10,7 +10,7 @@ use leaseline::Scenario;
 use leaseline::client::{OpKind, TokenChoice, WriteElse, WriteOp};
 use leaseline::id::{FencingToken, GrantId, ProcessId, ResourceId};
 use leaseline::kernel::Readings;
-use leaseline::protocol::{OnLoss, Outcome, Payload, RenewAs, WriteRequest};
+use leaseline::protocol::{Membership, OnLoss, Outcome, Payload, RenewAs, WriteRequest};
 use leaseline::resource::{self, Kind, Resource};
 use leaseline::scenario::compile;
 use leaseline::time::{Duration, LocalTime};
@@ -293,6 +293,7 @@ impl Untimed {
             version: seen.version,
             key: write.key,
             lock_denied: false,
+            membership: Membership::Original,
             computed_from: write.depends_on_read.then_some(seen.version),
         };
         let id = 1 << (8 * index + next_step);
