@@ -1,6 +1,6 @@
 //! Generates `docs/conformance.md` from the recordings and the models.
 
-use super::{Probe, Recording, Response, Snippet, recorded_systems};
+use super::{EXEMPTIONS, Probe, Recording, Response, Snippet, recorded_systems};
 
 const METHOD: &str = "
 `./dev conformance` starts these servers on loopback and runs each client of a scenario as a real
@@ -48,7 +48,18 @@ pub fn document() -> String {
         );
         sections += &text;
     }
-    summary + METHOD + &sections
+    summary + METHOD + &exemptions() + &sections
+}
+
+fn exemptions() -> String {
+    let mut text = "\nEvery client library is tested on the same \
+        [standard behaviors](../crates/conformance/libraries/README.md#behaviors),\n\
+        except for these:\n\n| System | Behavior | Reason |\n|---|---|---|\n"
+        .to_owned();
+    for (key, id, reason) in EXEMPTIONS {
+        text += &format!("| [{key}](#{key}) | `{id}` | {reason} |\n");
+    }
+    text
 }
 
 /// Returns the section of one recording, and the number of behaviors in which the model differs.

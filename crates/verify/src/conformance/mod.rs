@@ -3,12 +3,14 @@
 mod document;
 mod events;
 mod recording;
+mod standard;
 
 pub use document::document;
 pub use events::{EventKind, EventLog};
 pub use recording::{
     Arrival, Behavior, Intercept, Observation, Probe, Recording, Replay, Response, Snippet, Time,
 };
+pub use standard::{EXEMPTIONS, STANDARD_BEHAVIORS};
 
 use leaseline::protocol::{MessageName, Outcome, Payload, RequestKind};
 use leaseline::scenario::Errors;

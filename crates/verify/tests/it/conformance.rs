@@ -1,5 +1,7 @@
 //! Checks the models against the server responses that `./dev conformance` recorded.
 
+use std::collections::BTreeSet;
+
 use leaseline::availability::{Design, Metric};
 use leaseline::scenario::Fault;
 use leaseline::{Document, Scenario, Verdict};
@@ -7,7 +9,8 @@ use serde_json::Value;
 
 use crate::documents::assert_up_to_date;
 use leaseline_verify::conformance::{
-    Behavior, Observation, Recording, Snippet, document, model_differences, recorded_systems,
+    Behavior, EXEMPTIONS, Observation, Recording, STANDARD_BEHAVIORS, Snippet, document,
+    model_differences, recorded_systems,
 };
 use leaseline_verify::files;
 
@@ -57,6 +60,21 @@ fn every_behavior_is_recorded_with_a_complete_title() {
             assert!(!observation.title.contains('{'), "{system}: {}", observation.title);
         }
     }
+}
+
+#[test]
+fn every_library_suite_covers_the_standard_behaviors_unless_it_is_exempt() {
+    let mut missing = BTreeSet::new();
+    for system in recorded_systems() {
+        let Recording { client: Some(_), behaviors, .. } = Recording::load(&system) else {
+            continue;
+        };
+        let is_missing = |id: &&str| behaviors.iter().all(|behavior| behavior.id != *id);
+        let ids = STANDARD_BEHAVIORS.into_iter().filter(is_missing);
+        missing.extend(ids.map(|id| format!("{system}/{id}")));
+    }
+    let exempt = EXEMPTIONS.iter().map(|(system, id, _)| format!("{system}/{id}")).collect();
+    assert_eq!(missing, exempt, "record the behavior, or update `EXEMPTIONS`");
 }
 
 fn scenario_of(observation: &Observation) -> Scenario {
