@@ -4,7 +4,8 @@ use crate::client::Settings;
 use crate::id::{IdentityId, ProcessId, ResourceId};
 use crate::kernel::{Effect, Readings, Thread, When};
 use crate::protocol::{
-    AfterLoss, Effects, LeaseSettings, LossDetection, MessageName, Note, OnLoss, Payload,
+    AfterLoss, Effects, LeaseSettings, LossDetection, MessageName, Note, OnLoss,
+    OnUnansweredAcquire, Payload,
 };
 use crate::time::{Duration, LocalTime};
 
@@ -64,6 +65,11 @@ impl<'a> Context<'a> {
     /// Returns whether the client subscribes to loss events.
     pub(super) fn watches_lock(&self) -> bool {
         self.lease().loss.detection == LossDetection::Event
+    }
+
+    /// Returns whether a blocking acquire ends at its first error, instead of retrying.
+    pub(super) fn fails_on_error(&self) -> bool {
+        self.lease().ownership.on_unanswered_acquire == OnUnansweredAcquire::Fail
     }
 
     /// Returns whether the client requests a lost lock again in the background.

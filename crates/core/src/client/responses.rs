@@ -26,6 +26,9 @@ impl Client {
             Payload::WatchFailed { grant } if is_watched(grant) => {
                 self.handle_loss(cx, LossSignal::WatchFailed)
             }
+            Payload::Disconnected if self.acquisition.is_queued() && cx.fails_on_error() => {
+                self.exit(cx, ExitCause::NotGranted)
+            }
             Payload::Disconnected if cx.lease().deadline.doubt_timeout.is_some() => {
                 cx.cancel_timer(slot::DOUBT);
                 self.handle_doubt(cx, LossSignal::Disconnected)
@@ -178,6 +181,16 @@ impl Client {
                 if self.acquisition.is_waiting() =>
             {
                 self.handle_failed_acquire(cx, request)
+            }
+            // The session expired while the client was waiting.
+            Payload::Denied { reason: DenialReason::Expired }
+                if cx.settings.opens_session && self.acquisition.is_waiting() =>
+            {
+                if cx.fails_on_error() {
+                    self.exit(cx, ExitCause::NotGranted);
+                } else {
+                    self.retry_acquire_now(cx);
+                }
             }
             Payload::HeldFor { remaining } => {
                 self.acquisition.set_retry_after(remaining);

@@ -4,9 +4,7 @@ use crate::client::Client;
 use crate::client::context::{Context, slot};
 use crate::client::request::Request;
 use crate::kernel::Thread;
-use crate::protocol::{
-    ExitCause, MessageName, Note, OnUnansweredAcquire, RenewsUntil, RequestError, RequestKind,
-};
+use crate::protocol::{ExitCause, MessageName, Note, RenewsUntil, RequestError, RequestKind};
 use crate::time::Duration;
 
 impl Client {
@@ -61,8 +59,7 @@ impl Client {
 
     /// Handles a lock request that ended with an error instead of a grant or a denial.
     pub(super) fn handle_failed_acquire(&mut self, cx: &mut Context<'_>, request: Request) {
-        let gives_up = cx.lease().ownership.on_unanswered_acquire == OnUnansweredAcquire::Fail;
-        if gives_up && self.acquisition.is_waiting() {
+        if cx.fails_on_error() && self.acquisition.is_waiting() {
             self.acquisition.record_failure(cx, &request);
             self.exit(cx, ExitCause::GaveUp);
         } else {

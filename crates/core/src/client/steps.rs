@@ -7,7 +7,8 @@ use crate::client::{Client, Else, OpKind, TokenChoice, WriteElse, WriteOp};
 use crate::id::{ProcessId, ResourceId};
 use crate::kernel::{Thread, When};
 use crate::protocol::{
-    BeliefEnd, ExitCause, Membership, Note, Payload, RenewsUntil, RequestKind, WriteRequest,
+    BeliefEnd, ExitCause, Membership, Note, OnReentry, Payload, RenewsUntil, RequestKind,
+    WriteRequest,
 };
 use crate::time::Instant;
 
@@ -37,6 +38,12 @@ impl Client {
                 self.acquisition.record_success();
                 self.polling.membership = Membership::Original;
                 self.program.complete_step(cx);
+            }
+            OpKind::Acquire { .. } if self.denies_reentry(cx) => {
+                self.exit(cx, ExitCause::NotGranted)
+            }
+            OpKind::TryAcquire { on_failure } if self.denies_reentry(cx) => {
+                self.fail_step(cx, on_failure, ExitCause::NotGranted);
             }
             OpKind::Acquire { give_up_after, .. } => {
                 self.acquisition.start_waiting(cx, give_up_after);
@@ -92,6 +99,10 @@ impl Client {
             OpKind::RepeatStart { slot } => self.program.start_repeat(cx, slot),
             OpKind::AwaitIteration { slot, after } => self.program.await_iteration(cx, slot, after),
         }
+    }
+
+    fn denies_reentry(&self, cx: &Context<'_>) -> bool {
+        cx.lease().ownership.on_reentry == OnReentry::Fail && self.lease.is_believed()
     }
 
     /// Releases the client's grant, and any lock that an unanswered request may have created.

@@ -4,7 +4,9 @@
 
 use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
-use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource};
+use crate::lease::sessions::{
+    ExpiredWaiter, Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource,
+};
 use crate::lease::{
     CodeLine, CodeValue, ConfigError, Description, Effects, Node, Owner, Requester, Settings,
     Vocabulary,
@@ -27,8 +29,10 @@ pub(super) const DESCRIPTION: Description = Description {
         restart also starts the lock delay again, even if it had ended. A write to Consul itself \
         can check the key's session in the same transaction (`lock-key`). The client renews after \
         half the TTL, and gives up after a full TTL without a successful renewal. It watches the \
-        key to detect a loss. A leader change breaks the watch, which the client also treats as a \
-        loss, although it still holds the lock.",
+        key to detect a loss. A restart or leader change breaks the watch, which the client also \
+        treats as a loss, although it still holds the lock. The preset `consul-session` adds the Go \
+        client's handling of errors: a request has no timeout, and any error ends a wait for the \
+        lock.",
     ttl: Ttl::After(Duration::from_seconds(15)),
     first_token: 1,
     releases_on_disconnect: false,
@@ -130,6 +134,7 @@ fn rules(settings: &Settings) -> Rules {
         lock_delay: settings.duration("lock_delay").unwrap_or_default().min(MAX_LOCK_DELAY),
         renews_after_ttl: true,
         is_fair: false,
+        expired_waiter: ExpiredWaiter::Denied,
         token_source: if settings.is_set_to("index", "modify") {
             TokenSource::Revision
         } else {
@@ -156,16 +161,30 @@ impl Hooks for Consul {
         server.start_lock_delay(node.now.monotonic, out);
     }
 
+    /// A server that stops closes the connections of all blocking queries.
+    fn on_shutdown(&self, server: &mut Sessions, out: &mut Effects) {
+        if server.replays_log {
+            fail_watch(server, out);
+            server.disconnect_waiters(out);
+        }
+    }
+
     fn on_new_leader(&self, server: &mut Sessions, node: &Node<'_>, out: &mut Effects) {
-        // The holder watches its key with a blocking query, which fails when the leader changes.
-        let holder = server.holder().map(|index| server.sessions[index]);
-        if let Some(Session { watch: true, grant: Some(grant), requester, .. }) = holder {
-            server.notify(requester, Payload::WatchFailed { grant }, out);
+        if !server.replays_log {
+            fail_watch(server, out);
         }
         // A restarted server replays past session invalidations, which restarts the lock delay.
         if server.replays_log && server.lock_delay_end.is_some() {
             server.start_lock_delay(node.now.monotonic, out);
         }
+    }
+}
+
+/// Fails the blocking query with which the holder watches its key.
+fn fail_watch(server: &mut Sessions, out: &mut Effects) {
+    let holder = server.holder().map(|index| server.sessions[index]);
+    if let Some(Session { watch: true, grant: Some(grant), requester, .. }) = holder {
+        server.notify(requester, Payload::WatchFailed { grant }, out);
     }
 }
 

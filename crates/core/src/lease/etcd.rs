@@ -5,7 +5,9 @@
 use crate::kernel::Readings;
 use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, EVICT};
-use crate::lease::sessions::{Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, TokenSource};
+use crate::lease::sessions::{
+    ExpiredWaiter, Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, TokenSource,
+};
 use crate::lease::{CodeLine, CodeValue, Description, Effects, Owner, Settings, Vocabulary};
 use crate::protocol::{ErrorNames, LeaseSettings, LossDetection, SessionNames, Transport, Ttl};
 use crate::setting::{Kind, Setting, Value};
@@ -81,7 +83,11 @@ fn rules(settings: &Settings) -> Rules {
         scan_interval: Duration::from_millis(500),
         failover_grace: Duration::from_seconds(1),
         token_source: TokenSource::Revision,
-        grants_to_expired_waiters: settings.is_set_to("release", "3.4"),
+        expired_waiter: if settings.is_set_to("release", "3.4") {
+            ExpiredWaiter::Granted
+        } else {
+            ExpiredWaiter::Forgotten
+        },
         hooks: if settings.is_set_to("release", "3.4") { &WallClockExpiry } else { &() },
         ..Rules::DEFAULT
     }

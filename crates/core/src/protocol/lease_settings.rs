@@ -199,7 +199,7 @@ lease_settings! {
         /// record: `monotonic` or `wall`
         deadline_clock => clock: ClockKind = ClockKind::Monotonic,
             Kind::Keyword(ClockKind::keywords);
-        /// The state that a local check reads: the `deadline`; the `deadline`; the `ttl`, which ignores
+        /// The state that a local check reads: the `deadline`; the `ttl`, which ignores
         /// `renew_deadline`; a `flag` that is cleared once a loss is detected and `stop_after` has
         /// passed; or a `hold-count`, which a loss does not change. A hold count also lets a holder
         /// acquire again without a request
@@ -256,10 +256,13 @@ lease_settings! {
         /// `release` the lock, or retry and `adopt` the lock
         unknown_acquire => unknown_acquire: UnknownAcquire = UnknownAcquire::Ignore,
             Kind::Keyword(UnknownAcquire::keywords);
-        /// Whether an `acquire` step will `retry` a request that timed out or lost its connection,
-        /// or `fail` and end the program
+        /// Whether an `acquire` step will `retry` after a timeout, a lost connection or an expired
+        /// session, or `fail` and end the program
         on_unanswered_acquire => on_unanswered_acquire: OnUnansweredAcquire = OnUnansweredAcquire::Retry,
             Kind::Keyword(OnUnansweredAcquire::keywords);
+        /// Whether a holder that acquires the lock again will send another `request`, or `fail`
+        /// without asking the lock service
+        on_reentry => on_reentry: OnReentry = OnReentry::Request, Kind::Keyword(OnReentry::keywords);
     }
 
     /// The way renewals are sent.
@@ -366,6 +369,14 @@ keyword_enums! {
         /// Keeps requesting the lock.
         Retry = "retry",
         /// Ends the program.
+        Fail = "fail",
+    }
+
+    /// The handling of an acquire step by a client that believes that it holds the lock.
+    pub enum OnReentry {
+        /// Leaves the decision to the lock service.
+        Request = "request",
+        /// Fails the step.
         Fail = "fail",
     }
 

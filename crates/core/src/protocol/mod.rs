@@ -11,8 +11,8 @@ mod raft;
 pub use lease_settings::{
     AfterLoss, AfterRestart, AutoRelease, ClockKind, CountedFrom, Deadline, InFlight,
     LeaseOverrides, LeaseSettings, LocalCheck, Loss, LossDetection, OnDeniedRenewal, OnDoubt,
-    OnLoss, OnRejection, OnUnansweredAcquire, Ownership, ReleaseChecks, RenewAs, Renewal,
-    RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl, UnknownAcquire,
+    OnLoss, OnReentry, OnRejection, OnUnansweredAcquire, Ownership, ReleaseChecks, RenewAs,
+    Renewal, RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl, UnknownAcquire,
 };
 pub use note::{BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note, RequestError};
 pub use payload::{

@@ -267,7 +267,7 @@ pub enum ExitCause {
     Step,
     /// A `check` step failed.
     CheckFailed,
-    /// A `try_acquire` step failed.
+    /// A `try_acquire` step failed, or an `acquire` step ended with an error.
     NotGranted,
     /// An `acquire` step reached its time limit, or failed after a timeout.
     GaveUp,

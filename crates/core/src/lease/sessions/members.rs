@@ -1,6 +1,6 @@
-//! Duplicate identities, rebalances and rejoining members in session-based locks.
+//! Duplicate identities, expired waiters, rebalances and rejoining members in session-based locks.
 
-use super::{Sessions, Status};
+use super::{Session, Sessions, Status};
 use crate::id::{GrantId, IdentityId};
 use crate::kernel::{Effect, Thread};
 use crate::lease::{ComparedValue, Effects, Node, Requester};
@@ -20,7 +20,52 @@ pub(in crate::lease) enum SharedIdentity {
     Denied,
 }
 
+/// The treatment of a waiter whose session has expired.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::lease) enum ExpiredWaiter {
+    /// Its next request opens a new session.
+    Forgotten,
+    /// It is still told when its turn comes.
+    Granted,
+    /// Its next attempt is denied, because that attempt names the expired session.
+    Denied,
+}
+
 impl Sessions {
+    /// Keeps an expired session, if it belonged to a waiter and still has an effect.
+    pub(super) fn remember_expired_waiter(&mut self, session: Session) {
+        let is_kept = match self.rules.expired_waiter {
+            ExpiredWaiter::Forgotten => false,
+            ExpiredWaiter::Granted => matches!(session.status, Status::Waiting | Status::Notified),
+            ExpiredWaiter::Denied => session.grant.is_none(),
+        };
+        self.expired_waiters.extend(is_kept.then_some(session));
+    }
+
+    /// Drops the expired session of an identity that requests the lock. Returns whether the request
+    /// must be denied because it continues that session's wait.
+    pub(super) fn forget_expired_waiter(
+        &mut self,
+        requester: Requester,
+        identity: IdentityId,
+    ) -> bool {
+        let is_continued = self.expired_waiters.iter().any(|session| {
+            session.identity == identity
+                && MessageName::is_attempt_up_to(session.requester.label, requester.label)
+        });
+        self.expired_waiters.retain(|session| session.identity != identity);
+        is_continued && self.rules.expired_waiter == ExpiredWaiter::Denied
+    }
+
+    /// Tells the waiters that their connections have closed.
+    pub(in crate::lease) fn disconnect_waiters(&mut self, out: &mut Effects) {
+        for index in 0..self.sessions.len() {
+            if self.sessions[index].status == Status::Waiting {
+                self.notify(self.sessions[index].requester, Payload::Disconnected, out);
+            }
+        }
+    }
+
     /// Returns another client's session with this identity, unless clients can share a session.
     pub(super) fn contested_session(
         &self,

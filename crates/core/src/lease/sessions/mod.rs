@@ -7,7 +7,7 @@ mod faults;
 mod members;
 
 pub(super) use faults::{LEADER_CHANGE, OLD_LEADER};
-pub(super) use members::SharedIdentity;
+pub(super) use members::{ExpiredWaiter, SharedIdentity};
 
 use std::fmt;
 
@@ -43,8 +43,7 @@ pub(super) struct Rules {
     pub(super) renews_after_ttl: bool,
     /// Whether waiters get the lock in order. Otherwise all are notified and race for it.
     pub(super) is_fair: bool,
-    /// Whether a waiter whose session has expired is still told when its turn comes.
-    pub(super) grants_to_expired_waiters: bool,
+    pub(super) expired_waiter: ExpiredWaiter,
     /// Whether a waiter is told of its grant immediately, instead of at its next keep-alive.
     pub(super) pushes_grants: bool,
     pub(super) shared_identity: SharedIdentity,
@@ -71,7 +70,7 @@ impl Rules {
         lock_delay: Duration::ZERO,
         renews_after_ttl: false,
         is_fair: true,
-        grants_to_expired_waiters: false,
+        expired_waiter: ExpiredWaiter::Forgotten,
         pushes_grants: true,
         shared_identity: SharedIdentity::SharesSession,
         ignores_identity: false,
@@ -186,7 +185,7 @@ pub(super) struct Sessions {
     pub(super) rules: Rules,
     /// The open sessions, oldest first.
     pub(super) sessions: Vec<Session>,
-    /// See [`Rules::grants_to_expired_waiters`].
+    /// The waiters whose sessions have expired, unless they are [`ExpiredWaiter::Forgotten`].
     expired_waiters: Vec<Session>,
     /// The end of the latest lock delay.
     pub(super) lock_delay_end: Option<LocalTime>,
@@ -397,7 +396,9 @@ impl Sessions {
                 self.contest_session(node, index, requester, out);
             }
             Payload::Acquire { identity, ttl, watch, waits, .. } => {
-                self.expired_waiters.retain(|session| session.identity != identity);
+                if self.forget_expired_waiter(requester, identity) {
+                    return requester.deny(RequestKind::Acquire, DenialReason::Expired, out);
+                }
                 let existing =
                     self.sessions.iter().position(|session| session.identity == identity);
                 let index = existing.unwrap_or(self.sessions.len());
@@ -638,12 +639,12 @@ impl Sessions {
         if let Some(requester) = session.late_renewal {
             requester.deny(RequestKind::Renew, DenialReason::Expired, out);
         }
+        if by == GrantEnd::Expiry {
+            self.remember_expired_waiter(session);
+        }
         match session.status {
             Status::Holding => self.free_lock(node, session, by, out),
             Status::Waiting | Status::Notified => {
-                if self.rules.grants_to_expired_waiters && by == GrantEnd::Expiry {
-                    self.expired_waiters.push(session);
-                }
                 self.next_revision();
                 out.push(Effect::Note(Note::Dequeued { client: session.requester.client }));
             }

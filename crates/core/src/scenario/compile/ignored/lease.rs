@@ -204,6 +204,10 @@ impl LeaseUsage<'_> {
             "local_check" if !self.checks(deadline.local_check) && !self.acquires_twice() => {
                 "the program has no local check"
             }
+            "on_reentry" if !self.acquires_twice() => "the program acquires the lock only once",
+            "on_reentry" if deadline.local_check == LocalCheck::HoldCount => {
+                "the client counts its holds instead; change local_check"
+            }
             "release_checks"
                 if !self.has_step(|op| matches!(op, OpKind::Release))
                     && self.lease.ownership.auto_release == AutoRelease::Off =>
