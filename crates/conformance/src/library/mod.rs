@@ -38,6 +38,8 @@ struct Description {
     server: String,
     version: String,
     client: String,
+    /// The number of independent servers that a client uses.
+    nodes: usize,
 }
 
 impl<'a> Suite<'a> {
@@ -61,10 +63,11 @@ impl<'a> Suite<'a> {
     pub fn record(self, behaviors: &[Behavior]) -> Result<Recording> {
         let output = self.command("describe").stderr(Stdio::inherit()).output()?;
         ensure!(output.status.success(), "{}: `describe` failed", self.0);
-        let Description { server, version, client } = serde_json::from_slice(&output.stdout)?;
+        let Description { server, version, client, nodes } =
+            serde_json::from_slice(&output.stdout)?;
         let mut observations = Vec::new();
         for batch in behaviors.chunks(CONCURRENCY) {
-            observations.extend(self.observe(batch)?);
+            observations.extend(self.observe(batch, nodes)?);
         }
         let mut snippets = Vec::new();
         for (behavior, observation) in behaviors.iter().zip(&observations) {
@@ -85,15 +88,15 @@ impl<'a> Suite<'a> {
 
     /// Runs behaviors in parallel. All processes start first, because a starting JVM would delay
     /// the others.
-    fn observe(self, behaviors: &[Behavior]) -> Result<Vec<Observation>> {
+    fn observe(self, behaviors: &[Behavior], node_count: usize) -> Result<Vec<Observation>> {
         let storage = Cluster::start_storage()?;
         let storage_address = storage.addresses().remove(0);
         database::create_driver_tables(&storage_address)?;
-        let mut shared_server: Option<Server> = None;
+        let mut shared_servers: Vec<Option<Server>> = (0..node_count).map(|_| None).collect();
         let context = |behavior: &Behavior| format!("{}/{}", self.0, behavior.id);
         let mut runs = Vec::new();
         for behavior in behaviors {
-            let run = PreparedRun::new(self, behavior, &mut shared_server, &storage_address);
+            let run = PreparedRun::new(self, behavior, &mut shared_servers, &storage_address);
             runs.push(run.with_context(|| context(behavior))?);
         }
         let first_start = Instant::now() + STAGGER;

@@ -37,48 +37,67 @@ pub struct PreparedRun<'a> {
 struct Injector<'a> {
     /// The scenario, in which the duration of each restart is replaced with the measured one.
     scenario: Value,
+    nodes: Vec<Node<'a>>,
+    /// Each client's process, and its relay to each node.
+    clients: BTreeMap<String, (Signaler, Vec<Relay>)>,
+}
+
+/// One of the independent servers of a run. Most systems have only one.
+struct Node<'a> {
+    port: u16,
     /// The server, unless it is shared with other runs.
     server: Option<Server<'a>>,
     operator: Option<Driver>,
-    clients: BTreeMap<String, (Signaler, Relay)>,
 }
 
 impl<'a> PreparedRun<'a> {
     pub fn new(
         suite: Suite<'a>,
         behavior: &'a Behavior,
-        shared_server: &mut Option<Server<'a>>,
+        shared_servers: &mut [Option<Server<'a>>],
         storage: &str,
     ) -> Result<Self> {
         let (scenario, title) = replay::scenario_and_title(behavior)?;
         let script = Script::deserialize(&scenario)?;
-        let has_fault = |affects_server: bool| {
-            let mut names = script.faults.iter().filter_map(Fault::service_fault);
-            names.any(|name| SERVER_FAULTS.contains(&name) == affects_server)
-        };
-        let needs_own_server = has_fault(true) || !behavior.server.is_empty();
-        let start_server = || Server::new(suite, behavior.server.clone());
-        let server = needs_own_server.then(start_server).transpose()?;
-        let port = match (&server, &*shared_server) {
-            (Some(server), _) | (None, Some(server)) => server.port,
-            (None, None) => shared_server.insert(start_server()?).port,
-        };
         let spawn = |client: &Value, address: String| {
             let mut settings = settings(behavior, &scenario, client);
             settings.extend([format!("address={address}"), format!("storage={storage}")]);
             Driver::spawn(suite, &settings)
         };
+        let mut nodes = Vec::new();
+        for (index, shared_server) in shared_servers.iter_mut().enumerate() {
+            let has_fault = |affects_server: bool| {
+                let faults = script.faults.iter().filter(|fault| fault_node(fault) == Some(index));
+                let mut names = faults.filter_map(Fault::service_fault);
+                names.any(|name| SERVER_FAULTS.contains(&name) == affects_server)
+            };
+            let needs_own_server = has_fault(true) || !behavior.server.is_empty();
+            let start_server = || Server::new(suite, behavior.server.clone());
+            let server = needs_own_server.then(start_server).transpose()?;
+            let port = match (&server, &*shared_server) {
+                (Some(server), _) | (None, Some(server)) => server.port,
+                (None, None) => shared_server.insert(start_server()?).port,
+            };
+            let operator = || spawn(&json!({ "name": "operator" }), format!("127.0.0.1:{port}"));
+            nodes.push(Node {
+                port,
+                server,
+                operator: has_fault(false).then(operator).transpose()?,
+            });
+        }
         let (mut drivers, mut clients) = (Vec::new(), BTreeMap::new());
         for (index, client) in script.clients.iter().enumerate() {
-            let relay = Relay::start(unused_loopback_address(), port)?;
-            let driver = spawn(&scenario["clients"][index], relay.address.to_string())?;
-            clients.insert(client.name.clone(), (driver.signaler(), relay));
+            let host = unused_loopback_address();
+            let relays = nodes.iter().map(|node| Relay::start(host, node.port));
+            let relays = relays.collect::<Result<Vec<_>>>()?;
+            let addresses: Vec<_> = relays.iter().map(|relay| relay.address.to_string()).collect();
+            let driver = spawn(&scenario["clients"][index], addresses.join(","))?;
+            clients.insert(client.name.clone(), (driver.signaler(), relays));
             drivers.push(driver);
         }
-        let spawn_operator = || spawn(&json!({ "name": "operator" }), format!("127.0.0.1:{port}"));
-        let operator = has_fault(false).then(spawn_operator).transpose()?;
-        drivers.iter().chain(&operator).try_for_each(Driver::wait_until_ready)?;
-        let injector = Injector { scenario, server, operator, clients };
+        let operators = nodes.iter().filter_map(|node| node.operator.as_ref());
+        drivers.iter().chain(operators).try_for_each(Driver::wait_until_ready)?;
+        let injector = Injector { scenario, nodes, clients };
         Ok(Self { behavior, title, script, drivers, injector })
     }
 
@@ -101,7 +120,8 @@ impl<'a> PreparedRun<'a> {
             driver.check_status()?;
             driver.append_events(&client.name, start, &mut log)?;
         }
-        let is_armed = injector.clients.values().any(|(_, relay)| relay.is_armed());
+        let is_armed =
+            injector.clients.values().flat_map(|(_, relays)| relays).any(Relay::is_armed);
         ensure!(!is_armed, "no request matched `intercept`");
         Ok(Observation {
             id: behavior.id.clone(),
@@ -115,7 +135,7 @@ impl<'a> PreparedRun<'a> {
     }
 }
 
-/// Returns an address in 127.1.0.0/16 that no other relay uses.
+/// Returns an address in 127.1.0.0/16 that no other client uses.
 fn unused_loopback_address() -> Ipv4Addr {
     static NEXT: AtomicU32 = AtomicU32::new(Ipv4Addr::new(127, 1, 0, 1).to_bits());
     Ipv4Addr::from_bits(NEXT.fetch_add(1, Ordering::Relaxed))
@@ -222,29 +242,35 @@ impl Injector<'_> {
         Ok(())
     }
 
-    fn client(&self, name: &str) -> Result<&(Signaler, Relay)> {
+    fn client(&self, name: &str) -> Result<&(Signaler, Vec<Relay>)> {
         self.clients.get(name).with_context(|| format!("`{name}` is not a client"))
     }
 
+    fn node_of(&self, fault: &Fault) -> Result<usize> {
+        let index = fault_node(fault).filter(|index| *index < self.nodes.len());
+        index.context("a fault names an unknown node")
+    }
+
     fn start_fault(&mut self, fault: &Fault, behavior: &Behavior, end: Instant) -> Result<()> {
-        match (&fault.kind, &mut self.server) {
+        let node = self.node_of(fault)?;
+        let Node { server, operator, .. } = &mut self.nodes[node];
+        match (&fault.kind, server) {
             (FaultKind::Crash { process, restart_after }, _) => {
                 ensure!(restart_after.is_none(), "use a second client instead of `restart_after`");
                 self.client(process)?.0.send("KILL")
             }
-            (FaultKind::Partition(cut), _) => {
-                let (client, directions) = partitioned_link(cut)?;
-                self.client(client)?.1.partition(directions)
-            }
+            (FaultKind::Partition(cut), _) => self.partition(cut, true),
             (FaultKind::Drop { message }, _) => self.intercept(behavior, message, None),
             (FaultKind::Delay { message, by }, _) => self.intercept(behavior, message, Some(*by)),
             (FaultKind::Service(name), Some(server)) if name == "restart" => {
-                self.clients.values().try_for_each(|(_, relay)| relay.refuse_connections())?;
+                self.clients
+                    .values()
+                    .try_for_each(|(_, relays)| relays[node].refuse_connections())?;
                 server.stop()
             }
             (FaultKind::Service(name), Some(server)) if name == "stall" => server.signal("STOP"),
             (FaultKind::Service(name), _) => {
-                let operator = self.operator.as_mut().context("no operator")?;
+                let operator = operator.as_mut().context("no operator")?;
                 let response = operator.request(&format!("fault {name}"), end)?;
                 response.map(drop).with_context(|| format!("cannot inject `{name}`"))
             }
@@ -252,20 +278,39 @@ impl Injector<'_> {
     }
 
     fn end_fault(&mut self, fault: &Fault, index: usize, start: Instant) -> Result<()> {
-        match (&fault.kind, &mut self.server) {
-            (FaultKind::Partition(cut), _) => {
-                self.client(partitioned_link(cut)?.0)?.1.partition(&[])
-            }
+        let node = self.node_of(fault)?;
+        match (&fault.kind, &mut self.nodes[node].server) {
+            (FaultKind::Partition(cut), _) => self.partition(cut, false),
             (FaultKind::Service(name), Some(server)) if name == "stall" => server.signal("CONT"),
             (FaultKind::Service(name), Some(server)) if name == "restart" => {
                 server.start()?;
-                self.clients.values().try_for_each(|(_, relay)| relay.listen())?;
+                self.clients.values().try_for_each(|(_, relays)| relays[node].listen())?;
                 let downtime = Time::from_elapsed((start + fault.at.to_std()).elapsed());
                 self.scenario["faults"][index]["for"] = json!(downtime);
                 Ok(())
             }
             _ => bail!("only partitions, stalls and restarts can have a duration"),
         }
+    }
+
+    /// Starts or ends a partition between a client and either one node or the whole service.
+    fn partition(&self, cut: &script::Cut, starts: bool) -> Result<()> {
+        let (client, peer, directions): (_, _, &[_]) = match cut {
+            script::Cut::Between { between: [client, peer] } => {
+                (client, peer, &[Direction::Request, Direction::Response])
+            }
+            script::Cut::OneWay { from, to } if self.clients.contains_key(from) => {
+                (from, to, &[Direction::Request])
+            }
+            script::Cut::OneWay { from, to } => (to, from, &[Direction::Response]),
+        };
+        let relays = &self.client(client)?.1;
+        let relays = match peer.as_str() {
+            "service" => &relays[..],
+            _ => (node_index(peer).and_then(|index| relays.get(index..=index)))
+                .with_context(|| format!("`{peer}` is neither `service` nor a node"))?,
+        };
+        relays.iter().try_for_each(|relay| relay.partition(if starts { directions } else { &[] }))
     }
 
     fn intercept(&self, behavior: &Behavior, message: &str, delay: Option<Time>) -> Result<()> {
@@ -275,25 +320,25 @@ impl Injector<'_> {
         }
         let client = message.split('.').next().unwrap_or_default();
         let is_response = message.ends_with(".reply");
-        self.client(client)?.1.intercept(Interception {
-            direction: if is_response { Direction::Response } else { Direction::Request },
-            pattern: intercept.containing.clone().into_bytes(),
-            delay: delay.map(Time::to_std),
-        });
+        for relay in &self.client(client)?.1 {
+            relay.intercept(Interception {
+                direction: if is_response { Direction::Response } else { Direction::Request },
+                pattern: intercept.containing.clone().into_bytes(),
+                delay: delay.map(Time::to_std),
+            });
+        }
         Ok(())
     }
 }
 
-/// Returns the client that a partition cuts off from the service, and the directions that it cuts.
-fn partitioned_link(cut: &script::Cut) -> Result<(&str, &'static [Direction])> {
-    Ok(match cut {
-        script::Cut::Between { between: [client, to] } if to == "service" => {
-            (client, &[Direction::Request, Direction::Response])
-        }
-        script::Cut::OneWay { from, to } if to == "service" => (from, &[Direction::Request]),
-        script::Cut::OneWay { from, to } if from == "service" => (to, &[Direction::Response]),
-        _ => bail!("a partition must be between a client and `service`"),
-    })
+/// Returns the index of the node that a service fault affects, which is the first by default.
+fn fault_node(fault: &Fault) -> Option<usize> {
+    fault.node.as_deref().map_or(Some(0), node_index)
+}
+
+/// Returns the index of a node such as `node-1`.
+fn node_index(name: &str) -> Option<usize> {
+    name.strip_prefix("node-")?.parse::<usize>().ok()?.checked_sub(1)
 }
 
 /// Returns the start and end of every timed pause and every fault, sorted by time.
