@@ -147,8 +147,9 @@ impl Questionnaire {
         if let (Check::Token, Some(token)) = (self.guard.check(), system.vocabulary.token) {
             service.configure(token.settings);
         }
-        let starts = if self.preset().is_some_and(|preset| preset.tries_once) {
-            // A rival that does not wait must arrive when the lock is free.
+        let gives_up = service.default_client(service.effective_ttl()).retry.acquire_attempts > 0;
+        let starts = if gives_up || self.preset().is_some_and(|preset| preset.tries_once) {
+            // A rival that does not keep waiting must arrive when the lock is free.
             service.effective_ttl().duration().unwrap_or(self.duration) + SECOND
         } else {
             SECOND.min(self.duration.divided_by(4))

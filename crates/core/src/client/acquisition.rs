@@ -21,8 +21,10 @@ pub(super) struct Acquisition {
     started_at: Readings,
     is_waiting: bool,
     was_denied: bool,
-    /// Whether the acquire timeout has passed, so that the next denial ends the wait.
+    /// Whether the acquire timeout or the attempt limit has been reached, so that a denial ends the
+    /// wait.
     is_last_attempt: bool,
+    failure_count: u16,
     queue_entry: Option<QueueEntry>,
     /// The holder's remaining TTL, if the service reported it. Replaces the next retry delay.
     retry_after: Option<Duration>,
@@ -60,7 +62,7 @@ impl Acquisition {
     /// Starts a blocking acquire.
     pub(super) fn start_waiting(&mut self, cx: &mut Context<'_>, timeout: Option<Duration>) {
         self.start(cx);
-        (self.is_waiting, self.is_last_attempt) = (true, false);
+        (self.is_waiting, self.is_last_attempt, self.failure_count) = (true, false, 0);
         cx.note(Note::WaitStarted);
         if let Some(timeout) = timeout.or(cx.lease().retry.acquire_timeout) {
             cx.set_timeout(slot::GIVE_UP, Thread::Worker, timeout);
@@ -131,6 +133,8 @@ impl Acquisition {
     /// to undo the attempt, because some may have accepted it.
     pub(super) fn record_failure(&mut self, cx: &mut Context<'_>, request: &Request) {
         self.was_denied = true;
+        self.failure_count = self.failure_count.saturating_add(1);
+        self.is_last_attempt |= self.failure_count == cx.lease().retry.acquire_attempts;
         if cx.settings.fanout > 1 {
             roll_back(cx, MessageName { kind: RequestKind::Event, ..request.name }, request.name);
         }

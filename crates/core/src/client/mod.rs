@@ -142,6 +142,7 @@ impl Client {
     fn handle_timer(&mut self, cx: &mut Context<'_>, slot: u8) {
         match slot {
             slot::STEP => self.resume_step(cx),
+            slot::REQUEST_TIMEOUT | slot::RENEW_TIMEOUT if self.close_vote(cx, slot) => {}
             slot::REQUEST_TIMEOUT => self.handle_request_timer(cx),
             slot::GIVE_UP => match self.program.op(cx) {
                 Some(OpKind::Acquire { give_up_after: None, .. })

@@ -181,6 +181,11 @@ impl Renewal {
         self.request.is_some_and(|request| request.is_answered_by(attempt.response()))
     }
 
+    /// Returns the outstanding renewal.
+    pub(super) const fn request(&mut self) -> Option<&mut Request> {
+        self.request.as_mut()
+    }
+
     /// Stops waiting for a response, because the service has been heard from.
     pub(super) fn complete(&mut self, cx: &mut Context<'_>) {
         self.request = None;

@@ -6,7 +6,9 @@ use crate::client::context::Context;
 use crate::client::lease::deadline;
 use crate::id::GrantId;
 use crate::kernel::Readings;
-use crate::protocol::{DenialReason, MessageName, Note, Payload, RequestError, RequestKind};
+use crate::protocol::{
+    DenialReason, MessageName, Note, Payload, RequestError, RequestKind, WaitsFor,
+};
 use crate::time::Duration;
 
 /// A request that is waiting for its response.
@@ -31,6 +33,10 @@ struct Votes {
     no_count: u8,
     /// The grant, once known. Nodes include it in their votes only after a quorum has accepted.
     grant: Option<GrantId>,
+    /// The reason of the latest denial.
+    denial: Option<DenialReason>,
+    /// Whether the timeout has ended the wait for the remaining nodes.
+    is_closed: bool,
 }
 
 impl Request {
@@ -82,36 +88,53 @@ impl Request {
         is_due
     }
 
-    /// Counts a vote and returns the combined response once the outcome is certain.
+    /// Counts a vote and returns the combined response once the client has enough votes.
     ///
     /// A response that is not a vote is returned unchanged.
     #[inline]
     pub(super) fn tally(&mut self, cx: &Context<'_>, response: Payload) -> Option<Payload> {
         let (node_count, votes) = (cx.settings.fanout, &mut self.votes);
-        let quorum = node_count / 2 + 1;
         match response {
             Payload::Vote { grant } => {
                 votes.yes_count += 1;
                 votes.grant = votes.grant.or(grant);
-                let grant = votes.grant.filter(|_| votes.yes_count == quorum)?;
-                Some(match self.name.kind {
-                    RequestKind::Acquire if cx.is_before(deadline(cx, None, self.sent_at)) => {
-                        Payload::Granted { grant, token: None }
-                    }
-                    RequestKind::Acquire => Payload::Denied { reason: DenialReason::Expired },
-                    RequestKind::Renew => Payload::Renewed { grant },
-                    RequestKind::Check => Payload::CheckResponse { holds: true },
-                    _ => Payload::Released { grant },
-                })
             }
-            Payload::Denied { .. } if node_count > 1 => {
+            Payload::Denied { reason } if node_count > 1 && !votes.is_closed => {
                 votes.no_count += 1;
-                (votes.no_count == node_count - quorum + 1).then_some(match self.name.kind {
-                    RequestKind::Check => Payload::CheckResponse { holds: false },
-                    _ => response,
-                })
+                votes.denial = Some(reason);
             }
-            _ => Some(response),
+            _ => return Some(response),
         }
+        let is_complete = votes.yes_count + votes.no_count >= node_count;
+        self.outcome(cx).filter(|_| is_complete || cx.lease().retry.waits_for == WaitsFor::Quorum)
+    }
+
+    /// Stops waiting for silent nodes. Returns the combined response if the others decide it.
+    pub(super) fn close_vote(&mut self, cx: &Context<'_>) -> Option<Payload> {
+        let outcome = self.outcome(cx).filter(|_| cx.lease().retry.waits_for == WaitsFor::All);
+        self.votes.is_closed = outcome.is_some();
+        outcome
+    }
+
+    /// Returns the combined response, if the remaining votes cannot change it.
+    fn outcome(&self, cx: &Context<'_>) -> Option<Payload> {
+        let (node_count, votes) = (cx.settings.fanout, &self.votes);
+        let quorum = node_count / 2 + 1;
+        if let Some(grant) = votes.grant.filter(|_| votes.yes_count >= quorum) {
+            return Some(match self.name.kind {
+                RequestKind::Acquire if cx.is_before(deadline(cx, None, self.sent_at)) => {
+                    Payload::Granted { grant, token: None }
+                }
+                RequestKind::Acquire => Payload::Denied { reason: DenialReason::Expired },
+                RequestKind::Renew => Payload::Renewed { grant },
+                RequestKind::Check => Payload::CheckResponse { holds: true },
+                _ => Payload::Released { grant },
+            });
+        }
+        let reason = votes.denial.filter(|_| votes.no_count > node_count - quorum)?;
+        Some(match self.name.kind {
+            RequestKind::Check => Payload::CheckResponse { holds: false },
+            _ => Payload::Denied { reason },
+        })
     }
 }

@@ -114,6 +114,18 @@ impl Client {
         }
     }
 
+    /// Completes a request that timed out while waiting for all nodes, if a majority has responded.
+    /// Returns whether it did.
+    pub(super) fn close_vote(&mut self, cx: &mut Context<'_>, timer: u8) -> bool {
+        let is_renewal = timer == slot::RENEW_TIMEOUT;
+        let request = if is_renewal { self.renewal.request() } else { self.program.request() };
+        let Some(request) = request else { return false };
+        let name = request.name.response();
+        let Some(response) = request.close_vote(cx) else { return false };
+        self.route_response(cx, name, response);
+        true
+    }
+
     /// Handles the final response to the current step's request.
     fn handle_response(&mut self, cx: &mut Context<'_>, request: Request, response: Payload) {
         cx.cancel_timer(slot::REQUEST_TIMEOUT);

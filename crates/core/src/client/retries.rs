@@ -4,7 +4,9 @@ use crate::client::Client;
 use crate::client::context::{Context, slot};
 use crate::client::request::Request;
 use crate::kernel::Thread;
-use crate::protocol::{ExitCause, MessageName, Note, RenewsUntil, RequestError, RequestKind};
+use crate::protocol::{
+    DenialReason, ExitCause, MessageName, Note, Payload, RenewsUntil, RequestError, RequestKind,
+};
 use crate::time::Duration;
 
 impl Client {
@@ -21,7 +23,11 @@ impl Client {
     /// Handles a refused connection, unless the client has stopped waiting for `attempt`.
     pub(super) fn handle_refusal(&mut self, cx: &mut Context<'_>, attempt: MessageName) {
         let error = RequestError::ConnectionRefused;
-        if self.lease.auto_release() == Some(attempt) {
+        if cx.settings.fanout > 1 {
+            // An independent node that is down counts as a vote against the request.
+            let denial = Payload::Denied { reason: DenialReason::Disconnected };
+            self.handle_message(cx, attempt.response(), denial);
+        } else if self.lease.auto_release() == Some(attempt) {
             cx.note(Note::RequestFailed { request: attempt, error, is_final: true });
             self.end_auto_release(cx);
         } else if self.renewal.awaits(attempt) {

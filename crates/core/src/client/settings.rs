@@ -1,7 +1,7 @@
 //! The configuration of a client, with names resolved to ids.
 
 use crate::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
-use crate::protocol::LeaseSettings;
+use crate::protocol::{LeaseSettings, WaitsFor};
 use crate::setting::keyword_enums;
 use crate::time::{Duration, Instant};
 
@@ -30,6 +30,13 @@ pub struct Settings {
     pub program: Vec<Op>,
     /// Pauses that start after a step, as sorted `(index in program, pause index)` pairs.
     pub pinned_pauses: Vec<(u16, u16)>,
+}
+
+impl Settings {
+    /// Returns whether one node that is down can hold up the client's requests.
+    pub(crate) fn waits_for_every_node(&self) -> bool {
+        self.fanout == 1 || self.lease.retry.waits_for == WaitsFor::All
+    }
 }
 
 /// One operation of a program.

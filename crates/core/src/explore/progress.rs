@@ -77,6 +77,7 @@ fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
         let settings = &design.plan.clients[client.index()];
         let mut program = settings.program.iter();
         settings.lease.retry.acquire_timeout.is_none()
+            && settings.lease.retry.acquire_attempts == 0
             && program.any(|op| matches!(op.kind, OpKind::Acquire { give_up_after: None, .. }))
     };
     let others = design.plan.run_info.clients().filter(|client| *client != holder);

@@ -152,6 +152,12 @@ lease_settings! {
         /// The time limit of an acquire step without `give_up_after`, or `never`. At the limit, a
         /// client that is not in a queue makes one last attempt before it exits
         acquire_timeout => acquire_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        /// The number of failed attempts after which an acquire step exits, or 0 for no limit
+        acquire_attempts => acquire_attempts: u16 = 0, Kind::Number(1000);
+        /// The responses that the client waits for if the lock service has independent nodes: a
+        /// `quorum`, or `all`. With `all`, one silent node delays every request until its timeout.
+        /// With `connect_attempts`, a node's first refused connection counts as its denial
+        waits_for => waits_for: WaitsFor = WaitsFor::Quorum, Kind::Keyword(WaitsFor::keywords);
         /// The time that the client waits for a response
         request_timeout => timeout: Duration = Duration::from_seconds(5), Kind::POSITIVE;
         /// The maximum number of retries after a timeout
@@ -294,6 +300,14 @@ keyword_enums! {
         Reply = "reply",
         /// The first renewal attempt after the last success, as in client-go.
         Renewal = "renewal",
+    }
+
+    /// The responses of independent nodes that end a request. A majority decides in either case.
+    pub enum WaitsFor {
+        /// Enough responses to decide the outcome.
+        Quorum = "quorum",
+        /// The responses of all nodes, or of a majority once the request has timed out.
+        All = "all",
     }
 
     /// The way messages travel between a client and the lock service.

@@ -25,6 +25,8 @@ pub(super) struct Usage {
     pub(super) gives_up: bool,
     /// The shortest acquire timeout that applies to the program. Experiments ignore it.
     pub(super) acquire_timeout: Option<Duration>,
+    /// The lowest limit on the attempts of an acquire step. Experiments ignore it.
+    pub(super) acquire_attempts: Option<u16>,
     /// Whether the program makes single attempts, so that the service cannot queue or notify it.
     pub(super) polls: bool,
     pub(super) releases: bool,
@@ -51,6 +53,9 @@ impl Contender {
             if plan.clients[id.index()].lease.retry.acquire_timeout.is_some() {
                 client.lease.acquire_timeout = Some(None);
             }
+            if plan.clients[id.index()].lease.retry.acquire_attempts > 0 {
+                client.lease.acquire_attempts = Some(0);
+            }
             // An experiment's holder never polls, so keep the limit only if the program reaches it.
             let work_limit = plan.clients[id.index()].lease.renewal.work_limit;
             if work_limit.is_some_and(|limit| usage.unpolled_for < limit) {
@@ -67,6 +72,8 @@ impl Contender {
                     known.gives_up |= usage.gives_up;
                     known.acquire_timeout =
                         known.acquire_timeout.into_iter().chain(usage.acquire_timeout).min();
+                    known.acquire_attempts =
+                        known.acquire_attempts.into_iter().chain(usage.acquire_attempts).min();
                     known.polls |= usage.polls;
                     known.releases &= usage.releases;
                     known.busy_for = known.busy_for.max(usage.busy_for);
@@ -100,6 +107,8 @@ impl Usage {
                     usage.retry_every =
                         usage.retry_every.max(retry_every.unwrap_or(lease.retry.interval));
                     usage.gives_up |= give_up_after.is_some();
+                    usage.acquire_attempts =
+                        Some(lease.retry.acquire_attempts).filter(|limit| *limit > 0);
                     if give_up_after.is_none() {
                         usage.acquire_timeout = lease.retry.acquire_timeout;
                     }

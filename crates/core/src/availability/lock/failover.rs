@@ -92,9 +92,13 @@ impl Pair<'_> {
             }
             _ => String::new(),
         };
-        if let Some(timeout) = self.successor.usage.acquire_timeout.map(describe::duration) {
+        let attempts =
+            self.successor.usage.acquire_attempts.map(|count| format!("attempt {count}"));
+        if let Some(limit) =
+            self.successor.usage.acquire_timeout.map(describe::duration).or(attempts)
+        {
             return format!(
-                "{wait} A client here gives up after {timeout}; this time assumes that it keeps \
+                "{wait} A client here gives up after {limit}; this time assumes that it keeps \
                  waiting."
             );
         }

@@ -58,7 +58,7 @@ impl Compiler<'_> {
                 timeout: retry.timeout,
                 shared_timeout,
                 notifications: event(0)..=event(u16::MAX),
-                fails_fast: retry.connect_attempts > 0 && client.fanout == 1,
+                fails_fast: retry.connect_attempts > 0 && client.waits_for_every_node(),
             });
         }
     }

@@ -152,7 +152,7 @@ impl LeaseUsage<'_> {
     fn is_supported(&self, key: &str) -> bool {
         let Self { lease, features, .. } = self;
         match key {
-            "connect_attempts" => self.settings.fanout == 1,
+            "connect_attempts" => self.settings.waits_for_every_node(),
             "unknown_acquire" => features.tracks_requests,
             "after_loss" => features.has_sessions || lease.loss.after_loss == AfterLoss::GiveUp,
             "judges_by" => features.has_client_side_expiry,
@@ -187,7 +187,9 @@ impl LeaseUsage<'_> {
                 "the client never renews; set renew_every"
             }
             "retry_every" if !uses_interval => "no acquire step or renewal uses this interval",
-            "retry_jitter" | "on_unanswered_acquire" | "acquire_timeout" if !waits => {
+            "retry_jitter" | "on_unanswered_acquire" | "acquire_timeout" | "acquire_attempts"
+                if !waits =>
+            {
                 "the client never waits for the lock"
             }
             "connect_attempts" if retry.transport == Transport::Datagram => {
@@ -204,6 +206,7 @@ impl LeaseUsage<'_> {
             "local_check" if !self.checks(deadline.local_check) && !self.acquires_twice() => {
                 "the program has no local check"
             }
+            "waits_for" if self.settings.fanout == 1 => "each request goes to only one node",
             "on_reentry" if !self.acquires_twice() => "the program acquires the lock only once",
             "on_reentry" if deadline.local_check == LocalCheck::HoldCount => {
                 "the client counts its holds instead; change local_check"
