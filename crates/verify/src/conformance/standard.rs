@@ -24,4 +24,5 @@ pub const EXEMPTIONS: &[(&str, &str, &str)] = &[
     ("job-queue", "shared-identity", "A request for a job does not name the worker."),
     ("kafka-controller", "acquire-twice", "A broker starts its controller only once."),
     ("redisson", "shared-identity", "Each client generates a random id, which cannot be set."),
+    ("redsync", "shared-identity", "By default, each call to `Lock` generates a random value."),
 ];
