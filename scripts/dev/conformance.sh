@@ -53,14 +53,8 @@ need_server() {
 
 # Installs the client libraries used by the page's code samples.
 need_clients() {
-  local libraries=(redis kazoo etcd3gw py-consul 'psycopg[binary]' pottery) venv=.tools/conformance
-  if ! "$venv/bin/python" -c 'import redis, kazoo, etcd3gw, consul, psycopg, pottery' 2>/dev/null; then
-    on_path python3 && python3 -c 'import ensurepip' 2>/dev/null || apt_install python3 python3-venv ||
-      fail "this needs Python 3 with the venv module."
-    start_step "Installing client libraries into $venv (under a minute)" "pip's error is shown above; if it is a network error, try again."
-    python3 -m venv "$venv"
-    "$venv/bin/pip" install --quiet --disable-pip-version-check "${libraries[@]}"
-  fi
+  pip_tool conformance redis==8.2.1 kazoo==2.11.0 etcd3gw==2.8.0 py-consul==1.8.0 \
+    'psycopg[binary]==3.3.11' pottery==3.0.1
   local go=(golang-go golang-etcd-server-dev golang-github-samuel-go-zookeeper-dev
     golang-github-gomodule-redigo-dev golang-github-lib-pq-dev)
   dpkg-query -W "${go[@]}" >/dev/null 2>&1 || apt_install "${go[@]}" || fail "these packages are missing: ${go[*]}"

@@ -10,6 +10,8 @@ use crate::time::{Duration, Instant};
 
 const MIN_BACKOFF: Duration = Duration::from_millis(210);
 const MAX_BACKOFF: Duration = Duration::from_seconds(120);
+/// The time for which Linux keeps retransmitting for a process that is gone (`tcp_orphan_retries`).
+const ORPHAN_TIMEOUT: Duration = Duration::from_seconds(100);
 
 /// A period in which one direction of a connection delivers nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,7 +60,14 @@ impl Stall {
             connections.servers.contains(&link.0) && connections.notifications.contains(&label);
         let timeout =
             if is_notification { Connections::KERNEL_TIMEOUT } else { connections.timeout };
-        let abandoned_at = now + shared_timeout.unwrap_or(timeout);
+        let timeout = shared_timeout.unwrap_or(timeout);
+        let is_orphaned = setup.faults.iter().any(|fault| match fault.kind {
+            FaultKind::Crash(process, downtime) if process == link.0 => {
+                fault.at <= now && downtime.is_none_or(|downtime| now < fault.at + downtime)
+            }
+            _ => false,
+        });
+        let abandoned_at = now + if is_orphaned { timeout.min(ORPHAN_TIMEOUT) } else { timeout };
         let mut retry_at = now;
         while retry_at < reopens_at.min(abandoned_at) {
             retry_at += retry_at.since(now).clamp(MIN_BACKOFF, MAX_BACKOFF);

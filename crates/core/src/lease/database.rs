@@ -57,7 +57,10 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     machine: || {
         Transactions::machine(|settings| Rules {
-            clock: ClockKind::Wall,
+            clock: match settings.is_set_to("compared_by", "client") {
+                true => ClockKind::Monotonic,
+                false => ClockKind::Wall,
+            },
             is_stamped_by_client: settings.is_set_to("stamped_by", "client"),
             is_compared_by_client: settings.is_set_to("compared_by", "client"),
             has_tokens: has_version(settings),
@@ -70,6 +73,7 @@ pub(super) const DESCRIPTION: Description = Description {
     vocabulary: Vocabulary {
         own_store_advice: "Keep the data in the same database, and check the lease row's version in each write",
         own_store_settings: &[("version_column", "yes")],
+        server_clock_settings: &[("stamped_by", "service"), ("compared_by", "service")],
         ..Vocabulary::with_token("a version column in the lease row", &[("version_column", "yes")])
     },
 };
@@ -89,8 +93,8 @@ const COMPARED_BY: (Setting, Value) = (
         key: "compared_by",
         kind: Kind::Keyword(|| vec!["service", "client"]),
         description: "The wall clock that a lock request or renewal compares the expiry with: the \
-            database's (`service`) or the requesting client's (`client`). The timeline always \
-            shows the expiry by the database's clock",
+            database's (`service`) or the requesting client's (`client`). With `client`, the \
+            timeline shows the expiry one TTL after the request",
     },
     Value::Keyword("service"),
 );

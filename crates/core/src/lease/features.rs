@@ -30,6 +30,8 @@ pub(crate) struct Features {
     pub(crate) has_sessions: bool,
     /// Whether a lock request opens a transaction, which ends with a commit or a disconnect.
     pub(crate) has_transactions: bool,
+    /// Whether a lock request compares the stored expiry with the requesting client's wall clock.
+    pub(crate) compares_client_clocks: bool,
     /// Whether all nodes use one record and one token counter.
     pub(crate) is_shared: bool,
     /// The kinds of renewal that a client can choose from. Empty if there is no choice.

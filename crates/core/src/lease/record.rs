@@ -70,7 +70,7 @@ pub(super) struct Rules {
     /// Whether a TTL counts from the client's wall clock instead.
     pub(super) is_stamped_by_client: bool,
     /// Whether lock requests and renewals compare the expiry with the client's wall clock instead.
-    /// The trace still shows the expiry by the server's clock.
+    /// The server then judges nothing, and the trace shows the expiry one TTL after the request.
     pub(super) is_compared_by_client: bool,
     /// Whether the record identifies the grant, by a random value, instead of the holder.
     pub(super) identifies_grant: bool,
@@ -167,6 +167,8 @@ pub(super) struct Lease {
     pub(super) expires: Option<LocalTime>,
     /// The reentrancy count.
     hold_count: u32,
+    /// The expiry in the record. It differs from `expires` only if clients compare it.
+    stamp: Option<LocalTime>,
     watch: bool,
     /// Whether the end of the lease has been recorded in the trace.
     has_ended: bool,
@@ -176,7 +178,7 @@ pub(super) struct Lease {
 
 impl Lease {
     fn new(grant: GrantId, request: Request) -> Self {
-        let Request { requester, identity, ttl, expires, watch, .. } = request;
+        let Request { requester, identity, ttl, expires, stamp, watch, .. } = request;
         Self {
             grant,
             identity,
@@ -184,6 +186,7 @@ impl Lease {
             request: requester.label,
             ttl,
             expires,
+            stamp,
             hold_count: 1,
             watch,
             has_ended: false,
@@ -230,6 +233,7 @@ struct Request {
     /// The client's wall clock when it sent the request.
     wall: LocalTime,
     expires: Option<LocalTime>,
+    stamp: Option<LocalTime>,
     watch: bool,
 }
 
@@ -243,6 +247,7 @@ impl Machine for Record {
             checks_identity: !rules.identifies_grant,
             has_events: rules.has_events,
             is_shared: rules.is_shared,
+            compares_client_clocks: rules.is_compared_by_client,
             reports_remaining_ttl: rules.hooks.reports_remaining_ttl(),
             renewal_modes: &RenewAs::ALL,
             release_checks: &[ReleaseChecks::Nothing, ReleaseChecks::Owner, ReleaseChecks::Grant],
@@ -356,7 +361,7 @@ impl Record {
     /// Returns the lease if it is valid for a request that was sent at the client's `wall` time.
     fn lease_seen_by(&self, now: Readings, wall: LocalTime) -> Option<Lease> {
         if self.rules.is_compared_by_client {
-            self.lease.filter(|lease| lease.expires.is_none_or(|expires| wall < expires))
+            self.lease.filter(|lease| lease.stamp.is_none_or(|expires| wall < expires))
         } else {
             self.live_lease(now).copied()
         }
@@ -377,10 +382,16 @@ impl Record {
         lease.expires.is_none_or(|expires| self.rules.clock.read(now) < expires)
     }
 
-    /// Returns the expiry of a lease that starts now. `wall` is the client's wall clock.
-    fn expiry(&self, now: Readings, ttl: Ttl, wall: LocalTime) -> Option<LocalTime> {
-        let from = if self.rules.is_stamped_by_client { wall } else { self.rules.clock.read(now) };
-        ttl.duration().map(|ttl| from + ttl)
+    /// Returns the expiry and the stamp of a lease that starts now. `wall` is the client's clock.
+    fn expiry(&self, now: Readings, ttl: Ttl, wall: LocalTime) -> Option<(LocalTime, LocalTime)> {
+        let ttl = ttl.duration()?;
+        let by_server = self.rules.clock.read(now) + ttl;
+        Some(match (self.rules.is_stamped_by_client, self.rules.is_compared_by_client) {
+            (false, false) => (by_server, by_server),
+            (true, false) => (wall + ttl, wall + ttl),
+            (false, true) => (by_server, now.wall + ttl),
+            (true, true) => (by_server, wall + ttl),
+        })
     }
 
     fn handle_request(
@@ -397,15 +408,17 @@ impl Record {
                 if adopts && self.lease_created_by(now, requester.label).is_some_and(is_earlier) {
                     self.end_grant(GrantEnd::Reacquired, out);
                 }
-                let expires = self.expiry(now, ttl, wall);
+                let (expires, stamp) = self.expiry(now, ttl, wall).unzip();
                 let (kind, watch) = (RequestKind::Acquire, watch && self.rules.has_events);
-                let request = Request { requester, kind, identity, ttl, wall, expires, watch };
+                let request =
+                    Request { requester, kind, identity, ttl, wall, expires, stamp, watch };
                 self.acquire(node, request, out);
             }
             Payload::Renew { identity, grant, renew_as, ttl, watch, wall } => {
-                let expires = self.expiry(now, ttl, wall);
+                let (expires, stamp) = self.expiry(now, ttl, wall).unzip();
                 let (kind, watch) = (RequestKind::Renew, watch && self.rules.has_events);
-                let request = Request { requester, kind, identity, ttl, wall, expires, watch };
+                let request =
+                    Request { requester, kind, identity, ttl, wall, expires, stamp, watch };
                 match renew_as {
                     RenewAs::Reacquire => self.acquire(node, request, out),
                     RenewAs::Overwrite => self.overwrite(now, request, grant, out),
@@ -501,7 +514,12 @@ impl Record {
         };
         let grant = lease.grant;
         self.note_expiry(now, out);
-        self.lease = Some(Lease { expires: request.expires, has_ended: false, ..lease });
+        self.lease = Some(Lease {
+            expires: request.expires,
+            stamp: request.stamp,
+            has_ended: false,
+            ..lease
+        });
         let note = if was_live { Note::Renewed { grant } } else { Note::GrantRevived { grant } };
         self.note_until(note, request.expires, out);
         request.requester.respond(Payload::Renewed { grant }, out);

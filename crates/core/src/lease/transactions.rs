@@ -6,10 +6,10 @@
 use std::collections::VecDeque;
 
 use crate::id::GrantId;
-use crate::kernel::{Readings, Wake};
+use crate::kernel::{Effect, Readings, Wake};
 use crate::lease::record::{FAILOVER, Record, Rules};
 use crate::lease::{Effects, Features, Machine, Node, Requester, Settings};
-use crate::protocol::{DenialReason, MessageName, Payload, RequestKind};
+use crate::protocol::{DenialReason, MessageName, Note, Payload, RequestKind};
 
 /// A [`Record`] that uses transactions if the setting `autocommit` is `no`.
 #[derive(Clone, Debug)]
@@ -26,6 +26,7 @@ struct Transaction {
     request: Payload,
     /// The time of the statement, from which the TTL counts.
     started_at: Readings,
+    has_blocked_others: bool,
 }
 
 impl Transactions {
@@ -40,26 +41,29 @@ impl Transactions {
         payload: Payload,
         out: &mut Effects,
     ) {
-        let is_own = |open: &mut Transaction| open.requester.client == requester.client;
+        let is_own = |open: &Transaction| open.requester.client == requester.client;
         match payload {
-            Payload::Commit => match self.open.take_if(is_own) {
+            Payload::Commit => match self.end_if(is_own, out) {
                 Some(Transaction { request, started_at, .. }) => {
                     self.forward(&Node { now: started_at, ..*node }, requester, request, out);
                 }
                 None => requester.deny(RequestKind::Acquire, DenialReason::Disconnected, out),
             },
             Payload::Disconnected => {
-                self.open.take_if(is_own);
+                self.end_if(is_own, out);
                 self.blocked.retain(|(other, _)| other.client != requester.client);
             }
             Payload::Rollback { attempt } => {
-                self.open
-                    .take_if(|open| MessageName::is_attempt_up_to(open.requester.label, attempt));
+                let is_abandoned = |open: &Transaction| {
+                    MessageName::is_attempt_up_to(open.requester.label, attempt)
+                };
+                self.end_if(is_abandoned, out);
                 self.blocked.push_back((requester, payload));
             }
             Payload::Acquire { .. } => {
                 // A client that asks again has closed the connection of its earlier attempt.
-                self.open.take_if(|open| is_own(open) && open.requester != requester);
+                self.end_if(|open| is_own(open) && open.requester != requester, out);
+                self.note_blocked(requester, out);
                 self.blocked.push_back((requester, payload));
             }
             Payload::Renew { .. } | Payload::Release { .. } => {
@@ -72,12 +76,42 @@ impl Transactions {
         {
             if matches!(request, Payload::Acquire { wall, .. } if self.record.is_free(node.now, wall))
             {
-                self.open = Some(Transaction { requester, request, started_at: node.now });
+                self.open = Some(Transaction {
+                    requester,
+                    request,
+                    started_at: node.now,
+                    has_blocked_others: false,
+                });
                 requester.respond(Payload::Uncommitted, out);
+                let is_acquire = |(_, request): &(_, _)| matches!(request, Payload::Acquire { .. });
+                for (waiter, _) in self.blocked.clone().into_iter().filter(is_acquire) {
+                    self.note_blocked(waiter, out);
+                }
             } else {
                 self.forward(node, requester, request, out);
             }
         }
+    }
+
+    /// Records that a lock request has to wait, if another client has an open transaction.
+    fn note_blocked(&mut self, Requester { client, .. }: Requester, out: &mut Effects) {
+        if let Some(open) = self.open.as_mut().filter(|open| open.requester.client != client) {
+            open.has_blocked_others = true;
+            out.push(Effect::Note(Note::Blocked { client, by: open.requester.client }));
+        }
+    }
+
+    /// Ends and returns the open transaction, if it matches.
+    fn end_if(
+        &mut self,
+        is_match: impl Fn(&Transaction) -> bool,
+        out: &mut Effects,
+    ) -> Option<Transaction> {
+        let ended = self.open.take_if(|open| is_match(open))?;
+        if ended.has_blocked_others {
+            out.push(Effect::Note(Note::Unblocked));
+        }
+        Some(ended)
     }
 
     fn forward(&mut self, node: &Node<'_>, from: Requester, payload: Payload, out: &mut Effects) {
@@ -87,7 +121,7 @@ impl Transactions {
 
     /// Rolls back the open transaction and fails the blocked requests.
     fn close_connections(&mut self, out: &mut Effects) {
-        self.open = None;
+        self.end_if(|_| true, out);
         for (requester, request) in self.blocked.drain(..) {
             if matches!(request, Payload::Acquire { .. }) {
                 requester.deny(RequestKind::Acquire, DenialReason::Disconnected, out);

@@ -15,6 +15,8 @@ pub(crate) struct Vocabulary {
     pub(crate) own_store_advice: &'static str,
     /// The keys and keywords of the service settings that make the system's own check reliable.
     pub(crate) own_store_settings: &'static [(&'static str, &'static str)],
+    /// The keys and keywords of the service settings that keep clients' clocks out of the expiry.
+    pub(crate) server_clock_settings: &'static [(&'static str, &'static str)],
     /// The name of the value that compare-and-set compares.
     pub(crate) version: &'static str,
     /// The limits on an unlimited tolerance that the experiments do not reach, in whole sentences.
@@ -39,6 +41,7 @@ impl Vocabulary {
         token: Some(BestToken { name: None, settings: &[] }),
         own_store_advice: "Keep the data in the lock service's own store",
         own_store_settings: &[],
+        server_clock_settings: &[],
         version: "version",
         tolerance_limits: None,
     };

@@ -174,6 +174,15 @@ pub enum Note {
         /// The grant concerned.
         grant: GrantId,
     },
+    /// A lock request has to wait for another client's open transaction.
+    Blocked {
+        /// The requesting client.
+        client: ProcessId,
+        /// The client that has not committed yet.
+        by: ProcessId,
+    },
+    /// A transaction that had blocked a lock request ended.
+    Unblocked,
 }
 
 /// A resource's decision about one read or write.

@@ -304,11 +304,12 @@ impl Pair<'_> {
         let has_transactions = self.base.service.features().has_transactions;
         if has_transactions {
             let cause = "a client's machine dies before it commits its lock request";
-            // The statement has arrived, and its response has not.
-            let at = Instant::ZERO + self.holder.one_way().times(3).divided_by(2);
+            let commit = Fault::Drop { message: format!("{HOLDER}.acquire#1.try2") };
+            let at = Instant::ZERO + self.holder.one_way().times(2) + GRAIN;
             let cut = Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None };
+            let faults = vec![commit, cut, crash(at + GRAIN)];
             let holding = self.holding(Duration::ZERO, self.margin(), false);
-            experiments.push((cause, Scenario { faults: vec![cut, crash(at + GRAIN)], ..holding }));
+            experiments.push((cause, Scenario { faults, ..holding }));
         }
         // A client that times the lease itself reads the lock record before it writes the record.
         let has_two_steps = self.has_client_side_expiry || has_transactions;

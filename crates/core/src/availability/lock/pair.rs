@@ -23,6 +23,8 @@ pub(super) struct Pair<'a> {
     pub(super) ttl: Option<Duration>,
     /// Whether the successor, rather than the lock service, decides that the lease has expired.
     pub(super) has_client_side_expiry: bool,
+    /// An upper bound on how much earlier wrong wall clocks let the successor take over.
+    pub(super) skew: Duration,
     /// A duration that outlasts every timeout in the design.
     pub(super) horizon: Duration,
     /// An upper bound on the interval at which the lock service looks for expired leases.
@@ -70,6 +72,10 @@ impl<'a> Pair<'a> {
             jitter: leases[1].retry.jitter,
             ttl: ttls().min(),
             has_client_side_expiry: features.has_client_side_expiry,
+            skew: match features.compares_client_clocks {
+                true => offsets.into_iter().fold(Duration::ZERO, |sum, offset| sum + offset),
+                false => Duration::ZERO,
+            },
             // A clock may run at half speed.
             horizon: timeouts.chain(offsets).fold(Duration::ZERO, |sum, time| sum + time).times(2),
             scan_interval: expiry

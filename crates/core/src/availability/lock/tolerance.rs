@@ -243,7 +243,7 @@ impl Pair<'_> {
             return Ok(Some(Failure { at, loss, successor: (starts, self.slowest_retry()) }));
         }
         // No clock is fast enough to mistake half a TTL for a full TTL.
-        if self.ttl.is_none_or(|ttl| silence < ttl.divided_by(2)) {
+        if self.ttl.is_none_or(|ttl| silence + self.skew < ttl.divided_by(2)) {
             return Ok(None);
         }
         let successor @ (starts, interval) = self.best_timed_successor(since, silence);
@@ -257,7 +257,11 @@ impl Pair<'_> {
     fn best_timed_successor(&self, since: Instant, silence: Duration) -> (Instant, Duration) {
         let (one_way, slowest) = (self.successor.one_way(), self.slowest_retry());
         if !self.has_client_side_expiry {
-            return (since + silence - one_way - GRAIN, slowest);
+            // A commit must arrive before the holder's release. A renewal would wait for the commit.
+            let commits_first =
+                self.base.service.features().has_transactions && self.lease.renew_every.is_none();
+            let lead = one_way.times(if commits_first { 3 } else { 1 });
+            return (since + silence - lead - GRAIN, slowest);
         }
         // The successor must see the last renewal first, and needs a round trip to take over.
         let round_trip = one_way.times(2);

@@ -56,6 +56,7 @@ pub(super) const LOCK: &[Candidate] = &[
     candidate("renew-own", Role::Support, lock::renew_only_if_held),
     candidate("release-own", Role::Support, lock::release_only_if_held),
     candidate("forget-lease", Role::Support, lock::forget_on_restart),
+    candidate("server-clock", Role::Mitigation, lock::use_server_clock),
     candidate("no-auto-release", Role::Mitigation, lock::stop_without_release),
     candidate("longer-work-limit", Role::Mitigation, lock::longer_work_limit),
     candidate("longer-ttl", Role::Mitigation, lock::longer_ttl),

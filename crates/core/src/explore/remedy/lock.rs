@@ -5,7 +5,7 @@ use crate::protocol::{
     AfterRestart, AutoRelease, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection,
     OnDeniedRenewal, OnLoss, ReleaseChecks, RenewAs, Ttl,
 };
-use crate::scenario::{Action, CheckMethod, CheckStep, Service, Step, lease_settings};
+use crate::scenario::{Action, CheckMethod, CheckStep, Clock, Service, Step, lease_settings};
 use crate::time::Duration;
 use crate::trace::describe;
 
@@ -43,6 +43,14 @@ pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     let ttl = *longer.iter().find(|ttl| **ttl >= old.times(4)).or(longer.last())?;
     set_ttl(editor, ttl);
     Some(format!("Longer {name}: {}", describe::duration(ttl)))
+}
+
+pub(super) fn use_server_clock(editor: &mut Editor<'_>) -> Option<String> {
+    // Correct clocks agree with the server's, so the change would have no effect.
+    editor.original.clients.iter().find(|client| client.clock != Clock::default())?;
+    let settings = editor.vocabulary().server_clock_settings;
+    let title = "Set and check the expiry with the server's clock";
+    editor.scenario.service.configure(settings).then(|| title.to_owned())
 }
 
 pub(super) fn longer_work_limit(editor: &mut Editor<'_>) -> Option<String> {

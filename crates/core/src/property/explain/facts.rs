@@ -39,6 +39,8 @@ pub(crate) enum WaitCause {
     Holder,
     /// No other client held the lock, but this waiter was paused.
     WaiterPaused(ProcessId),
+    /// This client had not committed its lock request, which blocked all others.
+    OpenTransaction(ProcessId),
     /// The lock was free, but no waiter got it.
     NotGranted,
 }
@@ -272,11 +274,25 @@ impl<'a> Facts<'a> {
         });
         let paused_waiter =
             || finding.clients.iter().find(|client| self.pause_within(*client, range).is_some());
-        match (is_held, paused_waiter()) {
-            (true, _) => WaitCause::Holder,
-            (false, Some(client)) => WaitCause::WaiterPaused(client),
-            (false, None) => WaitCause::NotGranted,
+        match (is_held, self.open_transaction(range), paused_waiter()) {
+            (true, ..) => WaitCause::Holder,
+            (false, Some((_, client)), _) => WaitCause::OpenTransaction(client),
+            (false, None, Some(client)) => WaitCause::WaiterPaused(client),
+            (false, None, None) => WaitCause::NotGranted,
         }
+    }
+
+    /// Returns the first block and the owner of the transaction that was open midway through `range`.
+    pub(crate) fn open_transaction(&self, range: TimeRange) -> Option<(RecordId, ProcessId)> {
+        let middle = range.from + range.duration().divided_by(2);
+        let records = self.trace.records.iter().take_while(|record| record.at <= middle);
+        records.fold(None, |open, record| match record.kind {
+            RecordKind::Note { note: Note::Blocked { by, .. }, .. } => {
+                open.or(Some((record.number, by)))
+            }
+            RecordKind::Note { note: Note::Unblocked, .. } => None,
+            _ => open,
+        })
     }
 
     /// Returns whether a client that the finding does not name waited during the finding's range.

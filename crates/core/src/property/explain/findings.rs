@@ -151,7 +151,9 @@ impl FindingFormatter<'_> {
                     facts.sender_name(write)
                 )
             }
-            (FindingId::Unavailability, _) if facts.raft().is_none() => {
+            (FindingId::Unavailability, _)
+                if facts.raft().is_none() && facts.open_transaction(finding.range()).is_none() =>
+            {
                 format!(
                     "nobody could work {} while {names} waited for the lock",
                     self.time_range(finding)
@@ -300,6 +302,10 @@ impl FindingFormatter<'_> {
                 let name = self.facts.name(client);
                 let subject = if waiters == name { "it" } else { name };
                 format!("{waiters} waited for the lock {span}{ttl} because {subject} was paused")
+            }
+            WaitCause::OpenTransaction(client) => {
+                let name = self.facts.name(client);
+                format!("{name}'s uncommitted lock request blocked {waiters} {span}")
             }
             WaitCause::NotGranted => {
                 format!("nobody held the lock {span}{ttl} while {waiters} waited for it")

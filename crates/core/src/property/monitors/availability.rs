@@ -56,6 +56,8 @@ pub(crate) struct Clients {
     /// The clients whose `try_acquire` found the lock held but unused. They count as waiting for as
     /// long as the lock stays that way.
     refused: ClientSet,
+    /// The clients that the open transaction has blocked. They count as waiting until it ends.
+    pub(crate) blocked: ClientSet,
 }
 
 impl Clients {
@@ -186,7 +188,7 @@ impl Availability {
             self.last_used_at = at;
         }
         let Some(elapsed) = self.cursor.advance(at, record) else { return };
-        let waiting = self.clients.waiting.union(self.clients.refused);
+        let waiting = self.clients.waiting.union(self.clients.refused).union(self.clients.blocked);
         if waiting.is_empty() {
             return;
         }

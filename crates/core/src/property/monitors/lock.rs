@@ -94,6 +94,8 @@ impl LockMonitor {
                 self.handover.set_expiry(record, grant, expiry);
             }
             Note::Renewed { grant } => self.handover.set_expiry(record, grant, expiry),
+            Note::Blocked { client, .. } => self.availability.update(record).blocked.insert(client),
+            Note::Unblocked => self.availability.update(record).blocked = ClientSet::EMPTY,
             Note::LockDelayed => self.handover.start_delay(record, until.unwrap_or(at), waiting),
             Note::GrantEnded { grant, .. } => {
                 self.handover.on_grant_ended(at, Some(record_id), waiting, findings);

@@ -24,7 +24,11 @@ pub(super) fn evaluate(formula: &'static str, lookup: Lookup<'_>) -> Value {
     let micros = if let Some((left, right)) = arguments.and_then(|list| list.split_once(", ")) {
         operand(left).max(operand(right))
     } else if let Some((left, right)) = formula.split_once(" + ") {
-        operand(left).saturating_add(operand(right))
+        let sum = operand(left).saturating_add(operand(right));
+        if let Value::Number(_) = evaluate(left, lookup) {
+            return Value::Number(sum);
+        }
+        sum
     } else if let Some((rest, right)) = formula.rsplit_once(' ') {
         let (left, operator) = rest.rsplit_once(' ').expect("an operator has two operands");
         match (operand(left), operator) {

@@ -373,6 +373,14 @@ impl EventFormatter<'_> {
             Note::TtlReset { grant } => {
                 format!("{subject} resets the TTL of {}'s lease, {until}", self.holder(*grant))
             }
+            Note::Blocked { client, by } => {
+                format!(
+                    "{subject} makes {} wait for {}'s open transaction",
+                    name(*client),
+                    name(*by)
+                )
+            }
+            Note::Unblocked => format!("{subject} ends the open transaction"),
             Note::LockDelayed => format!("{subject} withholds the lock {until} (lock-delay)"),
             Note::CheckServed { client, holds } => {
                 format!(

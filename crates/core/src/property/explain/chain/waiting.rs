@@ -27,6 +27,14 @@ impl Chain<'_> {
         {
             self.add_pause(Essential, pause, "");
         }
+        let transaction = facts.open_transaction(range);
+        if let Some((record, client)) = transaction {
+            let name = facts.name(client);
+            let clause = format!(
+                "a lock request had to wait for {name}'s open transaction, which no TTL ends"
+            );
+            self.add(Essential, record, clause);
+        }
         self.add_wait_faults(range);
         let waits = history.clients.iter().flat_map(|client| &client.waits);
         let first =
@@ -36,7 +44,8 @@ impl Chain<'_> {
             let sentence = format!("From {at} on, {name} waited for the lock.");
             self.push(Essential, start.at, start.number, sentence);
         }
-        for attempt in facts.single_attempts(range).take(2) {
+        for attempt in facts.single_attempts(range).take(if transaction.is_some() { 0 } else { 2 })
+        {
             let name = facts.name(attempt.from);
             self.add(
                 Helpful,

@@ -10,6 +10,7 @@ use crate::protocol::{
 use crate::resource::Check;
 use crate::scenario::Client;
 use crate::scenario::compile::Compiler;
+use crate::scenario::compile::network::is_hosted;
 use crate::scenario::error::Path;
 use crate::time::Duration;
 
@@ -43,6 +44,7 @@ impl Compiler<'_> {
                 .iter()
                 .any(|check| check.compares_tokens() || *check == Check::LockKey)
         });
+        let has_hosted_resource = self.scenario.resources.iter().any(is_hosted);
         let usage = LeaseUsage { settings, lease: &settings.lease, features, has_fenced_resource };
         if client.identity.is_some() && !usage.acquires() {
             self.warn_no_effect(path.key("identity"), NEVER_ACQUIRES);
@@ -54,8 +56,10 @@ impl Compiler<'_> {
         for &key in LeaseOverrides::KEYS {
             let Some(value) = client.lease.get(key) else { continue };
             let path = path.key(key);
-            if !usage.acquires() && !matches!(key, "request_timeout" | "retries" | "retry_backoff")
-            {
+            let applies_to_resources =
+                matches!(key, "request_timeout" | "retries" | "retry_backoff")
+                    || (has_hosted_resource && matches!(key, "transport" | "connect_attempts"));
+            if !usage.acquires() && !applies_to_resources {
                 self.warn_no_effect(path, NEVER_ACQUIRES);
             } else if key == "ttl" {
                 self.check_ttl(path, settings.lease.ttl, features);
