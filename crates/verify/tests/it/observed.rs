@@ -132,7 +132,7 @@ fn kafka_design(service: &Value, check: &str, step: &Value) -> leaseline::Scenar
         "leaseline": 1, "service": service, "resources": [{ "name": "storage", "check": check }],
         "clients": [client("A", "0s"), client("B", "1s")],
     });
-    Document::from_value(file).unwrap().scenario
+    Document::from_value(file).expect("a valid file").scenario
 }
 
 #[test]
