@@ -104,7 +104,7 @@ pub fn scenario(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions
         name: client.into(),
         connects_to: Some(name(rng)),
         lease: LeaseOverrides {
-            request_timeout: Some(Duration::from_millis(600)),
+            request_timeout: Some(Some(Duration::from_millis(600))),
             retries: Some(2),
             ..LeaseOverrides::default()
         },

@@ -279,9 +279,11 @@ impl Suspects<'_> {
                 let predicate = format!("renewed only every {}", duration(every));
                 self.add_lease_setting(client, "renew_every", limit.divided_by(3), &predicate);
             }
-            if lease.retry.timeout.times(2) > limit {
-                let predicate =
-                    format!("had a request timeout of {}", duration(lease.retry.timeout));
+            if lease.retry.timeout.is_none_or(|timeout| timeout.times(2) > limit) {
+                let predicate = match lease.retry.timeout {
+                    Some(timeout) => format!("had a request timeout of {}", duration(timeout)),
+                    None => "had no request timeout".to_owned(),
+                };
                 self.add_lease_setting(client, "request_timeout", limit.divided_by(3), &predicate);
             }
         }

@@ -117,6 +117,15 @@ impl<'a> Context<'a> {
         self.set_timer(slot, thread, When::Monotonic(self.now.monotonic + delay));
     }
 
+    /// Starts the timeout of a request that is sent now, replacing any timer in `slot`.
+    #[inline]
+    pub(super) fn start_request_timeout(&mut self, slot: u8, thread: Thread) {
+        match self.lease().retry.timeout {
+            Some(timeout) => self.set_timeout(slot, thread, timeout),
+            None => self.cancel_timer(slot),
+        }
+    }
+
     /// Blocks the current step until `when`.
     pub(super) fn sleep_until(&mut self, when: When) {
         self.set_timer(slot::STEP, Thread::Worker, when);

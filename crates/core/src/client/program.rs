@@ -324,12 +324,16 @@ impl Program {
     ) {
         self.request = Some(request);
         cx.send(to, Thread::Worker, request.name, payload);
-        cx.set_timeout(slot::REQUEST_TIMEOUT, Thread::Worker, cx.lease().retry.timeout);
+        cx.start_request_timeout(slot::REQUEST_TIMEOUT, Thread::Worker);
     }
 
     /// Returns the outstanding request.
     pub(super) fn request(&mut self) -> Option<&mut Request> {
         self.request.as_mut()
+    }
+
+    pub(super) const fn has_request(&self) -> bool {
+        self.request.is_some()
     }
 
     pub(super) fn store_request(&mut self, request: Request) {

@@ -157,8 +157,10 @@ impl Renewal {
     fn send(&mut self, cx: &mut Context<'_>, request: Request, payload: Payload) {
         self.request = Some(request);
         cx.send(cx.wiring.service, renewal_thread(cx), request.name, payload);
-        let timeout = self.resend_interval(cx).unwrap_or(cx.lease().retry.timeout);
-        cx.set_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx), timeout);
+        match self.resend_interval(cx) {
+            Some(interval) => cx.set_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx), interval),
+            None => cx.start_request_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx)),
+        }
     }
 
     /// Returns the outstanding renewal, if `response` counts as its response.

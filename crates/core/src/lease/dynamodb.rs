@@ -89,7 +89,7 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
     lease.retry.interval = Duration::from_seconds(1);
     lease.retry.acquire_timeout = ttl.duration().map(|ttl| ttl + Duration::from_seconds(1));
     // This is the socket timeout of the AWS SDK.
-    lease.retry.timeout = Duration::from_seconds(30);
+    lease.retry.timeout = Some(Duration::from_seconds(30));
     lease.deadline.counted_from = CountedFrom::Request;
     lease.deadline.local_check = LocalCheck::Ttl;
     lease.loss.detection = LossDetection::Never;

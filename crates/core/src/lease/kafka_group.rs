@@ -89,7 +89,7 @@ pub(super) const DESCRIPTION: Description = Description {
         lease.renew_every = ttl.duration().map(|ttl| ttl.divided_by(15));
         // A consumer also drops a connection that has been silent for the session timeout.
         lease.retry.timeout =
-            ttl.duration().map_or(REQUEST_TIMEOUT, |ttl| ttl.min(REQUEST_TIMEOUT));
+            Some(ttl.duration().map_or(REQUEST_TIMEOUT, |ttl| ttl.min(REQUEST_TIMEOUT)));
         lease.loss.action = OnLoss::Ignore;
         lease.renewal.work_limit = Some(MAX_POLL_INTERVAL);
         lease

@@ -108,7 +108,7 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
     lease.renew_every = Some(RETRY_PERIOD);
     lease.retry.interval = RETRY_PERIOD;
     lease.retry.jitter = Duration::from_micros(RETRY_PERIOD.micros() * 6 / 5);
-    lease.retry.timeout = Duration::from_seconds(5);
+    lease.retry.timeout = Some(Duration::from_seconds(5));
     // Requests share one HTTP/2 connection.
     lease.retry.transport = Transport::PersistentTcp;
     lease.retry.connect_attempts = 1;

@@ -43,12 +43,13 @@ pub(super) const DESCRIPTION: Description = Description {
         let mut lease = LeaseSettings::plain(ttl);
         lease.renew_every = (ttl == WATCHDOG_TTL).then_some(Duration::from_seconds(10));
         lease.renewal.mode = RenewAs::Owner;
-        lease.retry.timeout = Duration::from_seconds(3);
+        lease.retry.timeout = Some(Duration::from_seconds(3));
         // Redisson retries a command that it could not send 4 times, 1 s to 2 s apart.
         lease.retry.connect_attempts = 5;
         lease.retry.backoff = Duration::from_millis(1500);
         // After a timeout, the watchdog waits for its usual interval.
-        lease.retry.renewal_timeout = lease.renew_every.map(|every| lease.retry.timeout + every);
+        lease.retry.renewal_timeout =
+            lease.renew_every.zip(lease.retry.timeout).map(|(every, timeout)| every + timeout);
         lease.ownership.on_unanswered_acquire = OnUnansweredAcquire::Fail;
         lease.loss.detection = LossDetection::Never;
         lease

@@ -42,7 +42,7 @@ pub(super) const DESCRIPTION: Description = Description {
         let mut lease = LeaseSettings::plain(ttl);
         // A server that is down must not keep the client from trying again.
         lease.retry.timeout =
-            ttl.duration().map_or(Duration::from_seconds(1), |ttl| ttl.divided_by(10));
+            Some(ttl.duration().map_or(Duration::from_seconds(1), |ttl| ttl.divided_by(10)));
         lease.retry.interval = Duration::from_millis(100);
         lease.retry.jitter = Duration::from_millis(200);
         lease.deadline.safety_margin =

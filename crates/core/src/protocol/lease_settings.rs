@@ -158,8 +158,9 @@ lease_settings! {
         /// `quorum`, or `all`. With `all`, one silent node delays every request until its timeout.
         /// With `connect_attempts`, a node's first refused connection counts as its denial
         waits_for => waits_for: WaitsFor = WaitsFor::Quorum, Kind::Keyword(WaitsFor::keywords);
-        /// The time that the client waits for a response
-        request_timeout => timeout: Duration = Duration::from_seconds(5), Kind::POSITIVE;
+        /// The time that the client waits for a response, or `never`
+        request_timeout => timeout: Option<Duration> = Some(Duration::from_seconds(5)),
+            Kind::POSITIVE_OR_NEVER;
         /// The maximum number of retries after a timeout
         retries => limit: u16 = 0, Kind::Number(1000);
         /// The number of refused connections after which a request fails while the lock service is
@@ -497,10 +498,10 @@ keyword_enums! {
 }
 
 impl Retry {
-    /// Returns the timeout of a request plus the backoff before all of its retries.
+    /// Returns the timeout of a request, if any, plus the backoff before all of its retries.
     pub(crate) fn timeout_with_backoff(&self) -> Duration {
         let reconnects = self.connect_attempts.saturating_sub(1);
-        self.timeout + self.backoff.times(u64::from(self.limit.max(reconnects)))
+        self.timeout.unwrap_or_default() + self.backoff.times(u64::from(self.limit.max(reconnects)))
     }
 }
 

@@ -101,7 +101,7 @@ impl PendingWork {
             });
             let ops = if will_restart { &settings.program } else { client.remaining_ops(settings) };
             let is_writing = writers.contains(&id);
-            pending.is_advancing |= will_restart || is_writing || client.is_advancing();
+            pending.is_advancing |= will_restart || is_writing || client.is_advancing(settings);
             if is_writing || ops.iter().any(is_relevant) {
                 pending.clients.push(id);
             }

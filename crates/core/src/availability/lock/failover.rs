@@ -314,7 +314,7 @@ impl Pair<'_> {
         // A client that times the lease itself reads the lock record before it writes the record.
         let has_two_steps = self.has_client_side_expiry || has_transactions;
         let grant = if has_two_steps { "acquire#1.try2.reply" } else { "acquire#1.reply" };
-        let lost_grant = if self.holder.usage.gives_up {
+        let lost_grant = if self.holder.usage.gives_up || self.lease.retry.timeout.is_none() {
             "the response to a lock request is lost"
         } else {
             "a client locks again after a lost response but unlocks only once"

@@ -81,7 +81,7 @@ impl LockDesign {
             lease.doubts_after = Some(old.deadline.doubt_timeout.map(scale));
             // As many attempts as before must fit in the renew deadline.
             if old.deadline.limit.is_some() {
-                lease.request_timeout = Some(scale(old.retry.timeout));
+                lease.request_timeout = Some(old.retry.timeout.map(scale));
                 lease.retry_every = Some(scale(old.retry.interval));
                 lease.retry_jitter = Some(scale(old.retry.jitter));
             }

@@ -73,6 +73,7 @@ pub(super) const LOCK: &[Candidate] = &[
     candidate("count-from-request", Role::Availability, outage::count_from_request),
     candidate("renew-in-background", Role::Availability, outage::renew_in_background),
     candidate("keep-renewing", Role::Availability, outage::keep_renewing),
+    candidate("add-timeout", Role::Availability, outage::add_timeout),
     candidate("shorter-timeout", Role::Availability, outage::shorter_timeout),
     candidate("longer-deadline", Role::Availability, outage::longer_deadline),
     candidate("longer-ttl", Role::Availability, outage::longer_ttl),

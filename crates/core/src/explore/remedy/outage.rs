@@ -119,14 +119,22 @@ fn fraction(whole: Duration, divisor: u64) -> Option<Duration> {
 
 pub(super) fn shorter_timeout(editor: &mut Editor<'_>) -> Option<String> {
     scale(editor, |editor, factor| {
-        let timeout = set(editor, "request_timeout", &|old| fraction(old.retry.timeout, factor))?;
+        let timeout = set(editor, "request_timeout", &|old| fraction(old.retry.timeout?, factor))?;
         Some(format!("Shorter request timeout: {}", duration(timeout)))
     })
 }
 
+pub(super) fn add_timeout(editor: &mut Editor<'_>) -> Option<String> {
+    let timeout = set(editor, "request_timeout", &|old| {
+        old.retry.timeout.is_none().then_some(fraction(old.ttl.duration()?, 5)?)
+    })?;
+    Some(format!("Let requests time out after {}", duration(timeout)))
+}
+
 pub(super) fn longer_timeout(editor: &mut Editor<'_>) -> Option<String> {
     scale(editor, |editor, factor| {
-        let timeout = set(editor, "request_timeout", &|old| Some(old.retry.timeout.times(factor)))?;
+        let timeout =
+            set(editor, "request_timeout", &|old| Some(old.retry.timeout?.times(factor)))?;
         Some(format!("Longer request timeout: {}", duration(timeout)))
     })
 }
@@ -146,7 +154,8 @@ pub(super) fn renew_more_often(editor: &mut Editor<'_>) -> Option<String> {
 pub(super) fn retry_sooner(editor: &mut Editor<'_>) -> Option<String> {
     scale(editor, |editor, factor| {
         let delay = set(editor, "renew_retry", &|old| {
-            let slow_interval = Some(old.retry.interval).filter(|every| *every > old.retry.timeout);
+            let slow_interval = Some(old.retry.interval)
+                .filter(|every| old.retry.timeout.is_some_and(|timeout| *every > timeout));
             fraction(old.renew_every.and(old.retry.renewal_timeout.or(slow_interval))?, factor)
         })?;
         Some(format!("Retry an unanswered renewal after {}", duration(delay)))

@@ -55,7 +55,7 @@ impl Compiler<'_> {
             let event = |n| MessageName::new(id, RequestKind::Event, n).label();
             self.kernel.processes[id.index()].connections = Some(Connections {
                 servers: client.node..=ProcessId(client.node.0 + client.fanout - 1),
-                timeout: retry.timeout,
+                timeout: retry.timeout.unwrap_or(Connections::KERNEL_TIMEOUT),
                 shared_timeout,
                 notifications: event(0)..=event(u16::MAX),
                 fails_fast: retry.connect_attempts > 0 && client.waits_for_every_node(),

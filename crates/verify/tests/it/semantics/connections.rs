@@ -126,3 +126,20 @@ fn a_step_cannot_set_the_retry_interval_of_a_client_that_is_told_when_to_retry()
         "{warnings:?}"
     );
 }
+
+#[test]
+fn a_client_without_a_request_timeout_can_keep_the_lock_forever() {
+    let client = |name| json!({ "name": name, "steps": [{ "acquire": {} }, { "write": name }, { "release": {} }] });
+    let mut file = json!({
+        "leaseline": 1, "service": { "preset": "consul-session" }, "resources": [{ "name": "storage" }],
+        "clients": [client("A"), client("B")],
+    });
+    let design = Design::of(&Document::from_value(file.clone()).unwrap().scenario).unwrap();
+    assert_eq!(design.figure(Metric::StuckLock).value, leaseline::availability::Value::Yes);
+
+    // The run still ends by itself, although A's write never does.
+    file["faults"] = json!([{ "drop": { "message": "A.write#1" } }]);
+    let Run { plan, report, .. } = run(&file);
+    assert_eq!(report.history.grants.len(), 1);
+    assert!(plan.until().micros() < 600_000_000, "{:?}", plan.until());
+}
