@@ -16,7 +16,7 @@ mod systems;
 use std::path::PathBuf;
 use std::{env, fs};
 
-use anyhow::{Result, bail};
+use anyhow::{Result, bail, ensure};
 use leaseline_verify::{conformance, files};
 
 /// Resolves a path relative to this package.
@@ -24,11 +24,24 @@ fn package_path(path: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(path)
 }
 
+/// Records every target, even if an earlier one fails.
+fn record_all(targets: &[&str]) -> Result<()> {
+    let mut failed = Vec::new();
+    for &target in targets {
+        if let Err(error) = record::record(target) {
+            eprintln!("Error: {error:#}");
+            failed.push(target);
+        }
+    }
+    ensure!(failed.is_empty(), "could not record {}", failed.join(", "));
+    Ok(())
+}
+
 fn main() -> Result<()> {
     let args: Vec<_> = env::args().skip(1).collect();
     match args.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         ["client", config] => client::run(&serde_json::from_str(config)?),
-        ["record", ref targets @ ..] => targets.iter().copied().try_for_each(record::record),
+        ["record", ref targets @ ..] => record_all(targets),
         ["snippets", ref keys @ ..] => keys.iter().copied().try_for_each(record::record_snippets),
         ["report"] => {
             for difference in conformance::model_differences() {
