@@ -51,7 +51,7 @@ type client struct {
 	isReleased atomic.Bool
 }
 
-// sharedSession returns the session that is named after the lock. Its creator renews it.
+// sharedSession returns the session named after the lock. The client that creates it renews it.
 func (c *client) sharedSession() string {
 	sessions, _, err := c.consul.Session().List(nil)
 	for _, session := range common.Must(sessions, err) {
@@ -92,7 +92,7 @@ func (c *client) Acquire(bool) string {
 	return fmt.Sprint("granted ", grant.LockIndex)
 }
 
-// describe omits the addresses and session ids in an error message.
+// describe returns an error's message without its addresses and session ids.
 func describe(err error) string {
 	summary, _, _ := strings.Cut(err.Error(), ":")
 	if strings.Contains(err.Error(), "invalid session") {

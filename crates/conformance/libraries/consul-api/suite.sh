@@ -17,7 +17,7 @@ server() {
     -hcl 'performance { raft_multiplier = 1 }' -hcl 'limits { http_max_conns_per_client = 1000 }'
 }
 
-# Sessions need the node in the catalog, where it appears shortly after the election.
+# Creating a session fails until the node appears in the catalog, shortly after the election.
 is_ready() { curl --fail --noproxy '*' --request PUT "http://127.0.0.1:$PORT/v1/session/create"; }
 
 driver() { exec "$BUILD/driver" "$@"; }

@@ -27,7 +27,7 @@ type client struct {
 func (c *client) openSession() {
 	ttl := common.Duration("WithTTL", time.Minute)
 	options := []concurrency.SessionOption{concurrency.WithTTL(int(ttl.Seconds()))}
-	// With `WithLease`, clients with the same identity use the lease of the first.
+	// With `WithLease`, clients with the same identity share the first client's lease.
 	isShared, key := common.Settings["WithLease"] == "true", "leases/"+common.Settings["lock"]+"/"+common.Settings["identity"]
 	if isShared {
 		for _, stored := range common.Must(c.etcd.Get(ctx, key)).Kvs {

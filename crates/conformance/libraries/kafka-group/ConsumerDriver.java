@@ -105,7 +105,7 @@ class ConsumerDriver extends Driver implements ConsumerRebalanceListener {
     if (isClassic ? isRevoked : !isHeld()) {
       if (!"never".equals(settings.get("learns_of_loss"))) event("lost");
       isConsuming = false;
-      // The new protocol confirms a revocation late unless the program keeps polling.
+      // Under the new protocol, the consumer confirms a revocation late unless it keeps polling.
       if (!isClassic && !isRevoked) poll();
     }
   }
@@ -144,7 +144,7 @@ class ConsumerDriver extends Driver implements ConsumerRebalanceListener {
   }
 
   @Override void inject(String fault) throws Exception {
-    // The newcomer's request to join has started the rebalance, and the range assignor favors its name.
+    // The newcomer started the rebalance by joining, and the range assignor favors its name.
     if (fault.equals("rebalance")) return;
     try (var admin = Admin.create(Map.of("bootstrap.servers", settings.get("address")))) {
       admin.removeMembersFromConsumerGroup(settings.get("lock"), new RemoveMembersFromConsumerGroupOptions()).all().get();

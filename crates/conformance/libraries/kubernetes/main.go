@@ -72,7 +72,7 @@ func (c *client) Acquire(bool) string {
 	return fmt.Sprint("granted ", c.token)
 }
 
-// responseDropper loses one response without affecting the others on its connection.
+// responseDropper drops one response without affecting the others on its connection.
 type responseDropper struct {
 	next    http.RoundTripper
 	isArmed atomic.Bool

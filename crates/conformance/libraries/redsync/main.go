@@ -47,7 +47,7 @@ func (c *client) Token() int64 { return 0 }
 
 func (c *client) WriteGuarded(string) string { panic("Redlock has no store of its own") }
 
-// Release ignores the result, which only says that the lock had expired or is out of reach.
+// Release ignores the result, which only says that the lock has expired or is unreachable.
 func (c *client) Release() { _, _ = c.mutex.Unlock() }
 
 func (c *client) Inject(fault string) {
@@ -63,7 +63,7 @@ func main() {
 	var pools []redis.Pool
 	for address := range strings.SplitSeq(common.Settings["address"], ",") {
 		server := goredislib.NewClient(&goredislib.Options{Addr: address})
-		// A running program has open connections.
+		// Connect now, because a running program would already have open connections.
 		common.Must(server.Ping(context.Background()).Result())
 		servers, pools = append(servers, server), append(pools, goredis.NewPool(server))
 	}

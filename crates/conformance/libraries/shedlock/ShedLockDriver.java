@@ -50,7 +50,7 @@ class ShedLockDriver extends Driver {
     return new LockConfiguration(ClockProvider.now(), lock, duration("lockAtMostFor", 600_000), Duration.ZERO);
   }
 
-  /** Executes commands until the current task is told to end. */
+  /** Executes commands until `release` ends the current task. */
   private void serveTask() {
     try {
       for (String command; !(command = commands.take()).equals("release"); ) {

@@ -331,7 +331,7 @@ impl Injector<'_> {
     }
 }
 
-/// Returns the index of the node that a service fault affects, which is the first by default.
+/// Returns the index of the node that a service fault affects. The default is the first node.
 fn fault_node(fault: &Fault) -> Option<usize> {
     fault.node.as_deref().map_or(Some(0), node_index)
 }

@@ -17,9 +17,9 @@ use crate::protocol::{
 pub(super) struct Polling {
     /// Whether the timer for the work limit is set.
     is_working: bool,
-    /// The grant that the library has released at the work limit, without telling the program yet.
+    /// The grant that the library released at the work limit. The program does not know yet.
     exceeded: Option<GrantId>,
-    /// The grant that the lock service wants back.
+    /// The grant that the lock service has revoked.
     revoked: Option<GrantId>,
     pub(super) membership: Membership,
 }
@@ -67,7 +67,7 @@ impl Client {
     /// Gives up `grant` at the next poll.
     pub(super) fn handle_revoke(&mut self, cx: &mut Context<'_>, grant: GrantId) {
         self.polling.revoked = Some(grant);
-        // An acquire step's request is in flight, and must not be left without its renewals.
+        // During an acquire step, polling would stop the renewals that its request still needs.
         if self.is_polling(cx) && !self.program.is_acquiring(cx) {
             self.poll(cx);
         }

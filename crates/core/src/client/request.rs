@@ -33,7 +33,7 @@ struct Votes {
     no_count: u8,
     /// The grant, once known. Nodes include it in their votes only after a quorum has accepted.
     grant: Option<GrantId>,
-    /// The reason of the latest denial.
+    /// The reason for the latest denial.
     denial: Option<DenialReason>,
     /// Whether the timeout has ended the wait for the remaining nodes.
     is_closed: bool,
@@ -109,7 +109,7 @@ impl Request {
         self.outcome(cx).filter(|_| is_complete || cx.lease().retry.waits_for == WaitsFor::Quorum)
     }
 
-    /// Stops waiting for silent nodes. Returns the combined response if the others decide it.
+    /// Stops waiting for silent nodes. Returns the combined response if the votes so far decide it.
     pub(super) fn close_vote(&mut self, cx: &Context<'_>) -> Option<Payload> {
         let outcome = self.outcome(cx).filter(|_| cx.lease().retry.waits_for == WaitsFor::All);
         self.votes.is_closed = outcome.is_some();

@@ -43,7 +43,7 @@ impl Client {
 
     /// Retries the current step's request, or continues without a response.
     fn handle_error(&mut self, cx: &mut Context<'_>, mut request: Request, error: RequestError) {
-        // A holder that locks again must not undo the lock that it already has.
+        // A holder that acquires again must not roll back the lock that it already holds.
         let may_be_granted = error == RequestError::TimedOut
             && request.name.kind == RequestKind::Acquire
             && !self.lease.is_held(cx);

@@ -33,7 +33,7 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// Returns whether one node that is down can hold up the client's requests.
+    /// Returns whether a single node that is down can delay the client's requests.
     pub(crate) fn waits_for_every_node(&self) -> bool {
         self.fanout == 1 || self.lease.retry.waits_for == WaitsFor::All
     }

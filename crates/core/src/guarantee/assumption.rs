@@ -117,7 +117,7 @@ impl Breach {
         }
     }
 
-    /// Returns whether a scenario can show the event.
+    /// Returns whether the simulator can produce the event.
     pub(crate) const fn is_simulated(self) -> bool {
         !matches!(self, Self::Unmet(Precondition { violation: None, .. }))
     }

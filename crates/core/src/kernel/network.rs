@@ -18,7 +18,7 @@ pub(crate) struct Message<P> {
     pub(crate) payload: P,
     /// The record of its arrival, once it has arrived.
     pub(crate) delivery_record: Option<RecordId>,
-    /// Whether a refused connection has turned the message around, so that `to` is its sender.
+    /// Whether the connection was refused. If so, `from` and `to` have been swapped.
     pub(crate) is_refused: bool,
 }
 

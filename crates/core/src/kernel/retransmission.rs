@@ -10,7 +10,7 @@ use crate::time::{Duration, Instant};
 
 const MIN_BACKOFF: Duration = Duration::from_millis(210);
 const MAX_BACKOFF: Duration = Duration::from_seconds(120);
-/// The time for which Linux keeps retransmitting for a process that is gone (`tcp_orphan_retries`).
+/// The time that Linux keeps retransmitting after a process has exited (`tcp_orphan_retries`).
 const ORPHAN_TIMEOUT: Duration = Duration::from_seconds(100);
 
 /// A period in which one direction of a connection delivers nothing.

@@ -93,7 +93,7 @@ pub(crate) struct Connections {
     pub(crate) timeout: Duration,
     /// If all messages on a link share one connection, the time after which a partition ends it.
     pub(crate) shared_timeout: Option<Duration>,
-    /// The labels of messages that a server sends unasked. No request timeout applies to them.
+    /// The labels of a server's unsolicited messages. No request timeout applies to them.
     pub(crate) notifications: RangeInclusive<Label>,
     /// Whether the process is told when a server is down, instead of waiting for it to restart.
     pub(crate) fails_fast: bool,

@@ -24,11 +24,11 @@ pub(super) const DESCRIPTION: Description = Description {
     description: "The lock belongs to a connection and has no TTL, so a paused client keeps it, \
         unless the database closes the connection after `idle_timeout`. \
         When a client's process ends, the operating system closes the connection, and the next \
-        waiter gets the lock. A partition delays this. If the partition lasts or the machine dies, \
-        the lock stays held. TCP keepalive would notice after about two hours, but is not \
-        simulated. A database restart \
-        closes all connections. A client that locks twice must unlock twice. The nodes of a \
-        cluster do not share locks: each client locks only the node that it `connects_to`.",
+        waiter gets the lock. A partition delays this. If the partition persists or the machine \
+        dies, the lock stays held. TCP keepalive would notice after about two hours, but is not \
+        simulated. A database restart closes all connections. A client that locks twice must \
+        unlock twice. The nodes of a cluster do not share locks: each client locks only the node \
+        that it `connects_to`.",
     ttl: Ttl::Never,
     first_token: 1,
     has_independent_nodes: false,

@@ -30,8 +30,8 @@ pub(super) const DESCRIPTION: Description = Description {
         can check the key's session in the same transaction (`lock-key`). The client renews after \
         half the TTL, and gives up after a full TTL without a successful renewal. It watches the \
         key to detect a loss. A restart or leader change breaks the watch, which the client also \
-        treats as a loss, although it still holds the lock. The preset `consul-session` adds the Go \
-        client's handling of errors: a request has no timeout, and any error ends a wait for the \
+        treats as a loss, although it still holds the lock. The preset `consul-session` adds the \
+        Go client's error handling: requests have no timeout, and any error ends the wait for the \
         lock.",
     ttl: Ttl::After(Duration::from_seconds(15)),
     first_token: 1,

@@ -71,7 +71,8 @@ pub(super) const DESCRIPTION: Description = Description {
         })
     },
     vocabulary: Vocabulary {
-        own_store_advice: "Keep the data in the same database, and check the lease row's version in each write",
+        own_store_advice: "Keep the data in the same database, and check the lease row's version \
+            in each write",
         own_store_settings: &[("version_column", "yes")],
         server_clock_settings: &[("stamped_by", "service"), ("compared_by", "service")],
         ..Vocabulary::with_token("a version column in the lease row", &[("version_column", "yes")])
@@ -122,7 +123,7 @@ const AUTOCOMMIT: (Setting, Value) = (
     Setting {
         key: "autocommit",
         kind: Kind::Keyword(|| vec!["yes", "no"]),
-        description: "Whether a lock request commits by itself. Otherwise the row stays locked, \
+        description: "Whether a lock request commits automatically. If not, the row stays locked, \
             regardless of the TTL, until the client commits or its connection closes",
     },
     Value::Keyword("yes"),

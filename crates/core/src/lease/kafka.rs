@@ -42,7 +42,7 @@ const EXPIRE_ID: ServiceFault = ServiceFault {
         the next producer gets epoch 0",
     effect: FaultEffect::Notify,
     token_reset: TokenReset::Exceptional(
-        "the epoch never restarts at 0, as it does after 7 idle days or 32,767 producers and \
+        "the epoch never restarts at 0, as it does after 7 idle days or after 32,767 producers and \
          commits",
     ),
 };

@@ -23,7 +23,8 @@ const REQUEST_TIMEOUT: Duration = Duration::from_seconds(30);
 /// The default of `max.poll.interval.ms`.
 const MAX_POLL_INTERVAL: Duration = Duration::from_seconds(300);
 
-/// The new protocol rejoins from its background thread, unless it must first call a listener.
+/// Under the new protocol, a consumer rejoins in the background unless it must first call a
+/// listener.
 pub(super) const REBALANCE_LISTENER: Precondition = Precondition {
     id: "rebalance-listener",
     clause: "each consumer has a rebalance listener, so it cannot rejoin between poll() and \
@@ -38,9 +39,9 @@ const REBALANCE: ServiceFault = ServiceFault {
     keyword: "rebalance",
     predicate: "started a rebalance",
     title: "rebalance",
-    description: "the partition is assigned to a waiting consumer, if there is one, as it can be \
-        when a consumer joins. The owner is told with its next heartbeat, gives up the partition \
-        at its next poll, and remains a member",
+    description: "the partition is assigned to a waiting consumer, if there is one. This can \
+        happen when a consumer joins. The owner finds out at its next heartbeat, gives up the \
+        partition at its next poll, and remains a member",
     effect: FaultEffect::Notify,
     token_reset: TokenReset::Never,
 };

@@ -70,7 +70,8 @@ pub(super) struct Rules {
     /// Whether a TTL counts from the client's wall clock instead.
     pub(super) is_stamped_by_client: bool,
     /// Whether lock requests and renewals compare the expiry with the client's wall clock instead.
-    /// The server then judges nothing, and the trace shows the expiry one TTL after the request.
+    /// The server's clock then decides nothing, and the trace shows the expiry one TTL after the
+    /// request.
     pub(super) is_compared_by_client: bool,
     /// Whether the record identifies the grant, by a random value, instead of the holder.
     pub(super) identifies_grant: bool,
@@ -581,7 +582,8 @@ impl Record {
         } else if (self.rules.at_expiry == AtExpiry::Revivable || self.rules.is_compared_by_client)
             && self.lease.is_some_and(|lease| is_match(&lease))
         {
-            // An expired lease may still be revived, or look valid to a client whose clock is behind.
+            // An expired lease may still be revived, or look valid to a client whose clock is
+            // behind.
             self.lease = None;
         } else if checks != ReleaseChecks::Nothing {
             requester.deny(RequestKind::Release, self.denial_reason(is_match), out);

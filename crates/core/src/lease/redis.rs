@@ -67,7 +67,8 @@ pub(super) const DESCRIPTION: Description = Description {
         })
     },
     vocabulary: Vocabulary {
-        own_store_advice: "Keep the data in Redis, and write with a script that checks the lock's random value",
+        own_store_advice: "Keep the data in Redis, and write with a script that checks the lock's \
+            random value",
         own_store_settings: &[("lock_value", "random")],
         ..Vocabulary::with_token(
             "an INCR counter with appendonly on",
@@ -98,9 +99,9 @@ const LOCK_VALUE: (Setting, Value) = (
     Setting {
         key: "lock_value",
         kind: Kind::Keyword(|| vec!["random", "identity"]),
-        description: "The value that a check at the service and the `lock-key` check compare: a \
-            `random` one for each grant, or the client's `identity`. For releases and renewals, \
-            set `release_checks` and `renew_as`",
+        description: "The lock key's value: a `random` one for each grant, or the client's \
+            `identity`. A check at the service and the `lock-key` check both compare it. For \
+            releases and renewals, set `release_checks` and `renew_as`",
     },
     Value::Keyword("random"),
 );

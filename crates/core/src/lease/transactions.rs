@@ -1,4 +1,4 @@
-//! A lease record that clients take in a transaction: a statement, and then a commit.
+//! A lease record that clients acquire in a transaction: a statement followed by a commit.
 //!
 //! The statement locks the row. Until its client commits or disconnects, every other change waits,
 //! and no expiry ends that wait. Renewals and releases are simulated as single statements.
@@ -61,7 +61,7 @@ impl Transactions {
                 self.blocked.push_back((requester, payload));
             }
             Payload::Acquire { .. } => {
-                // A client that asks again has closed the connection of its earlier attempt.
+                // A client that retries has closed the connection of its earlier attempt.
                 self.end_if(|open| is_own(open) && open.requester != requester, out);
                 self.note_blocked(requester, out);
                 self.blocked.push_back((requester, payload));

@@ -19,7 +19,7 @@ pub(crate) struct Vocabulary {
     pub(crate) server_clock_settings: &'static [(&'static str, &'static str)],
     /// The name of the value that compare-and-set compares.
     pub(crate) version: &'static str,
-    /// The limits on an unlimited tolerance that the experiments do not reach, in whole sentences.
+    /// Full sentences that qualify an unlimited tolerance with limits the experiments do not reach.
     pub(crate) tolerance_limits: Option<&'static str>,
 }
 

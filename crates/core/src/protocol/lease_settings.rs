@@ -156,7 +156,7 @@ lease_settings! {
         acquire_attempts => acquire_attempts: u16 = 0, Kind::Number(1000);
         /// The responses that the client waits for if the lock service has independent nodes: a
         /// `quorum`, or `all`. With `all`, one silent node delays every request until its timeout.
-        /// With `connect_attempts`, a node's first refused connection counts as its denial
+        /// With `connect_attempts`, the first connection that a node refuses counts as a denial
         waits_for => waits_for: WaitsFor = WaitsFor::Quorum, Kind::Keyword(WaitsFor::keywords);
         /// The time that the client waits for a response, or `never`
         request_timeout => timeout: Option<Duration> = Some(Duration::from_seconds(5)),
@@ -387,7 +387,7 @@ keyword_enums! {
         Fail = "fail",
     }
 
-    /// The handling of an acquire step by a client that believes that it holds the lock.
+    /// The handling of an acquire step when the client believes it already holds the lock.
     pub enum OnReentry {
         /// Leaves the decision to the lock service.
         Request = "request",
@@ -498,7 +498,7 @@ keyword_enums! {
 }
 
 impl Retry {
-    /// Returns the timeout of a request, if any, plus the backoff before all of its retries.
+    /// Returns the timeout of a request, if any, plus the total backoff of its retries.
     pub(crate) fn timeout_with_backoff(&self) -> Duration {
         let reconnects = self.connect_attempts.saturating_sub(1);
         self.timeout.unwrap_or_default() + self.backoff.times(u64::from(self.limit.max(reconnects)))

@@ -256,7 +256,7 @@ pub enum LossSignal {
     WorkLimit,
     /// The lock service closed the connection.
     Disconnected,
-    /// The client polled after the lock service had asked for the lock back.
+    /// The client polled after the lock service had revoked its grant.
     Revoked,
 }
 

@@ -272,7 +272,7 @@ pub struct WriteRequest {
     pub membership: Membership,
 }
 
-/// The events that can have given a client a new group membership since its latest grant.
+/// The state of a client's group membership since its latest grant.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Membership {
     /// The client still uses the membership under which it got the lock.

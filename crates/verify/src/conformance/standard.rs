@@ -17,7 +17,7 @@ pub const STANDARD_BEHAVIORS: [&str; 13] = [
     "long-idle",
 ];
 
-/// Each standard behavior that a suite lacks, as the suite, the behavior's id and the reason.
+/// The standard behaviors that suites omit, as `(suite, behavior id, reason)`.
 pub const EXEMPTIONS: &[(&str, &str, &str)] = &[
     ("dynamodb", "restart", "moto keeps its tables only in memory. The suite stalls it instead."),
     ("job-queue", "forced-release", "Only the receiver has the handle that ends a timeout early."),

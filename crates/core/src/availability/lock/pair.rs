@@ -23,7 +23,7 @@ pub(super) struct Pair<'a> {
     pub(super) ttl: Option<Duration>,
     /// Whether the successor, rather than the lock service, decides that the lease has expired.
     pub(super) has_client_side_expiry: bool,
-    /// An upper bound on how much earlier wrong wall clocks let the successor take over.
+    /// An upper bound on how much earlier the successor can take over because of clock skew.
     pub(super) skew: Duration,
     /// A duration that outlasts every timeout in the design.
     pub(super) horizon: Duration,

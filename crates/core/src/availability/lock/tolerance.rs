@@ -257,7 +257,8 @@ impl Pair<'_> {
     fn best_timed_successor(&self, since: Instant, silence: Duration) -> (Instant, Duration) {
         let (one_way, slowest) = (self.successor.one_way(), self.slowest_retry());
         if !self.has_client_side_expiry {
-            // A commit must arrive before the holder's release. A renewal would wait for the commit.
+            // The successor's commit must arrive before the holder's release. A renewal would wait
+            // for the commit.
             let commits_first =
                 self.base.service.features().has_transactions && self.lease.renew_every.is_none();
             let lead = one_way.times(if commits_first { 3 } else { 1 });

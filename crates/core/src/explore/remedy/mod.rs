@@ -173,8 +173,8 @@ impl Search {
     }
 
     fn is_blocked_without_faults(&self) -> bool {
-        // The search does not look for blocked clients if the scenario does harm. A remedy must
-        // still know whether the token check blocks them, because it would then keep doing so.
+        // The search does not look for blocked clients if the scenario does harm. Check for them
+        // here, because a token check that blocks them would still block them after a remedy.
         let checks_tokens = self.original().scenario.resources.iter().any(editor::checks_tokens);
         let blocked =
             self.blocked.or_else(|| checks_tokens.then(|| find_blocked(self.original()))?);

@@ -23,11 +23,11 @@ pub(in crate::lease) enum SharedIdentity {
 /// The treatment of a waiter whose session has expired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::lease) enum ExpiredWaiter {
-    /// Its next request opens a new session.
+    /// The waiter's next request opens a new session.
     Forgotten,
-    /// It is still told when its turn comes.
+    /// The waiter is still notified when its turn comes.
     Granted,
-    /// Its next attempt is denied, because that attempt names the expired session.
+    /// The waiter's next attempt is denied, because it names the expired session.
     Denied,
 }
 
@@ -128,7 +128,7 @@ impl Sessions {
         self.revoked_grant = holder.and_then(|index| self.sessions[index].grant);
     }
 
-    /// Follows each renewal of a revoked grant with a request to give the grant up.
+    /// Asks the holder of a revoked grant to give it up. Called after each renewal.
     pub(super) fn request_revocation(
         &mut self,
         grant: GrantId,

@@ -282,7 +282,8 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Returns the first block and the owner of the transaction that was open midway through `range`.
+    /// Finds the transaction that was open midway through `range`. Returns the record of the first
+    /// request that it blocked, and the transaction's owner.
     pub(crate) fn open_transaction(&self, range: TimeRange) -> Option<(RecordId, ProcessId)> {
         let middle = range.from + range.duration().divided_by(2);
         let records = self.trace.records.iter().take_while(|record| record.at <= middle);

@@ -34,7 +34,7 @@ fn tcp_retransmits_with_backoff_until_the_connection_is_abandoned() {
     assert_eq!(renewal_arrivals("persistent-tcp", "2s"), [Some(4360); 3]);
 }
 
-/// Returns a scenario in which one client requests the lock once, over a link with a 1 s round trip.
+/// Returns a scenario in which one client requests the lock once, with a 1 s round trip.
 fn one_request(mut lease: Value, fault: Value) -> Value {
     lease["transport"] = json!("tcp");
     json!({
@@ -137,7 +137,7 @@ fn a_client_without_a_request_timeout_can_keep_the_lock_forever() {
     let design = Design::of(&Document::from_value(file.clone()).unwrap().scenario).unwrap();
     assert_eq!(design.figure(Metric::StuckLock).value, leaseline::availability::Value::Yes);
 
-    // The run still ends by itself, although A's write never does.
+    // The run still ends, although A's write never completes.
     file["faults"] = json!([{ "drop": { "message": "A.write#1" } }]);
     let Run { plan, report, .. } = run(&file);
     assert_eq!(report.history.grants.len(), 1);

@@ -1,4 +1,4 @@
-//! A lease row that clients take in a transaction and compare with their own clocks.
+//! A lease row that clients acquire in a transaction and check against their own clocks.
 
 use leaseline::availability::{Design, Metric, Value as Figure};
 use leaseline::{Document, Options, Scenario, Verdict};

@@ -31,7 +31,7 @@ impl Chain<'_> {
         if let Some((record, client)) = transaction {
             let name = facts.name(client);
             let clause = format!(
-                "a lock request had to wait for {name}'s open transaction, which no TTL ends"
+                "a lock request had to wait for {name}'s open transaction, which has no TTL"
             );
             self.add(Essential, record, clause);
         }

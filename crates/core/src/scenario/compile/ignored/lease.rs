@@ -20,7 +20,7 @@ const NEVER_ACQUIRES: &str = "the client never requests a lock";
 pub(super) const RETRIES_AT_EXPIRY: &str =
     "a waiting client retries only when the lock is released or due to expire";
 
-/// Returns whether the lock service, rather than a retry interval, times a client's attempts.
+/// Returns whether the lock service, rather than a retry interval, decides when a client retries.
 pub(super) fn retries_at_expiry(lease: &LeaseSettings, features: Features) -> bool {
     features.reports_remaining_ttl
         && lease.ownership.on_unanswered_acquire == OnUnansweredAcquire::Fail
