@@ -50,6 +50,6 @@ impl Client {
     fn send_auto_release(&mut self, cx: &mut Context<'_>, name: MessageName, payload: Payload) {
         self.lease.set_auto_release(name);
         cx.send(cx.wiring.service, Thread::Any, name, payload);
-        cx.start_request_timeout(slot::DEADLINE, Thread::Any);
+        cx.start_request_timeout(slot::DEADLINE, Thread::Any, name);
     }
 }

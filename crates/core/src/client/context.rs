@@ -119,8 +119,8 @@ impl<'a> Context<'a> {
 
     /// Starts the timeout of a request that is sent now, replacing any timer in `slot`.
     #[inline]
-    pub(super) fn start_request_timeout(&mut self, slot: u8, thread: Thread) {
-        match self.lease().retry.timeout {
+    pub(super) fn start_request_timeout(&mut self, slot: u8, thread: Thread, request: MessageName) {
+        match self.lease().retry.timeout_for(request.kind) {
             Some(timeout) => self.set_timeout(slot, thread, timeout),
             None => self.cancel_timer(slot),
         }

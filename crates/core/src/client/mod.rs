@@ -130,11 +130,10 @@ impl Client {
     }
 
     /// Returns whether the program will advance no matter what the other processes do.
-    pub(crate) const fn is_advancing(&self, settings: &Settings) -> bool {
-        let may_hang = self.program.has_request() && settings.lease.retry.timeout.is_none();
+    pub(crate) fn is_advancing(&self, settings: &Settings) -> bool {
         matches!(self.program.phase(), Phase::Running | Phase::Stopping)
             && !self.is_waiting()
-            && !may_hang
+            && !self.program.may_hang(settings)
     }
 
     /// Returns whether the client is blocked on the lock.

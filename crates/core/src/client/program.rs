@@ -324,7 +324,7 @@ impl Program {
     ) {
         self.request = Some(request);
         cx.send(to, Thread::Worker, request.name, payload);
-        cx.start_request_timeout(slot::REQUEST_TIMEOUT, Thread::Worker);
+        cx.start_request_timeout(slot::REQUEST_TIMEOUT, Thread::Worker, request.name);
     }
 
     /// Returns the outstanding request.
@@ -332,8 +332,10 @@ impl Program {
         self.request.as_mut()
     }
 
-    pub(super) const fn has_request(&self) -> bool {
-        self.request.is_some()
+    /// Returns whether the outstanding request has no timeout.
+    pub(super) fn may_hang(&self, settings: &Settings) -> bool {
+        self.request
+            .is_some_and(|request| settings.lease.retry.timeout_for(request.name.kind).is_none())
     }
 
     pub(super) fn store_request(&mut self, request: Request) {

@@ -159,7 +159,7 @@ impl Renewal {
         cx.send(cx.wiring.service, renewal_thread(cx), request.name, payload);
         match self.resend_interval(cx) {
             Some(interval) => cx.set_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx), interval),
-            None => cx.start_request_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx)),
+            None => cx.start_request_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx), request.name),
         }
     }
 

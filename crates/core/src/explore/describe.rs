@@ -5,7 +5,7 @@ use crate::explore::counterexample::Counterexample;
 use crate::explore::harness::Harness;
 use crate::explore::moves::{Move, Start};
 use crate::explore::progress::Blocked;
-use crate::explore::staging::without_faults;
+use crate::explore::staging::{has_change, without_faults};
 use crate::id::{ProcessId, StepId};
 use crate::lease::Precondition;
 use crate::property::{FindingId, RawFinding};
@@ -110,8 +110,7 @@ impl<'a> Describer<'a> {
         }
         for violation in Precondition::ALL.iter().filter_map(|precondition| precondition.violation)
         {
-            let (key, _) = violation.setting;
-            if staged.service.configured(key) != scenario.service.configured(key) {
+            if has_change(staged, scenario, violation.change) {
                 changes.push(violation.clause.to_owned());
             }
         }

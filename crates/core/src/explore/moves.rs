@@ -1,6 +1,7 @@
 //! Moves: the injected faults that make up a schedule.
 
 use crate::id::{ProcessId, StepId};
+use crate::lease::ROUTINE_FAULTS;
 use crate::protocol::MessageName;
 use crate::scenario::{Cut, Fault, Pause, PauseStart, Scenario, Transfer, step_names};
 use crate::time::{Duration, Instant, Offset};
@@ -77,10 +78,8 @@ impl Move {
             | Self::SlowLink { .. }
             | Self::Isolate { .. } => 0,
             Self::Duplicate { .. } | Self::Crash { .. } | Self::Transfer { .. } => 1,
-            // A rebalance is routine, unlike the other faults of a lock service.
-            Self::Suspend { .. }
-            | Self::Drift { .. }
-            | Self::Service { fault: "rebalance", .. } => 2,
+            Self::Suspend { .. } | Self::Drift { .. } => 2,
+            Self::Service { fault, .. } if ROUTINE_FAULTS.contains(fault) => 2,
             Self::Service { .. } | Self::ForgetFence { .. } => 3,
         }
     }

@@ -1,5 +1,6 @@
 //! Edits that change a scenario's timeline but not its design: which clients run, and when.
 
+use crate::lease::Change;
 use crate::scenario::{Action, Client, Link, ProcessName, Scenario, Step};
 use crate::time::Instant;
 
@@ -46,6 +47,38 @@ pub(super) fn with_lineup(scenario: &Scenario, lineup: &[(usize, Instant)]) -> S
         }
     }
     staged
+}
+
+/// Breaks a precondition of the lock service.
+pub(super) fn apply_change(scenario: &mut Scenario, change: Change) {
+    fn poll_during_work(steps: &mut [Step]) {
+        for Step { action, .. } in steps {
+            match action {
+                Action::Work(duration) => *action = Action::Wait(*duration),
+                Action::Repeat { steps, .. } => poll_during_work(steps),
+                _ => {}
+            }
+        }
+    }
+    match change {
+        Change::Setting(key, keyword) => _ = scenario.service.configure(&[(key, keyword)]),
+        Change::PollDuringWork => {
+            scenario.clients.iter_mut().for_each(|client| poll_during_work(&mut client.steps));
+        }
+    }
+}
+
+/// Returns whether [`apply_change`] was used to make `staged` from `original`.
+pub(super) fn has_change(staged: &Scenario, original: &Scenario, change: Change) -> bool {
+    if let Change::Setting(key, _) = change {
+        return staged.service.configured(key) != original.service.configured(key);
+    }
+    let mut changed = original.clone();
+    apply_change(&mut changed, change);
+    original.clients.iter().zip(&changed.clients).any(|(old, new)| {
+        let is_staged = |client: &Client| client.name == new.name && client.steps == new.steps;
+        old.steps != new.steps && staged.clients.iter().any(is_staged)
+    })
 }
 
 fn identity(client: &Client) -> &str {

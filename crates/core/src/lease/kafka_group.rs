@@ -4,7 +4,7 @@
 use crate::lease::kafka::READ_COMMITTED;
 use crate::lease::node::CLEANUP_INTERVAL_KEY;
 use crate::lease::promises::{
-    ComparedValue, Precondition, Promises, TokenReset, Tokens, Violation,
+    Change, ComparedValue, Precondition, Promises, TokenReset, Tokens, Violation,
 };
 use crate::lease::record::ADMIN_RELEASE;
 use crate::lease::sessions::{Hooks, LEADER_CHANGE, Rules, Sessions, SharedIdentity};
@@ -30,12 +30,23 @@ pub(super) const REBALANCE_LISTENER: Precondition = Precondition {
     clause: "each consumer has a rebalance listener, so it cannot rejoin between poll() and \
         groupMetadata()",
     violation: Some(Violation {
-        setting: ("group_metadata", "current"),
+        change: Change::Setting("group_metadata", "current"),
         clause: "a consumer without a listener calls groupMetadata() late",
     }),
 };
 
-const REBALANCE: ServiceFault = ServiceFault {
+/// Under the classic protocol, a removed consumer rejoins at its next poll.
+pub(super) const NO_POLL_BEFORE_COMMIT: Precondition = Precondition {
+    id: "no-poll-before-commit",
+    clause: "no consumer polls between fetching its records and committing them, because Kafka \
+        checks only membership",
+    violation: Some(Violation {
+        change: Change::PollDuringWork,
+        clause: "a consumer keeps polling while it works",
+    }),
+};
+
+pub(super) const REBALANCE: ServiceFault = ServiceFault {
     keyword: "rebalance",
     predicate: "started a rebalance",
     title: "rebalance",
@@ -171,8 +182,11 @@ fn promises(settings: &Settings) -> Promises {
     } else {
         ComparedValue::Membership { needs_poll: is_classic }
     };
-    let preconditions: &[_] =
-        if is_classic { &[READ_COMMITTED] } else { &[READ_COMMITTED, REBALANCE_LISTENER] };
+    let preconditions: &[_] = match (is_classic, lock_key) {
+        (true, ComparedValue::Grant) => &[READ_COMMITTED],
+        (true, _) => &[READ_COMMITTED, NO_POLL_BEFORE_COMMIT],
+        (false, _) => &[READ_COMMITTED, REBALANCE_LISTENER],
+    };
     Promises { preconditions, ..Promises::new(Tokens::ResetBy(DELETE_GROUP.keyword), lock_key) }
 }
 

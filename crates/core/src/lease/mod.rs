@@ -28,6 +28,7 @@ pub use description::{CodeLine, CodeValue, Description, FaultEffect, Owner, Serv
 pub(crate) use features::Features;
 pub(crate) use node::IDLE_TIMEOUT;
 pub use node::Settings;
+pub(crate) use promises::Change;
 pub use promises::{ComparedValue, Precondition, Promises, TokenReset, Tokens};
 pub use raft_term::systems_using;
 pub(crate) use vocabulary::Vocabulary;
@@ -60,6 +61,9 @@ mod redis;
 mod redisson;
 mod redlock;
 mod zookeeper;
+
+/// The keywords of the service faults that need no failure and no administrator.
+pub(crate) const ROUTINE_FAULTS: [&str; 1] = [kafka_group::REBALANCE.keyword];
 
 impl System {
     /// Every lock service, in menu order. The first is the default.

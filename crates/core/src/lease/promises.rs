@@ -29,18 +29,30 @@ pub struct Precondition {
     pub(crate) violation: Option<Violation>,
 }
 
-/// A service setting that stands for an unmet [`Precondition`].
+/// A change to a design that stands for an unmet [`Precondition`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Violation {
-    /// The key and its keyword.
-    pub(crate) setting: (&'static str, &'static str),
+    pub(crate) change: Change,
     /// A clause that can follow "if".
     pub(crate) clause: &'static str,
 }
 
+/// The edit behind a [`Violation`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Change {
+    /// Sets the service setting with this key to this keyword.
+    Setting(&'static str, &'static str),
+    /// Turns every work step into a wait step, during which the client polls.
+    PollDuringWork,
+}
+
 impl Precondition {
     /// The preconditions of all lock services.
-    pub(crate) const ALL: [Self; 2] = [kafka::READ_COMMITTED, kafka_group::REBALANCE_LISTENER];
+    pub(crate) const ALL: [Self; 3] = [
+        kafka::READ_COMMITTED,
+        kafka_group::REBALANCE_LISTENER,
+        kafka_group::NO_POLL_BEFORE_COMMIT,
+    ];
 }
 
 impl Promises {

@@ -2,8 +2,11 @@
 //! supply their defaults.
 
 use crate::kernel::{Readings, When};
+use crate::protocol::RequestKind;
 use crate::setting::{Keyword as _, Kind, Setting, SettingType, Value, keyword_enums};
 use crate::time::{Duration, LocalTime};
+
+const DEFAULT_TIMEOUT: Duration = Duration::from_seconds(5);
 
 /// The lifetime of a lease after a grant or renewal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -158,8 +161,9 @@ lease_settings! {
         /// `quorum`, or `all`. With `all`, one silent node delays every request until its timeout.
         /// With `connect_attempts`, the first connection that a node refuses counts as a denial
         waits_for => waits_for: WaitsFor = WaitsFor::Quorum, Kind::Keyword(WaitsFor::keywords);
-        /// The time that the client waits for a response, or `never`
-        request_timeout => timeout: Option<Duration> = Some(Duration::from_seconds(5)),
+        /// The time that the client waits for a response, or `never`. With `never`, reads, writes
+        /// and checks still time out after 5 s
+        request_timeout => timeout: Option<Duration> = Some(DEFAULT_TIMEOUT),
             Kind::POSITIVE_OR_NEVER;
         /// The maximum number of retries after a timeout
         retries => limit: u16 = 0, Kind::Number(1000);
@@ -498,10 +502,19 @@ keyword_enums! {
 }
 
 impl Retry {
-    /// Returns the timeout of a request, if any, plus the total backoff of its retries.
+    /// Returns the timeout of a request. Only the lock library's own requests can lack one.
+    pub(crate) fn timeout_for(&self, kind: RequestKind) -> Option<Duration> {
+        match kind {
+            RequestKind::Acquire | RequestKind::Renew | RequestKind::Release => self.timeout,
+            _ => self.timeout.or(Some(DEFAULT_TIMEOUT)),
+        }
+    }
+
+    /// Returns the longest finite timeout of a request, plus the backoff before all of its retries.
     pub(crate) fn timeout_with_backoff(&self) -> Duration {
         let reconnects = self.connect_attempts.saturating_sub(1);
-        self.timeout.unwrap_or_default() + self.backoff.times(u64::from(self.limit.max(reconnects)))
+        self.timeout.unwrap_or(DEFAULT_TIMEOUT)
+            + self.backoff.times(u64::from(self.limit.max(reconnects)))
     }
 }
 

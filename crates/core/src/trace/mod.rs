@@ -55,6 +55,8 @@ pub struct RunInfo {
     pub(crate) additions: BTreeMap<(ProcessId, u16), i64>,
     /// The lock service's display name; `None` for a generic service.
     pub service: Option<&'static str>,
+    /// Whether the `lock-key` check accepts any member of a group, and not only the holder.
+    pub(crate) checks_membership: bool,
     /// The error names that clients report for denied requests and rejected writes.
     pub errors: ErrorNames,
     /// The format of instants in text about this run.

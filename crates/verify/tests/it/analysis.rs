@@ -230,7 +230,8 @@ fn a_kafka_consumer_that_rejoins_can_commit_unless_it_captured_its_generation() 
 fn a_classic_kafka_consumer_rejoins_only_when_it_polls() {
     let mut file = paused_writer("kafka-group", "lock-key", "60s");
     file["service"]["protocol"] = json!("classic");
-    assert_eq!((cover(&file), does_harm(&file)), (Ok(vec!["read-committed"]), false));
+    let assumptions = vec!["read-committed", "no-poll-before-commit"];
+    assert_eq!((cover(&file), does_harm(&file)), (Ok(assumptions), false));
     file["clients"][0]["steps"].as_array_mut().unwrap().insert(2, json!({ "wait": "1s" }));
     assert_eq!((cover(&file), does_harm(&file)), (Err(Gap::ComparesMembership), true));
 }

@@ -152,6 +152,10 @@ fn a_kafka_transaction_lists_what_it_assumes_about_consumers() {
         assumes(json!({ "system": "kafka-group", "group_metadata": "captured" })),
         [read_committed, ("rebalance-listener", true, Some(Verdict::Violated))]
     );
+    assert_eq!(
+        assumes(json!({ "preset": "kafka-consumer" })),
+        [read_committed, ("no-poll-before-commit", true, Some(Verdict::Violated))]
+    );
 }
 
 #[test]

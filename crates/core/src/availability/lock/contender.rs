@@ -35,6 +35,8 @@ pub(super) struct Usage {
     pub(super) busy_for: Duration,
     /// The longest time that the program holds the lock without polling.
     unpolled_for: Duration,
+    /// The part of the work limit that the program leaves unused. Experiments ignore that limit.
+    pub(super) work_slack: Option<Duration>,
 }
 
 impl Contender {
@@ -43,7 +45,7 @@ impl Contender {
     pub(super) fn all(scenario: &Scenario, plan: &Plan) -> Vec<Self> {
         let mut contenders: Vec<Self> = Vec::new();
         for (id, client) in plan.run_info.clients().zip(&scenario.clients) {
-            let Some(usage) = Usage::of(plan, id) else { continue };
+            let Some(mut usage) = Usage::of(plan, id) else { continue };
             let mut client = Client {
                 connects_to: client.connects_to.clone(),
                 clock: Clock { steps: Vec::new(), ..client.clock.clone() },
@@ -58,7 +60,8 @@ impl Contender {
             }
             // An experiment's holder never polls, so keep the limit only if the program reaches it.
             let work_limit = plan.clients[id.index()].lease.renewal.work_limit;
-            if work_limit.is_some_and(|limit| usage.unpolled_for < limit) {
+            if let Some(limit) = work_limit.filter(|limit| usage.unpolled_for < *limit) {
+                usage.work_slack = Some(limit.saturating_sub(usage.unpolled_for));
                 client.lease.work_limit = Some(None);
             }
             let delay = |node| (plan.run_info.name(node).into(), one_way(plan, id, node));
@@ -74,6 +77,7 @@ impl Contender {
                         known.acquire_timeout.into_iter().chain(usage.acquire_timeout).min();
                     known.acquire_attempts =
                         known.acquire_attempts.into_iter().chain(usage.acquire_attempts).min();
+                    known.work_slack = known.work_slack.into_iter().chain(usage.work_slack).min();
                     known.polls |= usage.polls;
                     known.releases &= usage.releases;
                     known.busy_for = known.busy_for.max(usage.busy_for);

@@ -52,6 +52,48 @@ impl Pair<'_> {
         if let Some(figure) = self.overwork(metric) {
             return Ok(figure);
         }
+        let mut figure = self.renewal_tolerance(metric, runner)?;
+        let is_tighter = |slack: &Duration| match figure.value {
+            Value::Time(time) => *slack <= time,
+            value => value == Value::Unlimited,
+        };
+        match self.holder.usage.work_slack.filter(is_tighter) {
+            Some(slack) if metric == Metric::PauseTolerance => figure = self.overlong_pause(slack),
+            Some(slack) => {
+                figure.sentence += &format!(
+                    " This does not cover a write that waits through the outage. After {}, that \
+                     wait exceeds the work limit.",
+                    describe::duration(slack)
+                );
+            }
+            None => {}
+        }
+        Ok(figure)
+    }
+
+    /// Returns the pause tolerance of a holder whose work leaves only `slack` of its work limit.
+    fn overlong_pause(&self, slack: Duration) -> Figure {
+        let (metric, work) = (Metric::PauseTolerance, self.margin());
+        let time = slack.saturating_sub(GRAIN);
+        let mut schedule = self.holding(Duration::ZERO, work, true);
+        let holder = &mut schedule.clients[0];
+        holder.lease.work_limit = Some(Some(slack + work));
+        let start = PauseStart::At(self.acquired_at + GRAIN);
+        holder.pauses.push(Pause {
+            start,
+            duration: slack + work.divided_by(2),
+            ..Pause::default()
+        });
+        let sentence = format!(
+            "If the holder pauses for more than {} while it works, it polls too late and loses the \
+             lock.",
+            metric.format(time)
+        );
+        Figure::new(metric, Value::Time(time), sentence, open_ended(schedule))
+    }
+
+    /// Finds the longest disruption that the holder's lease survives.
+    fn renewal_tolerance(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
         let disruptions: &[_] = match metric {
             Metric::PauseTolerance => &[Disruption::Pause],
             _ => &[Disruption::Partition, Disruption::Restart],

@@ -4,7 +4,7 @@ use crate::client::{Op, OpKind};
 use crate::explore::harness::{Harness, idle_timeout};
 use crate::explore::moves::{Move, Start};
 use crate::explore::race::{FAULT_OFFSET, Race, Races};
-use crate::explore::staging::{with_lineup, without_faults};
+use crate::explore::staging::{apply_change, with_lineup, without_faults};
 use crate::guarantee::{Access, Breach, Gap, Guard, Pattern};
 use crate::id::{ProcessId, StepId};
 use crate::lease::{ComparedValue, FaultEffect, Precondition, TokenReset};
@@ -89,7 +89,7 @@ impl Races {
                     design.resources[resource.index()].retention.get_or_insert(retention);
                 }
                 Breach::Unmet(Precondition { violation: Some(violation), .. }) => {
-                    design.service.configure(&[violation.setting]);
+                    apply_change(&mut design, violation.change);
                 }
                 _ => {}
             }

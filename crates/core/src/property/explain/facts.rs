@@ -189,7 +189,12 @@ impl<'a> Facts<'a> {
             }
             (Check::IdempotencyKey, _) => "it checks idempotency keys, not tokens".to_owned(),
             (Check::LockKey, _) => {
-                format!("{} listed the writer as the holder", describe::service(self.run_info))
+                let role = if self.run_info.checks_membership {
+                    "a member of the group"
+                } else {
+                    "the holder"
+                };
+                format!("{} listed the writer as {role}", describe::service(self.run_info))
             }
             _ => "its check passed".to_owned(),
         }

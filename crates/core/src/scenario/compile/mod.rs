@@ -90,6 +90,10 @@ impl<'a> Compiler<'a> {
                 client_count: scenario.clients.len(),
                 node_count: names.nodes().count(),
                 service: scenario.service.system.server,
+                checks_membership: matches!(
+                    scenario.service.resolved().promises().lock_key,
+                    lease::ComparedValue::Membership { .. }
+                ),
                 errors: scenario.service.system.errors,
                 time: scenario.time_format(),
                 ..RunInfo::default()

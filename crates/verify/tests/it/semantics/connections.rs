@@ -137,9 +137,28 @@ fn a_client_without_a_request_timeout_can_keep_the_lock_forever() {
     let design = Design::of(&Document::from_value(file.clone()).unwrap().scenario).unwrap();
     assert_eq!(design.figure(Metric::StuckLock).value, leaseline::availability::Value::Yes);
 
-    // The run still ends, although A's write never completes.
-    file["faults"] = json!([{ "drop": { "message": "A.write#1" } }]);
+    // The run still ends by itself, although A's request never does.
+    file["faults"] = json!([{ "drop": { "message": "A.acquire#1.reply" } }]);
     let Run { plan, report, .. } = run(&file);
-    assert_eq!(report.history.grants.len(), 1);
+    assert_eq!((report.history.grants.len(), report.verdict), (1, leaseline::Verdict::Degraded));
     assert!(plan.until().micros() < 600_000_000, "{:?}", plan.until());
+
+    // A write does not go through the lock library, so it has a timeout.
+    file["faults"] = json!([{ "drop": { "message": "A.write#1" } }]);
+    assert_eq!(run(&file).report.history.grants.len(), 2);
+}
+
+#[test]
+fn a_pause_counts_toward_the_work_limit() {
+    let file = json!({
+        "leaseline": 1, "service": { "preset": { "name": "kafka-consumer", "max.poll.interval.ms": "10s" } },
+        "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "4s" }, { "release": {} }] }],
+    });
+    let design = Design::of(&Document::from_value(file).unwrap().scenario).unwrap();
+    let figure = design.figure(Metric::PauseTolerance);
+    assert_eq!(figure.value.duration().unwrap().micros() / 100_000, 59);
+    let records = figure.schedule.unwrap().run().unwrap().trace.records;
+    let is_exceeded =
+        |kind: &_| matches!(kind, RecordKind::Note { note: Note::WorkLimitExceeded { .. }, .. });
+    assert!(records.iter().any(|record| is_exceeded(&record.kind)));
 }

@@ -199,9 +199,6 @@ impl LeaseUsage<'_> {
             "connect_attempts" if retry.transport == Transport::Datagram => {
                 "the \"datagram\" transport has no connections"
             }
-            "retries" if retry.timeout.or(retry.renewal_timeout).is_none() => {
-                "no request times out; set request_timeout"
-            }
             "retry_backoff" if !self.retries() => "no request is retried; set retries",
             "acquire_timeout" if !self.has_step(lacks_time_limit) => "give_up_after overrides it",
             "on_denied_renewal" if loss.detection == LossDetection::Never => {
