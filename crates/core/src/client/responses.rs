@@ -180,6 +180,18 @@ impl Client {
                 self.finish_step(cx, reason.is_none());
             }
             Payload::FencedOut { .. } => self.program.complete_step(cx),
+            _ => self.handle_negative_response(cx, request, response),
+        }
+    }
+
+    /// Handles a response that neither grants nor releases the lock.
+    fn handle_negative_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: Request,
+        response: Payload,
+    ) {
+        match response {
             Payload::Denied { reason: DenialReason::Done } => {
                 self.acquisition.record_failure(cx, &request);
                 match self.program.op(cx) {
