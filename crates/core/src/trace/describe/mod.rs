@@ -212,7 +212,7 @@ pub const fn exit_cause(cause: ExitCause) -> &'static str {
         ExitCause::Step => "it reached an exit step",
         ExitCause::CheckFailed => "its check failed",
         ExitCause::NotGranted => "it was not granted the lock",
-        ExitCause::GaveUp => "it timed out waiting",
+        ExitCause::GaveUp => "it gave up waiting",
         ExitCause::WriteRejected => "its write was rejected",
         ExitCause::ReadFailed => "its read failed",
         ExitCause::NoWork => "the job was already done",
