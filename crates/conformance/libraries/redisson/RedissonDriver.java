@@ -19,11 +19,16 @@ class RedissonDriver extends Driver {
   RedissonDriver(String[] arguments) throws Exception {
     super(arguments);
     var config = new Config();
-    config.useSingleServer().setAddress("redis://" + settings.get("address"));
-    redisson = Redisson.create(config);
-    RFencedLock warmUp = redisson.getFencedLock("warm-up-" + redisson.getId());
+    var server = config.useSingleServer().setAddress("redis://" + settings.get("address"));
+    String pingInterval = settings.get("pingConnectionInterval");
+    if (pingInterval != null) server.setPingConnectionInterval(Integer.parseInt(pingInterval));
+    // The warm-up needs its own client, whose watchdog would otherwise renew the real lock too.
+    RedissonClient other = Redisson.create(config);
+    RFencedLock warmUp = other.getFencedLock("warm-up-" + other.getId());
     acquire(warmUp);
     warmUp.unlock();
+    other.shutdown();
+    redisson = Redisson.create(config);
     lock = isFenced ? redisson.getFencedLock(name) : redisson.getLock(name);
   }
 

@@ -10,7 +10,7 @@ use crate::lease::redis::{APPENDONLY, TOKEN, promises, rules};
 use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
 use crate::protocol::{
     DenialReason, ErrorNames, LeaseSettings, LossDetection, OnUnansweredAcquire, Payload, RenewAs,
-    Ttl,
+    Transport, Ttl,
 };
 use crate::time::Duration;
 
@@ -44,6 +44,8 @@ pub(super) const DESCRIPTION: Description = Description {
         lease.renew_every = (ttl == WATCHDOG_TTL).then_some(Duration::from_seconds(10));
         lease.renewal.mode = RenewAs::Owner;
         lease.retry.timeout = Some(Duration::from_seconds(3));
+        // The pool hands out the same connection again, even after a timeout.
+        lease.retry.transport = Transport::PersistentTcp;
         // Redisson retries a command that it could not send 4 times, 1 s to 2 s apart.
         lease.retry.connect_attempts = 5;
         lease.retry.backoff = Duration::from_millis(1500);
