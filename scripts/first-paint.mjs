@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { writeCases } from "./cases.mjs";
 import { writeCards } from "./cards.mjs";
-import { setPreviewUrls, hashExplorerFiles, injectGallery, addContentSecurityPolicy, writeServiceWorker, writeStandaloneManifest } from "./hosting.mjs";
+import { setPreviewUrls, hashExplorerFiles, injectGallery, addContentSecurityPolicy, writeStandaloneManifest } from "./hosting.mjs";
 
 const SCENARIO = "paused-holder";
 
@@ -72,5 +72,3 @@ writeFileSync(file, addContentSecurityPolicy(setPreviewUrls(page, process.env.LE
 writeCases(staging, leaseline);
 writeCards(staging);
 writeStandaloneManifest(staging);
-// Must run last, because the service worker's version is a hash of the files that it caches.
-writeServiceWorker(staging);

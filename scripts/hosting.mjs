@@ -76,23 +76,6 @@ function listFiles(dir) {
 }
 
 /**
- * Writes the service worker with its list of files to precache. Call this last, because the
- * worker's version is a hash of those files.
- */
-export function writeServiceWorker(dir) {
-  const isPrecached = (file) => /\.(wasm|js|json|css|webmanifest)$|^icon|favicon/.test(file) && file !== "embed.js" && file !== "sw.js";
-  const files = listFiles(dir).filter(isPrecached)
-    // Visits that the worker serves use the complete module instead of its parts.
-    .filter((file) => !/^start\/.*\.wasm$/.test(file));
-  const content = createHash("sha256");
-  for (const file of ["index.html", ...files]) content.update(file).update(readFileSync(path.join(dir, file)));
-  const worker = readFileSync(path.join(dir, "sw.js"), "utf8");
-  const list = JSON.stringify(["./", ...files]);
-  const written = worker.replace("[/* files */]", () => list).replace("/* version */", content.digest("hex").slice(0, 16));
-  writeFileSync(path.join(dir, "sw.js"), written);
-}
-
-/**
  * Adds a content security policy as a meta tag, because GitHub Pages cannot set headers. Inline
  * scripts are allowed by hash, except under `trunk serve`, which rewrites its reload script in
  * every response.

@@ -15,7 +15,7 @@ const SLOW = { offline: false, latency: 150, downloadThroughput: 1_638_400 / 8, 
 
 /** Loads the page uncached and returns the milliseconds until first paint and until ready. */
 async function visit(browser, url, slow) {
-  const context = await browser.newContext({ viewport: DESKTOP, serviceWorkers: "block" });
+  const context = await browser.newContext({ viewport: DESKTOP });
   const page = await context.newPage();
   const control = await context.newCDPSession(page);
   if (slow) {

@@ -42,7 +42,7 @@ export async function pack(read, { title = "Leaseline", query = "", scenario = "
   const { styles, scripts, programs, data, xzDecoder } = manifest;
   const names = [MANIFEST, ...styles, ...scripts, ...Object.values(programs).flat(), ...data];
   if (xzDecoder) names.push(xzDecoder);
-  // The xz copies are not cached for offline use, and some hosts refuse to serve them.
+  // Some hosts refuse to serve .xz files.
   const readSmallest = (name) => (xzDecoder && name.endsWith(".wasm") ? read(`${name}.xz`).catch(() => read(name)) : read(name));
   const contents = await Promise.all(names.map(readSmallest));
   const sizes = names.map((name, i) => [name, contents[i].size]);

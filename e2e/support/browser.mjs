@@ -54,7 +54,7 @@ export function useBrowser(defaults = {}) {
   return async function open(t, { query = "", hash = "", expectErrors = false, firstVisit = false, searches = defaults.searches, ...context } = {}) {
     const { origin } = new URL(shared.server.url);
     const storageState = { cookies: [], origins: firstVisit ? [] : [{ origin, localStorage: [SAVED_DRAFT] }] };
-    const browserContext = await shared.browser.newContext({ viewport: DESKTOP, serviceWorkers: "block", storageState, ...context });
+    const browserContext = await shared.browser.newContext({ viewport: DESKTOP, storageState, ...context });
     const page = await browserContext.newPage();
     const errors = collectErrors(page, origin);
     if (!searches) await browserContext.addInitScript(disableSearch);
@@ -73,7 +73,6 @@ export function useBrowser(defaults = {}) {
 function collectErrors(page, origin) {
   const errors = [];
   page.on("console", (message) => {
-    if (/Service Worker registration blocked/.test(message.text())) return; // by the tests themselves
     if (["error", "warning"].includes(message.type())) errors.push(`${message.type()}: ${message.text()}`);
   });
   page.on("pageerror", (error) => errors.push(`uncaught: ${error}`));

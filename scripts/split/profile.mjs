@@ -89,7 +89,7 @@ function calledFunctions() {
 
 /** Returns functions that load a URL, act on it, and return the names of the functions that ran. */
 async function newVisitor(browser, home, renderTime) {
-  const page = await browser.newPage({ viewport: DESKTOP, serviceWorkers: "block" });
+  const page = await browser.newPage({ viewport: DESKTOP });
   await page.addInitScript(disableSearch);
   await page.addInitScript(fakeRenderTime, renderTime);
   await page.addInitScript(() => addEventListener("TrunkApplicationStarted", ({ detail }) => (window.wasmExports = detail.wasm)));

@@ -8,14 +8,6 @@ function isReturningVisitor() {
   }
 }
 
-function hasOfflineCopy() {
-  try {
-    return Boolean(navigator.serviceWorker.controller);
-  } catch {
-    return false; // Sandboxed frames and insecure origins have no service workers.
-  }
-}
-
 /** Returns the name of the profile for this visit, or null if it needs the complete module. */
 function kindOfVisit() {
   const query = new URLSearchParams(location.search);
@@ -30,7 +22,7 @@ function kindOfVisit() {
 
 const kind = kindOfVisit();
 window.leaselineDownload = {
-  primary: hasOfflineCopy() ? null : fetch(kind ? MODULE_URLS[kind] : `${MODULE_URLS.complete}.xz`),
+  primary: fetch(kind ? MODULE_URLS[kind] : `${MODULE_URLS.complete}.xz`),
   isComplete: !kind,
   completeUrl: MODULE_URLS.complete,
 };
