@@ -44,7 +44,7 @@ test("preview URLs are absolute when the home URL is known", () => {
   assert.throws(() => setPreviewUrls(html, "https://a.example/v1"), /end in \//);
 });
 
-test("the manifest, icons and preview exist and have their declared sizes", () => {
+test("the link preview and the touch icon exist and have their declared sizes", () => {
   const dist = new URL("../dist/", import.meta.url);
   const html = readFileSync(new URL("index.html", dist), "utf8");
   const meta = (name) => new RegExp(`property="og:${name}" content="([^"]+)"`).exec(html)[1];
@@ -57,10 +57,7 @@ test("the manifest, icons and preview exist and have their declared sizes", () =
   };
   assert.ok(meta("title") && meta("description"));
   assert.equal(size(path.posix.basename(meta("image"))), `${meta("image:width")}x${meta("image:height")}`);
-  const manifest = JSON.parse(readFileSync(new URL(/rel="manifest" href="([^"]+)"/.exec(html)[1], dist), "utf8"));
-  assert.ok(manifest.name && manifest.start_url === "./");
-  assert.deepEqual(manifest.icons.map(({ sizes }) => sizes), ["192x192", "512x512"]);
-  for (const { src, sizes } of manifest.icons) assert.equal(size(src), sizes);
+  assert.equal(size(/rel="apple-touch-icon" href="([^"]+)"/.exec(html)[1]), "192x192");
 });
 
 test("publishing a version preserves older ones and redirects the root", (t) => {

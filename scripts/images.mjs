@@ -1,10 +1,11 @@
-// Renders the icons and the link preview in www/ with Chromium. The PNGs are checked in so that
+// Renders the touch icon and the link preview in www/ with Chromium. The PNGs are checked in so that
 // the build does not need a browser.
 //
 //   node scripts/images.mjs
 import { readFileSync } from "node:fs";
 import { launch } from "../e2e/support/browser.mjs";
 
+const ICON = { width: 192, height: 192 };
 const PREVIEW = { width: 1200, height: 630 };
 const data = (file) => `data:image/svg+xml;base64,${readFileSync(file).toString("base64")}`;
 
@@ -20,9 +21,7 @@ try {
     console.log(`${file}: ${size.width} x ${size.height}`);
   };
   // Pad the logo, because some platforms crop icons to a circle.
-  for (const side of [192, 512]) {
-    await draw(`www/icon-${side}.png`, { width: side, height: side }, "width: 64%", "www/icon.svg");
-  }
+  await draw("www/icon-192.png", ICON, "width: 64%", "www/icon.svg");
   await draw("www/preview.png", PREVIEW, "width: 96%; height: 96%; object-fit: contain", "docs/paused-holder.svg");
 } finally {
   await browser.close();

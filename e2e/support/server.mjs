@@ -17,7 +17,6 @@ const TYPES = {
   ".png": "image/png",
   ".svg": "image/svg+xml",
   ".wasm": "application/wasm",
-  ".webmanifest": "application/manifest+json",
 };
 
 /** Serves `root` on a free loopback port and returns `{ url, close }`. `overrides` maps relative
