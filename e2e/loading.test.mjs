@@ -1,11 +1,11 @@
 // What happens while the WebAssembly is still on its way.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fakeRenderTime, idle, ready, useBrowser } from "./support/browser.mjs";
+import { launch, ready, useBrowser } from "./support/browser.mjs";
 import { center } from "./support/leaseline.mjs";
+import { serve } from "./support/server.mjs";
 
 const open = useBrowser();
-const SECONDARY = /\/secondary-/;
 
 /** Reloads the page as far as its placeholder. Returns a function that lets the app start. */
 async function reloadToPlaceholder(page) {
@@ -68,49 +68,39 @@ test("an early drag on an embed's picture moves the pause", async (t) => {
   await page.waitForFunction(([end, before]) => Number(end.ariaValueNow) > Number(before) + 1, [await pauseEnd(page).elementHandle(), before]);
 });
 
-test("the first drags need only the primary module, and the workbench waits for the rest", async (t) => {
-  const page = await open(t, { firstVisit: true });
-  await page.addInitScript(fakeRenderTime, 20);
-  let blockingRequests = 0;
-  await page.route(SECONDARY, (route) => {
-    if (route.request().resourceType() !== "xhr") return; // The background download never finishes.
-    blockingRequests++;
-    return route.continue();
+test("frames that start together download one module, once", async (t) => {
+  const queries = ["scenario=paused-holder", "scenario=write-in-flight", "scenario=leader-paused", "lesson=two-holders", "lesson=two-holders&step=2"];
+  const frames = queries.map((query) => `<iframe src="./?ui=min&${query}"></iframe>`);
+  // Playwright's routes turn the browser's cache off, so a server must provide the host page.
+  const server = await serve(undefined, { overrides: { "notes.html": `<!doctype html><link rel="icon" href="data:,">${frames.join("")}` } });
+  const browser = await launch();
+  t.after(async () => {
+    await browser.close();
+    await server.close();
   });
-  const start = await reloadToPlaceholder(page);
-  const before = await pauseEnd(page).getAttribute("aria-valuenow");
-  await hold(page, await center(pauseEnd(page)), 50);
-  await page.mouse.up();
-  await start();
-  await page.waitForFunction(([end, before]) => end.ariaValueNow !== before, [await pauseEnd(page).elementHandle(), before]);
-  await idle(page);
-  await hold(page, await center(pauseEnd(page)), 450);
-  await page.mouse.up();
-  await solved(page);
-  assert.equal(blockingRequests, 0);
-  await page.getByTestId("leave-lesson").click();
-  await page.getByTestId("gallery").waitFor();
-  assert.equal(blockingRequests, 1);
+  const page = await browser.newPage();
+  await page.goto(`${server.url}notes.html`);
+  assert.equal(page.mainFrame().childFrames().length, queries.length);
+  for (const frame of page.mainFrame().childFrames()) await ready(frame);
+  const modules = server.requests.filter((path) => path.includes(".wasm"));
+  assert.match(modules.join(" "), /^\S+\/leaseline-web-\w+\.wasm\.xz$/);
 });
 
-test("a visit without a profile loads the complete module and nothing else", async (t) => {
-  const page = await open(t, { firstVisit: true });
-  for (const query of ["?lesson=two-holders&step=2&ui=min", "?scenario=paused-holder&variant=fencing+off&ui=min"]) {
-    await page.goto(new URL(query, page.url()).href);
+test("the page starts from the plain module if the xz file is missing or damaged", async (t) => {
+  const page = await open(t, { expectErrors: true });
+  const firstHalf = async (route) => {
+    const body = await (await route.fetch()).body();
+    return route.fulfill({ body: body.subarray(0, body.length / 2) });
+  };
+  const failures = [
+    (route) => route.fulfill({ status: 404, body: "not found" }),
+    (route) => route.fulfill({ body: "" }),
+    (route) => route.abort(),
+    firstHalf,
+  ];
+  for (const failure of failures) {
+    await page.route(/\.xz$/, failure, { times: 1 });
+    await Promise.all([page.waitForResponse(/leaseline-web-\w+\.wasm$/), page.reload()]);
     await ready(page);
-    const modules = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name).filter((name) => name.includes(".wasm")));
-    assert.match(modules.join(" "), /^\S+_bg\.wasm\.xz$/);
   }
-});
-
-test("a lost secondary module is reported, and a refused primary module is replaced", async (t) => {
-  const page = await open(t, { firstVisit: true, expectErrors: true });
-  await page.route(SECONDARY, (route) => route.abort());
-  await page.reload();
-  await ready(page);
-  await page.getByTestId("leave-lesson").click();
-  await page.getByText("Leaseline could not finish loading.").waitFor();
-  await page.route(/\.xz$/, (route) => route.fulfill({ status: 404, body: "not found" }));
-  await page.reload();
-  await ready(page);
 });

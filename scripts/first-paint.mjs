@@ -1,14 +1,15 @@
 // Trunk's post-build hook. Prerenders the default scenario and the first lesson step into
-// index.html, so they show before the WebAssembly loads. Also generates the gallery images and the
-// content security policy.
-import { execFileSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+// index.html, so they show before the WebAssembly loads. Also adds the script that starts the app,
+// the gallery images and the content security policy, and compresses a release build.
+import { execFileSync, execSync, spawnSync } from "node:child_process";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { writeCases } from "./cases.mjs";
 import { writeCards } from "./cards.mjs";
 import { setPreviewUrls, hashExplorerFiles, injectGallery, addContentSecurityPolicy, writeStandaloneManifest } from "./hosting.mjs";
 
 const SCENARIO = "paused-holder";
+const IS_RELEASE = process.env.TRUNK_PROFILE === "release";
 
 const fail = (reason) => {
   console.error(`first-paint: ${reason}`);
@@ -36,11 +37,22 @@ const run = (program, args) => {
 
 /** Builds the native programs that render the pictures, and returns their directory. */
 function buildPrograms() {
-  const profile = process.env.TRUNK_PROFILE === "release" ? "dev" : "serve";
+  const profile = IS_RELEASE ? "dev" : "serve";
   const messages = run("cargo", ["build", "--bin", "leaseline", "--bin", "first-lesson", "--profile", profile, "--message-format", "json-render-diagnostics"]);
   const artifact = messages.trim().split("\n").map((line) => JSON.parse(line)).find((message) => message.executable);
   return path.dirname(artifact?.executable ?? fail("cargo built no program"));
 }
+
+/** Checks for xz and installs missing npm packages. Only a release build needs them. */
+function prepareReleaseTools() {
+  if (spawnSync("xz", ["--version"]).error) {
+    fail("a release build needs xz. Debian, Ubuntu: apt-get install xz-utils. macOS: brew install xz.");
+  }
+  const hasPackages = spawnSync("npm ls --include=dev", { shell: true }).status === 0;
+  if (!hasPackages) execSync("npm ci --include=dev --no-audit --no-fund", { stdio: "inherit" });
+}
+
+if (IS_RELEASE) prepareReleaseTools();
 
 // `./dev test` has already built the programs, with features that would force a rebuild here.
 const programDirectory = process.env.LEASELINE_PROGRAM_DIR ?? buildPrograms();
@@ -60,15 +72,22 @@ inject("first-paint", `<div class="ll-wide">${draw(1034)}</div><div class="ll-na
 inject("first-lesson", run(executable("first-lesson"), []).trim());
 
 const gallery = JSON.parse(leaseline("pictures", path.join(staging, "pictures")));
-let page = hashExplorerFiles(injectGallery(html, gallery), staging);
-// Splitting needs Chromium and the npm packages, so only `./dev` asks for it.
-if (process.env.LEASELINE_SPLIT) {
-  const { compressModules, splitPage } = await import("./split/index.mjs");
-  page = await splitPage(page, staging, Object.keys(gallery));
-  await compressModules(staging);
+html = hashExplorerFiles(injectGallery(html, gallery), staging);
+
+const wasm = readdirSync(staging).find((name) => /^leaseline-web-\w+_bg\.wasm$/.test(name)) ?? fail("trunk built no page module");
+const bindings = wasm.replace("_bg.wasm", ".js");
+if (IS_RELEASE) {
+  // A static import would make `trunk serve` need the npm packages.
+  const { bundleLoader, compressModules, minifyPage, startDownloadEarly } = await import("./startup.mjs");
+  compressModules(staging);
+  inject("startup", `<script type="module" src="${bundleLoader(staging, { bindings, wasm })}"></script>`);
+  html = minifyPage(startDownloadEarly(html, wasm), staging);
+} else {
+  inject("startup", `<script type="module">import init from "./${bindings}"; init({ module_or_path: "${wasm}" });</script>`);
 }
+
 // Only link previews need the public URL.
-writeFileSync(file, addContentSecurityPolicy(setPreviewUrls(page, process.env.LEASELINE_HOME)));
+writeFileSync(file, addContentSecurityPolicy(setPreviewUrls(html, process.env.LEASELINE_HOME)));
 writeCases(staging, leaseline);
 writeCards(staging);
 writeStandaloneManifest(staging);

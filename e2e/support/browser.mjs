@@ -32,12 +32,6 @@ export function disableSearch() {
   Object.defineProperty(window, "leaselineExplorer", { get: () => () => send, set: () => {} });
 }
 
-/** Init script that makes every render seem to take `ms`. After 16 ms, Yew continues in a later task. */
-export function fakeRenderTime(ms) {
-  let now = Date.now();
-  Date.now = () => (now += ms);
-}
-
 /** Runs a browser and a server for this file's tests. `searches` enables the schedule search. */
 export function useBrowser(defaults = {}) {
   const shared = {};

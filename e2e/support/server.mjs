@@ -19,12 +19,16 @@ const TYPES = {
   ".wasm": "application/wasm",
 };
 
-/** Serves `root` on a free loopback port and returns `{ url, close }`. `overrides` maps relative
-    paths to contents that are served in place of the files. */
+/**
+ * Serves `root` on a free loopback port and returns `{ url, requests, close }`. `requests` lists the
+ * requested paths. `overrides` maps relative paths to contents that are served in place of the files.
+ */
 export async function serve(root = DIST, { gzip = false, overrides = {} } = {}) {
+  const requests = [];
   const compressed = new Map();
   const server = createServer(async (request, response) => {
     const { pathname } = new URL(request.url, "http://localhost");
+    requests.push(pathname);
     const relativePath = pathname.startsWith(BASE_PATH) ? decodeURIComponent(pathname.slice(BASE_PATH.length)) : null;
     const file = relativePath === null ? null : path.join(root, /(^|\/)$/.test(relativePath) ? `${relativePath}index.html` : relativePath);
     try {
@@ -47,6 +51,7 @@ export async function serve(root = DIST, { gzip = false, overrides = {} } = {}) 
   });
   return {
     url: `http://127.0.0.1:${server.address().port}${BASE_PATH}`,
+    requests,
     close: () =>
       new Promise((resolve) => {
         server.close(resolve);

@@ -1,10 +1,9 @@
 # shellcheck shell=bash
 # Builds and serves the page.
 
-# Builds the release page and splits its WebAssembly (scripts/split/), which needs `need_browser`.
 build_page() {
   on_path xz || apt_install xz-utils || fail "a release build needs xz. macOS: brew install xz."
-  LEASELINE_SPLIT=1 RUSTC_WRAPPER=$PWD/scripts/split/rustc.sh trunk build --release --offline "$@"
+  trunk build --release --offline "$@"
 }
 
 serve() {

@@ -1,0 +1,58 @@
+// Makes a release build load sooner: see "Loading" in docs/decisions.md. Called by
+// scripts/first-paint.mjs.
+import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { buildSync, transformSync } from "esbuild";
+
+/** The decoder checks CRC32 and allocates the whole dictionary. `lc` and `pb` suit WebAssembly. */
+const XZ_OPTIONS = ["--check=crc32", "--lzma2=preset=9e,dict=2MiB,lc=4,pb=0"];
+const BUNDLE_OPTIONS = { bundle: true, format: "esm", minify: true };
+
+const minify = (source, loader) => transformSync(source, { minify: true, loader }).code;
+
+/** Writes an xz copy of each WebAssembly module in `dir`, and a decoder for www/standalone.js. */
+export function compressModules(dir) {
+  for (const file of readdirSync(dir).filter((file) => file.endsWith(".wasm"))) {
+    execFileSync("xz", ["--keep", ...XZ_OPTIONS, path.join(dir, file)]);
+  }
+  const stdin = { contents: 'export { XzReadableStream } from "xz-decompress";', resolveDir: "." };
+  buildSync({ ...BUNDLE_OPTIONS, stdin, outfile: path.join(dir, "xz.js") });
+}
+
+/** Minifies the style sheets and scripts that `html` links to. Returns it with minified inline scripts. */
+export function minifyPage(html, dir) {
+  for (const [, url, type] of html.matchAll(/<(?:link rel="stylesheet" href|script src)="([^"]+\.(css|js))"/g)) {
+    const file = path.join(dir, path.posix.basename(url));
+    writeFileSync(file, minify(readFileSync(file), type));
+  }
+  // `trunk serve --release` searches its reload script for placeholders, including their quotes.
+  const minifyInline = (script) => (script.includes("{{__TRUNK_") ? script : minify(script, "js"));
+  return html.replace(/(?<=<script>)[\s\S]*?(?=<\/script>)/g, minifyInline);
+}
+
+/** Bundles www/start/load.js for the page's `bindings` and `wasm` in `dir`. Returns the bundle's name. */
+export function bundleLoader(dir, { bindings, wasm }) {
+  const { metafile } = buildSync({
+    ...BUNDLE_OPTIONS,
+    entryPoints: ["www/start/load.js"],
+    entryNames: "[name]-[hash]",
+    outdir: dir,
+    alias: { "page-bindings": path.resolve(dir, bindings) },
+    define: { MODULE_URL: JSON.stringify(wasm) },
+    metafile: true,
+  });
+  const [output] = Object.keys(metafile.outputs);
+  return path.basename(output);
+}
+
+/** Adds a script to `html` that starts downloading the xz copy of the module `wasm`. */
+export function startDownloadEarly(html, wasm) {
+  // The name has a content hash, so a cached copy is never outdated. With `force-cache`, frames that
+  // start together share one download, whatever cache headers the host sends.
+  const script = `<script>window.leaselineDownload = fetch("${wasm}.xz", { cache: "force-cache" });</script>`;
+  // A script that follows a style sheet would wait for the style sheet.
+  const firstStyleSheet = '<link rel="stylesheet"';
+  if (!html.includes(firstStyleSheet)) throw new Error("index.html has no style sheet");
+  return html.replace(firstStyleSheet, (link) => script + link);
+}
