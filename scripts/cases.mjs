@@ -13,13 +13,12 @@ const MARKS = {
 };
 
 const escape = (text) => text.replace(/&/g, "&amp;").replace(/</g, "&lt;").replace(/"/g, "&quot;");
-const capitalize = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 const anchor = (text) => text.toLowerCase().replace(/[^a-z0-9]+/g, "-");
 
 const run = ({ title, verdict, sentence, link }) => {
   const [meaning, shape] = MARKS[verdict];
   return `<li><svg class="icon ${verdict}" width="16" height="16" viewBox="0 0 16 16" role="img" aria-label="${meaning}">${shape}</svg>
-    <div><a href="./#${link}">${escape(title ?? "What happened")}</a><p>${escape(capitalize(sentence))}</p></div></li>`;
+    <div><a href="./#${link}">${escape(title ?? "What happened")}</a><p>${escape(sentence)}</p></div></li>`;
 };
 
 const article = ({ title, summary, source, runs }) => `<article>

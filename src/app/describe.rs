@@ -130,16 +130,6 @@ pub(crate) fn checks(checks: &[Check]) -> String {
     list(&names)
 }
 
-/// Returns an event's time, and its sentence without the leading "At 4.2 s". The time keeps the
-/// precision that it has in the sentence.
-pub(crate) fn split_time(text: &str, at: Instant, format: TimeFormat) -> (String, String) {
-    let split = [format.instant(at), format.hundredths(at)]
-        .into_iter()
-        .find_map(|time| text.strip_prefix(&format!("At {time} ")).map(|rest| (time, rest)));
-    let (time, rest) = split.unwrap_or_else(|| (format.instant(at), text));
-    (time, capitalized(&typeset(rest)))
-}
-
 /// Formats a resource's contents: its number if it holds one, and otherwise a list literal.
 pub(crate) fn contents(run: &Run, resource: ProcessId, at: Instant) -> String {
     let history = &run.report.history;
@@ -198,17 +188,6 @@ mod tests {
             let text = format_seconds(Duration::from_micros(micros));
             assert_eq!(parse_seconds(&text), Some(Duration::from_micros(micros)));
         }
-    }
-
-    #[test]
-    fn split_time_takes_the_timestamp_at_either_precision() {
-        let (at, format) = (Instant::from_micros(971_231), TimeFormat::default());
-        let rest = "The lease expired.".to_owned();
-        for time in [format.instant(at), format.hundredths(at)] {
-            let sentence = format!("At {time} the lease expired.");
-            assert_eq!(split_time(&sentence, at, format), (time, rest.clone()));
-        }
-        assert_eq!(split_time(&rest, at, format), (format.instant(at), rest));
     }
 
     #[test]

@@ -231,8 +231,8 @@ mod tests {
         let faults = Path::default().key("faults");
         let partition = serde_json::json!([{ "at": "300ms", "partition": "A" }]);
         app.apply(Command::Edit(Edit::Value(faults, ValueEdit::Put(partition))));
-        let sentence = &app.shown().run().report.sentence;
-        assert_eq!(sentence, "no read was answered: reader could not reach A.");
+        let sentence = app.shown().run().report.headline.to_string();
+        assert_eq!(sentence, "No read was answered. reader could not reach A.");
     }
 
     #[test]
@@ -252,7 +252,7 @@ mod tests {
     fn longer_election_timeout_prevents_an_election_during_the_pause() {
         let scenario = with_election_timeout(page(PAUSED).shown(), Duration::from_seconds(3));
         let run = Run::from_scenario(&scenario).expect("first timeouts are scaled");
-        assert_eq!(run.report.verdict, Verdict::Safe, "{}", run.report.sentence);
+        assert_eq!(run.report.verdict, Verdict::Safe, "{}", run.report.headline);
     }
 
     #[test]

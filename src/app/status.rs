@@ -4,7 +4,7 @@ use crate::app::describe;
 use crate::app::run::Run;
 
 fn summary(run: &Run) -> String {
-    describe::capitalized(&describe::typeset(&run.report.sentence))
+    describe::typeset(&run.report.headline.to_string())
 }
 
 /// Describes a change and the resulting outcome.

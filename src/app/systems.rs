@@ -278,8 +278,8 @@ mod tests {
         let reports =
             System::ALL.iter().filter_map(|system| SystemRun::new(&scenario, *system).run.ok());
         let reports: Vec<_> = reports.map(|run| run.report.clone()).collect();
-        let accepted = |sentence: &str| sentence.contains("after A's lease ended; no later holder");
-        assert!(reports.iter().any(|report| accepted(&report.sentence)));
+        let accepted = |sentence: &str| sentence.contains("A's late write. No newer write");
+        assert!(reports.iter().any(|report| accepted(&report.headline.to_string())));
         let outlives = |sentence: &str| sentence.contains(", but accepted a late renewal at ");
         assert!(
             reports.iter().any(|report| report.chain.iter().any(|link| outlives(&link.sentence)))

@@ -53,7 +53,7 @@ fn case(file: &str) -> Result<Case> {
         runs.push(CaseRun {
             title: variant.map(|variant| variant.title.as_ref().unwrap_or(&variant.name).clone()),
             verdict: report.verdict,
-            sentence: plain(&report.sentence),
+            sentence: plain(&report.headline.to_string()),
             link: link::encode(scenario).map_err(|error| input.error(error))?,
         });
     }

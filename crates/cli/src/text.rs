@@ -15,7 +15,7 @@ pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
     let mut text = String::new();
     let variant = header.variant.map_or(String::new(), |name| format!(" ({name})"));
     let _ = writeln!(text, "{}{variant}", header.title);
-    let _ = writeln!(text, "{}: {}", report.verdict.title(), report.sentence);
+    let _ = writeln!(text, "{}: {}", report.verdict.title(), report.headline);
     let causes = report.causes.iter().map(|cause| format!("{cause} ({})", cause.path));
     let untested = "The scenario is too large to test every fault and setting.";
     write_section(
@@ -26,7 +26,7 @@ pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
     write_section(
         &mut text,
         "What happened",
-        report.chain.iter().map(|link| link.sentence.clone()),
+        report.chain.iter().map(|link| link.sentence.clone()).chain(report.notes.iter().cloned()),
     );
     if let Some(group) = &report.history.group {
         write_section(&mut text, "Leaders", group.leaders().map(|leader| leader_line(run, leader)));
@@ -128,8 +128,7 @@ fn operation_line(run: &Run, operation: &Operation) -> String {
         (outcome, _) => outcome.keyword().to_owned(),
     };
     let marks = match (operation.stale, operation.late) {
-        (true, true) => " (stale, late)",
-        (true, false) => " (stale)",
+        (true, _) => " (stale)",
         (false, true) => " (late)",
         (false, false) => "",
     };

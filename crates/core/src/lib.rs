@@ -75,6 +75,6 @@ pub mod time;
 pub mod trace;
 
 pub use explore::{Answer, Conclusion, Options};
-pub use property::{Report, Verdict};
+pub use property::{Headline, Report, Verdict};
 pub use resource::Check;
 pub use scenario::{Document, Errors, Run, Scenario};

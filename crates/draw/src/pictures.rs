@@ -165,7 +165,8 @@ mod tests {
     fn picture(run: &Run, layout: Layout, theme: Theme) -> String {
         let (scene, report) = (Scene::new(run, &layout), &run.report);
         let playhead = report.chain.last().map(|link| link.at);
-        let (scene, title, description) = (Rc::new(scene), "34 > 33 & more", &*report.sentence);
+        let (scene, title, description) =
+            (Rc::new(scene), "34 > 33 & more", &*report.headline.outcome);
         svg(&Picture { scene, playhead, title, description, theme })
     }
 

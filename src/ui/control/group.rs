@@ -114,7 +114,7 @@ fn read_mode_row(group: &Group, mode: ReadMode, run: &Run, dispatch: &Callback<C
     let (keyword, (verdict, outcome)) = (mode.keyword(), summarize_reads(run));
     let is_current = mode == group.reads.unwrap_or_default();
     let action = if is_current { "In use" } else { "Use" };
-    let sentence = describe::capitalized(&run.report.sentence);
+    let sentence = &run.report.headline;
     let cost = describe_read_cost(run).unwrap_or_default();
     html! {
         <div key={keyword} class="way" data-testid="way">

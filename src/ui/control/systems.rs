@@ -142,7 +142,7 @@ fn system_run_card(props: &SystemRunProps) -> Html {
             let scene = Scene::new(run, &THUMBNAIL);
             let drawing =
                 TimelineProps::picture(Rc::new(scene), format!("replay-{}", system.keyword));
-            let summary = describe::capitalized(&describe::typeset(&report.sentence));
+            let summary = describe::typeset(&report.headline.to_string());
             (summary, Some(report.verdict), part(drawing, timeline))
         }
         Err(error) => (error.clone(), None, Html::default()),

@@ -16,7 +16,7 @@ pub(crate) fn findings((run, dispatch): &(Shared<Run>, Callback<Command>)) -> Ht
                 <button type="button" {onclick}>
                     <span class="mark" aria-hidden="true" />
                     <span class="time">{ run.plan.run_info.time.instant(finding.at) }</span>
-                    <span>{ describe::capitalized(&describe::typeset(&finding.sentence)) }</span>
+                    <span>{ describe::typeset(&finding.sentence) }</span>
                 </button>
             </li>
         }

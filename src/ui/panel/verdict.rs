@@ -35,33 +35,16 @@ pub(crate) fn outcome(run: &Shared<Run>) -> Html {
 
 fn sentence(run: &Shared<Run>, glyph: Option<Html>) -> Html {
     let report = &run.report;
-    let text = describe::capitalized(&describe::typeset(&report.sentence));
-    // The causes come first, if any. The next clause states the outcome, and the rest explains it.
-    let lead = report.cause_clause.as_ref().map(|lead| describe::typeset(lead) + ", so ");
-    let (lead, text) =
-        text.split_at_checked(lead.map_or(0, |lead| lead.len())).unwrap_or(("", &text));
-    let (headline, rest) = text.split_at(first_clause_end(text));
+    let outcome = describe::typeset(&report.headline.outcome);
+    let reason =
+        report.headline.reason.as_ref().map(|text| format!(" {}", describe::typeset(text)));
     html! {
         <h2 class={classes!("verdict", report.verdict.keyword())} data-testid="verdict"
             data-verdict={report.verdict.keyword()}>
             { for glyph }
-            <span>{ lead }<b>{ headline }</b>{ rest }</span>
+            <span><b>{ outcome }</b>{ for reason }</span>
         </h2>
     }
-}
-
-/// Returns the byte offset at which the first clause ends, ignoring commas inside quotes.
-fn first_clause_end(text: &str) -> usize {
-    let mut in_quotes = false;
-    for (index, character) in text.char_indices() {
-        match character {
-            '“' => in_quotes = true,
-            '”' => in_quotes = false,
-            ',' if !in_quotes && text[index..].starts_with(", ") => return index + 1,
-            _ => {}
-        }
-    }
-    text.len()
 }
 
 /// Properties of [`causal_chain`].
@@ -83,14 +66,12 @@ pub(crate) fn causal_chain(props: &CausalChainProps) -> Html {
     let links = run.report.chain.iter().enumerate().take(visible_count).map(|(index, link)| {
         let onclick = show_record(&props.dispatch, link.at, Some(link.record));
         let current = props.current == Some(index);
-        let (time, sentence) =
-            describe::split_time(&link.sentence, link.at, run.plan.run_info.time);
         html! {
             <li key={index} class={classes!(current.then_some("current"))}>
                 <button type="button" {onclick} aria-current={current.then_some("step")}>
                     <span class="number">{ index + 1 }</span>
-                    <span class="time">{ time }</span>
-                    <span>{ sentence }</span>
+                    <span class="time">{ &link.time }</span>
+                    <span>{ describe::typeset(&link.text) }</span>
                 </button>
             </li>
         }
@@ -101,6 +82,7 @@ pub(crate) fn causal_chain(props: &CausalChainProps) -> Html {
     html! {
         <>
             <ol class="chain">{ for links }</ol>
+            { for run.report.notes.iter().map(|note| html! { <p>{ describe::typeset(note) }</p> }) }
             <dl class="data">{ for resource_contents(run) }</dl>
             if let Some(reason) = shown.no_fencing_reason() {
                 <p class="other-run" data-testid="no-fencing"><span>{ reason }</span></p>

@@ -119,6 +119,7 @@ fn json_has_exactly_the_documented_keys() {
         "sentence",
         "causes",
         "chain",
+        "notes",
         "grants",
         "writes",
         "reads",
@@ -138,7 +139,7 @@ fn json_has_exactly_the_documented_keys() {
 #[test]
 fn run_prints_report_timeline_and_trace() {
     let report = stdout(&leaseline(&["run", "paused-holder"]), 0);
-    assert!(report.contains("No harm: storage rejected A's late write"), "{report}");
+    assert!(report.contains("No harm: Storage rejected A's late write"), "{report}");
     let unfenced = stdout(&leaseline(&["run", "paused-holder", "--variant", "fencing off"]), 0);
     assert!(unfenced.contains("\nUnsafe: "), "{unfenced}");
     let timeline = stdout(&leaseline(&["run", "paused-holder", "--ascii"]), 0);

@@ -2,15 +2,13 @@
 
 use crate::cause::Suspect;
 use crate::id::ProcessId;
+use crate::kernel::Thread;
 use crate::lease::FaultEffect;
-use crate::property::{Cause, CauseKind};
+use crate::property::{Cause, CauseKind, Topic};
 use crate::scenario::{Clock, Cut, Fault, Names, Run, SERVICE, Scenario};
 use crate::time::{Duration, Instant, Offset};
-use crate::trace::describe::{self, duration};
+use crate::trace::describe::{self, short_duration as duration};
 use crate::trace::history::Message;
-
-/// The words with which every partition is described, as in "A was cut off from B".
-pub(super) const CUT_OFF: &str = "was cut off";
 
 /// Returns the faults that took effect. The items of each list in the scenario keep their order.
 pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
@@ -43,7 +41,8 @@ pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
     }
     for (index, fault) in scenario.faults.iter().enumerate() {
         let Some((at, subject, predicate)) = describe_fault(scenario, run, fault) else { continue };
-        let cause = Cause::new(CauseKind::Fault, format!("faults[{index}]"), subject, predicate);
+        let path = format!("faults[{index}]");
+        let cause = Cause::new(CauseKind::Fault, topic(fault), path, subject, predicate);
         suspects.push(Suspect::new(cause, at, move |scenario| {
             scenario.faults.remove(index);
         }));
@@ -51,7 +50,13 @@ pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
     for (index, transfer) in scenario.group.iter().flat_map(|group| &group.transfers).enumerate() {
         let path = format!("group.transfers[{index}]");
         let predicate = format!("transferred leadership to {}", transfer.to);
-        let cause = Cause::new(CauseKind::Fault, path, transfer.from.to_string(), predicate);
+        let cause = Cause::new(
+            CauseKind::Fault,
+            Topic::Surprise,
+            path,
+            transfer.from.to_string(),
+            predicate,
+        );
         suspects.push(Suspect::new(cause, transfer.at, move |scenario| {
             if let Some(group) = &mut scenario.group {
                 group.transfers.remove(index);
@@ -59,6 +64,18 @@ pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
         }));
     }
     suspects
+}
+
+const fn topic(fault: &Fault) -> Topic {
+    match fault {
+        Fault::Partition { .. } => Topic::Partition,
+        Fault::Delay { .. }
+        | Fault::Drop { .. }
+        | Fault::Duplicate { .. }
+        | Fault::Slow { .. }
+        | Fault::Crash { .. } => Topic::Disruption,
+        Fault::ForgetFence { .. } | Fault::Service { .. } => Topic::Surprise,
+    }
 }
 
 fn pause_suspects(run: &Run, process: usize, path: &str) -> Vec<Suspect> {
@@ -76,7 +93,10 @@ fn pause_suspects(run: &Run, process: usize, path: &str) -> Vec<Suspect> {
         let predicate = format!("was {verb} for {}{clock}", duration(span.ends_at.since(at)));
         let subject = describe::pause_subject(info, describe::process(run_info, id));
         let path = format!("{path}.pauses[{index}]");
-        Suspect::new(Cause::new(CauseKind::Fault, path, subject, predicate), at, move |scenario| {
+        let is_ordinary = !info.stops_clock && info.scope != Thread::Renewer;
+        let topic = if is_ordinary { Topic::Pause } else { Topic::Surprise };
+        let cause = Cause::new(CauseKind::Fault, topic, path, subject, predicate);
+        Suspect::new(cause, at, move |scenario| {
             if let Some(pauses) = scenario.pauses_mut(process) {
                 pauses.remove(index);
             }
@@ -95,12 +115,15 @@ fn clock_suspects(
 ) -> Vec<Suspect> {
     let cause = |key: &str, predicate: String| {
         let (path, subject) = (format!("{path}.clock.{key}"), format!("{owner}'s clock"));
-        Cause::new(CauseKind::Fault, path, subject, predicate)
+        Cause::new(CauseKind::Fault, Topic::Surprise, path, subject, predicate)
     };
     let mut suspects = Vec::new();
     if let Some(rate) = clock.rate_ppm.filter(|rate| *rate != 0) {
         let direction = if rate > 0 { "fast" } else { "slow" };
-        let predicate = format!("ran {}% {direction}", describe::percent(rate.unsigned_abs()));
+        // Beyond 1%, a tenth of a percent is precise enough.
+        let ppm = rate.unsigned_abs();
+        let ppm = if ppm > 10_000 { (ppm + 500) / 1000 * 1000 } else { ppm };
+        let predicate = format!("ran {}% {direction}", describe::percent(ppm));
         suspects.push(Suspect::new(cause("rate_ppm", predicate), Instant::ZERO, move |scenario| {
             clock_mut(scenario).rate_ppm = Some(0);
         }));
@@ -156,13 +179,15 @@ fn describe_fault(
             message_fault(message, "was delivered twice".to_owned())?
         }
         Fault::Partition { cut: Cut::All(process), at, duration } => {
-            (*at, name(process), format!("{CUT_OFF} by a partition{}", duration_suffix(duration)))
+            (*at, name(process), format!("was cut off by a partition{}", duration_suffix(duration)))
         }
         Fault::Partition {
             cut: Cut::Between([from, to]) | Cut::OneWay { from, to },
             at,
             duration,
-        } => (*at, name(from), format!("{CUT_OFF} from {}{}", name(to), duration_suffix(duration))),
+        } => {
+            (*at, name(from), format!("was cut off from {}{}", name(to), duration_suffix(duration)))
+        }
         Fault::Slow { between: [a, b], one_way, at, .. } => {
             let subject = format!("messages between {} and {}", name(a), name(b));
             (*at, subject, format!("took {}", duration(*one_way)))

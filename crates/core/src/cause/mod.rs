@@ -12,7 +12,7 @@ mod settings;
 
 use std::cmp::Reverse;
 
-use crate::property::{Cause, CauseKind, FindingId, Monitors, RawFinding};
+use crate::property::{Cause, CauseKind, FindingId, Headline, Monitors, RawFinding, Topic};
 use crate::scenario::{Errors, Run, Scenario, Simulator, compile};
 use crate::time::{Duration, Instant};
 use crate::trace::describe;
@@ -22,7 +22,7 @@ const MAX_RERUNS: usize = 48;
 /// The number of records and compiled steps after which no further rerun starts. The page finds
 /// causes on every frame of a drag, so this budget is a few milliseconds of work.
 const MAX_WORK: usize = 60_000;
-/// The length in bytes beyond which the headline names no further causes.
+/// The length in bytes beyond which a clause names no further causes.
 const MAX_CLAUSE_LENGTH: usize = 125;
 
 impl Scenario {
@@ -37,8 +37,9 @@ impl Scenario {
 }
 
 impl Run {
-    /// Fills in the report's causes and makes its headline lead with them. `scenario` must be the
-    /// scenario that produced this run. A run without harm or a long wait is returned unchanged.
+    /// Fills in the report's causes and gives the most telling one as the headline's reason.
+    /// `scenario` must be the scenario that produced this run. A run without harm or a long wait is
+    /// returned unchanged.
     #[must_use]
     pub fn with_causes(mut self, scenario: &Scenario) -> Self {
         let Some(problem) = self.report.problem.take() else { return self };
@@ -56,17 +57,28 @@ impl Run {
         causes.extend(program::flaw(&self.plan, &self.report, &problem.finding, &causes));
 
         let report = &mut self.report;
+        let main_cause =
+            main_cause(&causes).filter(|cause| Some(cause.topic) > problem.reason_topic);
+        let refined = main_cause.map(|cause| Headline {
+            outcome: report.headline.outcome.clone(),
+            reason: Some(describe::sentence(&self.plan.run_info, &cause.to_string())),
+        });
+        let refined = refined.filter(|headline| headline.word_count() <= Headline::MAX_WORDS);
+        let headline_says_all = refined.is_some() && necessary(&causes).count() == 1;
+        if let Some(headline) = refined {
+            report.headline = headline;
+        }
         report.cause_clause = join_causes(&causes);
-        if let Some(cause_clause) = &report.cause_clause {
-            let clause = format!("{cause_clause}, so {}", problem.consequence);
-            report.sentence = report.sentence.replacen(&problem.clause, &clause, 1);
+        if let Some(clause) = report.cause_clause.as_ref().filter(|_| !headline_says_all) {
+            report.notes.push(format!("This happened because {clause}."));
         }
         if let Some(cause) = causes.iter().find(|cause| cause.kind == CauseKind::Aggravating) {
-            report.sentence += &format!(" Worse, {cause}.");
+            report.notes.push(format!("It was worse because {cause}."));
         } else if is_fault_free && has_timed_faults {
-            report.sentence += " This happens even without faults.";
+            report.notes.push("This happens even without faults.".to_owned());
         }
-        (report.causes, report.has_untested_causes) = (causes, reruns.has_untested_suspects);
+        report.causes = causes;
+        report.has_untested_causes = reruns.has_untested_suspects;
         self
     }
 }
@@ -207,13 +219,29 @@ fn problem_size(durations: impl Iterator<Item = Option<Duration>>) -> u64 {
     durations.fold(0, |size, duration| duration.map_or(size + 1, |wait| size.max(wait.micros())))
 }
 
-/// Joins the causes into one clause that is short enough for a headline.
+/// Returns the causes without which the problem disappears.
+fn necessary(causes: &[Cause]) -> impl Iterator<Item = &Cause> {
+    causes.iter().filter(|cause| cause.kind != CauseKind::Aggravating)
+}
+
+/// Returns the cause that best explains the problem on its own.
+fn main_cause(causes: &[Cause]) -> Option<&Cause> {
+    // No lease setting protects a paused client, so blaming one would suggest a false fix.
+    let has_pause = causes.iter().any(|cause| cause.topic == Topic::Pause);
+    let topics = necessary(causes).map(|cause| cause.topic);
+    let topic = topics.filter(|topic| !has_pause || *topic != Topic::LeaseSetting).max()?;
+    let mut candidates = necessary(causes).filter(|cause| cause.topic == topic);
+    // Lease settings are listed by importance. Otherwise, the last cause is closest to the outcome.
+    if topic == Topic::LeaseSetting { candidates.next() } else { candidates.last() }
+}
+
+/// Joins the causes into one clause that is short enough for a sentence.
 fn join_causes(causes: &[Cause]) -> Option<String> {
-    let is_partition = |cause: &&Cause| cause.predicate.starts_with(faults::CUT_OFF);
+    let is_partition = |cause: &&Cause| cause.topic == Topic::Partition;
     let has_many_partitions = causes.iter().filter(is_partition).count() > 1;
     let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
     let (mut length, mut suffix) = (0, "");
-    for cause in causes.iter().filter(|cause| cause.kind != CauseKind::Aggravating) {
+    for cause in necessary(causes) {
         let (subject, predicate) = match has_many_partitions && is_partition(&cause) {
             true => ("the network", "was partitioned"),
             false => (cause.subject.as_str(), cause.predicate.as_str()),

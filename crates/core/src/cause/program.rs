@@ -1,7 +1,7 @@
 //! Flaws in a client's program. They are read from the trace, without a rerun.
 
 use crate::cause::settings::NEVER_NOTICED;
-use crate::property::{Cause, CauseKind, FindingId, RawFinding, Report};
+use crate::property::{Cause, CauseKind, FindingId, RawFinding, Report, Topic};
 use crate::protocol::{BeliefEnd, LossDetection, Note};
 use crate::scenario::Plan;
 use crate::trace::history::Operation;
@@ -26,7 +26,8 @@ pub(super) fn flaw(
     let rival = earlier.filter(|earlier| earlier.client != write.client);
     let cause = |operation: &Operation, predicate: &str| {
         let path = format!("clients[{}].steps", operation.client.index());
-        Some(Cause::new(CauseKind::Program, path, run_info.name(operation.client), predicate))
+        let name = run_info.name(operation.client);
+        Some(Cause::new(CauseKind::Program, Topic::Flaw, path, name, predicate))
     };
     let Some(grant) = write.grant else {
         return cause(write, &format!("raced {} without a lock", run_info.name(rival?.client)));
@@ -57,13 +58,13 @@ pub(super) fn flaw(
             let (first, second) =
                 if rival.grant < write.grant { (rival, write) } else { (write, rival) };
             let first = run_info.name(first.client);
-            cause(second, &format!("got the lock after {first} and did the same work"))
+            cause(second, &format!("redid {first}'s work"))
         }
         StaleWriteAccepted
             if missed_lease_loss
                 && confirmed_causes.iter().all(|cause| cause.predicate != NEVER_NOTICED) =>
         {
-            cause(write, NEVER_NOTICED)
+            cause(write, NEVER_NOTICED).map(|cause| Cause { topic: Topic::LeaseSetting, ..cause })
         }
         _ => None,
     }

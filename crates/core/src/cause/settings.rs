@@ -7,7 +7,7 @@ use crate::cause::Suspect;
 use crate::cause::faults::process_name;
 use crate::id::ProcessId;
 use crate::lease::Tokens;
-use crate::property::{Cause, CauseKind, FindingId, RawFinding};
+use crate::property::{Cause, CauseKind, FindingId, RawFinding, Topic};
 use crate::protocol::{
     AfterRestart, AutoRelease, ClockKind, CountedFrom, GrantEnd, InFlight, LocalCheck,
     LossDetection, Note, OnDeniedRenewal, OnDoubt, OnLoss, ReadMode, ReleaseChecks, RenewAs,
@@ -16,7 +16,7 @@ use crate::protocol::{
 use crate::scenario::{FenceOn, Plan, Run, Scenario, compile};
 use crate::setting::SettingType;
 use crate::time::{Duration, Instant};
-use crate::trace::describe::{self, duration};
+use crate::trace::describe::{self, short_duration as duration};
 use crate::trace::history::ClientStatus;
 
 /// The predicate for a client that has no way to detect a lost lease.
@@ -30,7 +30,7 @@ pub(super) fn suspects(
     finding: &RawFinding,
     is_fault_free: bool,
 ) -> Vec<Suspect> {
-    let mut suspects = Suspects { scenario, run, list: Vec::new() };
+    let mut suspects = Suspects { scenario, run, topic: Topic::Flaw, list: Vec::new() };
     let has_held_lock =
         |client: &ProcessId| run.report.history.grants.iter().any(|grant| grant.client == *client);
     let held_lock_by_then = |client: ProcessId| {
@@ -38,6 +38,7 @@ pub(super) fn suspects(
         grants.any(|grant| grant.client == client && finding.grant.is_none_or(|id| grant.id <= id))
     };
     for client in run.plan.run_info.clients() {
+        suspects.topic = if finding.duration.is_some() { Topic::Flaw } else { Topic::LeaseSetting };
         match finding.duration {
             _ if !has_held_lock(&client) => {}
             _ if finding.id == FindingId::NeedlessStepDown => {
@@ -50,12 +51,16 @@ pub(super) fn suspects(
             None if finding.id == FindingId::StaleWriteAccepted && !held_lock_by_then(client) => {}
             None => suspects.add_lease_loss_settings(client, is_fault_free),
         }
+        suspects.topic = Topic::Flaw;
         suspects.add_ownership_settings(client);
     }
+    suspects.topic = Topic::ServiceSetting;
     suspects.add_service_settings();
+    suspects.topic = Topic::Flaw;
     suspects.add_group_settings(finding);
     suspects.add_resource_settings(finding);
     if is_fault_free {
+        suspects.topic = Topic::Disruption;
         suspects.add_slow_links();
     }
     suspects.list
@@ -64,6 +69,8 @@ pub(super) fn suspects(
 struct Suspects<'a> {
     scenario: &'a Scenario,
     run: &'a Run,
+    /// The topic of the settings that are being added.
+    topic: Topic,
     list: Vec<Suspect>,
 }
 
@@ -75,7 +82,7 @@ impl Suspects<'_> {
         predicate: &str,
         fix: impl Fn(&mut Scenario) + 'static,
     ) {
-        let cause = Cause::new(CauseKind::Setting, path, subject, predicate);
+        let cause = Cause::new(CauseKind::Setting, self.topic, path, subject, predicate);
         self.list.push(Suspect::new(cause, Instant::ZERO, fix));
     }
 
@@ -182,7 +189,10 @@ impl Suspects<'_> {
                 None if is_fault_free && idle_timeout.is_some() => {
                     Some(format!("left its connection idle for {}", duration(ttl)))
                 }
-                None if is_fault_free => Some(format!("did not renew its {} lease", duration(ttl))),
+                None if is_fault_free => Some(match self.scenario.service.setting_name("ttl") {
+                    Some(name) => format!("took longer than {name} ({})", duration(ttl)),
+                    None => format!("did not renew its {} lease", duration(ttl)),
+                }),
                 Some(interval) if interval.times(2) > ttl => {
                     Some(format!("renewed only every {}", duration(interval)))
                 }
@@ -290,7 +300,10 @@ impl Suspects<'_> {
         if let Some((limit, ttl)) = lease.deadline.limit.zip(lease.ttl.duration())
             && limit.times(3) < ttl.times(2)
         {
-            let predicate = format!("had a renewal deadline of only {}", duration(limit));
+            let predicate = match self.scenario.service.setting_name("renew_deadline") {
+                Some(name) => format!("could not renew within {name} ({})", duration(limit)),
+                None => format!("had a renewal deadline of only {}", duration(limit)),
+            };
             self.add_lease_setting(
                 client,
                 "renew_deadline",

@@ -28,9 +28,9 @@ pub struct Conclusion {
 
 /// The role that a scenario's own pauses and faults play in its harm.
 pub(super) enum HarmSource {
-    /// The fault-free run does the same harm. Contains that run's summary.
+    /// The fault-free run does the same harm. Contains that run's headline.
     Design(String),
-    /// The fault-free run does a different harm. Contains that run's summary.
+    /// The fault-free run does a different harm. Contains that run's headline.
     OtherHarm(String),
     /// The harm needs the scenario's pauses or faults. Contains its causes as a clause, if known.
     Faults(Option<String>),
@@ -182,7 +182,7 @@ impl Search {
         let summary = || {
             fault_free
                 .report(&fault_free.scenario)
-                .map(|report| report.sentence)
+                .map(|report| report.headline.to_string())
                 .unwrap_or_default()
         };
         if !self.has_faults() || example.baseline == Baseline::FaultFree {

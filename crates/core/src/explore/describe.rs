@@ -38,14 +38,14 @@ impl<'a> Describer<'a> {
         let faults = describe::capitalized(faults);
         match source {
             HarmSource::Design(summary) if faults.is_empty() => {
-                format!("This happens without any pause or fault: {summary}")
+                format!("This happens without any pause or fault. {summary}")
             }
             HarmSource::Design(summary) => {
                 format!(
-                    "{faults} {verb} not the cause. It happens without {pronoun}, too: {summary}"
+                    "{faults} {verb} not the cause. It happens without {pronoun}, too. {summary}"
                 )
             }
-            HarmSource::OtherHarm(summary) => format!("Even a fault-free run does harm: {summary}"),
+            HarmSource::OtherHarm(summary) => format!("Even a fault-free run does harm. {summary}"),
             HarmSource::Faults(Some(clause)) => format!("This run does harm because {clause}."),
             HarmSource::Faults(None) => {
                 format!("{faults} {verb} the cause: without {pronoun}, this run does no harm.")

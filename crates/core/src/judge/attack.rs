@@ -3,7 +3,7 @@
 use crate::explore::{Answer, Conclusion, Options};
 use crate::property::{FindingId, Verdict};
 use crate::scenario::{Errors, Run, Scenario, Task};
-use crate::trace::describe::{capitalized, quoted};
+use crate::trace::describe::quoted;
 
 /// The result of an attack.
 #[derive(Clone, Debug, PartialEq)]
@@ -113,7 +113,7 @@ pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) ->
 /// Describes the harm that a scenario does, if any.
 pub(super) fn describe_harm(scenario: &Scenario) -> Option<String> {
     let run = scenario.run().ok().filter(|run| run.report.verdict == Verdict::Violated)?;
-    Some(describe_repeat(&run).unwrap_or_else(|| capitalized(&run.report.sentence)))
+    Some(describe_repeat(&run).unwrap_or_else(|| run.report.headline.to_string()))
 }
 
 /// Describes the first duplicate effect in a student's words.

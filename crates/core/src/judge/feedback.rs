@@ -7,7 +7,7 @@ use crate::property::{
 use crate::protocol::Outcome;
 use crate::scenario::{Goal, Run};
 use crate::time::{Duration, Instant};
-use crate::trace::describe::{TimeFormat, capitalized, count, duration, list};
+use crate::trace::describe::{TimeFormat, count, duration, list};
 use crate::trace::history::{GroupHistory, Operation, RegisterOperation};
 
 /// The maximum number of events that feedback lists.
@@ -24,10 +24,8 @@ pub(super) fn explain(goal: &Goal, run: &Run) -> Option<String> {
         Goal { without_faults: true, .. } => "When nothing goes wrong",
         _ => "Right now",
     };
-    let actual = describe_actual(&part, run).map_or_else(
-        || capitalized(&run.report.sentence),
-        |clause| format!("{context}, {clause}."),
-    );
+    let actual = describe_actual(&part, run)
+        .map_or_else(|| run.report.headline.to_string(), |clause| format!("{context}, {clause}."));
     Some(format!("{actual} The goal: {text}."))
 }
 

@@ -22,8 +22,8 @@ pub use expectation::{
 pub use explain::LeaderChange;
 pub(crate) use monitors::ClientSet;
 pub use monitors::{Monitors, RawFinding, is_linearizable};
-pub(crate) use report::Problem;
 pub use report::{
-    Cause, CauseKind, ChainLink, Finding, FindingId, Harm, Metric, Metrics, Overlap, Report,
-    ReportHeader, Severity, Verdict,
+    Cause, CauseKind, ChainLink, Finding, FindingId, Harm, Headline, Metric, Metrics, Overlap,
+    Report, ReportHeader, Severity, Verdict,
 };
+pub(crate) use report::{Problem, Topic};

@@ -76,6 +76,8 @@ pub(crate) struct LeaseInfo {
     pub(crate) renew_every: Option<Duration>,
     /// Whether a local check reads the library's own state instead of a clock.
     pub(crate) checks_state: bool,
+    /// The library's name for the time that a client tries to renew before it gives up.
+    pub(crate) renew_deadline_name: Option<&'static str>,
 }
 
 /// The settings of a Raft group.

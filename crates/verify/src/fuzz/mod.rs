@@ -62,7 +62,7 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     let run = ok_or_check_error(scenario.run())?;
     stage("explain");
     let Run { plan, trace, report, warnings } = &run;
-    assert!(!report.sentence.is_empty(), "the verdict has no explanation");
+    assert!(!report.headline.outcome.is_empty(), "the verdict has no explanation");
     report.to_json(&plan.run_info, trace, &ReportHeader { title: "", variant: None, warnings });
     ascii(&plan.run_info, trace, &report.history);
     listing(&plan.run_info, trace, &report.history);
@@ -106,7 +106,7 @@ fn assert_draws(scenario: &Scenario, run: &Run, layout: &Layout) {
         scene: Rc::new(scene),
         playhead: run.report.chain.last().map(|link| link.at),
         title: &scenario.title,
-        description: &run.report.sentence,
+        description: &run.report.description(),
         theme: Theme::Light,
     });
     roxmltree::Document::parse(&svg).expect("the SVG is well-formed");

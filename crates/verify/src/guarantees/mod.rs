@@ -48,7 +48,7 @@ pub fn check_soundness(seed: u64, count: usize) -> Result<(), String> {
         || harmful_schedules(rng, &design, &excluded, count / 10).find(is_covered_and_harmed);
     let Some(scenario) = within.or_else(beyond) else { return Ok(()) };
     let scenario = minimize(scenario, is_covered_and_harmed);
-    let harm = scenario.run().expect("a valid scenario").report.sentence;
+    let harm = scenario.run().expect("a valid scenario").report.headline;
     Err(format!("seed {seed}: a covered design is harmed. {harm}\n{}", json!(scenario)))
 }
 

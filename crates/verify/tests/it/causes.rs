@@ -1,6 +1,6 @@
 //! Explanations name the faults and settings that the outcome depends on, and no others.
 
-use leaseline::property::FindingId;
+use leaseline::property::{CauseKind, FindingId};
 use leaseline::scenario::gallery;
 use leaseline::trace::ascii;
 use leaseline::trace::describe::plain;
@@ -46,7 +46,7 @@ fn irrelevant_faults_and_settings_are_not_named() {
     scenario["clients"][1]["clock"] = json!({ "offset": "3s" });
     let run = explain(scenario);
     assert_eq!(paths(&run), ["clients[0].pauses[0]"]);
-    assert_says(&run, "Unsafe: A was paused for 15.0 s, so storage accepted A's stale write");
+    assert_says(&run, "This happened because A was paused for 15 s.");
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn a_lost_renewal_is_named() {
     scenario["faults"] = json!([{ "drop": { "message": "A.renew#1" } }]);
     assert_says(
         &explain(scenario),
-        "Unsafe: A's renewal was lost, and A had no deadline of its own, so",
+        "because A's renewal was lost, and A had no deadline of its own.",
     );
 }
 
@@ -84,7 +84,7 @@ fn reruns_are_limited_and_the_report_says_so() {
     scenario["faults"] = vec![json!({ "at": "2s", "for": "1s", "partition": "B" }); 60].into();
     let run = explain(scenario);
     assert!(run.report.has_untested_causes);
-    assert!(!run.report.sentence.contains("without faults"));
+    assert!(!run.report.description().contains("without faults"));
 }
 
 #[test]
@@ -149,11 +149,12 @@ fn every_harmful_incident_and_gallery_scenario_has_a_cause() {
     let incidents = files::walk("scenarios/cases").into_iter().map(|file| files::read(&file));
     for text in incidents.chain(gallery().iter().map(|entry| entry.json.to_owned())) {
         let report = explain_file(&text).report;
-        assert!(!report.has_untested_causes, "{}", report.sentence);
+        assert!(!report.has_untested_causes, "{}", report.headline);
         assert!(
-            report.verdict != Verdict::Violated || report.cause_clause.is_some(),
+            report.verdict != Verdict::Violated
+                || report.causes.iter().any(|cause| cause.kind != CauseKind::Aggravating),
             "{}",
-            report.sentence
+            report.headline
         );
     }
 }
@@ -164,7 +165,10 @@ fn headlines_of_the_incidents() {
     incidents.sort();
     let line = |file: &String| {
         let name = file.trim_start_matches("scenarios/cases/").trim_end_matches(".json");
-        format!("{name}\n  {}", plain(&explain_file(&files::read(file)).report.sentence))
+        format!(
+            "{name}\n  {}",
+            plain(&explain_file(&files::read(file)).report.headline.to_string())
+        )
     };
     let headlines = incidents.iter().map(line).collect::<Vec<_>>().join("\n");
     insta::assert_snapshot!(headlines);

@@ -13,9 +13,12 @@ pub(crate) fn run(scenario: &Scenario) -> Run {
 
 /// Formats the verdict, its explanation and the findings.
 pub(crate) fn format_report(report: &Report) -> String {
-    let mut text = format!("{}: {}\n", report.verdict.keyword(), report.sentence);
+    let mut text = format!("{}: {}\n", report.verdict.keyword(), report.headline);
     for link in &report.chain {
         text += &format!("- {}\n", link.sentence);
+    }
+    for note in &report.notes {
+        text += &format!("* {note}\n");
     }
     for finding in &report.findings {
         text += &format!("[{}] {}\n", finding.id.keyword(), finding.sentence);

@@ -141,7 +141,7 @@ fn schedules_match_hand_computed_times() {
 
 /// Formats the report and the event listing, omitting heartbeats.
 fn format_run(run: &Run) -> String {
-    let mut text = format!("{}: {}\n", run.report.verdict.keyword(), run.report.sentence);
+    let mut text = format!("{}: {}\n", run.report.verdict.keyword(), run.report.headline);
     for link in &run.report.chain {
         text += &format!("- {}\n", link.sentence);
     }

@@ -43,7 +43,7 @@ fn a_replica_keeps_its_promise_after_seeing_a_newer_term() {
              { "at": "1.025s", "for": "10ms", "partition": { "from": "B", "to": "C" } } ]"#,
     );
     let is_stale = |id: FindingId| id == FindingId::StaleRead;
-    assert!(!report.findings.iter().any(|finding| is_stale(finding.id)), "{}", report.sentence);
+    assert!(!report.findings.iter().any(|finding| is_stale(finding.id)), "{}", report.headline);
 }
 
 /// C has both writes, B has only the first, and D and E are down. The first write is on three of
@@ -78,7 +78,7 @@ fn a_leader_accepts_no_writes_during_a_transfer() {
     );
     let leaders: Vec<_> = report.history.group.as_ref().expect("a group").leaders().collect();
     assert_eq!(leaders.len(), 2);
-    assert!(leaders[1].range.from < Instant::from_micros(530_000), "{}", report.sentence);
+    assert!(leaders[1].range.from < Instant::from_micros(530_000), "{}", report.headline);
     assert!(responses(&report)[0].1.is_some_and(|at| at < Instant::from_micros(700_000)));
 }
 

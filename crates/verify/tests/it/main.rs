@@ -20,6 +20,7 @@ mod golden;
 mod group;
 mod group_explore;
 mod group_rules;
+mod headlines;
 mod hygiene;
 mod imports;
 mod links;

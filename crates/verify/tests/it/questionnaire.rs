@@ -53,6 +53,6 @@ fn a_protected_design_shows_its_check_at_work() {
 fn a_deadline_that_must_count_from_the_renewal_is_not_blamed() {
     let answers = answers(Preset::named("patroni").unwrap(), Work::Overwrite, Guard::None);
     let scenario = answers.scenario().unwrap();
-    let sentence = scenario.run().unwrap().with_causes(&scenario).report.sentence;
+    let sentence = scenario.run().unwrap().with_causes(&scenario).report.description();
     assert!(sentence.contains("paused") && !sentence.contains("deadline"), "{sentence}");
 }

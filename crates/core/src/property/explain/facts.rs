@@ -5,7 +5,9 @@ use std::cell::OnceCell;
 use crate::id::{GrantId, ProcessId, RecordId};
 use crate::kernel::Thread;
 use crate::property::{ClientSet, Monitors, RawFinding};
-use crate::protocol::{BeliefEnd, Decision, Note, Outcome, Payload, Reason, RequestKind};
+use crate::protocol::{
+    BeliefEnd, Decision, ExitCause, LossSignal, Note, Outcome, Payload, Reason, RequestKind,
+};
 use crate::resource::Check;
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::{
@@ -30,6 +32,21 @@ pub(crate) struct Facts<'a> {
 pub(crate) struct Pause<'a> {
     pub(crate) info: &'a PauseInfo,
     pub(crate) span: &'a PauseSpan,
+}
+
+/// A client's decision to abandon its work and a lease that it still held.
+#[derive(Clone, Copy)]
+pub(crate) struct StepDown {
+    pub(crate) client: ProcessId,
+    pub(crate) signal: LossSignal,
+}
+
+/// A client's crash, exit or completion.
+#[derive(Clone, Copy)]
+pub(crate) struct Termination {
+    pub(crate) record: RecordId,
+    /// "crashed", "exited" or "finished".
+    pub(crate) verb: &'static str,
 }
 
 /// The cause of a long wait for the lock.
@@ -124,10 +141,7 @@ impl<'a> Facts<'a> {
             (Some(Reason::VersionChanged), _) => {
                 format!("the version had changed since {client} last saw it")
             }
-            (Some(Reason::NotTheHolder), Some(token))
-                if self.run_info.has_check(operation.resource, Check::TokenOneWriter)
-                    && token == highest =>
-            {
+            (Some(Reason::NotTheHolder), Some(token)) if self.reuses_token(operation) => {
                 format!("another client had already used token {token}")
             }
             (Some(Reason::NotTheHolder), _) => {
@@ -137,6 +151,18 @@ impl<'a> Facts<'a> {
             (Some(Reason::FencedOut), _) => format!("{client} had been fenced out"),
             _ => "its check failed".to_owned(),
         }
+    }
+
+    /// Returns whether an operation carries a token that is reserved for its first user.
+    pub(crate) fn reuses_token(&self, operation: &Operation) -> bool {
+        self.run_info.has_check(operation.resource, Check::TokenOneWriter)
+            && operation.token == Some(operation.highest_before)
+    }
+
+    /// Returns whether a client sent a token other than that of its own grant.
+    pub(crate) fn borrows_token(&self, operation: &Operation) -> bool {
+        let grant_token = self.grant(operation.grant).and_then(|grant| grant.token);
+        grant_token != operation.token && operation.sender == operation.client
     }
 
     /// Explains why the resource accepted an operation, as a clause that can follow "because".
@@ -152,7 +178,6 @@ impl<'a> Facts<'a> {
     /// Explains why an operation passed one of its resource's checks.
     fn passing_reason(&self, check: Check, operation: &Operation) -> String {
         let noun = self.token_noun();
-        let grant_token = self.grant(operation.grant).and_then(|grant| grant.token);
         match (check, operation.token) {
             (Check::None, _) => format!("it does not check {noun}s"),
             (Check::External, _) => "it cannot check tokens".to_owned(),
@@ -160,7 +185,7 @@ impl<'a> Facts<'a> {
                 format!("{noun} {token} matches the first one it saw")
             }
             (Check::Token | Check::TokenOneWriter, Some(token))
-                if grant_token != operation.token && operation.sender == operation.client =>
+                if self.borrows_token(operation) =>
             {
                 format!("the client sent the newest token, {token}, instead of its own")
             }
@@ -205,14 +230,11 @@ impl<'a> Facts<'a> {
         let later = self.superseding_operation(write).is_some_and(|later| later.is_write);
         match (write.stale, later) {
             (true, _) => None,
-            (false, false) if write.grant.is_none() => {
-                Some("no later leader had written there yet")
-            }
-            (false, false) => Some("no later holder had written there yet"),
+            (false, false) => Some("no newer write had arrived yet"),
             (false, true) if self.run_info.has_effects(write.resource) => {
                 Some("that effect had not happened yet")
             }
-            (false, true) => Some("it builds on what the later holder had written"),
+            (false, true) => Some("the write built on the newer data"),
         }
     }
 
@@ -351,9 +373,8 @@ impl<'a> Facts<'a> {
         })
     }
 
-    /// Describes a client that abandoned its work and a lease that it still held, if the belief
-    /// ended that way.
-    pub(crate) fn early_step_down(&self, belief: &Belief) -> Option<String> {
+    /// Returns the step-down that ended a belief, if the client still held its lease.
+    pub(crate) fn early_step_down(&self, belief: &Belief) -> Option<StepDown> {
         let end = self.trace.get(belief.end_record?);
         let RecordKind::Note {
             note: Note::BeliefEnded { reason: BeliefEnd::Lost(signal), .. },
@@ -365,23 +386,66 @@ impl<'a> Facts<'a> {
         let mut notes = self.notes_between(belief.client, belief.range.from, end.at);
         let is_early = self.history.grant(belief.grant)?.holds_at(end.at)
             && notes.all(|entry| entry.note != Note::ProgramEnded);
-        let (name, signal) = (self.name(belief.client), describe::loss_signal(signal));
-        is_early.then(|| format!("{name} stepped down early ({signal})"))
+        is_early.then_some(StepDown { client: belief.client, signal })
+    }
+
+    /// Returns the step-down that left a finding's client holding a lease without knowing it.
+    pub(crate) fn step_down_before(&self, finding: &RawFinding) -> Option<StepDown> {
+        let beliefs = self.history.beliefs().filter(|belief| {
+            finding.clients.contains(belief.client)
+                && belief.range.to <= finding.at
+                && self.history.grant(belief.grant).is_some_and(|grant| grant.holds_at(finding.at))
+        });
+        self.early_step_down(beliefs.last()?)
+    }
+
+    /// Returns whether a needless step-down was the client's own decision rather than an expiry.
+    pub(crate) fn gave_up(&self, finding: &RawFinding) -> bool {
+        finding.records[1]
+            .is_some_and(|record| finding.clients.contains(self.trace.get(record).process))
+    }
+
+    /// Explains why a client considered its lease lost, in its library's terms if there are any.
+    pub(crate) fn loss_reason(&self, client: ProcessId, signal: LossSignal) -> String {
+        let lease = self.run_info.leases.get(client.index());
+        match lease.and_then(|lease| lease.renew_deadline_name) {
+            Some(name) if signal == LossSignal::Deadline => {
+                format!("no renewal succeeded within {name}")
+            }
+            _ => describe::loss_signal(signal).to_owned(),
+        }
+    }
+
+    /// Explains an early exit. Returns `None` for any other record, including an `exit` step.
+    pub(crate) fn exit_reason(&self, record: RecordId) -> Option<String> {
+        let exit = self.trace.get(record);
+        let RecordKind::Note { note: Note::Exited { reason }, .. } = exit.kind else { return None };
+        let notes = self.history.clients[exit.process.index()].notes.iter();
+        let earlier = notes.take_while(|entry| entry.record < record);
+        let signals = earlier.filter_map(|entry| match entry.note {
+            Note::LossDetected { signal, .. } => Some(signal),
+            _ => None,
+        });
+        match (reason, signals.last()) {
+            (ExitCause::Step, _) => None,
+            (ExitCause::Loss, Some(signal)) => Some(self.loss_reason(exit.process, signal)),
+            _ => Some(describe::exit_cause(reason).to_owned()),
+        }
     }
 
     /// Describes the reason in a `BeliefEnded` record.
-    pub(crate) fn belief_end_reason(&self, record: RecordId) -> &'static str {
-        let end_record = self.trace.get(record);
-        let RecordKind::Note { note: Note::BeliefEnded { reason, .. }, .. } = end_record.kind
-        else {
-            return describe::belief_end(BeliefEnd::Crashed);
+    pub(crate) fn belief_end_reason(&self, record: RecordId) -> String {
+        let end = self.trace.get(record);
+        let RecordKind::Note { note: Note::BeliefEnded { reason, .. }, .. } = end.kind else {
+            return describe::belief_end(BeliefEnd::Crashed).to_owned();
         };
-        let mut notes = self.notes_between(end_record.process, end_record.at, end_record.at);
-        let exit_cause = notes.find_map(|entry| match entry.note {
-            Note::Exited { reason: cause } => Some(describe::exit_cause(cause)),
+        let mut notes = self.notes_between(end.process, end.at, end.at);
+        let detail = match reason {
+            BeliefEnd::Lost(signal) => Some(self.loss_reason(end.process, signal)),
+            BeliefEnd::Exited => notes.find_map(|entry| self.exit_reason(entry.record)),
             _ => None,
-        });
-        exit_cause.filter(|_| reason == BeliefEnd::Exited).unwrap_or(describe::belief_end(reason))
+        };
+        detail.unwrap_or_else(|| describe::belief_end(reason).to_owned())
     }
 
     /// Returns the read that a write is based on: the last to complete before the write was sent.
@@ -435,39 +499,36 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Returns a client's crashes, exits and completions in `from..=to`, each with a verb phrase.
+    /// Returns a client's crashes, exits and completions in `from..=to`.
     pub(crate) fn terminations(
         &self,
         client: ProcessId,
         from: Instant,
         to: Instant,
-    ) -> impl Iterator<Item = (RecordId, Instant, String)> {
+    ) -> impl Iterator<Item = Termination> {
         let crashes = self
             .history
             .outages_of(client)
-            .filter(move |outage| from <= outage.range.from && outage.range.from <= to);
-        let crashes =
-            crashes.map(|outage| (outage.start_record, outage.range.from, "crashed".to_owned()));
+            .filter(move |outage| from <= outage.range.from && outage.range.from <= to)
+            .map(|outage| Termination { record: outage.start_record, verb: "crashed" });
         let has_no_ttl = self.config.ttl.is_none();
-        crashes.chain(self.notes_between(client, from, to).filter_map(
-            move |entry| match entry.note {
-                Note::Exited { reason } => Some((entry.record, entry.at, describe::exited(reason))),
-                Note::ProgramEnded if has_no_ttl => {
-                    Some((entry.record, entry.at, "finished".to_owned()))
-                }
-                _ => None,
-            },
-        ))
+        crashes.chain(self.notes_between(client, from, to).filter_map(move |entry| {
+            let verb = match entry.note {
+                Note::Exited { .. } => "exited",
+                Note::ProgramEnded if has_no_ttl => "finished",
+                _ => return None,
+            };
+            Some(Termination { record: entry.record, verb })
+        }))
     }
 
-    /// Describes how a finding's client last terminated, such as "crashed".
-    pub(crate) fn last_termination(&self, finding: &RawFinding) -> String {
-        let client = finding.clients.iter().next();
+    /// Returns the verb for how a finding's client last terminated, such as "crashed".
+    pub(crate) fn last_termination(&self, finding: &RawFinding) -> &'static str {
+        let client = finding.clients.iter().take(1);
         let terminations =
-            client.map(|client| self.terminations(client, Instant::ZERO, finding.at));
-        let last =
-            terminations.and_then(|terminations| terminations.max_by_key(|(record, ..)| *record));
-        last.map_or("finished".to_owned(), |(.., verb)| verb)
+            client.flat_map(|client| self.terminations(client, Instant::ZERO, finding.at));
+        let last = terminations.max_by_key(|termination| termination.record);
+        last.map_or("finished", |termination| termination.verb)
     }
 }
 

@@ -1,8 +1,7 @@
-//! One clause for each kind of finding. The headline omits times; the list of findings has them.
+//! One clause for each kind of finding. The notes omit times; the list of findings has them.
 
-use crate::property::explain::facts::{Facts, WaitCause};
+use crate::property::explain::facts::{Facts, StepDown, WaitCause};
 use crate::property::{FindingId, RawFinding};
-use crate::resource::Check;
 use crate::time::{Instant, TimeRange};
 use crate::trace::describe;
 use crate::trace::history::Operation;
@@ -17,10 +16,7 @@ impl Facts<'_> {
     /// Returns a finding as a full sentence, with times.
     pub(crate) fn explain_finding(&self, finding: &RawFinding) -> String {
         let clause = FindingFormatter { facts: *self, with_times: true }.clause(finding);
-        // Names keep their spelling, even at the start of a sentence.
-        let first = clause.split([' ', '\'']).next().unwrap_or_default();
-        let is_name = self.run_info.names.iter().any(|name| name == first);
-        (if is_name { clause } else { describe::capitalized(&clause) }) + "."
+        describe::sentence(self.run_info, &clause)
     }
 }
 
@@ -120,55 +116,6 @@ impl FindingFormatter<'_> {
         }
     }
 
-    /// Like [`Self::clause`], but worded to follow the finding's causes and "so".
-    pub(crate) fn consequence(&self, finding: &RawFinding) -> String {
-        let facts = &self.facts;
-        let [earlier, operation] = finding.records.map(|record| facts.operation(record));
-        let names = facts.names(finding.clients);
-        match (finding.id, operation) {
-            (FindingId::StaleWriteAccepted, Some(write)) => {
-                let reason = match facts.run_info.checks(write.resource) {
-                    [check] if check.is_noop() => format!(", with no {} check", facts.token_noun()),
-                    _ => format!(": {}", facts.acceptance_reason(write)),
-                };
-                self.stale_acceptance(write) + &reason
-            }
-            (FindingId::LostUpdate, Some(write))
-                if earlier.is_some_and(|other| other.client != write.client) =>
-            {
-                let (resource, update) =
-                    (facts.name(write.resource), self.describe_other(earlier, "update"));
-                let is_unguarded = write.epoch().is_none()
-                    && facts.run_info.has_check(write.resource, Check::None);
-                let missing_check = if is_unguarded { ", with no version check" } else { "" };
-                format!("{names}'s write to {resource} overwrote {update}{missing_check}")
-            }
-            (FindingId::RightfulWriteRefused, Some(write)) => {
-                let (resource, reason) =
-                    (facts.name(write.resource), facts.rejection_reason(write));
-                format!(
-                    "{resource} rejected {}'s rightful write: {reason}",
-                    facts.sender_name(write)
-                )
-            }
-            (FindingId::Unavailability, _)
-                if facts.raft().is_none() && facts.open_transaction(finding.range()).is_none() =>
-            {
-                format!(
-                    "nobody could work {} while {names} waited for the lock",
-                    self.time_range(finding)
-                )
-            }
-            (FindingId::HeldByTheDead, _) if facts.last_termination(finding) != "crashed" => {
-                self.clause(finding)
-            }
-            (FindingId::HeldByTheDead | FindingId::HeldByAStuckWorker, _) => {
-                format!("{names}'s unused lease kept others waiting {}", self.time_range(finding))
-            }
-            _ => self.clause(finding),
-        }
-    }
-
     /// Names another client's operation: "B's write at 12.0 s".
     fn describe_other(&self, operation: Option<&Operation>, noun: &str) -> String {
         operation.map_or(format!("another client's {noun}"), |op| {
@@ -176,10 +123,10 @@ impl FindingFormatter<'_> {
         })
     }
 
-    pub(crate) fn rejected_write(&self, write: &Operation) -> String {
-        let adjective = match (write.late, write.stale) {
-            (true, _) => "late ",
-            (false, true) => "stale ",
+    fn rejected_write(&self, write: &Operation) -> String {
+        let adjective = match (write.stale, write.late) {
+            (true, _) => "stale ",
+            (false, true) => "late ",
             (false, false) => "",
         };
         let (resource, sender) = (self.facts.name(write.resource), self.facts.sender_name(write));
@@ -188,17 +135,14 @@ impl FindingFormatter<'_> {
     }
 
     fn stale_write(&self, write: &Operation) -> String {
-        format!("{}, because {}", self.stale_acceptance(write), self.facts.acceptance_reason(write))
-    }
-
-    fn stale_acceptance(&self, write: &Operation) -> String {
         let facts = &self.facts;
         let after = facts.superseding_operation(write).map_or(String::new(), |other| {
             format!(" after {}{}", facts.describe_request(other), self.at(other.decided_at))
         });
         let (resource, sender) = (facts.name(write.resource), facts.sender_name(write));
         let at = self.at_with_comma(write.decided_at);
-        format!("{resource} accepted {sender}'s stale write{at}{after}")
+        let reason = facts.acceptance_reason(write);
+        format!("{resource} accepted {sender}'s stale write{at}{after}, because {reason}")
     }
 
     fn late_write(&self, write: &Operation, finding: &RawFinding) -> String {
@@ -317,23 +261,22 @@ impl FindingFormatter<'_> {
         let facts = &self.facts;
         let (name, at) = (facts.names(finding.clients), self.at(finding.at));
         let service = describe::service(facts.run_info);
-        let is_at_client = |record: &_| finding.clients.contains(facts.trace.get(*record).process);
-        match finding.records[1].filter(is_at_client) {
-            Some(_) => format!(
+        if facts.gave_up(finding) {
+            format!(
                 "{name} stepped down needlessly{at}: {service} was reachable before the lease \
                  would have expired"
-            ),
-            None => format!(
+            )
+        } else {
+            format!(
                 "{name} lost its lease{at}, although it was running and {service} was reachable"
-            ),
+            )
         }
     }
 
     fn held_by_the_dead(&self, finding: &RawFinding) -> String {
         let (facts, span) = (&self.facts, self.time_range(finding));
-        let (names, termination) = (facts.names(finding.clients), facts.last_termination(finding));
-        // The causal chain gives the reason for an exit.
-        let verb = termination.split(" because ").next().unwrap_or_default();
+        let names = facts.names(finding.clients);
+        let verb = facts.last_termination(finding);
         let Some(grant) = facts.stuck_grant(finding) else {
             return format!(
                 "{names} {verb} without releasing the lease, and others waited for it {span}"
@@ -349,17 +292,12 @@ impl FindingFormatter<'_> {
     fn held_without_knowing(&self, finding: &RawFinding) -> String {
         let (names, span) = (self.facts.names(finding.clients), self.time_range(finding));
         let subject = if self.facts.others_waited(finding) { "others " } else { "" };
-        let beliefs = self.facts.history.beliefs().filter(|belief| {
-            finding.clients.contains(belief.client)
-                && belief.range.to <= finding.at
-                && self
-                    .facts
-                    .history
-                    .grant(belief.grant)
-                    .is_some_and(|grant| grant.holds_at(finding.at))
-        });
-        match beliefs.last().and_then(|belief| self.facts.early_step_down(belief)) {
-            Some(step_down) => format!("{step_down}, and nobody worked {span}"),
+        match self.facts.step_down_before(finding) {
+            Some(StepDown { client, signal }) => {
+                let name = self.facts.name(client);
+                let reason = self.facts.loss_reason(client, signal);
+                format!("{name} stepped down early ({reason}), and nobody worked {span}")
+            }
             None if self.facts.stuck_grant(finding).is_some() => format!(
                 "the lock is stuck: {names} held it without knowing, and nobody could work {span}"
             ),

@@ -1,188 +1,323 @@
-//! The headline: a one-sentence explanation of the verdict.
+//! The wording of the headline: an outcome, and at most one reason.
+//!
+//! A headline should fit on one line. Details belong in the chain and the notes.
 
-use crate::property::explain::findings::FindingFormatter;
-use crate::property::explain::{Facts, chain};
-use crate::property::{ChainLink, FindingId, Problem, RawFinding, Severity, Verdict};
-use crate::protocol::{ExitCause, Note, Outcome};
-use crate::trace::describe;
+use std::collections::BTreeMap;
+
+use crate::id::ProcessId;
+use crate::property::explain::Facts;
+use crate::property::explain::facts::{StepDown, WaitCause};
+use crate::property::explain::verdict::Subject;
+use crate::property::{FindingId, RawFinding, Topic};
+use crate::protocol::{ExitCause, Note, Outcome, Reason};
+use crate::resource::Check;
+use crate::trace::describe::{self, short_duration};
 use crate::trace::history::Operation;
 
-/// The event that the headline and the causal chain explain.
-#[derive(Clone, Copy)]
-pub(crate) enum Subject<'a> {
-    Finding(&'a RawFinding),
-    /// A rejected or deduplicated write, if nothing worse happened.
-    Write(&'a Operation),
-    /// An uneventful run.
-    Nothing,
+/// A headline as clauses, without capitalization or final periods.
+pub(super) struct Draft {
+    pub(super) outcome: String,
+    pub(super) reason: Option<String>,
+    /// How telling `reason` is. `None` lets any cause replace it.
+    pub(super) reason_topic: Option<Topic>,
+}
+
+impl Draft {
+    pub(super) fn new(outcome: impl Into<String>) -> Self {
+        Self { outcome: outcome.into(), reason: None, reason_topic: None }
+    }
+
+    pub(super) fn because(self, reason: impl Into<String>) -> Self {
+        Self { reason: Some(reason.into()), ..self }
+    }
+
+    /// Keeps the reason unless a cause is more telling than `topic`.
+    const fn as_telling_as(mut self, topic: Topic) -> Self {
+        self.reason_topic = Some(topic);
+        self
+    }
+}
+
+/// Quotes a written value, shortened to fit a headline.
+pub(super) fn quoted_value(value: &str) -> String {
+    const MAX_WORDS: usize = 4;
+    const MAX_CHARS: usize = 28;
+    let mut spaces = value.chars().enumerate().filter(|(_, c)| c.is_whitespace());
+    let length = spaces.nth(MAX_WORDS - 1).map_or(MAX_CHARS, |(index, _)| index.min(MAX_CHARS));
+    describe::quoted_prefix(value, length)
 }
 
 impl Facts<'_> {
-    /// Returns the verdict's headline and the causal chain behind it.
-    pub(crate) fn explain_verdict(&self) -> (String, Vec<ChainLink>) {
-        let (verdict, findings) = (self.monitors.verdict(), self.monitors.findings());
-        let subject = select_subject(self, verdict, findings);
-        (headline(self, verdict, subject, findings), chain::explain(*self, subject))
-    }
-
-    /// Returns the harm or hindrance that the headline describes, if any.
-    pub(crate) fn problem(&self) -> Option<Problem> {
-        let formatter = FindingFormatter { facts: *self, with_times: false };
-        match select_subject(self, self.monitors.verdict(), self.monitors.findings()) {
-            Subject::Finding(finding) if finding.id.severity() != Severity::Remark => {
-                Some(Problem {
-                    finding: *finding,
-                    clause: formatter.clause(finding),
-                    consequence: formatter.consequence(finding),
-                })
+    pub(super) fn draft_headline(&self, subject: Subject<'_>) -> Draft {
+        match subject {
+            Subject::Finding(finding) => match self.operation(finding.records[1]) {
+                Some(operation) => self.operation_headline(finding, operation),
+                None if let Some(raft) = self.raft() => raft.headline(finding),
+                None => self.lock_headline(finding),
+            },
+            Subject::Write(write) if write.outcome == Outcome::Rejected => self.rejection(write),
+            Subject::Write(write) => {
+                let resource = self.name(write.resource);
+                let client = self.name(write.client);
+                Draft::new(format!("{resource} ignored {client}'s repeated write"))
+                    .because("it recognized the idempotency key")
             }
-            _ => None,
-        }
-    }
-}
-
-/// Selects the earliest event of the most serious kind.
-fn select_subject<'a>(
-    facts: &Facts<'a>,
-    verdict: Verdict,
-    findings: &'a [RawFinding],
-) -> Subject<'a> {
-    use FindingId::{
-        ExpiredLate, HeldByAStuckWorker, HeldByTheDead, HeldWithoutKnowing, LateWriteAccepted,
-        LockDelay, NeedlessStepDown, Overlap, RightfulWriteRefused, StaleWriteRejected,
-        Unavailability, WriteSwallowed,
-    };
-    let first = |id: &FindingId| findings.iter().find(|raw| raw.id == *id);
-    let finding = |ids: &[FindingId]| ids.iter().find_map(first).map(Subject::Finding);
-    let write = |outcome: Outcome| {
-        let mut writes = facts.history.writes.iter();
-        writes.find(|write| write.outcome == outcome).map(Subject::Write)
-    };
-    let chosen = match verdict {
-        Verdict::Violated => {
-            let harms = || findings.iter().filter(|raw| raw.id.severity() == Severity::Harm);
-            // Prefer a writer whose lease another client released. Its causal chain shows both
-            // failures: the other client lost its own lease, and then released the writer's.
-            let is_victim = |raw: &RawFinding| {
-                facts
-                    .grant(raw.grant)
-                    .is_some_and(|grant| grant.foreign_release(facts.trace).is_some())
-            };
-            let worst = harms().min_by_key(|raw| (raw.id, !is_victim(raw)));
-            // One write can cause several findings. Prefer its consequence, such as a lost update,
-            // to the fact that it was stale. Consequences come later in `FindingId`.
-            let is_same_operation =
-                |raw: &&RawFinding| worst.is_some_and(|worst| worst.records[1] == raw.records[1]);
-            harms().filter(is_same_operation).max_by_key(|raw| raw.id).map(Subject::Finding)
-        }
-        Verdict::Degraded => {
-            // Late writes take precedence, because they matter most to the user and unavailability
-            // is shown next to the headline anyway.
-            let is_late_rejection =
-                |write: &&Operation| write.outcome == Outcome::Rejected && write.late;
-            let rejected =
-                || facts.history.writes.iter().find(is_late_rejection).map(Subject::Write);
-            // A step-down explains the wait that follows it.
-            let is_stepped_down = |dead: &RawFinding| {
-                first(&NeedlessStepDown).is_some_and(|step_down| step_down.at <= dead.at)
-            };
-            (first(&HeldByTheDead).filter(|dead| !is_stepped_down(dead)).map(Subject::Finding))
-                .or_else(|| finding(&[WriteSwallowed, RightfulWriteRefused, NeedlessStepDown]))
-                .or_else(rejected)
-                .or_else(|| finding(&[LateWriteAccepted, HeldByAStuckWorker, HeldWithoutKnowing]))
-                .or_else(|| finding(&[Unavailability, ExpiredLate, LockDelay]))
-        }
-        Verdict::Safe => finding(&[StaleWriteRejected])
-            .or_else(|| write(Outcome::Rejected))
-            .or_else(|| write(Outcome::Deduplicated))
-            .or_else(|| finding(&[LateWriteAccepted, Overlap])),
-    };
-    chosen.unwrap_or(Subject::Nothing)
-}
-
-/// Builds the headline, without the verdict's title.
-fn headline(
-    facts: &Facts<'_>,
-    verdict: Verdict,
-    subject: Subject<'_>,
-    findings: &[RawFinding],
-) -> String {
-    let formatter = FindingFormatter { facts: *facts, with_times: false };
-    let mut text = match subject {
-        Subject::Finding(finding) => {
-            let more_count = findings.iter().filter(|other| other.id == finding.id).count() - 1;
-            let text = formatter.clause(finding);
-            match more_count {
-                _ if finding.id == FindingId::Overlap => {
-                    format!("{text}, but no write came from a client whose lease had ended")
+            Subject::Nothing => {
+                let draft = self.raft().map_or_else(|| self.uneventful(), |raft| raft.uneventful());
+                match self.caveat().map(|finding| finding.id) {
+                    Some(FindingId::RepeatedWrite) => draft.because("one value was written twice"),
+                    Some(_) => draft.because("one client's writes arrived out of order"),
+                    None => draft,
                 }
-                0 => text,
-                _ => format!("{text} (and {more_count} more like it)"),
             }
         }
-        Subject::Write(write) if write.outcome == Outcome::Rejected => {
-            formatter.rejected_write(write)
-        }
-        Subject::Write(write) => format!(
-            "{} recognized the key of {}'s repeated write and returned the original result, so the \
-             effect happened once",
-            facts.name(write.resource),
-            facts.name(write.client),
-        ),
-        Subject::Nothing => {
-            facts.raft().map_or_else(|| uneventful_headline(facts), |raft| raft.safe_headline())
-        }
-    };
-    let caveats = [FindingId::RepeatedWrite, FindingId::OwnWritesReordered];
-    let caveat = findings.iter().find(|raw| caveats.contains(&raw.id));
-    if let Some(caveat) = caveat.filter(|_| verdict == Verdict::Safe) {
-        text.push_str(&format!("; however, {}", formatter.clause(caveat)));
     }
-    if facts.history.is_truncated {
-        text.push_str(&format!(
-            " (the run was cut short at {}; the rest is unknown)",
-            facts.time(facts.history.end)
-        ));
-    }
-    text.push('.');
-    text
-}
 
-fn uneventful_headline(facts: &Facts<'_>) -> String {
-    let history = facts.history;
-    if let Some(write) = history.writes.iter().find(|write| write.grant.is_none()) {
-        return format!(
-            "nothing went wrong, although {} wrote without holding a lease",
-            facts.name(write.client)
-        );
-    }
-    if !history.writes.is_empty() {
-        let text = "every write came from the client that held the lease at that moment";
-        let step_down = history.beliefs().find_map(|belief| facts.early_step_down(belief));
-        return step_down.map_or(text.to_owned(), |clause| format!("{text}; {clause}"));
-    }
-    if history.grants.is_empty() {
-        return "nobody was granted the lease, and nobody wrote".to_owned();
-    }
-    // An early exit, such as after a failed check, explains why nothing was written.
-    let notes = history.clients.iter().zip(facts.run_info.clients()).flat_map(|(client, id)| {
-        client.notes.iter().map(move |entry| (entry.record, id, entry.note))
-    });
-    let exits = notes.filter_map(|(record, client, note)| match note {
-        Note::Exited { reason } if reason != ExitCause::Step => Some((record, client, reason)),
-        _ => None,
-    });
-    match exits.min_by_key(|(record, ..)| *record) {
-        Some((_, client, reason)) => {
-            format!(
-                "no write reached a resource; {} {}",
-                facts.name(client),
-                describe::exited(reason)
-            )
+    /// Describes a finding about a read or write at a resource.
+    fn operation_headline(&self, finding: &RawFinding, operation: &Operation) -> Draft {
+        let earlier = self.operation(finding.records[0]);
+        let rival = earlier.map(|earlier| earlier.client).filter(|id| *id != operation.client);
+        let client = self.name(operation.client);
+        let resource = self.name(operation.resource);
+        match finding.id {
+            FindingId::StaleWriteAccepted => self.stale_write(operation),
+            FindingId::LateWriteAccepted => {
+                let sender = self.sender_name(operation);
+                let draft = Draft::new(format!("{resource} accepted {sender}'s late write"));
+                Draft { reason: self.not_stale_reason(operation).map(str::to_owned), ..draft }
+            }
+            FindingId::WrittenWithoutLock => {
+                Draft::new(format!("{resource} accepted {client}'s write without the lock"))
+                    .because(format!("{client} was denied the lock, but continued"))
+                    .as_telling_as(Topic::Flaw)
+            }
+            FindingId::LostUpdate => match rival.map(|rival| self.name(rival)) {
+                Some(rival) => Draft::new(format!("{rival}'s update was lost"))
+                    .because(format!("{client} overwrote it without having read it")),
+                None => Draft::new(format!("{client} overwrote its own update"))
+                    .because("the write was based on an older value"),
+            },
+            FindingId::DuplicateEffect => Draft::new(self.duplicates(operation)).because(
+                rival.map_or(format!("{client} sent the same write again"), |rival| {
+                    format!("{client} redid {}'s work", self.name(rival))
+                }),
+            ),
+            FindingId::StaleRead => Draft::new(format!("{client} read stale data"))
+                .because("its local copy had missed a newer write"),
+            FindingId::WriteSwallowed => {
+                Draft::new(format!("{resource} mistook {client}'s write for a duplicate"))
+                    .because("a different write had used the same key")
+                    .as_telling_as(Topic::Flaw)
+            }
+            _ => self.rejection(operation),
         }
-        None if facts.run_info.steps.iter().flatten().any(|step| step.kind == "write") => {
-            "no write reached a resource".to_owned()
+    }
+
+    fn stale_write(&self, write: &Operation) -> Draft {
+        let sender = self.sender_name(write);
+        let resource = self.name(write.resource);
+        let place = match self.run_info.resource_count() {
+            1 => String::new(),
+            _ => format!(" in {resource}"),
+        };
+        let draft = Draft::new(if self.run_info.keeps_one_value(write.resource) {
+            let adjective = if write.late { "late" } else { "stale" };
+            format!("{sender}'s {adjective} write overwrote newer data{place}")
+        } else {
+            format!("{sender}'s stale write landed{place} after a newer one")
+        });
+        let has_check = |check| self.run_info.has_check(write.resource, check);
+        let noun = self.token_noun();
+        if self.run_info.compares_tokens(write.resource) {
+            if self.borrows_token(write) {
+                let reason = format!("{sender} sent the newest token instead of its own");
+                return draft.because(reason).as_telling_as(Topic::Flaw);
+            }
+            draft.because(format!("its {noun} passed the check"))
+        } else if has_check(Check::Version) {
+            draft.because("it passed the version check")
+        } else if has_check(Check::LockKey) {
+            draft.because("it passed the lock check")
+        } else if has_check(Check::External) {
+            draft.because(format!("{resource} cannot check {noun}s"))
+        } else if write.token.is_some() {
+            // The drawing shows a pause or delay, but not that a check would have stopped the write.
+            draft.because(format!("nothing checked its {noun}")).as_telling_as(Topic::Pause)
+        } else {
+            draft.because("nothing checked who held the lock")
         }
-        None => "no write reached a resource, so there was nothing to protect".to_owned(),
+    }
+
+    /// Counts the effects that happened more than once at the resource of `write`.
+    fn duplicates(&self, write: &Operation) -> String {
+        let mut repeats = BTreeMap::<&str, usize>::new();
+        let findings = self.monitors.findings().iter();
+        for finding in findings.filter(|finding| finding.id == FindingId::DuplicateEffect) {
+            let repeat = self.operation(finding.records[1]);
+            if let Some(repeat) = repeat.filter(|repeat| repeat.resource == write.resource) {
+                *repeats.entry(&repeat.value).or_default() += 1;
+            }
+        }
+        let is_twice = repeats.values().all(|count| *count == 1);
+        let times = if is_twice { "twice" } else { "more than once" };
+        let effect = quoted_value(&write.value);
+        match repeats.len() {
+            ..=1 => format!("{effect} happened {times}"),
+            2 => format!("{effect} and 1 other happened {times}"),
+            count => format!("{effect} and {} others happened {times}", count - 1),
+        }
+    }
+
+    fn rejection(&self, write: &Operation) -> Draft {
+        let resource = self.name(write.resource);
+        let sender = self.sender_name(write);
+        let is_rightful = write.epoch().is_some() && !write.late;
+        let outcome = if is_rightful {
+            let role = if write.grant.is_some() { "the lock's holder" } else { "the leader" };
+            format!("{resource} rejected a write by {sender}, {role}")
+        } else {
+            let adjective = if write.late { "late " } else { "" };
+            format!("{resource} rejected {sender}'s {adjective}write")
+        };
+        let highest = write.highest_before;
+        let noun = self.token_noun();
+        let reason = match (write.reason, write.token) {
+            (Some(Reason::StaleToken), Some(token)) if token < highest => {
+                format!("{noun} {token} is lower than {highest}")
+            }
+            (Some(Reason::NoToken), _) => "the write carried no token".to_owned(),
+            (Some(Reason::TokenDiffers), _) => format!("it accepts only {noun} {highest}"),
+            (Some(Reason::VersionChanged), _) => "the version had changed".to_owned(),
+            (Some(Reason::NotTheHolder), _) if self.reuses_token(write) => {
+                format!("another client had already used {noun} {highest}")
+            }
+            (Some(Reason::NotTheHolder), _) if is_rightful => "the lock check failed".to_owned(),
+            (Some(Reason::NotTheHolder), _) => format!("{sender} was not the lock's holder"),
+            _ => self.rejection_reason(write),
+        };
+        Draft::new(outcome).because(reason).as_telling_as(Topic::Flaw)
+    }
+
+    /// Describes an overlap, a step-down or a wait for the lock.
+    fn lock_headline(&self, finding: &RawFinding) -> Draft {
+        let names: Vec<_> = finding.clients.iter().map(|client| self.name(client)).collect();
+        let clients = describe::clients(&names);
+        let duration = short_duration(finding.range().duration());
+        let is_stuck = self.stuck_grant(finding).is_some();
+        let unused_lease = format!("an unused lease blocked others for {duration}");
+        match finding.id {
+            FindingId::Overlap => {
+                let all = if names.len() == 2 { "both" } else { "each" };
+                Draft::new(format!("{clients} {all} believed they held the lock"))
+                    .because("no write was late")
+            }
+            FindingId::NeedlessStepDown => {
+                let service = describe::service(self.run_info);
+                let verb = if self.gave_up(finding) { "gave up" } else { "lost" };
+                Draft::new(format!("{clients} {verb} its lease needlessly"))
+                    .because(format!("{service} was reachable before the lease ran out"))
+            }
+            FindingId::HeldByTheDead => {
+                let verb = self.last_termination(finding);
+                if is_stuck {
+                    Draft::new("the lock is stuck")
+                        .because(format!("{clients} {verb} while holding it, and it has no TTL"))
+                        .as_telling_as(Topic::Flaw)
+                } else {
+                    Draft::new(unused_lease)
+                        .because(format!("{clients} {verb} without releasing it"))
+                        .as_telling_as(Topic::Pause)
+                }
+            }
+            FindingId::HeldByAStuckWorker => {
+                Draft::new(unused_lease).because(format!("{clients} held it while paused"))
+            }
+            FindingId::HeldWithoutKnowing => {
+                let idle = format!("the lock sat unused for {duration}");
+                let reason = match self.step_down_before(finding) {
+                    Some(_) => format!("{clients} stepped down but still held it"),
+                    None => format!("{clients} held it without knowing"),
+                };
+                Draft::new(if is_stuck { "the lock is stuck" } else { &idle })
+                    .because(reason)
+                    .as_telling_as(Topic::Surprise)
+            }
+            FindingId::ExpiredLate => {
+                let holder = self.grant(finding.grant).map(|grant| self.name(grant.client));
+                let holder = holder.unwrap_or("a client");
+                Draft::new(format!("{holder}'s lease outlived its TTL by {duration}"))
+                    .because(format!("{clients} had to wait"))
+            }
+            FindingId::LockDelay => Draft::new(format!("nobody could get the lock for {duration}"))
+                .because("a lock-delay follows a lease that is not released")
+                .as_telling_as(Topic::Flaw),
+            _ => self.unavailability(finding, &clients),
+        }
+    }
+
+    fn unavailability(&self, finding: &RawFinding, waiters: &str) -> Draft {
+        let duration = short_duration(finding.range().duration());
+        let draft = Draft::new(format!("no client could work for {duration}"));
+        match self.wait_cause(finding) {
+            WaitCause::Holder => draft.because("the lock's holder had stopped"),
+            WaitCause::WaiterPaused(client) => {
+                draft.because(format!("{} was paused while it waited", self.name(client)))
+            }
+            WaitCause::OpenTransaction(client) => draft
+                .because(format!(
+                    "{}'s uncommitted lock request blocked {waiters}",
+                    self.name(client)
+                ))
+                .as_telling_as(Topic::Flaw),
+            WaitCause::NotGranted => draft.because(format!("{waiters} could not get the lock")),
+        }
+    }
+
+    /// Describes a run with a lock service in which nothing went wrong.
+    fn uneventful(&self) -> Draft {
+        let history = self.history;
+        if let Some(write) = history.writes.iter().find(|write| write.grant.is_none()) {
+            let client = self.name(write.client);
+            return Draft::new(format!("{client} wrote without the lock, but did no harm"));
+        }
+        if !history.writes.is_empty() {
+            let draft = Draft::new("every write came from the lock's holder");
+            return match self.quiet_step_down() {
+                Some(StepDown { client, .. }) => {
+                    draft.because(format!("{} stepped down early", self.name(client)))
+                }
+                None => draft,
+            };
+        }
+        let draft = Draft::new("nothing was written");
+        if history.grants.is_empty() {
+            return draft.because("nobody got the lock");
+        }
+        let has_writes = self.run_info.steps.iter().flatten().any(|step| step.kind == "write");
+        match self.first_early_exit() {
+            Some(exit) => draft.because(exit),
+            None if has_writes => draft,
+            None => draft.because("no client has a write step"),
+        }
+    }
+
+    /// Returns the first early step-down in a run with a lock service and at least one write.
+    pub(super) fn quiet_step_down(&self) -> Option<StepDown> {
+        let mut beliefs = self.history.beliefs().filter(|_| !self.history.writes.is_empty());
+        beliefs.find_map(|belief| self.early_step_down(belief))
+    }
+
+    /// Describes the first client that exited early, such as after a failed check.
+    fn first_early_exit(&self) -> Option<String> {
+        let exits = |client: ProcessId| {
+            let notes = self.history.clients[client.index()].notes.iter();
+            notes.filter_map(move |entry| match entry.note {
+                Note::Exited { reason } if reason != ExitCause::Step => Some(entry.record),
+                _ => None,
+            })
+        };
+        let record = self.run_info.clients().flat_map(exits).min()?;
+        let client = self.name(self.trace.get(record).process);
+        Some(format!("{client} exited because {}", self.exit_reason(record)?))
     }
 }

@@ -5,6 +5,8 @@ mod facts;
 mod findings;
 mod headline;
 mod raft;
+mod verdict;
 
 pub(super) use facts::Facts;
 pub use raft::LeaderChange;
+pub(super) use verdict::Explanation;

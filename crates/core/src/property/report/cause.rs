@@ -19,13 +19,32 @@ keyword_enums! {
     }
 }
 
-/// One cause of a run's harm or long wait. It displays as a clause: "A was paused for 15.0 s".
+/// What a cause is about, from the least to the most telling. A headline has room for one cause.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Topic {
+    Partition,
+    /// A crash, or a message that is lost, repeated or slow.
+    Disruption,
+    /// A setting of the lock service. Its key means little to most readers.
+    ServiceSetting,
+    /// An ordinary pause of a process or its worker.
+    Pause,
+    /// A fault that few designs expect, such as a clock error or a lock service that loses data.
+    Surprise,
+    /// A setting that makes a client lose its lease, or keep working after the loss.
+    LeaseSetting,
+    /// A mistake that defeats the lock or the resource's check.
+    Flaw,
+}
+
+/// One cause of a run's harm or long wait. It displays as a clause: "A was paused for 15 s".
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cause {
     /// The way it contributed.
     pub kind: CauseKind,
     /// Its path in the scenario, such as `clients[0].pauses[0]`. The key may be an omitted default.
     pub path: String,
+    pub(crate) topic: Topic,
     pub(crate) subject: String,
     pub(crate) predicate: String,
 }
@@ -33,11 +52,12 @@ pub struct Cause {
 impl Cause {
     pub(crate) fn new(
         kind: CauseKind,
+        topic: Topic,
         path: String,
         subject: impl Into<String>,
         predicate: impl Into<String>,
     ) -> Self {
-        Self { kind, path, subject: subject.into(), predicate: predicate.into() }
+        Self { kind, path, topic, subject: subject.into(), predicate: predicate.into() }
     }
 }
 
@@ -51,8 +71,6 @@ impl fmt::Display for Cause {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Problem {
     pub(crate) finding: RawFinding,
-    /// The part of the headline that describes the finding.
-    pub(crate) clause: String,
-    /// A replacement for `clause` that can follow its causes and "so".
-    pub(crate) consequence: String,
+    /// How telling the headline's own reason is. Only a more telling cause replaces it.
+    pub(crate) reason_topic: Option<Topic>,
 }

@@ -78,8 +78,8 @@ fn losses(run_info: &RunInfo, history: &History) -> BTreeMap<RecordId, String> {
     losses
 }
 
-/// Returns " The balance is $150. It should be $170." for each register that ends up wrong.
-pub(super) fn describe_wrong_balances(run_info: &RunInfo, history: &History) -> String {
+/// Returns "The balance is $150. It should be $170." for each register that ends up wrong.
+pub(super) fn describe_wrong_balances(run_info: &RunInfo, history: &History) -> Vec<String> {
     let sentences = run_info.numeric.iter().filter_map(|(resource, numeric)| {
         let Balance { actual, expected, .. } = history.balances(*resource).pop()?;
         let place = match run_info.resource_count() {
@@ -88,7 +88,7 @@ pub(super) fn describe_wrong_balances(run_info: &RunInfo, history: &History) -> 
         };
         (actual != expected).then(|| {
             let [actual, expected] = [actual, expected].map(|amount| numeric.format(amount));
-            format!(" The balance{place} is {actual}. It should be {expected}.")
+            format!("The balance{place} is {actual}. It should be {expected}.")
         })
     });
     sentences.collect()

@@ -4,17 +4,19 @@
 
 mod cause;
 mod harm;
+mod headline;
 mod json;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use cause::Problem;
 pub use cause::{Cause, CauseKind};
+pub(crate) use cause::{Problem, Topic};
 pub use harm::Harm;
+pub use headline::Headline;
 pub use json::ReportHeader;
 
 use crate::id::{ProcessId, RecordId};
-use crate::property::explain::Facts;
+use crate::property::explain::{Explanation, Facts};
 use crate::property::{LeaderChange, Monitors, RawFinding};
 use crate::setting::keyword_enums;
 use crate::time::{Duration, Instant, TimeRange};
@@ -162,7 +164,11 @@ pub struct Finding {
 pub struct ChainLink {
     /// The time of the event.
     pub at: Instant,
-    /// The explanation, as a full sentence.
+    /// `at`, formatted with the precision that the run calls for: "4.2 s".
+    pub time: String,
+    /// The event as a full sentence, without its time: "A's lease expired."
+    pub text: String,
+    /// The event as a full sentence that starts with its time: "At 4.2 s A's lease expired."
     pub sentence: String,
     /// The record of the event.
     pub record: RecordId,
@@ -209,19 +215,22 @@ pub struct Metrics {
 pub struct Report {
     /// The overall result.
     pub verdict: Verdict,
-    /// The headline, without the verdict's title: "storage rejected A's late write, …".
-    pub sentence: String,
+    /// The outcome and its main reason, without the verdict's title.
+    pub headline: Headline,
     /// The causes of the harm or wait in the headline. Only
     /// [`Run::with_causes`](crate::Run::with_causes) looks for them.
     pub causes: Vec<Cause>,
-    /// The main causes as one clause. The headline starts with this clause, followed by ", so ".
-    pub cause_clause: Option<String>,
+    /// The main causes as one clause that can follow "because".
+    pub(crate) cause_clause: Option<String>,
     /// Whether the scenario was too large to test every possible cause.
     pub has_untested_causes: bool,
     /// The headline's harm or hindrance. The search for causes consumes it.
     pub(crate) problem: Option<Problem>,
     /// The events that led to the verdict, in at most seven sentences.
     pub chain: Vec<ChainLink>,
+    /// Sentences that conclude the chain with what the headline leaves out, such as further
+    /// causes, repetitions and a wrong balance.
+    pub notes: Vec<String>,
     /// The indexed events of the run.
     pub history: History,
     /// All overlaps, in chronological order.
@@ -331,7 +340,8 @@ impl Report {
         }
         let counterexample = &Default::default();
         let facts = Facts { run_info, config, trace, history: &history, monitors, counterexample };
-        let (sentence, chain) = facts.explain_verdict();
+        let Explanation { headline, chain, mut notes, problem } = facts.explain_verdict();
+        notes.extend(harm::describe_wrong_balances(run_info, &history));
         let finding = |raw: &RawFinding| Finding {
             id: raw.id,
             at: raw.at,
@@ -340,15 +350,16 @@ impl Report {
             sentence: facts.explain_finding(raw),
             records: raw.records.into_iter().flatten().collect(),
         };
-        Self {
+        let mut report = Self {
             verdict: monitors.verdict(),
-            sentence: sentence + &harm::describe_wrong_balances(run_info, &history),
+            headline,
             harms: harm::harms(run_info, &history, monitors),
             causes: Vec::new(),
             cause_clause: None,
             has_untested_causes: false,
-            problem: facts.problem(),
+            problem,
             chain,
+            notes,
             findings: monitors.findings().iter().map(finding).collect(),
             overlaps: (monitors.overlaps().iter())
                 .map(|span| Overlap { clients: span.clients.iter().collect(), range: span.range })
@@ -358,24 +369,35 @@ impl Report {
             leader_change: facts.raft().and_then(|raft| raft.leader_change()),
             cut_off_clause: None,
             history,
+        };
+        if report.history.is_truncated {
+            let end = run_info.time.instant(report.history.end);
+            report.qualify("The run was too long to finish.".to_owned());
+            report.notes.push(format!("The run was cut short at {end}; the rest is unknown."));
         }
+        report
     }
 
-    /// Notes in the headline that the run was cut off, unless `unfinished` is empty.
+    /// Notes that the run was cut off, unless `unfinished` is empty.
     pub(crate) fn note_cut_off(&mut self, run_info: &RunInfo, unfinished: &[ProcessId]) {
         let names: Vec<_> = unfinished.iter().map(|client| run_info.name(*client)).collect();
-        let names = match names[..] {
+        let all = match names[..] {
             [] => return,
             [first, ..] if names.len() > 4 => format!("{first} and {} others", names.len() - 1),
             _ => describe::list(&names),
         };
         let end = run_info.time.instant(self.history.end);
-        let clause = format!("the run was cut off at {end}, before {names} had finished");
-        self.sentence = match self.verdict {
-            Verdict::Safe => format!("{clause}; until then, {}", self.sentence),
-            _ => format!("{}; {clause}.", self.sentence.trim_end_matches('.')),
-        };
+        let clause = format!("the run was cut off at {end}, before {all} had finished");
+        self.qualify(format!("The run ended before {} finished.", describe::clients(&names)));
+        self.notes.push(describe::capitalized(&clause) + ".");
         self.cut_off_clause = Some(clause);
+    }
+
+    /// Replaces the reason of a harmless run with a caveat, because the harm may be yet to come.
+    fn qualify(&mut self, caveat: String) {
+        if self.verdict == Verdict::Safe {
+            self.notes.extend(self.headline.reason.replace(caveat));
+        }
     }
 
     /// Returns the instant that the drawing initially shows: the last event of the causal chain.
@@ -387,12 +409,12 @@ impl Report {
         last.map_or(self.history.end, |link| link.at)
     }
 
-    /// Returns the verdict and causal chain as one paragraph, the drawing's text alternative.
+    /// Returns the headline, chain and notes as one paragraph, the drawing's text alternative.
     pub fn description(&self) -> String {
-        let mut text = format!("{}: {}", self.verdict.title(), self.sentence);
-        for link in &self.chain {
+        let mut text = format!("{}: {}", self.verdict.title(), self.headline);
+        for sentence in self.chain.iter().map(|link| &link.sentence).chain(&self.notes) {
             text.push(' ');
-            text.push_str(&link.sentence);
+            text.push_str(sentence);
         }
         text
     }

@@ -7,11 +7,14 @@ use crate::protocol::{Decision, ExitCause, GrantEnd, LossSignal, Note, Outcome, 
 use crate::resource::{Check, Kind};
 use crate::trace::RecordKind;
 
-/// Renders the headline, chain links and findings, one per line.
+/// Renders the headline, chain links, notes and findings, one per line.
 fn render(report: &Report) -> String {
-    let mut text = format!("{}: {}\n", report.verdict.keyword(), report.sentence);
+    let mut text = format!("{}: {}\n", report.verdict.keyword(), report.headline);
     for link in &report.chain {
         text.push_str(&format!("- {}\n", link.sentence));
+    }
+    for note in &report.notes {
+        text.push_str(&format!("* {note}\n"));
     }
     for finding in &report.findings {
         text.push_str(&format!("[{}] {}\n", finding.id.keyword(), finding.sentence));
@@ -46,24 +49,15 @@ fn register_keeps_the_last_value_and_log_keeps_all() {
 #[test]
 fn uneventful_runs_have_a_headline() {
     let mut builder = TraceBuilder::new(100);
-    assert_eq!(sentence(&builder), "safe: nobody was granted the lease, and nobody wrote.");
+    assert_eq!(sentence(&builder), "safe: Nothing was written. Nobody got the lock.");
     builder.grant_to(5, A);
-    assert_eq!(
-        sentence(&builder),
-        "safe: no write reached a resource, so there was nothing to protect."
-    );
+    assert_eq!(sentence(&builder), "safe: Nothing was written. No client has a write step.");
     builder.note(6, A, Note::Exited { reason: ExitCause::CheckFailed });
-    assert_eq!(
-        sentence(&builder),
-        "safe: no write reached a resource; A exited because its check failed."
-    );
+    assert_eq!(sentence(&builder), "safe: Nothing was written. A exited because its check failed.");
     builder.decide(7, write(A, 1));
     insta::assert_snapshot!("quiet", render(&builder.report()));
     builder.decide(8, Decision { grant: None, ..write(B, 1) });
-    assert_eq!(
-        sentence(&builder),
-        "safe: nothing went wrong, although B wrote without holding a lease."
-    );
+    assert_eq!(sentence(&builder), "safe: B wrote without the lock, but did no harm.");
 }
 
 #[test]
@@ -175,16 +169,17 @@ fn the_same_value_accepted_twice_may_be_the_same_effect() {
         builder
     };
     for check in [Check::None, Check::Token] {
-        let sentence = sentence(&run(check));
-        assert!(sentence.contains("may be the same effect"), "{sentence}");
+        let text = run(check).report().description();
+        assert!(text.contains("may be the same effect"), "{text}");
     }
     assert_eq!(
         sentence(&run(Check::External)),
-        "violated: the effect “by A” happened twice at storage: by A, then by B."
+        "violated: “by A” happened twice. B redid A's work."
     );
     let mut register = run(Check::None);
     register.run_info.kinds = vec![Kind::Register];
-    assert!(!sentence(&register).contains("same effect"), "writing it again changes nothing");
+    let text = register.report().description();
+    assert!(!text.contains("same effect"), "writing it again changes nothing");
 }
 
 #[test]

@@ -14,7 +14,9 @@ impl Compiler<'_> {
             let ttl = self.service.idle_timeout().or(settings.lease.ttl.duration());
             let renew_every = settings.lease.renew_every;
             let checks_state = !settings.lease.deadline.local_check.reads_clock();
-            self.run_info.leases.push(LeaseInfo { ttl, renew_every, checks_state });
+            let renew_deadline_name = self.scenario.service.setting_name("renew_deadline");
+            let lease = LeaseInfo { ttl, renew_every, checks_state, renew_deadline_name };
+            self.run_info.leases.push(lease);
             let outages = quorum_outages(&self.kernel, client, settings);
             self.run_info.outages.extend(outages.into_iter().map(|range| (client, range)));
         }

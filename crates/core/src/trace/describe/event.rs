@@ -3,8 +3,8 @@
 use crate::id::{FencingToken, GrantId, StepId};
 use crate::kernel::Thread;
 use crate::protocol::{
-    BeliefEnd, Decision, DenialReason, ErrorNames, GrantEnd, LockRecord, MessageName, Note,
-    Outcome, Payload, Reason, ReleaseChecks, RequestError, RequestKind, Ttl,
+    BeliefEnd, Decision, DenialReason, ErrorNames, ExitCause, GrantEnd, LockRecord, MessageName,
+    Note, Outcome, Payload, Reason, ReleaseChecks, RequestError, RequestKind, Ttl,
 };
 use crate::time::Instant;
 use crate::trace::describe::{
@@ -315,6 +315,8 @@ impl EventFormatter<'_> {
                     request(timed_out.kind)
                 )
             }
+            // The event before it already says how the lease was lost.
+            Note::Exited { reason: ExitCause::Loss } => format!("{subject} exits"),
             Note::Exited { reason } => format!("{subject} exits: {}", exit_cause(*reason)),
             Note::ProgramRestarted => format!("{subject} restarts its program"),
             Note::WriteSkipped => format!("{subject} skips its write because its read failed"),

@@ -9,7 +9,7 @@ mod time;
 
 pub(crate) use event::belief_end;
 pub use event::{EventFormatter, request, token_of};
-pub use time::{TimeFormat, duration, percent, time_of_day};
+pub use time::{TimeFormat, duration, percent, short_duration, time_of_day};
 
 use crate::id::ProcessId;
 use crate::kernel::LossCause;
@@ -19,6 +19,9 @@ use crate::resource::Check;
 use crate::time::{Duration, Offset};
 use crate::trace::history::{Activity, ClientStatus, SessionState};
 use crate::trace::{PauseInfo, Role, RunInfo};
+
+/// The name that new scenarios give their resource.
+const DEFAULT_RESOURCE: &str = "storage";
 
 /// Joins names into an English list: "A", "A and B", "A, B and C".
 pub fn list<S: AsRef<str>>(names: &[S]) -> String {
@@ -34,11 +37,20 @@ pub fn list<S: AsRef<str>>(names: &[S]) -> String {
     text
 }
 
+/// Names one or two clients, and counts more: "A and B", "three clients".
+pub(crate) fn clients(names: &[&str]) -> String {
+    if names.len() <= 2 { list(names) } else { format!("{} clients", count(names.len())) }
+}
+
 /// Quotes the first line of a string, truncated to 48 characters.
 pub fn quoted(text: &str) -> String {
-    const MAX_CHARS: usize = 48;
+    quoted_prefix(text, 48)
+}
+
+/// Quotes the first line of a string, truncated to `max_chars` characters.
+pub(crate) fn quoted_prefix(text: &str, max_chars: usize) -> String {
     let line = text.lines().next().unwrap_or_default();
-    let prefix: String = line.chars().take(MAX_CHARS).collect();
+    let prefix: String = line.chars().take(max_chars).collect();
     let ellipsis = if prefix.len() < text.len() { "…" } else { "" };
     format!("“{prefix}{ellipsis}”")
 }
@@ -64,11 +76,24 @@ pub fn capitalized(text: &str) -> String {
     text
 }
 
-/// Returns a process's name for the start of a sentence or heading. A plain word is capitalized,
-/// but an identifier such as `cloud-api` or `iTop` stays as the user typed it.
+/// Returns a process's name for the start of a sentence. Names stay as the user typed them, except
+/// for the default resource name, which reads as an ordinary noun.
 pub fn leading_name(name: &str) -> String {
-    let is_word = name.chars().all(|c| c.is_ascii_lowercase());
-    if is_word { capitalized(name) } else { name.to_owned() }
+    if name == DEFAULT_RESOURCE { capitalized(name) } else { name.to_owned() }
+}
+
+/// Turns a clause into a sentence. A name at its start keeps its spelling, as in [`leading_name`].
+pub(crate) fn sentence(run_info: &RunInfo, clause: &str) -> String {
+    let is_leading = |name: &str| {
+        clause.strip_prefix(name).is_some_and(|rest| rest.starts_with([' ', '\'', ',']))
+    };
+    let mut names = run_info.names.iter().filter(|name| *name != DEFAULT_RESOURCE);
+    let is_product = is_leading(&service_heading(run_info));
+    if is_product || names.any(|name| is_leading(name)) {
+        format!("{clause}.")
+    } else {
+        capitalized(clause) + "."
+    }
 }
 
 /// Converts the first character to lowercase if it is ASCII.
@@ -110,7 +135,9 @@ pub fn heading(run_info: &RunInfo, process: ProcessId) -> String {
         }
         Role::Client => name.to_owned(),
         Role::Service if run_info.node_count <= 1 => service_heading(run_info),
-        _ => leading_name(name),
+        // An identifier such as `cloud-api` or `iTop` stays as the user typed it.
+        _ if name.chars().all(|c| c.is_ascii_lowercase()) => capitalized(name),
+        _ => name.to_owned(),
     }
 }
 
@@ -194,7 +221,8 @@ pub fn pause_effect(pause: &PauseInfo, span: Duration) -> String {
 /// Describes a wall clock step: "back by 20.0 s".
 pub(crate) fn clock_step(offset: Offset) -> String {
     let direction = if offset.micros() < 0 { "back" } else { "forward" };
-    format!("{direction} by {}", duration(Duration::from_micros(offset.micros().unsigned_abs())))
+    let size = Duration::from_micros(offset.micros().unsigned_abs());
+    format!("{direction} by {}", short_duration(size))
 }
 
 /// Describes why a message was lost, starting with "because".
@@ -217,14 +245,6 @@ pub const fn exit_cause(cause: ExitCause) -> &'static str {
         ExitCause::ReadFailed => "its read failed",
         ExitCause::NoWork => "the job was already done",
         ExitCause::Loss => "it had learned that its lease was gone",
-    }
-}
-
-/// Describes an exit as a verb phrase: "exited because its check failed".
-pub(crate) fn exited(cause: ExitCause) -> String {
-    match cause {
-        ExitCause::Step => "exited".to_owned(),
-        cause => format!("exited because {}", exit_cause(cause)),
     }
 }
 

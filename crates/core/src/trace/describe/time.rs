@@ -3,7 +3,9 @@
 use crate::time::{Duration, Instant};
 
 const SECOND: u64 = 1_000_000;
-const DAY: u64 = 86_400 * SECOND;
+const MINUTE: u64 = 60 * SECOND;
+const HOUR: u64 = 60 * MINUTE;
+const DAY: u64 = 24 * HOUR;
 
 /// The format of a run's instants: times of day if the start is known, or else elapsed time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -54,6 +56,23 @@ pub fn time_of_day(since_midnight: Duration) -> String {
 /// Formats a duration, rounded for display: "4.1 s", "0.25 s", "12 ms".
 pub fn duration(duration: Duration) -> String {
     format_micros(duration.micros())
+}
+
+/// Formats a duration for a short sentence, with at most two units: "4.1 s", "25 s", "1 h 30 min".
+pub fn short_duration(duration: Duration) -> String {
+    let micros = duration.micros();
+    let step = match micros {
+        DAY.. => HOUR,
+        HOUR.. => MINUTE,
+        SECOND.. => SECOND / 10,
+        _ => 1,
+    };
+    match (micros + step / 2) / step * step {
+        rounded if rounded < 2 * MINUTE && rounded.is_multiple_of(SECOND) => {
+            format!("{}\u{a0}s", rounded / SECOND)
+        }
+        rounded => format_micros(rounded),
+    }
 }
 
 fn format_micros(micros: u64) -> String {
@@ -127,6 +146,21 @@ mod tests {
         for (micros, text) in times {
             assert_eq!(plain(&duration(Duration::from_micros(micros))), text);
             assert_eq!(plain(&TimeFormat::default().instant(Instant::from_micros(micros))), text);
+        }
+    }
+
+    #[test]
+    fn short_durations_have_at_most_two_units() {
+        let durations = [
+            (250_000, "0.25 s"),
+            (4_103_000, "4.1 s"),
+            (24_980_000, "25 s"),
+            (125_000_000, "2 min 5 s"),
+            (5_415_500_000, "1 h 30 min"),
+            (176_460_000_000, "2 d 1 h"),
+        ];
+        for (micros, text) in durations {
+            assert_eq!(plain(&short_duration(Duration::from_micros(micros))), text);
         }
     }
 

@@ -159,6 +159,6 @@ fn failed_election_is_labeled_and_only_one_promise_ends() {
 fn explanation_and_headline_refer_to_the_same_read() {
     let pauses = json!([{ "at": "950ms", "for": "1.3s" }]);
     let run = edited_run("leader-paused", |file| file["group"]["replicas"][0]["pauses"] = pauses);
-    assert!(run.report.sentence.contains("answered"), "{}", run.report.sentence);
+    assert!(run.report.headline.outcome.contains("x = "), "{}", run.report.headline);
     assert!(!run.report.chain.iter().any(|link| link.sentence.contains("got no response")));
 }

@@ -50,7 +50,7 @@ fn a_lost_update_shows_in_the_balance() {
     let report = assert_scenario(bank("none", "13s", ends_with("violated", "$150")));
     assert_eq!(balances(&report), [(100, 100), (120, 120), (150, 170)]);
     assert_eq!(costs(&report), ["", "$20 lost"]);
-    assert!(report.sentence.ends_with(". The balance is $150. It should be $170."));
+    assert!(report.description().ends_with(". The balance is $150. It should be $170."));
     let report = assert_scenario(bank("token", "9s", ends_with("violated", "$120")));
     assert_eq!(costs(&report), ["", "$50 lost"]);
 }
@@ -95,7 +95,7 @@ fn the_headline_mentions_a_rollback_to_the_holders_own_older_value() {
         "faults": [ { "duplicate": { "message": "A.write#1", "after": "1s" } } ],
         "expect": ends_with("safe", "v1")
     }));
-    assert!(report.sentence.contains("in the wrong order"), "{}", report.sentence);
+    assert!(report.description().contains("in the wrong order"), "{}", report.headline);
 }
 
 #[test]
@@ -216,7 +216,10 @@ fn consensus_does_not_prevent_a_lost_update() {
     };
     run("500ms", 0);
     let report = run("100ms", 1);
-    assert_eq!(report.sentence, "B's write overwrote A's update, which B had not read.");
+    assert_eq!(
+        report.headline.to_string(),
+        "A's update was lost. B overwrote it without having read it."
+    );
     assert_eq!(report.chain.len(), 3, "{:?}", report.chain);
     let write = report.history.group.as_ref().and_then(|group| group.operations.last());
     assert!(write.is_some_and(|write| report.harm(write.sent_record).is_some()));

@@ -34,16 +34,16 @@ fn default_end_comes_after_the_last_program_and_the_last_write() {
 
 #[test]
 fn headline_names_the_clients_that_were_cut_off() {
-    let sentence = run("2s", &json!({ "until": "5s" })).sentence;
-    let expected = "the run was cut off at 5.0\u{a0}s, before B and C had finished; until then, ";
-    assert!(sentence.starts_with(expected), "{sentence:?}");
+    let report = run("2s", &json!({ "until": "5s" }));
+    assert_eq!(report.headline.reason.as_deref(), Some("The run ended before B and C finished."));
+    assert_eq!(report.notes, ["The run was cut off at 5.0\u{a0}s, before B and C had finished."]);
 }
 
 #[test]
 fn write_in_flight_is_cut_off_even_beyond_the_horizon() {
     for by in ["1h", "720h"] {
         let faults = json!([{ "delay": { "message": "A.write#1", "by": by } }]);
-        let sentence = run("1s", &json!({ "until": "1m", "faults": faults })).sentence;
+        let sentence = run("1s", &json!({ "until": "1m", "faults": faults })).description();
         assert!(sentence.contains("before A had finished"), "{sentence}");
     }
 }

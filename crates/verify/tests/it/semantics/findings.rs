@@ -62,7 +62,7 @@ fn a_late_write_based_on_the_latest_value_is_safe() {
     };
     run("5s", "violated", 1);
     let report = run("12s", "safe", 0);
-    assert!(report.sentence.contains("it builds on what the later holder had written"));
+    assert!(report.description().contains("The write built on the newer data"));
 }
 
 #[test]
@@ -78,8 +78,8 @@ fn writing_after_a_denied_lock_request_is_a_violation() {
     let sentences: Vec<_> =
         report.chain.iter().map(|link| link.sentence.replace('\u{a0}', " ")).collect();
     assert_eq!(
-        report.sentence,
-        "storage accepted B's write although B had been denied the lock, which A held."
+        report.headline.to_string(),
+        "Storage accepted B's write without the lock. B was denied the lock, but continued."
     );
     assert_eq!(sentences[1], "At 1.1 s the lock service denied B the lock, but B continued.");
 }
@@ -97,8 +97,8 @@ fn retrying_an_external_call_duplicates_its_effect() {
     };
     run("external", "violated", 1);
     let report = run("none", "safe", 0);
-    assert!(report.sentence.ends_with(
-        "; however, payments accepted “charge” from A again, which may be the same effect twice."
+    assert!(report.description().ends_with(
+        " payments accepted “charge” from A again, which may be the same effect twice."
     ));
 }
 
@@ -111,8 +111,8 @@ fn reusing_an_idempotency_key_drops_the_second_value() {
         "expect": { "verdict": "degraded", "data": { "storage": ["a"] }, "findings": { "has": ["write-swallowed"] } }
     }));
     assert_eq!(
-        report.sentence,
-        "storage did not apply B's write “b”: it looked like a duplicate of “a”, because both had the key “k”."
+        report.notes[0],
+        "Storage did not apply B's write “b”: it looked like a duplicate of “a”, because both had the key “k”."
     );
 }
 

@@ -60,9 +60,9 @@ fn a_transaction_that_never_ends_is_an_outage() {
     let report = scenario(file).run().unwrap().report;
     assert_eq!(report.verdict, Verdict::Degraded);
     assert!(
-        report.sentence.contains("A's uncommitted lock request blocked B"),
+        report.description().contains("A's uncommitted lock request blocked B"),
         "{}",
-        report.sentence
+        report.headline
     );
 }
 

@@ -185,7 +185,7 @@ impl Chain<'_> {
         };
         let mut is_explained = sent_at < ended_at || paused.is_some() || detected_loss.is_some();
         if let Some((signal, record)) = detected_loss {
-            let signal = describe::loss_signal(signal);
+            let signal = facts.loss_reason(grant.client, signal);
             let clause =
                 format!("{name} learned that its lease was gone ({signal}), but continued");
             self.add(Helpful, record, clause);

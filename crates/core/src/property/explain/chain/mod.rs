@@ -8,7 +8,7 @@ mod waiting;
 
 use crate::id::RecordId;
 use crate::property::explain::facts::{Facts, Pause};
-use crate::property::explain::headline::Subject;
+use crate::property::explain::verdict::Subject;
 use crate::property::{ChainLink, FindingId};
 use crate::time::Instant;
 use crate::trace::describe;
@@ -66,13 +66,12 @@ impl Chain<'_> {
         self.add_at(priority, self.facts.trace.get(record).at, record, clause);
     }
 
+    /// Adds a link. If it already exists, it gets the higher of the two priorities.
     fn add_at(&mut self, priority: Priority, at: Instant, record: RecordId, clause: String) {
-        self.push(priority, at, record, format!("At {} {clause}.", self.facts.time(at)));
-    }
-
-    /// Adds a full sentence. If the link already exists, it gets the higher of the two priorities.
-    fn push(&mut self, priority: Priority, at: Instant, record: RecordId, sentence: String) {
-        let link = ChainLink { at, sentence, record };
+        let time = self.facts.time(at);
+        let text = describe::sentence(self.facts.run_info, &clause);
+        let sentence = format!("At {time} {clause}.");
+        let link = ChainLink { at, time, text, sentence, record };
         match self.links.iter_mut().find(|(_, other)| *other == link) {
             Some((existing, _)) => *existing = priority.min(*existing),
             None => self.links.push((priority, link)),

@@ -2,7 +2,7 @@
 
 use crate::property::explain::chain::Chain;
 use crate::property::explain::chain::Priority::{Essential, Helpful, Optional};
-use crate::property::explain::facts::WaitCause;
+use crate::property::explain::facts::{Termination, WaitCause};
 use crate::property::{FindingId, RawFinding};
 use crate::protocol::{Note, Payload, RequestError, RequestKind};
 use crate::time::{Instant, TimeRange};
@@ -40,9 +40,8 @@ impl Chain<'_> {
         let first =
             waits.filter(|wait| wait.range.overlaps(range)).map(|wait| wait.start_record).min();
         if let Some(start) = first.map(|record| facts.trace.get(record)) {
-            let (at, name) = (facts.time(start.at), facts.name(start.process));
-            let sentence = format!("From {at} on, {name} waited for the lock.");
-            self.push(Essential, start.at, start.number, sentence);
+            let name = facts.name(start.process);
+            self.add(Essential, start.number, format!("{name} started waiting for the lock"));
         }
         for attempt in facts.single_attempts(range).take(if transaction.is_some() { 0 } else { 2 })
         {
@@ -56,10 +55,8 @@ impl Chain<'_> {
         if let Some(next) = history.grants.iter().find(|grant| grant.at >= range.to) {
             self.add_grant(Helpful, next);
         } else if let Some(last) = facts.trace.records.last() {
-            let end = facts.time(history.end);
-            let sentence =
-                format!("When the run ended at {end}, nobody else had been granted the lease.");
-            self.push(Helpful, history.end, last.number, sentence);
+            let clause = "the run ended, and nobody else had been granted the lease".to_owned();
+            self.add_at(Helpful, history.end, last.number, clause);
         }
     }
 
@@ -117,17 +114,19 @@ impl Chain<'_> {
         if let Some(pause) = facts.pause_within(grant.client, range) {
             self.add_pause(Essential, pause, "");
         }
-        if let Some((record, _, verb)) = facts.terminations(grant.client, grant.at, range.to).min()
-        {
-            self.add(Essential, record, format!("{name} {verb} and did not release the lease"));
+        let terminations = facts.terminations(grant.client, grant.at, range.to);
+        if let Some(Termination { record, verb }) = terminations.min_by_key(|end| end.record) {
+            let reason = facts.exit_reason(record);
+            let reason = reason.map_or(String::new(), |reason| format!(", because {reason}"));
+            self.add(Essential, record, format!("{name} {verb} with the lease still held{reason}"));
         }
         let mut renewals = grant.renewals.iter().filter(|(at, _)| range.contains(*at));
         if let Some(&(first, record)) = renewals.next() {
-            let (at, count) = (facts.time(first), 1 + renewals.count());
+            let count = 1 + renewals.count();
             let times = if count == 1 { "once" } else { &format!("{count} times") };
-            let thread = format!("{name}'s renewal thread, which was still running");
-            let sentence = format!("From {at} on, {thread}, renewed the lease {times}.");
-            self.push(Helpful, first, record, sentence);
+            let clause =
+                format!("{name}'s renewal thread was still running; it renewed the lease {times}");
+            self.add_at(Helpful, first, record, clause);
         }
     }
 

@@ -1,12 +1,13 @@
 //! Sentences about a Raft group's leaders and register.
 
 use crate::property::explain::findings::FindingFormatter;
+use crate::property::explain::headline::{Draft, quoted_value};
 use crate::property::explain::raft::RaftFacts;
 use crate::property::monitors::counterexample;
 use crate::property::{FindingId, RawFinding};
 use crate::protocol::ReadMode;
 use crate::time::{Duration, TimeRange};
-use crate::trace::describe::{duration, quoted};
+use crate::trace::describe::{duration, quoted, short_duration};
 use crate::trace::history::{RegisterOperation, RoleSpan};
 
 impl RaftFacts<'_> {
@@ -85,28 +86,44 @@ impl RaftFacts<'_> {
         format!(". These operations are not linearizable: {}", list.join("; "))
     }
 
-    /// Returns the headline of a run without notable findings.
-    pub(crate) fn safe_headline(self) -> String {
+    /// Returns the headline for a finding about the group itself.
+    pub(in crate::property::explain) fn headline(self, finding: &RawFinding) -> Draft {
         let name = |process| self.facts.name(process);
+        if let Some([read, missed]) = self.stale_read(finding) {
+            let replica = read.responder.map_or("a replica", name);
+            let value = quoted_value(&read.value);
+            let observed = if missed.is_write { "confirmed" } else { "read" };
+            return Draft::new(format!("{replica} served the stale value {value}"))
+                .because(format!("a newer one had already been {observed}"));
+        }
+        if let Some([lost, write]) = self.lost_update(finding) {
+            return Draft::new(format!("{}'s update was lost", name(lost.client)))
+                .because(format!("{} overwrote it without having read it", name(write.client)));
+        }
+        let duration = short_duration(finding.range().duration());
+        Draft::new(format!("no leader could reach a majority for {duration}"))
+    }
+
+    /// Returns the headline of a run without notable findings.
+    pub(in crate::property::explain) fn uneventful(self) -> Draft {
+        let name = |process| self.facts.name(process);
+        let unanswered = Draft::new("no read was answered");
         match self.key_read() {
             Some(read) if read.completed_at.is_some() => {
-                self.describe_response(read) + &self.freshness_reason(read)
+                let replica = read.responder.map_or("a replica", name);
+                Draft::new(format!("{replica} answered {}", quoted_value(&read.value)))
+                    .because(self.freshness_reason(read))
             }
-            Some(read) if let Some(target) = self.unreachable_replica(read) => {
-                format!(
-                    "no read was answered: {} could not reach {}",
-                    name(read.client),
-                    name(target)
-                )
-            }
+            Some(read) if let Some(target) = self.unreachable_replica(read) => unanswered
+                .because(format!("{} could not reach {}", name(read.client), name(target))),
             Some(read) if let Some(target) = self.leader_without_quorum(read) => {
-                format!("no read was answered: {} could not reach a majority", name(target))
+                unanswered.because(format!("{} could not reach a majority", name(target)))
             }
-            Some(_) => "no read was answered before the run ended".to_owned(),
+            Some(_) => unanswered,
             None if self.info.writes_externally => {
-                "no write came after one with a higher term".into()
+                Draft::new("no write came after one with a higher term")
             }
-            None => "there were no reads".to_owned(),
+            None => Draft::new("there were no reads"),
         }
     }
 
@@ -116,8 +133,8 @@ impl RaftFacts<'_> {
             is_newer
                 && write.response_record.is_some_and(|record| Some(record) < read.response_record)
         });
-        if let Some(newer) = concurrent.map(|write| quoted(&write.value)) {
-            return format!(". That is allowed: the read was sent before {newer} was confirmed");
+        if let Some(newer) = concurrent.map(|write| quoted_value(&write.value)) {
+            return format!("the read was sent before {newer} was confirmed");
         }
         let (at, end) = (read.completed_at.unwrap_or(read.sent_at), self.facts.history.end);
         let is_responder =
@@ -129,16 +146,14 @@ impl RaftFacts<'_> {
         match leader.and_then(|leader| self.exclusive_ranges(leader, end).into_iter().find(covers))
         {
             _ if self.info.reads == ReadMode::Local => {
-                " from its own copy, and nobody knew of a newer value".to_owned()
+                "nobody knew of a newer value than its own copy".to_owned()
             }
-            _ if read.quorum_confirmed => {
-                ", after a majority had confirmed its leadership".to_owned()
-            }
-            Some(range) if range.to >= end => ", when nobody else could be elected".to_owned(),
+            _ if read.quorum_confirmed => "a majority had confirmed its leadership".to_owned(),
+            Some(range) if range.to >= end => "nobody else could be elected".to_owned(),
             Some(range) => {
-                format!(", and nobody else could be elected before {}", self.facts.time(range.to))
+                format!("nobody else could be elected before {}", self.facts.time(range.to))
             }
-            None => ", and nobody knew of a newer value".to_owned(),
+            None => "nobody knew of a newer value".to_owned(),
         }
     }
 }

@@ -1,0 +1,35 @@
+//! The headline of a report.
+
+use std::fmt;
+
+/// What happened in a run, and at most one reason. Displays as one or two sentences: "Storage
+/// rejected A's late write. Token 33 is lower than 34."
+///
+/// Both sentences are ready to print. Do not capitalize them, because they may start with a name.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Headline {
+    /// The outcome, as a full sentence.
+    pub outcome: String,
+    /// The most telling reason for the outcome, as a full sentence.
+    pub reason: Option<String>,
+}
+
+impl Headline {
+    /// The most words in a headline, unless names have several words. Units count as words.
+    pub const MAX_WORDS: usize = 22;
+
+    /// Returns the number of words in both sentences.
+    pub fn word_count(&self) -> usize {
+        let sentences = [&self.outcome].into_iter().chain(&self.reason);
+        sentences.flat_map(|sentence| sentence.split_whitespace()).count()
+    }
+}
+
+impl fmt::Display for Headline {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.reason {
+            Some(reason) => write!(f, "{} {reason}", self.outcome),
+            None => f.write_str(&self.outcome),
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! Headlines are short, and keep names as the user typed them.
+
+use leaseline::trace::describe::plain;
+use leaseline::{Document, Headline, Scenario};
+use leaseline_verify::files;
+use leaseline_verify::strategy::scenarios;
+use proptest::prelude::*;
+use serde_json::{Value, json};
+
+/// Returns a document's base scenario, its variants, and every run that its lesson shows.
+fn all_scenarios(document: &Document) -> Vec<Scenario> {
+    let mut all = vec![document.scenario.clone()];
+    all.extend(document.variants.iter().map(|variant| variant.scenario.clone()));
+    for step in document.lesson.iter().flat_map(|lesson| &lesson.steps) {
+        let mut current = step.start(None);
+        all.push(current.clone());
+        all.extend(step.ask.iter().flat_map(|answer| answer.scenario(document, &current)));
+        for task in step.tasks() {
+            all.extend(task.ask.iter().flat_map(|answer| answer.scenario(document, &current)));
+            if let Some(answer) = &task.answer {
+                current = answer.apply(&current).expect("a valid answer");
+                all.push(current.clone());
+            }
+            all.extend(task.attack.iter().flatten().flat_map(|attack| attack.apply(&current)));
+        }
+    }
+    all
+}
+
+/// Asserts that a scenario's headline is short, both before and after the search for causes.
+fn assert_is_short(scenario: &Scenario) {
+    let run = scenario.run().expect("a valid scenario");
+    let unrefined = run.report.headline.clone();
+    for headline in [unrefined, run.with_causes(scenario).report.headline] {
+        assert!(headline.word_count() <= Headline::MAX_WORDS, "{}: {headline}", scenario.title);
+    }
+}
+
+#[test]
+fn shipped_headlines_are_short() {
+    let paths = files::walk("scenarios");
+    let paths: Vec<_> = paths.iter().filter(|path| path.ends_with(".json")).collect();
+    assert!(paths.len() > 100, "{paths:?}");
+    for path in paths {
+        let document = Document::parse(&files::read(path)).expect("a valid file");
+        all_scenarios(&document).iter().for_each(assert_is_short);
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(100))]
+
+    #[test]
+    fn random_headlines_are_short(scenario in scenarios()) {
+        assert_is_short(&scenario);
+    }
+}
+
+/// Returns the headline of a run in which `cron-1` is paused past its TTL and then writes.
+fn paused_holder(resource: &Value, rival_starts: &str) -> String {
+    let file = json!({ "leaseline": 1, "resources": [resource], "clients": [
+        { "name": "cron-1", "steps": [{ "acquire": {} }, { "work": "2s" }, { "write": "a" }],
+          "pauses": [{ "at": "1s", "for": "15s" }] },
+        { "name": "cron-2", "starts": rival_starts, "steps": [{ "acquire": {} }, { "write": "b" }] }
+    ] });
+    let scenario = Document::from_value(file).expect("a valid file").scenario;
+    plain(&scenario.explain().expect("a valid scenario").report.headline.to_string())
+}
+
+#[test]
+fn the_outcome_comes_first_and_names_keep_their_spelling() {
+    let resource = |name, check| json!({ "name": name, "kind": "register", "check": check });
+    assert_eq!(
+        paused_holder(&resource("storage", "token"), "11s"),
+        "Storage rejected cron-1's late write. Token 1 is lower than 2."
+    );
+    assert_eq!(
+        paused_holder(&resource("orders", "token"), "20s"),
+        "orders accepted cron-1's late write. No newer write had arrived yet."
+    );
+    assert_eq!(
+        paused_holder(&resource("storage", "none"), "11s"),
+        "cron-1's late write overwrote newer data. Nothing checked its token."
+    );
+    assert_eq!(
+        paused_holder(&resource("storage", "external"), "11s"),
+        "cron-1's late write overwrote newer data. cron-1 was paused for 15 s."
+    );
+}
