@@ -159,8 +159,11 @@ impl Figure {
         }
     }
 
-    /// Describes the change from `before`, unless the change is too small to display.
+    /// Describes the change from `before`, unless it is too small to display or not known.
     fn change_from(&self, before: &Self) -> Option<String> {
+        if self.value == Value::NotKnown {
+            return None;
+        }
         let text = |figure: &Self| match figure.value {
             Value::Time(time) => figure.metric.format(time),
             Value::Unlimited => "unlimited".to_owned(),
@@ -170,7 +173,6 @@ impl Figure {
         (old != new).then(|| match (self.metric, self.value) {
             (_, Value::Yes) => "The lock can now get stuck.".to_owned(),
             (_, Value::No) => "The lock cannot get stuck.".to_owned(),
-            (Metric::StuckLock, _) => format!("Whether the lock can get stuck is {new}."),
             (metric, _) => format!("{} goes from {old} to {new}.", metric.title()),
         })
     }
