@@ -41,10 +41,9 @@ impl SourceText {
 }
 
 impl Problem {
-    /// Locates a message that starts with a path and a colon.
-    pub(crate) fn locate(text: &str, message: &str) -> Self {
-        let range = message.split_once(": ").and_then(|(path, _)| json::locate(text, path));
-        problem_at(text, range.unwrap_or_default(), message.to_owned())
+    /// Locates an error by its path.
+    pub(crate) fn locate(text: &str, error: &Error) -> Self {
+        problem_at(text, json::locate(text, &error.path).unwrap_or_default(), error.to_string())
     }
 }
 

@@ -190,7 +190,9 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
     result.step_count = input.document.lesson.as_ref().map_or(0, |lesson| lesson.steps.len());
     let lesson_errors = verify_lesson(&input.document);
     if !lesson_errors.is_empty() {
-        result.failures.push(("lesson".to_owned(), lesson_errors));
+        result
+            .failures
+            .push(("lesson".to_owned(), lesson_errors.iter().map(ToString::to_string).collect()));
     }
     Ok(result)
 }

@@ -1,15 +1,16 @@
 //! Verifies and grades exercises. Both can involve searches, which would block the page.
 
 use leaseline::judge::{Grade, Grader, Submission, parse_submissions, verify_lesson};
+use leaseline::scenario::Error;
 use leaseline::{Document, Errors};
 
 use crate::{RequestId, WorkerResponse};
 
 /// Returns the problems of an exercise, given as JSON.
-pub(crate) fn verify(exercise: &str) -> Vec<String> {
+pub(crate) fn verify(exercise: &str) -> Vec<Error> {
     match Document::parse(exercise) {
         Ok(document) => verify_lesson(&document),
-        Err(errors) => errors.0.iter().map(ToString::to_string).collect(),
+        Err(errors) => errors.0,
     }
 }
 

@@ -55,8 +55,8 @@ pub enum WorkerResponse {
     Schedule(RequestId, Rc<Scenario>),
     /// The cells of a safety map.
     Map(RequestId, Vec<Cell>),
-    /// The problems of a lesson, each starting with its path.
-    Problems(RequestId, Vec<String>),
+    /// The problems of a lesson.
+    Problems(RequestId, Vec<leaseline::scenario::Error>),
     /// A grade for each submission, or the reason that nothing can be graded.
     Grades(RequestId, Result<Vec<Grade>, String>),
 }

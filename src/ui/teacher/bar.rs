@@ -42,7 +42,7 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
     };
     let problems = problems.iter().map(|message| match text {
         Some(text) => problem_item(&Problem::locate(text, message)),
-        None => html! { <li>{ message }</li> },
+        None => html! { <li>{ message.to_string() }</li> },
     });
     let button = |testid: &'static str, label: &str, command| {
         html! {

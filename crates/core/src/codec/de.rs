@@ -37,6 +37,10 @@ pub(crate) struct ShapeError {
 }
 
 impl ShapeError {
+    pub(crate) const fn is_unknown_key(&self) -> bool {
+        self.allowed.is_some()
+    }
+
     fn prepend_key(mut self: Box<Self>, key: &str) -> Box<Self> {
         self.path.insert(0, Segment::Key(key.to_owned()));
         self

@@ -20,10 +20,11 @@ fn lesson(steps: impl std::fmt::Display) -> Result<Document, Errors> {
 }
 
 fn problems(steps: impl std::fmt::Display) -> Vec<String> {
-    match lesson(steps) {
+    let errors = match lesson(steps) {
         Ok(document) => verify_lesson_with_budget(&document, Budget::QUICK.divided_by(50)),
-        Err(errors) => errors.0.iter().map(ToString::to_string).collect(),
-    }
+        Err(errors) => errors.0,
+    };
+    errors.iter().map(ToString::to_string).collect()
 }
 
 fn step(mut keys: Value) -> LessonStep {

@@ -9,8 +9,8 @@ use crate::judge::reach::unreachable_parts;
 use crate::judge::{SearchResult, attack, judge};
 use crate::property::compare;
 use crate::scenario::{
-    Answer, Changes, Claim, Control, Document, Errors, LessonStep, Mark, Recap, Run, Scenario,
-    Span, Task, course_lesson, print,
+    Answer, Changes, Claim, Control, Document, Error, ErrorKind, Errors, LessonStep, Mark, Recap,
+    Run, Scenario, Span, Task, course_lesson, print,
 };
 use crate::time::Instant;
 use crate::trace::RecordKind;
@@ -20,12 +20,12 @@ use crate::trace::describe::plain;
 const STEP_RECORDS: u64 = 20_000;
 
 /// Plays each step of a document's lesson and returns the problems found, each with its path.
-pub fn verify_lesson(document: &Document) -> Vec<String> {
+pub fn verify_lesson(document: &Document) -> Vec<Error> {
     verify_lesson_with_budget(document, Options::default().budget)
 }
 
 /// Works like [`verify_lesson`], but gives each search `budget` instead of the workbench's budget.
-pub fn verify_lesson_with_budget(document: &Document, budget: Budget) -> Vec<String> {
+pub fn verify_lesson_with_budget(document: &Document, budget: Budget) -> Vec<Error> {
     let options = Options { budget, remedies: false, ..Options::default() };
     let mut verifier = Verifier { document, options, searches: Vec::new(), problems: Vec::new() };
     let mut solution = None;
@@ -45,7 +45,7 @@ struct Verifier<'a> {
     options: Options,
     /// The finished searches. A step often starts with the previous step's solution.
     searches: Vec<(Scenario, SearchResult)>,
-    problems: Vec<String>,
+    problems: Vec<Error>,
 }
 
 /// The end of a task: the scenario on display, and the scenario that the next task starts with.
@@ -56,7 +56,7 @@ struct TaskOutcome {
 
 impl Verifier<'_> {
     fn report(&mut self, path: &str, message: impl Display) {
-        let problem = plain(&format!("{path}: {message}"));
+        let problem = Error::new(ErrorKind::Invalid, path, plain(&message.to_string()));
         if !self.problems.contains(&problem) {
             self.problems.push(problem);
         }

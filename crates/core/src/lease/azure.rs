@@ -19,6 +19,7 @@ const BREAK_LEASE: ServiceFault = ServiceFault {
     keyword: "break-lease",
     predicate: "was told to break the lease",
     title: "lease break",
+    short_title: None,
     description: "an administrator breaks the lease: it cannot be renewed, and no other client can \
         acquire it until the break period ends",
     effect: FaultEffect::Notify,

@@ -104,6 +104,8 @@ pub struct ServiceFault {
     pub(crate) predicate: &'static str,
     /// A noun phrase for sentences, such as "loss of the lease record".
     pub title: &'static str,
+    /// A shorter title for places that already name the lock service, such as its lane.
+    pub(crate) short_title: Option<&'static str>,
     /// A description for the documentation.
     pub description: &'static str,
     /// The way the kernel applies the fault.
@@ -143,6 +145,7 @@ const COMMON_FAULTS: &[ServiceFault] = &[
         keyword: "stall",
         predicate: "stalled",
         title: "lock service stall",
+        short_title: Some("stall"),
         description: "the service pauses while its clocks keep running",
         effect: FaultEffect::Stall,
         token_reset: TokenReset::Never,
@@ -151,6 +154,7 @@ const COMMON_FAULTS: &[ServiceFault] = &[
         keyword: "clock-step",
         predicate: "had its clock changed",
         title: "step of the lock service's clock",
+        short_title: None,
         description: "the service's wall clock jumps by the amount given in `by`",
         effect: FaultEffect::StepClock,
         token_reset: TokenReset::Never,
@@ -159,6 +163,7 @@ const COMMON_FAULTS: &[ServiceFault] = &[
         keyword: "restart",
         predicate: "restarted",
         title: "lock service restart",
+        short_title: Some("restart"),
         description: "the service restarts with its state intact; `for` sets the downtime",
         effect: FaultEffect::Restart,
         token_reset: TokenReset::Never,

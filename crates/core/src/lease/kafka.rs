@@ -38,6 +38,7 @@ const EXPIRE_ID: ServiceFault = ServiceFault {
     keyword: "expire-id",
     predicate: "expired the idle transactional id",
     title: "expiry of the transactional id",
+    short_title: None,
     description: "the coordinator forgets the `transactional.id`, as it does after 7 idle days, so \
         the next producer gets epoch 0",
     effect: FaultEffect::Notify,

@@ -50,6 +50,7 @@ pub(super) const REBALANCE: ServiceFault = ServiceFault {
     keyword: "rebalance",
     predicate: "started a rebalance",
     title: "rebalance",
+    short_title: None,
     description: "the partition is assigned to a waiting consumer, if there is one. This can \
         happen when a consumer joins. The owner finds out at its next heartbeat, gives up the \
         partition at its next poll, and remains a member",
@@ -61,6 +62,7 @@ const DELETE_GROUP: ServiceFault = ServiceFault {
     keyword: "delete-group",
     predicate: "cleaned up empty groups (which resets their generation)",
     title: "cleanup of the empty consumer group",
+    short_title: None,
     description: "the coordinator deletes the group if it is empty, which resets the generation. \
         Kafka does this within 10 minutes, or after 7 days if the group has committed offsets",
     effect: FaultEffect::Notify,

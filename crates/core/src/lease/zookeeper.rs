@@ -100,6 +100,7 @@ pub(super) const DESCRIPTION: Description = Description {
             keyword: "delete-parent",
             predicate: "deleted the lock's parent node",
             title: "deletion of the lock's parent node",
+            short_title: None,
             description: "the lock's parent node is deleted with all its children, which resets \
                 the sequence numbers",
             effect: FaultEffect::Notify,

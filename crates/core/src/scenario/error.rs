@@ -3,9 +3,13 @@
 use std::fmt;
 use std::ops::Range;
 
+use serde::{Deserialize, Serialize};
+
 /// An error such as `clients[1].pauses[0].for: must be longer than 0s (found "0s")`.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Error {
+    /// The kind of problem. Match on this rather than on the message, whose wording may change.
+    pub kind: ErrorKind,
     /// The path of the value, such as `clients[1].name`. It is empty if the error concerns the
     /// whole file. For a syntax error, it holds the line and column instead.
     pub path: String,
@@ -13,8 +17,20 @@ pub struct Error {
     pub message: String,
     /// The byte range in the source text, if the scenario was parsed from text.
     pub range: Option<Range<usize>>,
-    /// Whether the text is not valid JSON.
-    pub(super) is_syntax: bool,
+}
+
+/// The kind of an [`Error`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ErrorKind {
+    /// The text is not valid JSON.
+    Syntax,
+    /// An object has a key that the format does not define there.
+    UnknownKey,
+    /// A value is missing or cannot be parsed as its key's type.
+    Malformed,
+    /// A well-formed value breaks a rule, such as a name that is used twice.
+    Invalid,
 }
 
 /// All errors in a file, displayed one per line.
@@ -22,23 +38,23 @@ pub struct Error {
 pub struct Errors(pub Vec<Error>);
 
 impl Errors {
-    /// Creates a list with one error.
+    /// Creates a list with one [`ErrorKind::Invalid`] error.
     pub(crate) fn single(path: impl fmt::Display, message: impl Into<String>) -> Self {
         let mut errors = Self::default();
         errors.add(path, message);
         errors
     }
 
-    /// Adds an error, unless there are already 100.
+    /// Adds an [`ErrorKind::Invalid`] error, unless there are already 100.
     pub(crate) fn add(&mut self, path: impl fmt::Display, message: impl Into<String>) {
         if !self.is_full() {
-            self.0.push(Error {
-                path: path.to_string(),
-                message: message.into(),
-                range: None,
-                is_syntax: false,
-            });
+            self.0.push(Error::new(ErrorKind::Invalid, path, message));
         }
+    }
+
+    /// Returns whether any of the errors is of the given kind.
+    pub fn has_kind(&self, kind: ErrorKind) -> bool {
+        self.0.iter().any(|error| error.kind == kind)
     }
 
     /// Returns `Ok(value)` if there are no errors, and `Err(self)` otherwise.
@@ -58,9 +74,17 @@ impl Errors {
 }
 
 impl Error {
+    pub(crate) fn new(
+        kind: ErrorKind,
+        path: impl fmt::Display,
+        message: impl Into<String>,
+    ) -> Self {
+        Self { kind, path: path.to_string(), message: message.into(), range: None }
+    }
+
     /// Formats the error for callers that print their own line number.
     pub fn without_line_number(&self) -> String {
-        if self.is_syntax { self.message.clone() } else { self.to_string() }
+        if self.kind == ErrorKind::Syntax { self.message.clone() } else { self.to_string() }
     }
 }
 

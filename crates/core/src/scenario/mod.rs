@@ -38,7 +38,7 @@ pub use compile::{Compiled, compile, unmatched_faults};
 pub use coordinator::Coordinator;
 pub use document::{Document, Variant};
 pub use duration::duration as parse_duration;
-pub use error::{Error, Errors};
+pub use error::{Error, ErrorKind, Errors};
 pub use format::{print, schema};
 pub use gallery::{
     DEFAULT_SCENARIO, Entry, LESSONS, course, course_lesson, gallery, gallery_entry, picture_name,

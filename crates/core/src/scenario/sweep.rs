@@ -4,7 +4,9 @@ use serde_json::{Map, Value};
 
 use crate::codec::{quoted, quoted_list};
 use crate::property::{Metrics, Monitors, Verdict};
-use crate::scenario::{Document, Errors, Pause, Plan, Scenario, Simulator, compile, duration};
+use crate::scenario::{
+    Document, ErrorKind, Errors, Pause, Plan, Scenario, Simulator, compile, duration,
+};
 use crate::time::{Duration, Instant};
 
 // JSON Pointers to the lists of processes that can be paused.
@@ -159,23 +161,24 @@ impl Sweep {
 
     /// Returns the time at `pointer`, or `None` if the scenario omits that key.
     ///
-    /// Fails unless the key accepts a time. To find out, this sets the key to an invalid string and
-    /// checks whether the parser's error asks for a duration.
+    /// Fails unless the key accepts a time, which it does if it parses "1s" but not any string.
     fn time_at(&self, pointer: &str) -> Result<Option<Duration>, String> {
-        let mut value = self.value.clone();
-        if !set_at(&mut value, pointer, "no time".into()) {
-            return Err("there is no such path in the scenario".to_owned());
-        }
-        let expects_duration =
-            |errors: &Errors| errors.0.iter().any(|error| error.message.contains("duration"));
-        match Document::from_value(value) {
-            Err(errors) if expects_duration(&errors) => {
-                let original = self.value.pointer(pointer).and_then(Value::as_str);
-                Ok(original.and_then(|text| duration::duration(text).ok()))
+        let parses = |text: &str| {
+            let mut value = self.value.clone();
+            if !set_at(&mut value, pointer, text.into()) {
+                return Err("there is no such path in the scenario".to_owned());
             }
-            Err(errors) if errors.to_string().contains("unknown key") => Err(errors.to_string()),
-            _ => Err("must point to a duration or an instant".to_owned()),
+            let errors = Document::from_value(value).err().unwrap_or_default();
+            if errors.has_kind(ErrorKind::UnknownKey) {
+                return Err(errors.to_string());
+            }
+            Ok(!errors.has_kind(ErrorKind::Malformed))
+        };
+        if !parses("1s")? || parses("no time")? {
+            return Err("must point to a duration or an instant".to_owned());
         }
+        let original = self.value.pointer(pointer).and_then(Value::as_str);
+        Ok(original.and_then(|text| duration::duration(text).ok()))
     }
 }
 

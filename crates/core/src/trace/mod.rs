@@ -131,6 +131,8 @@ pub struct PauseInfo {
 pub struct FaultInfo {
     /// A noun phrase, such as "partition between A and service".
     pub description: String,
+    /// The description for the lane of the affected process, which need not name that process.
+    pub label: String,
     /// The index in the scenario's list of all faults.
     pub index: usize,
     /// The start time.

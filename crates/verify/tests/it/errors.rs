@@ -64,6 +64,20 @@ fn assert_errors(cases: &[(&str, Value, &str)]) {
 }
 
 #[test]
+fn errors_have_a_kind() {
+    use leaseline::scenario::ErrorKind;
+    for (text, kind) in [
+        ("{", ErrorKind::Syntax),
+        (r#"{ "leaseline": 1, "clients": [], "untill": "1s" }"#, ErrorKind::UnknownKey),
+        (r#"{ "leaseline": 1, "clients": [], "until": "soon" }"#, ErrorKind::Malformed),
+        (r#"{ "leaseline": 1, "clients": [{ "name": "", "steps": [] }] }"#, ErrorKind::Invalid),
+    ] {
+        let errors = leaseline::Document::parse(text).expect_err(text);
+        assert_eq!(errors.0[0].kind, kind, "{errors}");
+    }
+}
+
+#[test]
 fn valid_file_compiles_without_warnings() {
     let document = Document::from_value(valid_file()).unwrap();
     assert_eq!(compile(&document.scenario).unwrap().warnings, [""; 0]);

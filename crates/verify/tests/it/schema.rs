@@ -76,7 +76,7 @@ fn the_guides_exercises_can_be_solved() {
     let text = files::read("docs/exercises.md");
     let examples = text.split("```json\n").skip(1).filter_map(|rest| rest.split("```").next());
     let problems = examples.map(|example| verify_lesson(&Document::parse(example).unwrap()));
-    assert_eq!(problems.collect::<Vec<_>>(), [[""; 0]; 2]);
+    assert_eq!(problems.collect::<Vec<_>>(), [[], []]);
 }
 
 #[track_caller]

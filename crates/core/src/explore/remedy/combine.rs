@@ -124,10 +124,18 @@ impl Planner<'_> {
         let (mut scenario, mut titles) = (original.clone(), BTreeMap::new());
         for &Change { candidate, resource } in changes {
             let mut edited = scenario.clone();
-            let mut editor = Editor { original, scenario: &mut edited, resource, ttl, is_blocked };
+            let mut editor = Editor {
+                original,
+                scenario: &mut edited,
+                resource,
+                ttl,
+                is_blocked,
+                stated_setting: None,
+            };
             if let Some(mut title) = (self.catalog()[candidate].apply)(&mut editor) {
+                let stated_setting = editor.stated_setting;
                 for (name, value) in edited.fold_into_preset(&scenario) {
-                    if !title.contains(&format!("{name}:")) {
+                    if stated_setting != Some(name) {
                         title = format!("{title} ({name}: {value})");
                     }
                 }

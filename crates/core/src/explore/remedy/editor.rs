@@ -16,6 +16,8 @@ pub(super) struct Editor<'a> {
     pub(super) ttl: Option<Duration>,
     /// Whether a client makes no progress even without faults.
     pub(super) is_blocked: bool,
+    /// The setting whose new value the remedy's title already states, if any.
+    pub(super) stated_setting: Option<&'static str>,
 }
 
 /// Recognizes the steps that access one resource.

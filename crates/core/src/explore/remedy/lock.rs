@@ -42,6 +42,7 @@ pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     let longer: Vec<_> = allowed_ttls(&editor.scenario.service).filter(|ttl| *ttl > old).collect();
     let ttl = *longer.iter().find(|ttl| **ttl >= old.times(4)).or(longer.last())?;
     set_ttl(editor, ttl);
+    editor.stated_setting = Some(name);
     Some(format!("Longer {name}: {}", describe::duration(ttl)))
 }
 
@@ -67,6 +68,7 @@ pub(super) fn longer_work_limit(editor: &mut Editor<'_>) -> Option<String> {
         }
     }
     let name = editor.original.service.setting_name("work_limit").unwrap_or("work limit");
+    editor.stated_setting = Some(name);
     changed.then(|| format!("Longer {name}: {}", describe::duration(limit)))
 }
 

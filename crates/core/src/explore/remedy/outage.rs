@@ -187,6 +187,7 @@ pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
         let limit = set(editor, "renew_deadline", &|old| Some(old.deadline.limit?.times(factor)));
         let suffix = limit.map(|limit| format!(", with a renewal deadline of {}", duration(limit)));
         set_ttl(editor, ttl);
+        editor.stated_setting = Some(name);
         (editor.scenario.service.granted_ttl(Ttl::After(ttl)) == Ttl::After(ttl))
             .then(|| format!("Longer {name}: {}{}", duration(ttl), suffix.unwrap_or_default()))
     })

@@ -10,6 +10,7 @@ pub(in crate::lease) const LEADER_CHANGE: ServiceFault = ServiceFault {
     keyword: "leader-change",
     predicate: "elected a new leader (which resets TTLs)",
     title: "lock service leader change",
+    short_title: Some("leader change"),
     description: "another server becomes the leader and resets the TTL of every session; `for` \
         sets the time without a leader",
     effect: FaultEffect::Restart,
@@ -20,6 +21,7 @@ pub(in crate::lease) const OLD_LEADER: ServiceFault = ServiceFault {
     keyword: "old-leader",
     predicate: "let a deposed leader acknowledge renewals",
     title: "deposed leader that still responds",
+    short_title: None,
     description: "another server becomes the leader, but the old one does not notice: it keeps \
         acknowledging the holder's renewals, which have no effect, until the next `leader-change` \
         or `restart`",

@@ -151,20 +151,20 @@ impl<'a> Compiler<'a> {
         (at, duration, by): (Instant, Option<Duration>, Offset),
     ) {
         for setup in service_fault(fault, node, at, duration, by) {
-            let description = match setup.kind {
-                FaultKind::ClockStep(_, by) => format!("{} by {by}", fault.title),
-                FaultKind::Crash(_, Some(duration)) => {
-                    format!("{}, which takes {duration}", fault.title)
-                }
-                _ => fault.title.to_owned(),
+            let detail = match setup.kind {
+                FaultKind::ClockStep(_, by) => format!(" by {by}"),
+                FaultKind::Crash(_, Some(duration)) => format!(", which takes {duration}"),
+                _ => String::new(),
             };
+            let description = format!("{}{detail}", fault.title);
             let is_notification = matches!(setup.kind, FaultKind::Custom(_));
             if is_notification {
                 self.service.faults.push((self.kernel.faults.len() as u16, fault.keyword));
             }
             self.add_timed_fault(index, at, setup.duration, setup.kind, description);
-            if let Some(info) = self.run_info.faults.last_mut().filter(|_| is_notification) {
-                info.forgets_tokens = fault.resets_tokens();
+            if let Some(info) = self.run_info.faults.last_mut() {
+                info.label = format!("{}{detail}", fault.short_title.unwrap_or(fault.title));
+                info.forgets_tokens = is_notification && fault.resets_tokens();
             }
         }
     }
@@ -196,6 +196,7 @@ impl<'a> Compiler<'a> {
         };
         self.run_info.faults.push(FaultInfo {
             cuts,
+            label: description.clone(),
             description,
             index,
             at,

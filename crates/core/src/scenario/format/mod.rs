@@ -42,7 +42,7 @@ use crate::scenario::document::MAX_VARIANTS;
 use crate::scenario::error::Path;
 use crate::scenario::model::ScenarioKeys;
 use crate::scenario::start_time::{infer_start, resolve_times_of_day, restore_times_of_day};
-use crate::scenario::{Errors, Lesson, Operation, Scenario, Timestamp};
+use crate::scenario::{Error, ErrorKind, Errors, Lesson, Operation, Scenario, Timestamp};
 
 /// The version of the file format.
 const VERSION: u64 = 1;
@@ -120,8 +120,11 @@ pub(super) fn decode<T: DeserializeOwned>(
     path: &Path<'_>,
     start_time: Option<Timestamp>,
 ) -> Result<T, Errors> {
-    codec::from_value(&resolve_times_of_day(start_time, value))
-        .map_err(|error| Errors::single(join(path, &error.path), error.message))
+    codec::from_value(&resolve_times_of_day(start_time, value)).map_err(|error| {
+        let kind =
+            if error.is_unknown_key() { ErrorKind::UnknownKey } else { ErrorKind::Malformed };
+        Errors(vec![Error::new(kind, join(path, &error.path), error.message)])
+    })
 }
 
 fn join(parent: &Path<'_>, path: &[Segment]) -> String {

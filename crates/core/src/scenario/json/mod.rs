@@ -8,7 +8,7 @@ pub use print::pretty_print;
 
 use serde_json::Value;
 
-use crate::scenario::Errors;
+use crate::scenario::{ErrorKind, Errors};
 
 /// The maximum size of a file, in bytes.
 pub(super) const MAX_FILE_BYTES: usize = 256 * 1024;
@@ -59,7 +59,7 @@ fn syntax_error(json: &str, start: usize, error: &serde_json::Error) -> Errors {
     let mut errors =
         Errors::single(format!("line {line}, column {column}"), format!("invalid JSON: {reason}"));
     errors.0[0].range = Some(start + at..start + end);
-    errors.0[0].is_syntax = true;
+    errors.0[0].kind = ErrorKind::Syntax;
     errors
 }
 

@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::codec::{describe_value, quoted};
 use crate::scenario::error::Path;
 use crate::scenario::format::decode;
-use crate::scenario::{Document, Errors, Op, Operation, Scenario, patch, print};
+use crate::scenario::{Document, ErrorKind, Errors, Op, Operation, Scenario, patch, print};
 
 /// The maximum number of keys in a JSON Pointer whose missing parents are created.
 const MAX_DEPTH: usize = 64;
@@ -106,7 +106,7 @@ impl Changes {
         let mut json = print(scenario);
         set(&mut json, pointer, &Value::Bool(true))?;
         let mut errors = Document::from_value(json).err().unwrap_or_default();
-        errors.0.retain(|error| error.message.starts_with("unknown key"));
+        errors.0.retain(|error| error.kind == ErrorKind::UnknownKey);
         errors.into_result(())
     }
 

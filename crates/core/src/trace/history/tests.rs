@@ -90,6 +90,7 @@ fn losing_the_lock_record_clears_the_newest_token() {
     let info = FaultInfo {
         cuts: Vec::new(),
         description: String::new(),
+        label: String::new(),
         index: 0,
         at: tenths(150),
         duration: Some(Duration::ZERO),

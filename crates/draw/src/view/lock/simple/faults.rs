@@ -11,9 +11,7 @@ use crate::view::{Anchor, Area, Canvas, Depth, Priority, Shape, Site, Span, Tone
 pub(super) fn draw_for_service(canvas: &mut Canvas<'_>, bar: Span) {
     let info = canvas.info;
     for fault in fault::find(canvas, |span, _| info.role(span.process) == Role::Service) {
-        let description = &fault.info.description;
-        // The lane's heading already names the lock service.
-        let mut texts = vec![description.trim_start_matches("lock service ").to_owned()];
+        let mut texts = vec![fault.info.label.clone()];
         texts.extend(fault.info.crashed.map(|_| "down".to_owned()));
         if fault.info.is_instantaneous || fault.range.is_empty() {
             draw_instantaneous(canvas, &fault, (bar.0 - px(3), bar.1 + px(3)), texts);
