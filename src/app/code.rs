@@ -166,7 +166,7 @@ fn keep_alive(run: &Run, client: ProcessId, at: Instant) -> Option<Line> {
 
 fn statement(run: &Run, client: ProcessId, op: &Op) -> String {
     let run_info = &run.plan.run_info;
-    let resource = |id| run_info.name(run_info.resource(id)).to_owned();
+    let resource = |id| run_info.name(run_info.resource(id)).replace(char::is_whitespace, "_");
     match &op.kind {
         OpKind::Acquire { .. } => "let lease = lock.acquire();".to_owned(),
         OpKind::TryAcquire { .. } => "let lease = lock.try_acquire()?;".to_owned(),
@@ -199,7 +199,7 @@ fn statement(run: &Run, client: ProcessId, op: &Op) -> String {
             };
             format!("{}.write({value}{token}{version}{key});", resource(write.to))
         }
-        OpKind::FenceOut { client, .. } => format!("fence_out({});", run_info.name(*client)),
+        OpKind::FenceOut { client, .. } => format!("fence_out({:?});", run_info.name(*client)),
         OpKind::Release => "lock.release(lease);".to_owned(),
         OpKind::Exit => "exit();".to_owned(),
         OpKind::RepeatStart { .. } => "// start of loop".to_owned(),

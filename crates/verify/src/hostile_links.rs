@@ -110,12 +110,6 @@ fn invalid_payloads() -> Vec<(&'static str, Vec<u8>, &'static str)> {
             br#"{"leaseline":1,"clients":[{"name":"\u0000\u001b[31m","steps":[]}]}"#.to_vec(),
             "name",
         ),
-        (
-            "markup in a name",
-            br#"{"leaseline":1,"clients":[{"name":"<script>alert(1)</script>","steps":[]}]}"#
-                .to_vec(),
-            "name",
-        ),
     ]
 }
 

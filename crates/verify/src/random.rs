@@ -12,7 +12,7 @@ use leaseline::scenario::PauseCause;
 use leaseline::setting::{Keyword, Kind, Setting};
 use serde_json::{Value, json};
 
-const CLIENTS: [&str; 4] = ["A", "B", "worker_2", "Ж"];
+const CLIENTS: [&str; 4] = ["A", "B", "worker 2.b", "Жロ"];
 const REPLICAS: [&str; 5] = ["R1", "R2", "R3", "R4", "R5"];
 const RESOURCES: [&str; 3] = ["storage", "storage1", "storage2"];
 const STRINGS: [&str; 5] = ["x", "", "two words", "\"quoted\" \\ \n", "ünï→code 🙂"];

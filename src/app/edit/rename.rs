@@ -1,7 +1,7 @@
 //! Renames a process and all references to it.
 
 use crate::app::form::{Field, FieldKind};
-use leaseline::scenario::{Scenario, print};
+use leaseline::scenario::{Scenario, message_client, print};
 use serde_json::Value;
 
 /// Serializes the scenario with a process renamed. The JSON Schema determines which strings refer
@@ -34,7 +34,7 @@ fn replace(value: &mut Value, field: Field, old: &str, new: &str) {
         Value::String(text) => {
             let field = field.short_form().unwrap_or(field);
             let has_name = field.type_name() == "ProcessName" || field.kind() == FieldKind::Message;
-            if has_name && text.split('.').next() == Some(old) {
+            if has_name && message_client(text).unwrap_or(text) == old {
                 text.replace_range(..old.len(), new);
             }
         }
@@ -90,6 +90,16 @@ mod tests {
         assert!(!app.document.is_edited());
         let (_, text) = renamed("resources", "disk");
         assert!(!text.contains("storage"), "{text}");
+    }
+
+    #[test]
+    fn names_may_contain_spaces_and_dots() {
+        let (mut app, _) = renamed("clients", "storage.eu 1");
+        let path = |list| Path::default().key(list).item(0).key("name");
+        app.apply(Command::Edit(Edit::Value(path("resources"), ValueEdit::Put("disk".into()))));
+        app.apply(Command::Edit(Edit::Value(path("clients"), ValueEdit::Put("注文 1".into()))));
+        let text = print(app.scenario()).to_string();
+        assert!(text.contains("注文 1.write#1") && !text.contains("storage"), "{text}");
     }
 
     #[test]

@@ -193,7 +193,7 @@ fn run_all(
 
 fn parse_range(text: &str) -> Result<Range, String> {
     let syntax_error = || "must look like ttl=5s..60s, or ttl=5s..60s/5s with a step".to_owned();
-    let (name, values) = text.split_once('=').ok_or_else(syntax_error)?;
+    let (name, values) = text.rsplit_once('=').ok_or_else(syntax_error)?;
     let (from, rest) = values.split_once("..").ok_or_else(syntax_error)?;
     let (to, step) = rest.split_once('/').map_or((rest, None), |(to, step)| (to, Some(step)));
     let time =

@@ -149,6 +149,28 @@ fn run_prints_report_timeline_and_trace() {
 }
 
 #[test]
+fn names_with_spaces_and_markup_work_in_arguments_and_pictures() {
+    let name = "注文 <1> & \"x=y\"";
+    let scenario = serde_json::json!({ "leaseline": 1, "resources": [{ "name": "order service" }],
+        "clients": [{ "name": name, "steps": [{ "acquire": {} }, { "write": "a" }],
+            "pauses": [{ "at": "0s", "for": "2s" }] }] });
+    let run =
+        |arguments: &[&str]| stdout(&with_input(arguments, scenario.to_string().as_bytes()), 0);
+    assert!(run(&["sweep", "-", "--over", &format!("pause:{name}=1s..3s")]).contains(name));
+    for view in ["simple", "detailed"] {
+        let picture = run(&["svg", "-", "--view", view]);
+        let picture = roxmltree::Document::parse(&picture).expect("well-formed XML");
+        let attributes = picture.descendants().flat_map(|node| node.attributes());
+        for attribute in attributes.filter(|attribute| attribute.value().contains("注文")) {
+            assert!(
+                !["id", "class", "fill", "clip-path"].contains(&attribute.name()),
+                "{attribute:?}"
+            );
+        }
+    }
+}
+
+#[test]
 fn output_formats_are_mutually_exclusive() {
     assert_bad_input(
         &leaseline(&["run", "paused-holder", "--json", "--ascii"]),

@@ -78,7 +78,10 @@ pub(crate) fn describe_value(value: &Value) -> String {
 /// Quotes a string, truncating it and escaping control characters.
 pub(crate) fn quoted(text: &str) -> String {
     const MAX_CHARS: usize = 40;
-    let mut escaped: String = text.chars().take(MAX_CHARS).flat_map(char::escape_debug).collect();
+    let prefix: String = text.chars().take(MAX_CHARS).collect();
+    // Unlike `char::escape_debug`, this keeps the combining marks that many scripts need.
+    let parts: Vec<_> = prefix.split('\'').map(|part| part.escape_debug().to_string()).collect();
+    let mut escaped = parts.join("'");
     if text.chars().nth(MAX_CHARS).is_some() {
         escaped.push('…');
     }

@@ -305,7 +305,7 @@ fn a_claim_of_safe_is_not_corrected_to_unsafe() {
 #[test]
 fn steps_do_not_repeat_the_errors_of_the_base_scenario() {
     let file = json!({
-        "leaseline": 1, "clients": [{ "name": "night batch" }],
+        "leaseline": 1, "clients": [{ "name": "batch #1" }],
         "lesson": { "steps": [{ "say": "", "set": { "/until": "5s" } }] },
     });
     assert_eq!(Document::from_value(file).unwrap_err().0.len(), 1);

@@ -52,8 +52,8 @@ pub use model::{
     Group, GroupStart, Link, Network, Node, Pause, PauseCause, PauseStart, Resource, Scenario,
     ServedBy, Service, Source, Step, Transfer, Write,
 };
-pub use names::ProcessName;
 pub(crate) use names::{Names, SERVICE};
+pub use names::{ProcessName, message_client};
 pub use outcome::write_outcome;
 pub use patch::{Op, Operation};
 pub use plan::Plan;

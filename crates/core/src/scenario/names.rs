@@ -12,14 +12,18 @@ use crate::protocol::{MessageName, RequestKind};
 use crate::scenario::validate::MAX_NAME_CHARS;
 use crate::scenario::{Node, Scenario};
 
-/// The name of a client, node, replica or resource, made of letters, digits, `-` and `_`.
+/// The main rules for names, for editors. The validator also rejects a few invisible characters.
+const NAME_PATTERN: &str = r"^[^#\s\x00-\x1f]([^#\x00-\x1f]*[^#\s\x00-\x1f])?$";
+
+/// The name of a client, node, replica or resource: any text without `#`, control characters or
+/// surrounding spaces.
 ///
 /// The name `service` refers to the lock service. Renaming a process updates all references to it.
 #[derive(
     Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
 )]
 #[serde(transparent)]
-#[schemars(!transparent, extend("x-kind" = "process", "minLength" = 1, "maxLength" = MAX_NAME_CHARS))]
+#[schemars(!transparent, extend("x-kind" = "process", "minLength" = 1, "maxLength" = MAX_NAME_CHARS, "pattern" = NAME_PATTERN))]
 pub struct ProcessName(String);
 
 impl ProcessName {
@@ -108,8 +112,9 @@ impl<'a> Names<'a> {
     pub(crate) fn message(self, text: &str) -> Result<MessageName, String> {
         const SYNTAX_ERROR: &str =
             "must name a message as in \"A.write#1\", \"A.renew#2.reply\" or \"A.check#1.try2\"";
-        let (client, rest) = text.split_once('.').ok_or(SYNTAX_ERROR)?;
-        let (kind, rest) = rest.split_once('#').ok_or(SYNTAX_ERROR)?;
+        let (request, rest) = text.split_once('#').ok_or(SYNTAX_ERROR)?;
+        // A client's name may contain dots, but a kind does not.
+        let (client, kind) = request.rsplit_once('.').ok_or(SYNTAX_ERROR)?;
         let mut parts = rest.split('.').peekable();
         let n = parse_ordinal(parts.next().unwrap_or_default()).ok_or(SYNTAX_ERROR)?;
         let attempt = match parts.peek().and_then(|part| part.strip_prefix("try")) {
@@ -161,6 +166,12 @@ impl<'a> Names<'a> {
     pub(super) fn processes(self) -> impl Iterator<Item = &'a str> {
         self.clients().chain(self.nodes()).chain(self.resources())
     }
+}
+
+/// Returns the client's name in a message name: `Client 1` for `Client 1.write#1.reply`.
+pub fn message_client(message: &str) -> Option<&str> {
+    let (request, _) = message.split_once('#')?;
+    request.rsplit_once('.').map(|(client, _)| client)
 }
 
 /// Parses a positive integer with no sign or leading zeros.

@@ -2,6 +2,8 @@
 
 use std::fmt::Write as _;
 
+use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
+
 use crate::time::Instant;
 use crate::trace::describe::{EventFormatter, TimeFormat};
 use crate::trace::history::History;
@@ -14,21 +16,37 @@ pub(super) const MAX_NAME_WIDTH: usize = 24;
 
 /// Renders one line per record: id, exact time, process, cause and description.
 pub fn listing(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
-    let width = run_info.names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
+    let width = run_info.names.iter().map(|name| name.width()).max().unwrap_or(0);
     let digits = trace.records.len().max(1).ilog10() as usize + 1;
     let mut text = String::new();
     for record in &trace.records {
         let cause = record.cause.map_or("-".to_owned(), |cause| cause.to_string());
         let _ = writeln!(
             text,
-            "{:>digits$}  {:>9}  {:<width$}  {cause:>digits$}  {}",
+            "{:>digits$}  {:>9}  {}  {cause:>digits$}  {}",
             record.number,
             run_info.time.exact(record.at),
-            run_info.name(record.process),
+            padded(run_info.name(record.process), width),
             describe_exact(run_info, history, record)
         );
     }
     text
+}
+
+/// Truncates a name to [`MAX_NAME_WIDTH`] columns.
+pub(super) fn lane_name(name: &str) -> &str {
+    let mut width = 0;
+    let mut chars = name.char_indices();
+    let overflow = chars.find(|(_, c)| {
+        width += c.width().unwrap_or(0);
+        width > MAX_NAME_WIDTH
+    });
+    overflow.map_or(name, |(index, _)| &name[..index])
+}
+
+/// Pads text to `width` columns. `format!` would count a wide character as one column.
+pub(super) fn padded(text: &str, width: usize) -> String {
+    format!("{text}{}", " ".repeat(width.saturating_sub(text.width())))
 }
 
 /// Describes a record with exact times and message names.
@@ -56,14 +74,14 @@ pub(super) fn append_events(
         let time =
             if last == Some(record.at) { String::new() } else { run_info.time.exact(record.at) };
         last = Some(record.at);
-        let name: String = run_info.name(record.process).chars().take(MAX_NAME_WIDTH).collect();
+        let name = lane_name(run_info.name(record.process));
         let lane = match run_info.role(record.process) {
-            Role::Client => name,
+            Role::Client => name.to_owned(),
             _ => format!("  {name}"),
         };
         let width = label_width + 2;
         let max_width = COLUMNS - 12 - width;
-        let mut prefix = format!("{:>10}  {lane:<width$}", time.replace('\u{a0}', " "));
+        let mut prefix = format!("{:>10}  {}", time.replace('\u{a0}', " "), padded(&lane, width));
         for part in wrap(&describe_exact(run_info, history, record), max_width) {
             // Non-breaking spaces are replaced only after wrapping, so times stay on one line.
             let _ = writeln!(text, "{prefix}{}", part.replace('\u{a0}', " "));
@@ -77,8 +95,8 @@ fn wrap(text: &str, max_width: usize) -> Vec<String> {
     let mut lines = vec![String::new()];
     for word in text.split(' ') {
         let limit = if lines.len() == 1 { max_width } else { max_width - 2 };
-        let width = lines.last().map_or(0, |line| line.chars().count());
-        if width > 0 && width + 1 + word.chars().count() > limit {
+        let width = lines.last().map_or(0, |line| line.width());
+        if width > 0 && width + 1 + word.width() > limit {
             lines.push(word.to_owned());
         } else if let Some(line) = lines.last_mut() {
             if width > 0 {

@@ -203,8 +203,8 @@ fn names_are_unique_legal_and_known() {
     assert_errors(&[
         (
             "/clients/0/name",
-            json!("a b"),
-            "clients[0].name: must consist of letters, digits, \"-\" and \"_\" (found \"a b\")\nnetwork.links[0].between[0]: must be the name of a process: \"a b\", \"B\", \"service\", \"storage\" or \"mail\" (found \"A\")\nfaults[0].drop.message: must start with the name of a client: \"a b\" or \"B\" (found \"A.write#1\")\nfaults[1].partition.between[0]: must be the name of a process: \"a b\", \"B\", \"service\", \"storage\" or \"mail\" (found \"A\")",
+            json!("a#b"),
+            "clients[0].name: may contain any text except control characters and \"#\", which numbers messages as in \"A.write#1\" (found \"a#b\")\nnetwork.links[0].between[0]: must be the name of a process: \"a#b\", \"B\", \"service\", \"storage\" or \"mail\" (found \"A\")\nfaults[0].drop.message: must start with the name of a client: \"a#b\" or \"B\" (found \"A.write#1\")\nfaults[1].partition.between[0]: must be the name of a process: \"a#b\", \"B\", \"service\", \"storage\" or \"mail\" (found \"A\")",
         ),
         (
             "/clients/1/name",
@@ -216,11 +216,7 @@ fn names_are_unique_legal_and_known() {
             json!("storage"),
             "resources[0].name: duplicate name \"storage\", already used by clients[1]",
         ),
-        (
-            "/clients/1/name",
-            json!(""),
-            "clients[1].name: must consist of letters, digits, \"-\" and \"_\" (found \"\")",
-        ),
+        ("/clients/1/name", json!(""), "clients[1].name: must not be empty"),
         (
             "/clients/1/name",
             json!("x".repeat(41)),

@@ -26,6 +26,7 @@ mod imports;
 mod links;
 mod metrics;
 mod model_check;
+mod names;
 mod observed;
 mod outages;
 mod presets;

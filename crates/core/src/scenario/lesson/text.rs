@@ -92,7 +92,7 @@ pub(super) fn parse_spans(text: &str, scenario: &Scenario) -> Result<Paragraph, 
             continue;
         }
         let (label, after) = inside.split_once(']').ok_or("has an unclosed \"[\"")?;
-        let target = after.strip_prefix('(').and_then(|after| after.split_once(')'));
+        let target = after.strip_prefix('(').and_then(split_at_closing_parenthesis);
         let (target, after) = target.ok_or_else(|| {
             format!("[{label}] must be followed by a target in parentheses, as in [A](A.write#1)")
         })?;
@@ -106,6 +106,20 @@ pub(super) fn parse_spans(text: &str, scenario: &Scenario) -> Result<Paragraph, 
         spans.push(Span::Text(rest.to_owned()));
     }
     Ok(spans)
+}
+
+/// Splits text at its first unmatched `)`, so that a target can be a name such as `A (old)`.
+fn split_at_closing_parenthesis(text: &str) -> Option<(&str, &str)> {
+    let mut depth = 0_usize;
+    for (index, c) in text.char_indices() {
+        match c {
+            '(' => depth += 1,
+            ')' if depth == 0 => return Some((&text[..index], &text[index + 1..])),
+            ')' => depth -= 1,
+            _ => {}
+        }
+    }
+    None
 }
 
 /// Parses a link target such as `A.write#1`.

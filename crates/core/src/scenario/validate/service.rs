@@ -99,12 +99,27 @@ impl Validator<'_> {
     }
 }
 
+/// Returns whether a character would make references ambiguous, or disturb the text around a name.
+fn is_forbidden_in_name(c: char) -> bool {
+    // Line and paragraph separators, and the controls that change the direction of text.
+    let is_layout_control = matches!(c, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    c == '#' || c.is_control() || is_layout_control || matches!(c, '\u{fffe}' | '\u{ffff}')
+}
+
 /// Returns an error message if `name` is not a valid process name.
 pub(super) fn name_error(name: &str) -> Option<String> {
-    let is_allowed = |c: char| c.is_alphanumeric() || c == '-' || c == '_';
-    if name.is_empty() || !name.chars().all(is_allowed) {
-        let found = quoted(name);
-        return Some(format!("must consist of letters, digits, \"-\" and \"_\" (found {found})"));
+    let found = quoted(name);
+    if name.is_empty() {
+        return Some("must not be empty".to_owned());
+    }
+    if name.trim() != name {
+        return Some(format!("must not start or end with a space (found {found})"));
+    }
+    if name.contains(is_forbidden_in_name) {
+        return Some(format!(
+            "may contain any text except control characters and \"#\", which numbers messages as \
+             in \"A.write#1\" (found {found})"
+        ));
     }
     let char_count = name.chars().count();
     if char_count > MAX_NAME_CHARS {

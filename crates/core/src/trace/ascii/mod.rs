@@ -3,13 +3,16 @@
 mod group;
 
 use std::fmt::Write as _;
+use std::iter;
+
+use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use crate::id::{ProcessId, RecordId};
 use crate::protocol::{Note, Outcome, RequestKind};
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::describe::TimeFormat;
 use crate::trace::history::{History, QueueSlot};
-use crate::trace::listing::{COLUMNS, MAX_NAME_WIDTH, append_events};
+use crate::trace::listing::{COLUMNS, MAX_NAME_WIDTH, append_events, lane_name, padded};
 use crate::trace::{Role, RunInfo, Trace};
 
 const LEGEND: &str = "
@@ -23,7 +26,7 @@ const LOCK_DELAY_LEGEND: &str = "  % not available yet (lock-delay)\n";
 
 /// Renders a time axis, one lane per process, a legend and the list of events.
 pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
-    let names = run_info.names.iter().map(|name| name.chars().count());
+    let names = run_info.names.iter().map(|name| name.width());
     let label_width = names.max().unwrap_or(0).clamp(4, MAX_NAME_WIDTH) + 2;
     let scale = Scale { end: history.end, width: COLUMNS - label_width };
     let mut text = String::new();
@@ -31,7 +34,7 @@ pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
     let mut lane = |name: &str, rows: &[Row]| {
         for (index, row) in rows.iter().enumerate() {
             let name = if index == 0 { name } else { "" };
-            let line = format!("{name:<label_width$.MAX_NAME_WIDTH$}{}", String::from_iter(&row.0));
+            let line = padded(lane_name(name), label_width) + &row.text();
             let _ = writeln!(text, "{}", line.trim_end());
         }
     };
@@ -95,7 +98,20 @@ impl Scale {
     }
 }
 
-/// One row of characters.
+/// The cell that the right half of a wide character covers.
+const RIGHT_HALF: char = '\0';
+
+fn is_wide(c: char) -> bool {
+    c.width() == Some(2)
+}
+
+/// Returns whether a label can be written in `width` cells. A combining mark has no cell to go in.
+fn fits(label: &str, width: usize) -> bool {
+    let widths = label.chars().map(|c| c.width().filter(|width| (1..=2).contains(width)));
+    widths.sum::<Option<usize>>().is_some_and(|total| total <= width)
+}
+
+/// One row of cells, each one column wide.
 #[derive(Clone)]
 struct Row(Vec<char>);
 
@@ -115,9 +131,23 @@ impl Row {
 
     /// Writes `text` starting at `column`, truncating it at the end of the row.
     fn write(&mut self, column: usize, text: &str) {
-        for (cell, character) in self.0.iter_mut().skip(column).zip(text.chars()) {
+        let cells =
+            text.chars().flat_map(|c| iter::once(c).chain(is_wide(c).then_some(RIGHT_HALF)));
+        for (cell, character) in self.0.iter_mut().skip(column).zip(cells) {
             *cell = character;
         }
+    }
+
+    /// Returns the row as text. A wide character that is half covered by a mark becomes a space.
+    fn text(&self) -> String {
+        let mut text = String::new();
+        let mut cells = self.0.iter().copied().peekable();
+        while let Some(c) = cells.next() {
+            let is_whole =
+                if is_wide(c) { cells.next_if_eq(&RIGHT_HALF).is_some() } else { c != RIGHT_HALF };
+            text.push(if is_whole { c } else { ' ' });
+        }
+        text
     }
 
     /// Draws a band with the first label that fits. `overtime` is the part past the TTL. Labels are
@@ -135,7 +165,7 @@ impl Row {
             self.fill(scale, overtime, ':');
         }
         let width = to.saturating_sub(from + usize::from(has_ended)).max(1);
-        let label = labels.iter().find(|text| text.chars().count() <= width);
+        let label = labels.iter().find(|text| fits(text, width));
         self.write(from, label.map_or("[", String::as_str));
         if has_ended && to > from {
             self.0[to - 1] = ')';
@@ -277,7 +307,7 @@ fn queue_rows(run_info: &RunInfo, scale: &Scale, history: &History) -> Vec<Row> 
         let (from, to) = (scale.column(range.from), scale.column(range.to));
         let labels = [names.join(", "), format!("+{}", names.len())];
         let width = to.saturating_sub(from).max(1);
-        if let Some(text) = labels.iter().find(|text| text.chars().count() <= width) {
+        if let Some(text) = labels.iter().find(|text| fits(text, width)) {
             row.write(from, text);
         }
     }
@@ -324,6 +354,16 @@ mod tests {
             let scale = Scale { end: Instant::from_micros(until), width: 90 };
             assert_eq!(scale.tick_interval(), Duration::from_millis(tick), "{until}");
         }
+    }
+
+    #[test]
+    fn wide_characters_take_two_cells() {
+        let mut row = Row(vec!['='; 8]);
+        row.write(1, "ロック");
+        assert_eq!(row.text(), "=ロック=");
+        row.0[2] = '#';
+        row.0[5] = '#';
+        assert_eq!(row.text(), "= #ッ# =");
     }
 
     #[test]
