@@ -169,7 +169,7 @@ fn zooming_clips_to_the_visible_range() {
 
 #[test]
 fn external_api_has_no_token_chart() {
-    let scene = wide_scene(&gallery_run("billing-twice"));
+    let scene = wide_scene(&gallery_run("billing-twice, never asks"));
     assert!(["step", "no-fence", "level"].iter().all(|class| points(&scene, *class).is_empty()));
 }
 
@@ -241,7 +241,7 @@ fn labels_do_not_overlap_with_any_lock_service() {
 
 #[test]
 fn adjacent_writes_share_a_label() {
-    let mut run = gallery_run("billing-twice");
+    let mut run = gallery_run("billing-twice, never asks");
     run.plan.run_info.kinds[0] = leaseline::resource::Kind::Log;
     let scene = wide_scene(&run);
     for text in ["“charge customer 1” to “charge customer 3”", "same values"] {
