@@ -32,7 +32,7 @@ impl Draft {
     }
 
     /// Keeps the reason unless a cause is more telling than `topic`.
-    const fn as_telling_as(mut self, topic: Topic) -> Self {
+    const fn ranked_as(mut self, topic: Topic) -> Self {
         self.reason_topic = Some(topic);
         self
     }
@@ -89,7 +89,7 @@ impl Facts<'_> {
             FindingId::WrittenWithoutLock => {
                 Draft::new(format!("{resource} accepted {client}'s write without the lock"))
                     .because(format!("{client} was denied the lock, but continued"))
-                    .as_telling_as(Topic::Flaw)
+                    .ranked_as(Topic::Flaw)
             }
             FindingId::LostUpdate => match rival.map(|rival| self.name(rival)) {
                 Some(rival) => Draft::new(format!("{rival}'s update was lost"))
@@ -107,7 +107,7 @@ impl Facts<'_> {
             FindingId::WriteSwallowed => {
                 Draft::new(format!("{resource} mistook {client}'s write for a duplicate"))
                     .because("a different write had used the same key")
-                    .as_telling_as(Topic::Flaw)
+                    .ranked_as(Topic::Flaw)
             }
             _ => self.rejection(operation),
         }
@@ -131,7 +131,7 @@ impl Facts<'_> {
         if self.run_info.compares_tokens(write.resource) {
             if self.borrows_token(write) {
                 let reason = format!("{sender} sent the newest token instead of its own");
-                return draft.because(reason).as_telling_as(Topic::Flaw);
+                return draft.because(reason).ranked_as(Topic::Flaw);
             }
             draft.because(format!("its {noun} passed the check"))
         } else if has_check(Check::Version) {
@@ -142,7 +142,7 @@ impl Facts<'_> {
             draft.because(format!("{resource} cannot check {noun}s"))
         } else if write.token.is_some() {
             // The drawing shows a pause or delay, but not that a check would have stopped the write.
-            draft.because(format!("nothing checked its {noun}")).as_telling_as(Topic::Pause)
+            draft.because(format!("nothing checked its {noun}")).ranked_as(Topic::Pause)
         } else {
             draft.because("nothing checked who held the lock")
         }
@@ -195,7 +195,7 @@ impl Facts<'_> {
             (Some(Reason::NotTheHolder), _) => format!("{sender} was not the lock's holder"),
             _ => self.rejection_reason(write),
         };
-        Draft::new(outcome).because(reason).as_telling_as(Topic::Flaw)
+        Draft::new(outcome).because(reason).ranked_as(Topic::Flaw)
     }
 
     /// Describes an overlap, a step-down or a wait for the lock.
@@ -222,11 +222,11 @@ impl Facts<'_> {
                 if is_stuck {
                     Draft::new("the lock is stuck")
                         .because(format!("{clients} {verb} while holding it, and it has no TTL"))
-                        .as_telling_as(Topic::Flaw)
+                        .ranked_as(Topic::Flaw)
                 } else {
                     Draft::new(unused_lease)
                         .because(format!("{clients} {verb} without releasing it"))
-                        .as_telling_as(Topic::Pause)
+                        .ranked_as(Topic::Pause)
                 }
             }
             FindingId::HeldByAStuckWorker => {
@@ -240,7 +240,7 @@ impl Facts<'_> {
                 };
                 Draft::new(if is_stuck { "the lock is stuck" } else { &idle })
                     .because(reason)
-                    .as_telling_as(Topic::Surprise)
+                    .ranked_as(Topic::Surprise)
             }
             FindingId::ExpiredLate => {
                 let holder = self.grant(finding.grant).map(|grant| self.name(grant.client));
@@ -250,7 +250,7 @@ impl Facts<'_> {
             }
             FindingId::LockDelay => Draft::new(format!("nobody could get the lock for {duration}"))
                 .because("a lock-delay follows a lease that is not released")
-                .as_telling_as(Topic::Flaw),
+                .ranked_as(Topic::Flaw),
             _ => self.unavailability(finding, &clients),
         }
     }
@@ -268,7 +268,7 @@ impl Facts<'_> {
                     "{}'s uncommitted lock request blocked {waiters}",
                     self.name(client)
                 ))
-                .as_telling_as(Topic::Flaw),
+                .ranked_as(Topic::Flaw),
             WaitCause::NotGranted => draft.because(format!("{waiters} could not get the lock")),
         }
     }
