@@ -4,9 +4,8 @@
 import { execFileSync, execSync, spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { writeCases } from "./cases.mjs";
 import { writeCards } from "./cards.mjs";
-import { setPreviewUrls, hashExplorerFiles, injectGallery, addContentSecurityPolicy, writeStandaloneManifest } from "./hosting.mjs";
+import { setPreviewUrls, hashExplorerFiles, injectGallery, addContentSecurityPolicy, writeIncidents, writeStandaloneManifest } from "./hosting.mjs";
 
 const SCENARIO = "paused-holder";
 const IS_RELEASE = process.env.TRUNK_PROFILE === "release";
@@ -59,15 +58,15 @@ const programDirectory = process.env.LEASELINE_PROGRAM_DIR ?? buildPrograms();
 const executable = (name) => path.join(programDirectory, name);
 const leaseline = (...args) => run(executable("leaseline"), args);
 
-// CSS picks the wide or the narrow drawing. In the narrow one, time runs downward.
+// CSS picks the wide or the narrow drawing. 
 const draw = (width) => {
-  const svg = leaseline("svg", SCENARIO, "--at", "verdict", "--width", String(width));
+  const svg = leaseline("svg", SCENARIO,  "--width", String(width));
   const start = svg.indexOf("<svg");
   if (start < 0) fail("the command line printed no picture");
   // Strip the embedded styles, which the page already has.
   return svg.slice(start).replace(/<style\b[^>]*>[\s\S]*?<\/style>/g, "").trim();
 };
-inject("first-paint", `<div class="ll-wide">${draw(1034)}</div><div class="ll-narrow">${draw(390)}</div>`);
+inject("first-paint", `<div class="ll-wide">${draw(1284)}</div><div class="ll-narrow">${draw(390)}</div>`);
 
 inject("first-lesson", run(executable("first-lesson"), []).trim());
 
@@ -88,6 +87,6 @@ if (IS_RELEASE) {
 
 // Only link previews need the public URL.
 writeFileSync(file, addContentSecurityPolicy(setPreviewUrls(html, process.env.LEASELINE_HOME)));
-writeCases(staging, leaseline);
+writeIncidents(staging);
 writeCards(staging);
 writeStandaloneManifest(staging);

@@ -45,6 +45,13 @@ export function setPreviewUrls(html, home) {
   return html.replace(image, () => `<meta property="og:url" content="${url.href}">\n  ${image}${url.href}`);
 }
 
+/** Collects the incidents' scenario files for the Examples page, which downloads them on demand. */
+export function writeIncidents(dir) {
+  const files = ["scenarios/cases", "scenarios/group"].flatMap((folder) => readdirSync(folder).sort().map((file) => `${folder}/${file}`));
+  const documents = files.map((file) => JSON.parse(readFileSync(file, "utf8")));
+  writeFileSync(path.join(dir, "incidents.json"), JSON.stringify(documents));
+}
+
 /** Lists the files that www/standalone.js packs into a single HTML file. */
 export function writeStandaloneManifest(dir) {
   const html = readFileSync(path.join(dir, "index.html"), "utf8");

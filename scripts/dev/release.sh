@@ -27,7 +27,7 @@ generate_images() {
   need_page_tools
   need_browser
   npm_tool sharp sharp "$SHARP_VERSION"
-  cargo run --quiet --bin leaseline -- svg paused-holder --theme auto --at verdict -o docs/paused-holder.svg
+  cargo run --quiet --bin leaseline -- svg paused-holder --theme auto -o docs/paused-holder.svg
   node scripts/images.mjs
   build_page
   node scripts/animation.mjs

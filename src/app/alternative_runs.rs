@@ -1,6 +1,7 @@
 //! Alternative runs of the current scenario: with fencing toggled, or with a later end.
 
-use crate::app::edit::{Edit, Path, ValueEdit};
+use crate::app::edit::fencing::is_fenced;
+use crate::app::edit::{Edit, Path, ValueEdit, fault_time};
 use crate::app::run::{Run, ShownScenario};
 use leaseline::scenario::{Scenario, compile};
 use leaseline::time::{HORIZON, Instant};
@@ -17,11 +18,11 @@ pub(crate) struct CutOff {
 }
 
 impl ShownScenario {
-    /// Returns the run with fencing toggled, or `None` if the switch is unavailable.
+    /// Returns the run with fencing toggled, or `None` if the design cannot be fenced.
     pub(crate) fn toggled_fencing_run(&self) -> Option<&Shared<Run>> {
         let run = || {
             let mut other = Scenario::clone(&self.scenario);
-            Edit::Fencing(!self.fencing()?).apply(&mut other).ok()?;
+            Edit::Fencing(!is_fenced(&self.scenario)).apply(&mut other).ok()?;
             Run::from_scenario(&other).ok().map(Shared::new)
         };
         self.toggled_fencing_run.get_or_init(run).as_ref()
@@ -32,9 +33,41 @@ impl ShownScenario {
         self.cut_off.get_or_init(|| self.find_cut_off()).as_ref()
     }
 
+    /// Returns this scenario with a later end, if the edit that turned `before` into it pushed a
+    /// read, a write, a pause or a fault past the end of the run.
+    pub(super) fn extended_after_edit(&self, before: &Self) -> Option<Scenario> {
+        let until = self.scenario.until.filter(|until| Some(*until) == before.scenario.until)?;
+        let mut longer = Scenario::clone(&self.scenario);
+        let was_complete = before.run().report.cut_off_clause.is_none();
+        if let Some(cut_off) = self.cut_off().filter(|_| was_complete) {
+            cut_off.edit.apply(&mut longer).ok()?;
+            return Some(longer);
+        }
+        let last = self
+            .last_scheduled_end()
+            .filter(|last| *last >= until && Some(*last) > before.last_scheduled_end())?;
+        let with_margin = last + last.since(Instant::ZERO).divided_by(10);
+        longer.until = Some(with_margin.min(Instant::ZERO + HORIZON));
+        // Without `until`, the axis shrinks again when the pause does.
+        let open_ended = Scenario { until: None, ..longer.clone() };
+        let fits =
+            was_complete && compile(&open_ended).is_ok_and(|compiled| compiled.plan.until() > last);
+        Some(if fits { open_ended } else { longer })
+    }
+
+    /// Returns the latest end of a pause or fault, or of the room that a write needs to show its data.
+    fn last_scheduled_end(&self) -> Option<Instant> {
+        let pauses = self.run().report.history.pauses.iter().map(|pause| pause.ends_at);
+        let faults = self.scenario.faults.iter().filter_map(fault_time);
+        let faults = faults.map(|(at, duration)| at + duration.unwrap_or_default());
+        let writes = self.run().report.history.writes.iter().map(|write| write.decided_at);
+        let writes = writes.map(|at| at + at.since(Instant::ZERO).divided_by(20));
+        pauses.chain(faults).chain(writes).max()
+    }
+
     fn find_cut_off(&self) -> Option<CutOff> {
         let sentence =
-            format!("{}.", describe::capitalized(self.run().report.cut_off_clause.as_ref()?));
+            describe::sentence(&self.plan().run_info, self.run().report.cut_off_clause.as_ref()?);
         let end = self.plan().until();
         // Without `until`, the run lasts until the last program ends. If the programs never end,
         // double the length of the run instead.
@@ -81,21 +114,27 @@ mod tests {
     fn cut_off_run_is_reported_and_can_be_extended() {
         let mut app = page("paused-holder", None);
         assert!(app.shown().cut_off().is_none());
-        app.apply(Command::Edit(Edit::Ttl(Ttl::After(Duration::from_seconds(60)))));
-        let pause = PauseRef { process: 0, index: 0 };
-        let long = PauseEdit::Duration(Duration::from_seconds(90));
-        app.apply(Command::Edit(Edit::Pause(pause, long)));
-        let cut_off = app.shown().cut_off().expect("the scenario ends at 22 s");
+        app.apply(Command::Edit(Edit::Value(
+            Path::default().key("until"),
+            ValueEdit::Put("5s".into()),
+        )));
+        let cut_off = app.shown().cut_off().expect("the scenario ends at 5 s");
         assert!(cut_off.sentence.contains("before A and B"), "{}", cut_off.sentence);
-        let extend = cut_off.edit.clone();
-        app.apply(Command::Edit(extend));
+        app.apply(Command::Edit(cut_off.edit.clone()));
         assert_eq!(app.shown().run().report.history.writes.len(), 2);
         assert!(app.shown().cut_off().is_none());
-        // With `until` removed, the end adapts to each edit.
-        let longer = PauseEdit::Duration(Duration::from_seconds(200));
-        app.apply(Command::Edit(Edit::Pause(pause, longer)));
-        assert_eq!(app.shown().run().report.history.writes.len(), 2);
-        assert!(app.shown().cut_off().is_none());
+    }
+
+    #[test]
+    fn an_edit_does_not_cut_the_run_off() {
+        let mut app = page("paused-holder", None);
+        app.apply(Command::Edit(Edit::Ttl(Ttl::After(Duration::from_seconds(60)))));
+        for seconds in [90, 200] {
+            let longer = PauseEdit::Duration(Duration::from_seconds(seconds));
+            app.apply(Command::Edit(Edit::Pause(PauseRef { process: 0, index: 0 }, longer)));
+            assert_eq!(app.shown().run().report.history.writes.len(), 2);
+            assert!(app.shown().cut_off().is_none());
+        }
     }
 
     #[test]

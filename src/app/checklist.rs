@@ -2,14 +2,13 @@
 
 use crate::app::describe;
 use crate::app::run::ShownScenario;
-use leaseline::client::OpKind;
-use leaseline::guarantee::Guarantee;
-use leaseline::id::{ProcessId, RecordId};
+use leaseline::guarantee::{Access, Guarantee, Pattern};
+use leaseline::id::RecordId;
 use leaseline::property::Verdict;
 use leaseline::protocol::{ClockKind, InFlight, LeaseSettings, LossDetection, OnLoss, Outcome};
-use leaseline::resource::Check;
+
 use leaseline::time::{Duration, Instant};
-use leaseline::trace::Role;
+
 use leaseline::trace::history::{Operation, PauseSpan};
 
 /// A best practice and the scenario's result for it.
@@ -19,7 +18,7 @@ pub(crate) struct Advice {
     pub advice: &'static str,
     /// Whether the scenario follows the recommendation.
     pub followed: bool,
-    /// An explanation of the result.
+    /// The reason for the result, in full sentences.
     pub evidence: String,
     /// The event that illustrates the result, if any.
     pub event: Option<(Instant, RecordId)>,
@@ -56,51 +55,23 @@ impl ShownScenario {
             Outcome::Deduplicated => "deduplicated",
         };
         let at = self.plan().run_info.time.instant(write.decided_at);
-        describe::capitalized(&format!("{resource} {verb} {client}'s write at {at}"))
+        describe::sentence_case(run_info, &format!("{resource} {verb} {client}'s write at {at}"))
     }
 
     fn check_fencing(&self) -> Advice {
-        let (run_info, history) = (&self.plan().run_info, &self.run().report.history);
-        // A version check also rejects stale writes.
-        let rejects_stale = |resource| {
-            run_info.compares_tokens(resource) || run_info.has_check(resource, Check::Version)
-        };
-        let unprotected = run_info
-            .resources()
-            .find(|resource| !rejects_stale(*resource) && !self.deduplicates(*resource));
-        let rejected = history.writes.iter().find(|write| write.outcome == Outcome::Rejected);
-        let example = if unprotected.is_some() { self.first_late_write() } else { rejected };
-        let evidence = match unprotected {
-            Some(unprotected) => {
-                let name = describe::leading_name(run_info.name(unprotected));
-                format!("{name} does not compare tokens")
-            }
-            None if run_info.resources().all(rejects_stale) => {
-                "Every resource rejects stale writes".to_owned()
-            }
-            None => "Resources that cannot check tokens deduplicate writes by key".to_owned(),
-        };
-        let evidence = example.map_or(evidence.clone(), |write| {
-            format!("{evidence}. {}", self.describe_write(write))
-        });
+        let guarantee = Guarantee::new(&self.scenario, self.plan());
+        let is_write =
+            |access: &Access| !matches!(access.pattern, Pattern::Read | Pattern::CachedRead);
+        let followed = !guarantee.gaps().any(|(access, _)| is_write(access));
+        let mut writes = self.run().report.history.writes.iter();
+        let rejected = writes.find(|write| write.outcome == Outcome::Rejected);
+        let example = if followed { rejected } else { self.first_late_write() };
         Advice {
             advice: "Fence every write",
-            followed: unprotected.is_none(),
-            evidence,
+            followed,
+            evidence: guarantee.reason,
             event: example.map(|write| (write.decided_at, write.record)),
         }
-    }
-
-    /// Returns `true` if the resource checks idempotency keys and every write to it carries a key.
-    fn deduplicates(&self, resource: ProcessId) -> bool {
-        let (clients, role) = (&self.plan().clients, self.plan().run_info.role(resource));
-        let mut writes =
-            clients.iter().flat_map(|client| &client.program).filter_map(|op| match &op.kind {
-                OpKind::Write(write) if Role::Resource(write.to) == role => Some(write),
-                _ => None,
-            });
-        self.plan().run_info.has_check(resource, Check::IdempotencyKey)
-            && writes.all(|write| write.key.is_some())
     }
 
     fn check_ttl(&self) -> Advice {
@@ -138,7 +109,7 @@ impl ShownScenario {
         Advice {
             advice: "Choose a TTL well above the renewal interval and typical pauses",
             followed,
-            evidence,
+            evidence: evidence + ".",
             event,
         }
     }
@@ -158,7 +129,12 @@ impl ShownScenario {
             (false, None) => "A client may keep writing up to or past expiry".to_owned(),
         };
         let event = self.first_late_write().map(|write| (write.decided_at, write.record));
-        Advice { advice: "Stop work before the lease expires", followed, evidence, event }
+        Advice {
+            advice: "Stop work before the lease expires",
+            followed,
+            evidence: evidence + ".",
+            event,
+        }
     }
 
     fn check_cancels_work(&self) -> Advice {
@@ -174,7 +150,7 @@ impl ShownScenario {
         Advice {
             advice: "When the lease is lost, cancel the work",
             followed,
-            evidence: evidence.to_owned(),
+            evidence: format!("{evidence}."),
             event: None,
         }
     }
@@ -191,12 +167,13 @@ impl ShownScenario {
                 "For {}, two clients believed they held the lock, but no harm was done",
                 describe::duration(overlap.duration())
             ),
-            _ => guarantee.reason.trim_end_matches('.').to_owned(),
+            _ if followed => "The data stays safe even if two clients hold the lock".to_owned(),
+            _ => "The data is safe only while the lease holds".to_owned(),
         };
         Advice {
             advice: "Use the lease for efficiency, and the fence for correctness",
             followed,
-            evidence,
+            evidence: evidence + ".",
             event: None,
         }
     }
@@ -228,8 +205,8 @@ mod tests {
     }
 
     #[test]
-    fn a_fence_that_lets_harm_through_gets_no_credit_for_correctness() {
+    fn a_fence_that_lets_harm_through_gets_no_credit() {
         let advice = followed("fence-not-yet-raised", None);
-        assert_eq!((advice[0], advice[4]), (true, false));
+        assert_eq!((advice[0], advice[4]), (false, false));
     }
 }

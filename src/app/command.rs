@@ -8,8 +8,9 @@ use crate::app::playback::Speed;
 use crate::app::route::Theme;
 use crate::app::selection::Selection;
 use crate::app::state::ExerciseCommand;
+use crate::app::{DesignForm, Place, Tool};
 use leaseline::Scenario;
-use leaseline::availability::Figure;
+
 use leaseline::id::RecordId;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::{Folding, ViewMode};
@@ -32,10 +33,15 @@ pub(crate) enum Command {
     CloseText,
     /// Opens a new scenario.
     New,
-    /// Closes the "Check my design" dialog and opens its scenario.
-    OpenDesign(Rc<Scenario>),
-    /// Opens the schedule behind an availability figure.
-    OpenWorstCase(Rc<Figure>),
+    /// Goes to another place of the page.
+    GoTo(Place),
+    /// Changes an answer in the form of "Check my design".
+    Answer(Rc<DesignForm>),
+    /// Opens a schedule of the current design in the playground, as an edit that the string
+    /// describes.
+    ShowSchedule(Rc<Scenario>, String),
+    /// Opens a run that demonstrates what the string says, without changing the user's scenario.
+    OpenWorstCase(Rc<Scenario>, String),
     /// Returns from a worst case to the user's own scenario.
     CloseWorstCase,
     /// Opens the scenario encoded in a link.
@@ -60,6 +66,8 @@ pub(crate) enum Command {
     Reset,
     /// Moves the playhead, clamped to the end of the run.
     SetPlayhead(Instant),
+    /// Hides the playhead, so that the whole run is visible.
+    Rest,
     /// Moves the playhead to the next or previous event.
     StepEvent(Direction),
     /// Like `StepEvent`, but also stops at repeated requests that are drawn as one bracket.
@@ -70,6 +78,8 @@ pub(crate) enum Command {
     Tick(Duration),
     /// Sets the playback speed.
     SetSpeed(Speed),
+    /// Sets what a drag on a lane draws.
+    SetTool(Tool),
     /// Sets or clears the selection.
     Select(Option<Selection>),
     /// Highlights a record with its causes and effects, or clears the highlight.
@@ -98,7 +108,7 @@ pub(crate) enum Command {
     Exercise(ExerciseCommand),
     /// Shows a notice.
     ShowNotice(String),
-    /// Closes the notice.
+    /// Closes the notice and any error about an edit.
     DismissNotice,
 }
 

@@ -1,6 +1,7 @@
 //! Compares the current run with another one.
 
 use crate::app::document::OpenDocument;
+use crate::app::edit::fencing::is_fenced;
 use crate::app::panels::Compare;
 use crate::app::run::Run;
 use crate::app::version::Version;
@@ -23,8 +24,8 @@ impl OpenDocument {
     pub(crate) fn comparisons(&self) -> Vec<(Compare, String)> {
         let version = self.version();
         let mut options = vec![(Compare::Nothing, "nothing".to_owned())];
-        if let Some(on) = self.shown().fencing() {
-            let other = if on { "off" } else { "on" };
+        if self.shown().toggled_fencing_run().is_some() {
+            let other = if is_fenced(&version.scenario) { "off" } else { "on" };
             options.push((Compare::Fencing, format!("this run with fencing {other}")));
         }
         if self.history().can_undo() {

@@ -9,10 +9,11 @@ use leaseline::scenario::PauseCause;
 use leaseline::setting::Value;
 use leaseline::time::{Duration, Instant, LocalTime};
 
+use leaseline::protocol::{MessageName, RequestKind};
 use leaseline::trace::describe::pause_cause;
 pub(crate) use leaseline::trace::describe::{
-    TimeFormat, activity, capitalized, count, duration, heading, leading_name, list, lower_first,
-    process, service_heading, session, time_of_day, token_of, typeset,
+    TimeFormat, activity, capitalized, duration, heading, leading_name, list, process,
+    sentence_case, service_heading, session, time_of_day, token_of, typeset,
 };
 
 /// Formats a clock reading and its offset from true time, if any.
@@ -25,13 +26,6 @@ pub(crate) fn clock_reading(local: LocalTime, at: Instant) -> (String, Option<St
     let offset =
         (ahead != 0).then(|| format!("{distance} {}", if ahead > 0 { "ahead" } else { "behind" }));
     (text, offset)
-}
-
-/// Formats a duration for screen readers: `2.5 seconds`.
-pub(crate) fn spoken_duration(duration: Duration) -> String {
-    let text = format_seconds(duration);
-    let unit = if text == "1" { "second" } else { "seconds" };
-    format!("{text} {unit}")
 }
 
 /// Formats a duration in seconds without a unit, for input fields.
@@ -77,6 +71,15 @@ pub(crate) fn cause(cause: PauseCause) -> &'static str {
     pause_cause(cause.keyword())
 }
 
+/// Returns the display name of a message of the client called `client`.
+pub(crate) fn message(client: &str, name: MessageName) -> String {
+    match name.kind {
+        RequestKind::Write if !name.reply => format!("{client}’s write"),
+        RequestKind::Read if !name.reply => format!("{client}’s read"),
+        _ => name.format(client),
+    }
+}
+
 /// Describes a message edit in one sentence.
 pub(crate) fn message_edit(name: &str, edit: MessageEdit) -> String {
     match edit {
@@ -89,16 +92,6 @@ pub(crate) fn message_edit(name: &str, edit: MessageEdit) -> String {
         }
         MessageEdit::Duplicate(None) => format!("{name} arrives once."),
     }
-}
-
-/// Describes the duration of the work or wait before a step in one sentence.
-pub(crate) fn work_before(client: &str, step: u16, work: Duration) -> String {
-    format!("{client} works or waits for {} before step {step}.", duration(work))
-}
-
-/// Describes a client's start, given as an offset from the start of the run, in one sentence.
-pub(crate) fn start(client: &str, offset: Duration, time: TimeFormat) -> String {
-    format!("{client} starts at {}.", time.instant(Instant::ZERO + offset))
 }
 
 /// Returns the label for a pause's scope.

@@ -1,6 +1,6 @@
 //! The scenario being edited, with its undo history.
 
-use crate::app::edit::{Edit, Moment, takeover_notice};
+use crate::app::edit::{Edit, Moment, fencing, takeover_notice};
 use crate::app::history::History;
 use crate::app::run::ShownScenario;
 use crate::app::version::Version;
@@ -28,6 +28,17 @@ pub(crate) struct OpenDocument {
 struct Preview {
     edit: Edit,
     is_drag: bool,
+    /// The committed scenario with its run.
+    before: Shared<ShownScenario>,
+}
+
+/// The way the end of the run responds to an edit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum RunEnd {
+    /// It stays where it is, as a lesson's task requires.
+    Fixed,
+    /// It moves if the edit would cut the story short.
+    FollowsStory,
 }
 
 impl OpenDocument {
@@ -64,9 +75,9 @@ impl OpenDocument {
         &self.last_change
     }
 
-    /// Describes what the latest edit had to change in order to reach the typed time.
+    /// Describes what else the latest edit had to change.
     pub(crate) fn side_effect(&self) -> Option<String> {
-        self.side_effect.clone()
+        self.side_effect.clone().or_else(|| self.system_change_summary())
     }
 
     /// Returns `true` if the committed version has been edited.
@@ -113,9 +124,17 @@ impl OpenDocument {
         edit: Edit,
         scenario: Scenario,
         is_drag: bool,
+        end: RunEnd,
     ) -> Result<(), Errors> {
-        self.shown = Shared::new(ShownScenario::new(Rc::new(scenario))?);
-        self.preview = Some(Preview { edit, is_drag });
+        let before = self.preview.as_ref().map_or(&self.shown, |preview| &preview.before).clone();
+        let mut shown = ShownScenario::new(Rc::new(scenario))?;
+        if end == RunEnd::FollowsStory
+            && let Some(longer) = shown.extended_after_edit(&before)
+        {
+            shown = ShownScenario::new(Rc::new(longer))?;
+        }
+        self.shown = Shared::new(shown);
+        self.preview = Some(Preview { edit, is_drag, before });
         Ok(())
     }
 
@@ -131,6 +150,10 @@ impl OpenDocument {
         let side_effect = match edit {
             Edit::Moment(Moment::Takeover(client), _) => {
                 takeover_notice(&self.version.scenario, &scenario, self.shown.run(), client)
+            }
+            Edit::Insert(ref insertion) => insertion.displacement(&self.shown),
+            Edit::Fencing(true) | Edit::Check { .. } => {
+                fencing::side_effects(&self.version.scenario, &scenario)
             }
             _ => None,
         };

@@ -3,10 +3,12 @@
 use crate::app::command::Command;
 use crate::app::edit::Edit;
 use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson};
+use crate::app::place::Place;
 use crate::app::route::Route;
 use crate::app::state::App;
 use crate::app::version::Version;
 use leaseline::scenario::{self, Document, Scenario};
+use leaseline::setting::Keyword as _;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::rc::Rc;
@@ -19,7 +21,7 @@ use std::rc::Rc;
 pub(crate) struct Draft {
     #[serde(rename = "draft")]
     format_version: u32,
-    /// The name of the gallery scenario, if the workbench is open.
+    /// The name of the gallery scenario, if the playground is open.
     #[serde(rename = "of")]
     gallery: Option<String>,
     /// The name of the gallery lesson, if a lesson is open.
@@ -31,6 +33,9 @@ pub(crate) struct Draft {
     step: Option<usize>,
     /// The edited scenario, if there are edits.
     scenario: Option<Value>,
+    /// The place's keyword, unless it is the playground or a lesson.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    page: Option<String>,
 }
 
 impl Draft {
@@ -58,13 +63,22 @@ impl Draft {
             variant: variant.clone().filter(|_| step.is_none()),
             step,
             scenario: edited.map(scenario::print),
+            page: app.place().parameter().map(str::to_owned),
         }
     }
 
     /// Opens the draft. Does nothing if its document is missing or invalid.
     pub(super) fn open(&self, app: &mut App) {
         let Some(version) = self.version() else { return };
-        let Some(step) = self.step else { return app.open(version) };
+        let Some(step) = self.step else {
+            // Back and Forward between the places of one document keep its undo history.
+            let current = Self { page: self.page.clone(), ..Self::new(app) };
+            if current != *self {
+                app.open(version);
+            }
+            let place = self.page.as_deref().and_then(Place::from_keyword);
+            return app.go_to(place.unwrap_or_default());
+        };
         let index = step.saturating_sub(1);
         let attempt = version.edited.then(|| version.scenario.clone());
         if app.lesson().is_some_and(|lesson| lesson.source.document == version.source.document) {
@@ -106,6 +120,7 @@ impl Draft {
         let is_link_valid = app.panels.notice.is_none();
         is_link_valid
             && self.step.is_none()
+            && self.page.as_deref() == app.place().parameter()
             && self.version().is_some_and(|version| version.scenario == *app.scenario())
     }
 }
@@ -123,6 +138,8 @@ impl App {
         latest: Option<&Draft>,
     ) -> Self {
         let mut app = Self::new(route);
+        let resumes_document = matches!(route.place, Some(Place::Playground | Place::Examples))
+            && !route.names_document();
         let draft = match (entry, latest) {
             _ if route.settings.is_embedded() => None,
             // Skip the draft if the URL describes the same state. Opening the draft would reset
@@ -131,6 +148,12 @@ impl App {
             // Prefer a draft of the linked scenario, because only the draft includes the original
             // that "Reset" returns to.
             _ if route.link.is_some() => latest.filter(|latest| latest.matches_link(&app)),
+            // The playground and the examples show the document of the last visit.
+            (None, Some(latest)) if resumes_document && latest.step.is_none() => {
+                Draft { page: Draft::new(&app).page, ..latest.clone() }.open(&mut app);
+                app.document.clear_history();
+                None
+            }
             _ if route.has_target() => None,
             (None, Some(latest)) => Some(latest),
             (None, None) => {
@@ -143,6 +166,9 @@ impl App {
             app.mark_lesson_resumed();
             app.document.clear_history();
         }
+        if route.link.is_none() {
+            app.forget_unseen_document();
+        }
         app
     }
 }
@@ -150,7 +176,7 @@ impl App {
 /// The effect of a state change on the browser's session history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Navigation {
-    /// Another scenario, variant or lesson step was opened and gets a new entry.
+    /// Another place, scenario, variant or lesson step was opened and gets a new entry.
     Push,
     /// The current entry was edited.
     Replace,
@@ -161,7 +187,10 @@ impl Navigation {
     pub(crate) fn between(before: &App, after: &App) -> Option<Self> {
         let step = |app: &App| app.lesson().map(OpenLesson::route);
         let (old, new) = (before.document.version(), after.document.version());
-        if !old.has_same_origin(new) || step(before) != step(after) {
+        if !old.has_same_origin(new)
+            || step(before) != step(after)
+            || before.place() != after.place()
+        {
             return Some(Self::Push);
         }
         let changed = old != new

@@ -167,7 +167,7 @@ impl Events {
         };
         let texts: Vec<_> =
             self.rows[step.rows.clone()].iter().map(|row| row.text.as_str()).collect();
-        describe::capitalized(&texts.join("; "))
+        texts.join("; ")
     }
 }
 

@@ -42,7 +42,7 @@ pub(crate) fn describe_read_cost(run: &Run) -> Option<String> {
     // With several readers, name the client, since the verdict may be about another client's read.
     let subject = match group.reads().all(|other| other.client == read.client) {
         true => "The last read".to_owned(),
-        false => describe::capitalized(&format!("{}'s read", run.plan.run_info.name(read.client))),
+        false => format!("{}'s read", run.plan.run_info.name(read.client)),
     };
     let Some(completed_at) = read.completed_at else {
         return Some(format!("{subject} got no response."));
@@ -99,6 +99,11 @@ pub(crate) fn set_rate(setting: RateSetting, percent: i32) -> Edit {
 
 fn transfer_path(index: usize) -> Path {
     Path::default().key("group").key("transfers").item(index)
+}
+
+/// Returns the edit that sets how the group serves reads.
+pub(crate) fn set_read_mode(mode: ReadMode) -> Edit {
+    Edit::Value(Path::default().key("group").key("reads"), ValueEdit::Put(mode.keyword().into()))
 }
 
 /// Returns the edit that reschedules a leader transfer.
@@ -182,9 +187,8 @@ pub(crate) const fn describe_read_mode(mode: ReadMode) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::edit::new_pause;
-    use crate::app::{App, Command, Edit, PauseEdit, PauseRef, Selection, fault_target};
-    use leaseline::time::Instant;
+
+    use crate::app::{App, Command, Edit, PauseEdit, PauseRef};
 
     fn page(text: &str) -> App {
         let mut app = crate::app::page("paused-holder");
@@ -253,27 +257,6 @@ mod tests {
         let scenario = with_election_timeout(page(PAUSED).shown(), Duration::from_seconds(3));
         let run = Run::from_scenario(&scenario).expect("first timeouts are scaled");
         assert_eq!(run.report.verdict, Verdict::Safe, "{}", run.report.headline);
-    }
-
-    #[test]
-    fn adds_selects_and_removes_a_replica_pause() {
-        let mut app = page(PAUSED);
-        let client_count = app.scenario().clients.len();
-        let first = PauseRef { process: client_count, index: 0 };
-        assert_eq!(app.selection(), Some(Selection::Pause(first)), "the first pause is selected");
-        let follower = client_count + 1;
-        let pause = new_pause(app.scenario(), Instant::from_micros(500_000));
-        app.apply(Command::Edit(Edit::AddPause { process: follower, pause }));
-        assert_eq!(app.document.last_change(), "Added a pause to B.");
-        let added = Selection::Pause(PauseRef { process: follower, index: 0 });
-        assert_eq!(app.selection(), Some(added));
-        assert_eq!(fault_target(app.selection(), app.scenario()), follower);
-        let removal = added.removal().expect("a pause can be removed");
-        app.apply(Command::Edit(removal));
-        assert!(app.scenario().pauses(follower).is_empty());
-        let pause = new_pause(app.scenario(), Instant::ZERO);
-        app.apply(Command::Edit(Edit::AddPause { process: 99, pause }));
-        assert!(app.panels.notice.is_some(), "no such process");
     }
 
     /// The scenario's pause starts right after the lease check.

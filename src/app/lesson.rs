@@ -34,7 +34,7 @@ pub(crate) enum LessonCommand {
     Highlight(Option<Mark>),
     /// Clears all progress and goes to the first step.
     Restart,
-    /// Leaves the lesson for the workbench (the full editor), keeping the scenario on display.
+    /// Leaves the lesson for the playground, keeping the scenario on display.
     Leave,
 }
 
@@ -72,7 +72,7 @@ pub(crate) struct OpenLesson {
     pub(crate) animation: Option<Shared<Animation>>,
     /// The shape that the hovered word refers to.
     pub(crate) highlighted: Option<Mark>,
-    /// Whether the user has switched to the workbench. Progress is kept for their return.
+    /// Whether the user has switched to the playground. Progress is kept for their return.
     pub(super) is_suspended: bool,
     pub(super) animate_from: Option<Instant>,
     pub(super) is_resumed: bool,

@@ -42,10 +42,10 @@ fn browser_history_restores_a_step() {
     app.apply(Command::OpenDraft(Box::new(draft.clone())));
     assert_eq!(step_number(&app), 2);
     send(&mut app, LessonCommand::Leave);
-    let workbench = Draft::new(&app);
+    let playground = Draft::new(&app);
     app.apply(Command::OpenDraft(Box::new(draft)));
     assert_eq!(step_number(&app), 2);
-    app.apply(Command::OpenDraft(Box::new(workbench)));
+    app.apply(Command::OpenDraft(Box::new(playground)));
     assert!(app.lesson().is_none());
 }
 
@@ -53,7 +53,7 @@ const EXERCISE: &str = r#"{ "leaseline": 1, "title": "Wake A in time", "until": 
     "clients": [ { "name": "A", "steps": [ { "acquire": {} } ], "pauses": [ { "at": "1s", "for": "3s" } ] } ],
     "lesson": { "steps": [ { "say": "[A freezes](A.pause#1)." }, { "say": "Then it wakes." } ] } }"#;
 
-/// Loads a custom lesson into the workbench.
+/// Loads a custom lesson into the playground.
 fn custom_lesson() -> App {
     let mut app = App::new(&Route::default());
     app.apply(Command::Load(EXERCISE.to_owned()));
@@ -148,7 +148,7 @@ fn custom_lesson_url_includes_the_step() {
 }
 
 #[test]
-fn the_workbench_keeps_the_view_of_the_step() {
+fn the_playground_keeps_the_view_of_the_step() {
     let mut app = at_step("two-holders", 1);
     send(&mut app, LessonCommand::Leave);
     assert_eq!(app.settings.view, ViewMode::Simple);

@@ -3,6 +3,7 @@
 use crate::app::command::Command;
 use crate::app::describe;
 use crate::app::lesson::LessonCommand;
+use crate::app::place::Place;
 use crate::app::snippet::LinkTarget;
 use crate::app::state::App;
 use crate::app::version::{Source, Version};
@@ -77,6 +78,13 @@ impl App {
         self.document.version().custom_lesson()?;
         let is_solution = self.document.is_edited() && self.suspended_lesson().is_some();
         Some(self.panels.layout.share_lesson.unwrap_or(!is_solution))
+    }
+
+    /// Returns the query parameters of a shared link.
+    pub(crate) fn shared_query(&self) -> Vec<String> {
+        let page =
+            (self.place() == Place::Check).then(|| format!("page={}", Place::Check.keyword()));
+        page.into_iter().chain(self.settings.shared_query()).collect()
     }
 
     /// Returns the link for the Share card.

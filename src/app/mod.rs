@@ -3,7 +3,6 @@
 //! [`App`] changes only through [`Command`]s, so user input, links and tests share one code path.
 //! An [`Edit`] changes the scenario. The [`Run`] is derived from the scenario and never saved.
 
-mod additions;
 mod alternative_runs;
 mod causal_links;
 mod check;
@@ -18,6 +17,7 @@ mod document;
 mod draft;
 pub(crate) mod edit;
 mod event;
+mod examples;
 pub(crate) mod form;
 mod group;
 mod history;
@@ -30,6 +30,7 @@ mod lesson_progress;
 mod lesson_tests;
 mod link;
 mod panels;
+mod place;
 mod playback;
 mod route;
 mod run;
@@ -46,10 +47,11 @@ mod state;
 mod state_tests;
 mod status;
 mod systems;
+mod tool;
 mod version;
 mod viewport;
+mod writes;
 
-pub(crate) use additions::additions;
 pub(crate) use causal_links::CausalLinks;
 pub(crate) use checklist::Advice;
 pub(crate) use command::{Command, Direction};
@@ -61,28 +63,32 @@ pub(crate) use design::{
 pub(crate) use draft::{Draft, Navigation};
 pub(crate) use edit::{Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
 pub(crate) use event::EventKind;
+pub(crate) use examples::Example;
 pub(crate) use group::{
     PPM_PER_PERCENT, RateSetting, describe_read_cost, describe_read_mode, lease_check_instants,
-    move_transfer, read_mode_runs, remove_transfer, set_rate, summarize_reads,
+    move_transfer, read_mode_runs, remove_transfer, set_rate, set_read_mode, summarize_reads,
     with_election_timeout,
 };
 pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskCommand, marks_in, plain_text};
 pub(crate) use lesson_field::{FieldValue, TaskField};
 pub(crate) use lesson_progress::TaskStatus;
 pub(crate) use panels::{Card, Compare, Detail, Embed, FieldError, Filter, PanelState};
+pub(crate) use place::Place;
 pub(crate) use playback::{Playback, Speed};
 pub(crate) use route::{Route, Theme};
 pub use route::{Settings, Ui};
 pub(crate) use run::{Run, ShownScenario};
 pub(crate) use selection::{
-    Selection, editable_processes, fault_target, gesture_edit, item_span, process_name,
+    Selection, editable_processes, gesture_edit, item_span, process_name, sending_step,
 };
 pub(crate) use source::{Problem, SourceText};
 pub(crate) use standalone::{FileContents, StandaloneFile};
 pub(crate) use state::{App, ExerciseCommand};
 pub(crate) use status::announcement;
 pub(crate) use systems::SystemRun;
+pub(crate) use tool::Tool;
 pub(crate) use version::{Version, entry_title};
+pub(crate) use writes::{WriteEntry, write_entries};
 
 /// Creates an app that shows a gallery scenario.
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The state of the panels around the timeline. It is not part of the scenario.
 
 use crate::app::command::Command;
+use crate::app::edit::fencing::Refusal;
 use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::event::{EventKind, Row};
 use crate::app::route::{Settings, Ui};
@@ -9,8 +10,10 @@ use crate::app::source::SourceText;
 use crate::app::standalone::FileContents;
 use crate::app::version::Version;
 use crate::app::{DesignForm, MapAxes};
+use leaseline::Scenario;
 use leaseline::id::ProcessId;
 use leaseline::scenario::json::pretty_print;
+use leaseline::setting::SettingType as _;
 use leaseline::setting::keyword_enums;
 use std::rc::Rc;
 
@@ -23,12 +26,23 @@ pub(crate) struct Panels {
     pub notice: Option<String>,
     /// The form value that was last rejected.
     pub field_error: Option<FieldError>,
+    /// The reason that the fencing switch stayed off.
+    pub fencing_refusal: Option<Refusal>,
+    /// The answers of "Check my design" as they were typed.
+    pub(super) typed_form: Option<TypedForm>,
     /// The contents of the text editor while it is open.
     pub text: Option<SourceText>,
     /// The names and links to grade. They are never saved.
     pub submissions: Rc<str>,
     /// Text that was closed without being run, and the version it was based on.
     stashed_text: Option<(SourceText, Version)>,
+}
+
+/// The text of the design form, which is valid for as long as the document holds `scenario`.
+#[derive(Clone, Debug)]
+pub(super) struct TypedForm {
+    pub form: Rc<DesignForm>,
+    pub scenario: Rc<Scenario>,
 }
 
 /// An invalid form value. It stays in its field, next to the error.
@@ -53,12 +67,18 @@ impl Panels {
             let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
             self.field_error =
                 Some(FieldError { path: path.clone(), text, message: error.clone() });
+        } else if let Edit::Ttl(ttl) = edit {
+            let path = Path::default().key("service").key("ttl");
+            let text = ttl.to_value().to_string();
+            self.field_error = Some(FieldError { path, text, message: error.clone() });
         }
         self.notice = Some(error);
     }
 
     pub(super) fn clear_errors(&mut self) {
-        (self.notice, self.field_error) = (None, None);
+        self.notice = None;
+        self.field_error = None;
+        self.fencing_refusal = None;
     }
 
     /// Opens the text editor, restoring any unapplied changes to the same version.
@@ -86,18 +106,22 @@ pub(crate) struct PanelState {
     pub shortcuts: bool,
     /// The open card, if any.
     pub card: Option<Card>,
-    /// Whether the setup form is open.
-    pub setup: bool,
-    /// Whether the lock service's description is open.
-    pub system_info: bool,
+    /// The part of the scenario at which "All settings" was opened, while that sheet is open.
+    pub settings: Option<Path>,
+    /// Whether the story is open, step by step.
+    pub story: bool,
+    /// Whether a long list of writes is unfolded.
+    pub all_writes: bool,
     /// Whether the TTL chart is open.
     pub ttl_chart: bool,
-    /// The answers in the "Check my design" dialog. `None` until the user changes an answer.
-    pub design_form: Option<Rc<DesignForm>>,
+    /// Whether the safety map is open.
+    pub safety_map: bool,
     /// The selected detail tab.
     pub detail: Detail,
     /// Whether the clock readings are expanded.
     pub clocks: bool,
+    /// The search on the Examples page.
+    pub search: String,
     /// The event table's filter.
     pub filter: Filter,
     /// The axes of the safety map. `None` chooses them automatically.
@@ -177,8 +201,8 @@ pub(crate) enum Card {
     StudentLink,
     /// The grades of students' solutions.
     Grade,
-    /// The three questions of "Check my design".
-    Questionnaire,
+    /// The description of the lock service.
+    SystemInfo,
 }
 
 /// The options for an embed snippet.
@@ -216,12 +240,14 @@ impl Default for PanelState {
             help: false,
             shortcuts: true,
             card: None,
-            setup: false,
-            system_info: false,
+            settings: None,
+            story: false,
+            all_writes: false,
             ttl_chart: false,
-            design_form: None,
+            safety_map: false,
             detail: Detail::Code,
             clocks: false,
+            search: String::new(),
             filter: Filter::default(),
             map_axes: None,
             compare: Compare::Nothing,

@@ -1,6 +1,7 @@
 //! The scenario and display options in the page's URL.
 
 use crate::app::lesson::LessonPosition;
+use crate::app::place::Place;
 use leaseline::scenario;
 use leaseline::setting::{Keyword, keyword_enums};
 use leaseline::time::Instant;
@@ -43,8 +44,9 @@ pub struct Settings {
     pub ui: Ui,
     /// Whether the scenario can be edited.
     pub edit: bool,
-    /// Whether a lesson can be left for the workbench, which gives away its answers.
-    pub workbench: bool,
+    /// Whether a lesson can be left for the playground, which gives away its answers. In a URL,
+    /// `workbench=0` turns this off.
+    pub playground: bool,
     /// The view of the timeline. Lesson steps choose their own view.
     pub view: ViewMode,
 }
@@ -56,6 +58,8 @@ pub(crate) struct Route {
     pub link: Option<String>,
     /// The JSON of the document that a single HTML file was saved with.
     pub document: Option<String>,
+    /// The place, unless it follows from the rest.
+    pub place: Option<Place>,
     /// The gallery scenario's name.
     pub scenario: Option<String>,
     /// The variant's name.
@@ -76,8 +80,8 @@ impl Default for Settings {
             theme: Theme::Auto,
             ui: Ui::Full,
             edit: true,
-            workbench: true,
-            view: ViewMode::Detailed,
+            playground: true,
+            view: ViewMode::Simple,
         }
     }
 }
@@ -114,19 +118,25 @@ impl Theme {
 impl Route {
     /// Returns `true` if the URL specifies more than display options.
     pub(crate) fn has_target(&self) -> bool {
-        let names = [&self.link, &self.document, &self.scenario, &self.variant];
-        names.iter().any(|name| name.is_some()) || self.lesson.is_some() || self.at.is_some()
+        self.names_document() || self.lesson.is_some() || self.at.is_some() || self.place.is_some()
+    }
+
+    /// Returns `true` if the URL specifies a scenario.
+    pub(crate) fn names_document(&self) -> bool {
+        [&self.link, &self.document, &self.scenario, &self.variant]
+            .iter()
+            .any(|name| name.is_some())
     }
 
     /// Combines the URL of a single HTML file with the route that the file was saved with.
     ///
     /// The URL can name another target, unless the file is limited to one lesson.
     pub(crate) fn in_file(self, saved: Self) -> Self {
-        let workbench = saved.settings.workbench && self.settings.workbench;
-        let settings = Settings { workbench, ..self.settings };
+        let playground = saved.settings.playground && self.settings.playground;
+        let settings = Settings { playground, ..self.settings };
         let (at, step) = (self.at, self.step);
         let url = Self { at: None, ..self };
-        let target = if saved.settings.workbench && url.has_target() { url } else { saved };
+        let target = if saved.settings.playground && url.has_target() { url } else { saved };
         Self { at, step, settings, ..target }
     }
 
@@ -139,6 +149,7 @@ impl Route {
         Self {
             link: None,
             document: None,
+            place: query("page").and_then(|text| Place::from_keyword(&text)),
             scenario: query("scenario").filter(|name| !name.is_empty()),
             variant: query("variant").filter(|name| !name.is_empty()),
             lesson: query("lesson")
@@ -152,10 +163,10 @@ impl Route {
                 theme: parse_keyword(query("theme")),
                 ui: parse_keyword(query("ui")),
                 edit: query("edit").as_deref() != Some("0"),
-                workbench: query("workbench").as_deref() != Some("0"),
+                playground: query("workbench").as_deref() != Some("0"),
                 view: query("view")
                     .and_then(|text| ViewMode::from_keyword(&text))
-                    .unwrap_or(ViewMode::Detailed),
+                    .unwrap_or(Settings::default().view),
             },
         }
     }
@@ -193,6 +204,7 @@ mod tests {
             Route {
                 link: None,
                 document: None,
+                place: None,
                 scenario: Some("paused-holder".to_owned()),
                 variant: Some("fencing off".to_owned()),
                 lesson: None,
@@ -202,7 +214,7 @@ mod tests {
                     theme: Theme::Dark,
                     ui: Ui::Minimal,
                     edit: false,
-                    workbench: true,
+                    playground: true,
                     view: ViewMode::Simple,
                 },
             },

@@ -2,7 +2,8 @@
 
 use crate::app::alternative_runs::CutOff;
 use crate::app::event::Events;
-use leaseline::protocol::Ttl;
+use leaseline::id::ProcessId;
+use leaseline::protocol::{RequestKind, Ttl};
 use leaseline::scenario::{self, Errors, Plan, Scenario};
 use leaseline::time::Instant;
 use leaseline_draw::Shared;
@@ -107,6 +108,26 @@ impl ShownScenario {
             let run = self.plan.clone().run().with_causes(&self.scenario);
             Shared::new(leaseline::Run { warnings, ..run }.into())
         })
+    }
+
+    /// Returns the end of the time axis.
+    pub(crate) fn axis_end(&self) -> Instant {
+        view::story_range(self.run()).to
+    }
+
+    /// Returns an instant at which a pause of `process` is likely to matter: between getting the
+    /// lock and writing, or else early in the story.
+    pub(crate) fn busy_instant(&self, process: ProcessId) -> Instant {
+        let history = &self.run().report.history;
+        let Some(belief) =
+            history.clients.get(process.index()).and_then(|client| client.beliefs.first())
+        else {
+            return Instant::ZERO + self.axis_end().since(Instant::ZERO).divided_by(4);
+        };
+        let mut sent = history.messages.iter().filter(|message| message.from == process);
+        let write = sent.find(|message| message.name.kind == RequestKind::Write);
+        let end = write.map_or(belief.range.to, |write| write.sent_at.min(belief.range.to));
+        belief.range.from + end.since(belief.range.from).divided_by(4)
     }
 
     /// Returns the lock service's TTL.

@@ -1,12 +1,15 @@
-//! The selected part of the scenario, which the fields below the timeline edit.
+//! The selected part of the scenario, whose settings a popover shows.
 
-use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, Moment, PauseEdit, PauseRef};
+use crate::app::edit::{
+    self, Edit, FaultEdit, MessageEdit, Moment, Path, PauseEdit, PauseRef, ValueEdit,
+};
 use crate::app::{ShownScenario, move_transfer, remove_transfer};
-use leaseline::id::{ProcessId, RecordId, StepId};
+use leaseline::id::{ProcessId, StepId};
 use leaseline::protocol::{MessageName, RequestKind};
 use leaseline::scenario::{Fault, Scenario, Transfer};
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::Role;
+use leaseline_draw::view::control::{Knob, Target};
 use leaseline_draw::view::gesture::{Change, Part, TimelineItem};
 use std::ops::Range;
 
@@ -17,17 +20,17 @@ pub(crate) enum Selection {
     Pause(PauseRef),
     /// A message.
     Message(MessageName),
-    /// A step of a client's program, numbered with loops unrolled.
-    Step {
-        /// The client's index.
-        client: usize,
-        /// The step.
-        step: StepId,
-    },
     /// A fault, by index.
     Fault(usize),
     /// A leader transfer, by index.
     Transfer(usize),
+    /// A step of a client's wall clock.
+    ClockJump {
+        /// The client's index.
+        client: usize,
+        /// The index among the clock's steps.
+        index: usize,
+    },
     /// A client or a replica, by process index.
     Process(usize),
     /// The lock service.
@@ -42,12 +45,11 @@ impl Selection {
         match self {
             Self::Pause(pause) => pause.get(scenario).is_some(),
             Self::Message(name) => scenario.clients.len() > name.client.index(),
-            Self::Step { client, step } => scenario
-                .clients
-                .get(client)
-                .is_some_and(|client| edit::work_before(client, step).is_some()),
             Self::Fault(index) => scenario.faults.get(index).and_then(edit::fault_time).is_some(),
             Self::Transfer(_) => self.transfer(scenario).is_some(),
+            Self::ClockJump { client, index } => {
+                scenario.clients.get(client).is_some_and(|client| index < client.clock.steps.len())
+            }
             Self::Process(process) => editable_processes(scenario).contains(&process),
             Self::Service => scenario.group.is_none(),
             Self::Resource(resource) => resource < scenario.resources.len(),
@@ -76,7 +78,7 @@ impl Selection {
         match self {
             Self::Pause(pause) => Some(pause.process),
             Self::Message(name) => Some(name.client.index()),
-            Self::Step { client: process, .. } | Self::Process(process) => Some(process),
+            Self::ClockJump { client: process, .. } | Self::Process(process) => Some(process),
             Self::Fault(index) => match scenario.faults.get(index)? {
                 Fault::Crash { process, .. } => find(process),
                 _ => None,
@@ -86,45 +88,78 @@ impl Selection {
         }
     }
 
-    /// Returns the first pause of any client or replica.
-    pub(super) fn first_pause(scenario: &Scenario) -> Option<Self> {
-        editable_processes(scenario)
-            .map(|process| Self::Pause(PauseRef { process, index: 0 }))
-            .find(|pause| pause.exists_in(scenario))
-    }
-
     /// Updates a selection after an edit that added, removed or renumbered an item.
     pub(super) fn after_edit(
         selection: Option<Self>,
         edit: &Edit,
         before: &Scenario,
-        after: &Scenario,
+        after: &ShownScenario,
     ) -> Option<Self> {
         match *edit {
-            Edit::AddPause { process, .. } => {
-                Some(Self::Pause(PauseRef { process, index: before.pauses(process).len() }))
-            }
-            Edit::RemoveFault(_) => None,
-            Edit::WorkBefore { client, step, .. } => {
-                let step = edit::moved_step(&before.clients[client], &after.clients[client], step);
-                Some(Self::Step { client, step })
-            }
-            Edit::Moment(Moment::Step(client, step), _)
-                if selection == Some(Self::Step { client, step }) =>
+            Edit::Insert(ref insertion) => insertion.selection(after),
+            // The item's index may now belong to its successor.
+            _ if selection.and_then(|selection| selection.removal(before)).as_ref()
+                == Some(edit) =>
             {
-                let step = edit::moved_step(&before.clients[client], &after.clients[client], step);
-                Some(Self::Step { client, step })
+                None
             }
+            Edit::RemovePause(_) | Edit::RemoveFault(_) | Edit::AddClient => None,
             _ => selection,
         }
     }
 
     /// Returns the edit that removes the item, if it is removable.
-    pub(crate) fn removal(self) -> Option<Edit> {
+    pub(crate) fn removal(self, scenario: &Scenario) -> Option<Edit> {
         match self {
             Self::Pause(pause) => Some(Edit::RemovePause(pause)),
             Self::Fault(index) => Some(Edit::RemoveFault(index)),
             Self::Transfer(index) => Some(remove_transfer(index)),
+
+            Self::Message(name) => Some(Edit::RemoveStep {
+                client: name.client.index(),
+                step: sending_step(scenario, name)?,
+            }),
+            Self::ClockJump { .. } => Some(Edit::Value(self.path(scenario), ValueEdit::Remove)),
+            Self::Process(client)
+                if client < scenario.clients.len() && scenario.clients.len() > 1 =>
+            {
+                Some(Edit::RemoveClient(client))
+            }
+            Self::Process(_) | Self::Service | Self::Resource(_) => None,
+        }
+    }
+
+    /// Returns the path of the item's settings in the scenario's JSON.
+    pub(crate) fn path(self, scenario: &Scenario) -> Path {
+        let root = Path::default();
+        let process_path = |process: usize| match process.checked_sub(scenario.clients.len()) {
+            None => root.key("clients").item(process),
+            Some(replica) => root.key("group").key("replicas").item(replica),
+        };
+        let step_path = |client, step| edit::program::json_path(scenario, client, step);
+        match self {
+            Self::Pause(pause) => process_path(pause.process).key("pauses").item(pause.index),
+            Self::Message(name) => sending_step(scenario, name)
+                .and_then(|step| step_path(name.client.index(), step))
+                .unwrap_or_else(|| root.key("faults")),
+            Self::Fault(index) => root.key("faults").item(index),
+            Self::Transfer(index) => root.key("group").key("transfers").item(index),
+            Self::ClockJump { client, index } => {
+                process_path(client).key("clock").key("steps").item(index)
+            }
+            Self::Process(process) => process_path(process),
+            Self::Service => root.key("service"),
+            Self::Resource(index) => root.key("resources").item(index),
+        }
+    }
+
+    /// Returns the process whose name the popover points at, if the item has no shape of its own.
+    pub(crate) fn lane(self, shown: &ShownScenario) -> Option<ProcessId> {
+        let info = &shown.plan().run_info;
+        match self {
+            Self::Process(process) => Some(ProcessId(process as u8)),
+            Self::Service => Some(info.service()),
+            Self::Resource(index) => info.resources().nth(index),
             _ => None,
         }
     }
@@ -136,25 +171,38 @@ impl Selection {
                 TimelineItem::Pause { process: ProcessId(process as u8), index }
             }
             Self::Message(name) => TimelineItem::Message(name),
-            Self::Step { client, step } => {
-                TimelineItem::Step { process: ProcessId(client as u8), step }
-            }
             Self::Fault(index) => TimelineItem::Fault(index),
             Self::Transfer(index) => TimelineItem::Transfer(index),
-            Self::Process(_) | Self::Service | Self::Resource(_) => return None,
+            Self::ClockJump { .. } | Self::Process(_) | Self::Service | Self::Resource(_) => {
+                return None;
+            }
         })
     }
 
-    /// Returns the selection that edits the time of a record: the request of a read or write, or
-    /// the client that takes over the lock.
-    pub(crate) fn from_record(shown: &ShownScenario, record: RecordId) -> Option<Self> {
-        let history = &shown.run().report.history;
-        if let Some(grant) = history.grants.iter().skip(1).find(|grant| grant.record == record) {
-            return Some(Self::Process(grant.client.index()));
+    /// Returns what a click on an item selects. The tail of an arrow stands for its read or write,
+    /// and the circle at the start of a line stands for its client.
+    pub(crate) fn from_click(shown: &ShownScenario, item: TimelineItem) -> Self {
+        let TimelineItem::Step { process, step } = item else { return item.into() };
+        let messages = shown.run().report.history.messages.iter().map(|message| message.name);
+        let mut requests = messages.filter(|name| name.client == process);
+        let request = requests.find(|name| {
+            Moment::sending(*name, shown.run()) == Some(Moment::Step(process.index(), step))
+        });
+        request.map_or(Self::Process(process.index()), Self::Message)
+    }
+
+    /// Returns the owner of the value that a knob edits.
+    pub(crate) fn from_knob(shown: &ShownScenario, knob: &Knob) -> Self {
+        match knob.slider.target {
+            Target::ClockStep(process, at) => {
+                let client = process.index();
+                let steps = &shown.scenario.clients[client].clock.steps;
+                let index = steps.iter().position(|step| step.at == at).unwrap_or_default();
+                Self::ClockJump { client, index }
+            }
+            Target::Renewal(client) | Target::Margin(client) => Self::Process(client.index()),
+            _ => Self::from_lane(shown, knob.process),
         }
-        let decided = history.writes.iter().chain(&history.reads).find(|op| op.record == record);
-        let name = history.message(decided.and_then(|op| op.sent_record).unwrap_or(record))?.name;
-        matches!(name.kind, RequestKind::Read | RequestKind::Write).then_some(Self::Message(name))
     }
 
     /// Returns the selection for a process's lane.
@@ -183,11 +231,16 @@ pub(crate) fn process_name(scenario: &Scenario, process: usize) -> &str {
     clients.chain(nodes).nth(process).unwrap_or_default()
 }
 
-/// Returns the process that a new pause or fault applies to. Without a selected process, this is
-/// the first replica of a group, or else the first client.
-pub(crate) fn fault_target(selected: Option<Selection>, scenario: &Scenario) -> usize {
-    let first = if scenario.group.is_some() { scenario.clients.len() } else { 0 };
-    selected.and_then(|selection| selection.process(scenario)).unwrap_or(first)
+/// Returns the step that sends a read or write.
+pub(crate) fn sending_step(scenario: &Scenario, name: MessageName) -> Option<StepId> {
+    let request = match name.kind {
+        _ if name.reply => return None,
+        RequestKind::Read => format!("read#{}", name.n),
+        RequestKind::Write => format!("write#{}", name.n),
+        _ => return None,
+    };
+    let steps = edit::program::unroll(scenario.clients.get(name.client.index())?);
+    steps.into_iter().find(|step| step.request.as_ref() == Some(&request)).map(|step| step.id)
 }
 
 impl From<TimelineItem> for Selection {
@@ -197,7 +250,7 @@ impl From<TimelineItem> for Selection {
                 Self::Pause(PauseRef { process: process.index(), index })
             }
             TimelineItem::Message(name) => Self::Message(name),
-            TimelineItem::Step { process, step } => Self::Step { client: process.index(), step },
+            TimelineItem::Step { process, .. } => Self::Process(process.index()),
             TimelineItem::Fault(index) => Self::Fault(index),
             TimelineItem::Transfer(index) => Self::Transfer(index),
         }
@@ -220,7 +273,7 @@ pub(crate) fn gesture_edit(part: Part, change: Change) -> Edit {
         ),
         TimelineItem::Message(name) => Edit::Message(name, MessageEdit::Delay(duration)),
         TimelineItem::Step { process, step } => {
-            Edit::WorkBefore { client: process.index(), step, duration }
+            Edit::MoveStep { client: process.index(), step, to: range.to }
         }
         TimelineItem::Fault(index) => Edit::Fault(
             index,
@@ -235,7 +288,7 @@ pub(crate) fn gesture_edit(part: Part, change: Change) -> Edit {
 }
 
 /// Returns the start and duration of the span that dragging an item edits, such as a message's
-/// delay or the work before a step. `at` is the start of a pause or step in the run, or the arrival
+/// delay. `at` is the start of a pause or step in the run, or the arrival
 /// time of a message.
 pub(crate) fn item_span(
     scenario: &Scenario,
@@ -253,11 +306,7 @@ pub(crate) fn item_span(
         }
         // Faults cannot target the remaining messages.
         TimelineItem::Message(_) => None,
-        TimelineItem::Step { process, step } => {
-            let client = scenario.clients.get(process.index())?;
-            let work = edit::work_before(client, step)?.duration();
-            Some((at - work, work))
-        }
+        TimelineItem::Step { .. } => Some((Instant::ZERO, at.since(Instant::ZERO))),
         TimelineItem::Fault(index) => {
             let (at, duration) = edit::fault_time(scenario.faults.get(index)?)?;
             Some((at, duration.unwrap_or_default()))
@@ -271,7 +320,7 @@ pub(crate) fn item_span(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{App, Command, additions, page};
+    use crate::app::{App, Command, page};
     use leaseline::protocol::Outcome;
 
     fn write_of(app: &App, client: u8) -> (Instant, Outcome) {
@@ -303,7 +352,7 @@ mod tests {
         app.apply(Command::Preview(gesture_edit(Part::End, change)));
         app.apply(Command::Commit);
         assert_eq!(write_of(&app, 0).0, arrival + by);
-        assert_eq!(app.document.last_change(), "A.write#1 is delayed by 2.0\u{a0}s.");
+        assert_eq!(app.document.last_change(), "A’s write is delayed by 2.0\u{a0}s.");
         let span = item_span(app.scenario(), TimelineItem::Message(WRITE), arrival + by);
         assert_eq!(span, Some((arrival, by)), "same start, new delay");
         app.apply(Command::Undo);
@@ -311,47 +360,15 @@ mod tests {
     }
 
     #[test]
-    fn a_crash_belongs_to_its_client_or_replica() {
-        for name in ["paused-holder", "leader-paused"] {
-            let mut app = page(name);
-            let process = editable_processes(app.scenario()).end - 1;
-            app.apply(Command::Select(Some(Selection::Process(process))));
-            let mut additions = additions(&app, Instant::from_micros(500_000)).into_iter();
-            let crash = additions.find(|addition| addition.test_id == "crash").expect("can crash");
-            app.apply(Command::Edit(crash.edit));
-            assert_eq!(fault_target(crash.selection, app.scenario()), process, "{name}");
-        }
-    }
-
-    #[test]
-    fn dragged_step_stays_selected_when_work_is_inserted() {
-        let mut app = page("paused-holder");
-        let write_step = StepId(2);
-        let (before, _) = write_of(&app, 1);
-        let delay_write =
-            Edit::WorkBefore { client: 1, step: write_step, duration: Duration::from_seconds(3) };
-        app.apply(Command::Edit(delay_write));
-        assert!(write_of(&app, 1).0 > before);
-        assert_eq!(app.selection(), Some(Selection::Step { client: 1, step: write_step }));
-        let insert_work =
-            Edit::WorkBefore { client: 1, step: StepId(1), duration: Duration::from_seconds(1) };
-        app.apply(Command::Edit(insert_work));
-        assert_eq!(app.selection(), Some(Selection::Step { client: 1, step: StepId(2) }));
-    }
-
-    #[test]
-    fn dragged_step_stays_selected_in_any_iteration_of_a_repeat() {
-        let text = r#"{ "leaseline": 1, "resources": [{ "name": "storage" }], "clients": [
-            { "name": "A", "steps": [{ "acquire": {} },
-              { "repeat": { "times": 3, "steps": [{ "read": {} }, { "write": "x" }] } }] }] }"#;
-        let before = leaseline::Document::parse(text).unwrap().scenario;
-        for (old, new) in [(0, 0), (1, 2), (2, 3), (4, 6), (5, 8)] {
-            let duration = Duration::from_seconds(1);
-            let edit = Edit::WorkBefore { client: 0, step: StepId(old), duration };
-            let mut after = before.clone();
-            edit.apply(&mut after).unwrap();
-            let selection = Selection::after_edit(None, &edit, &before, &after);
-            assert_eq!(selection, Some(Selection::Step { client: 0, step: StepId(new) }));
-        }
+    fn a_click_on_a_tail_selects_its_write_and_a_click_on_a_start_selects_its_client() {
+        let app = page("paused-holder");
+        let click = |step| {
+            Selection::from_click(
+                app.shown(),
+                TimelineItem::Step { process: ProcessId(0), step: StepId(step) },
+            )
+        };
+        assert_eq!(click(4), Selection::Message(WRITE));
+        assert_eq!(click(0), Selection::Process(0));
     }
 }

@@ -113,7 +113,7 @@ impl Snippet {
     /// Returns the URL that opens the same target in the full app.
     pub fn full_url(&self) -> String {
         let mut query = self.settings.shared_query();
-        query.extend((!self.settings.workbench).then(|| "workbench=0".to_owned()));
+        query.extend((!self.settings.playground).then(|| "workbench=0".to_owned()));
         self.target.url(&self.base_url, &query)
     }
 
@@ -145,8 +145,8 @@ impl Snippet {
     }
 
     fn frame(&self, style: &str) -> String {
-        // An exercise has no workbench, and needs the clipboard for "Copy my solution".
-        let allow = if self.settings.workbench { "" } else { "allow=\"clipboard-write\" " };
+        // An exercise has no playground, and needs the clipboard for "Copy my solution".
+        let allow = if self.settings.playground { "" } else { "allow=\"clipboard-write\" " };
         format!(
             "<iframe src=\"{}\" title=\"{}\" width=\"100%\" height=\"{}\" loading=\"lazy\" \
              {allow}{style}></iframe>\n",
@@ -248,7 +248,7 @@ pub(crate) fn solution_url(base_url: &str, link: String, is_standalone: bool) ->
     // These characters separate names from links in the teacher's list, and browsers name a repeated
     // download "exercise (1).html".
     let base_url = base_url.replace('(', "%28").replace(')', "%29").replace(',', "%2C");
-    // The workbench would give away the answer. The single file of an exercise has no workbench.
+    // The playground would give away the answer. The single file of an exercise has no playground.
     let timeline_only = ["ui=none", "edit=0"].map(str::to_owned);
     LinkTarget::Link(link).url(&base_url, if is_standalone { &[] } else { &timeline_only })
 }
@@ -287,9 +287,9 @@ mod tests {
     }
 
     #[test]
-    fn an_exercise_can_be_copied_but_not_opened_in_the_workbench() {
+    fn an_exercise_can_be_copied_but_not_opened_in_the_playground() {
         let mut snippet = Snippet { target: LinkTarget::Link("1.abc".to_owned()), ..snippet() };
-        snippet.settings.workbench = false;
+        snippet.settings.playground = false;
         assert!(snippet.render(Tool::Element).contains("/v1/?workbench=0#1.abc"));
         assert!(snippet.render(Tool::Iframe).contains("allow=\"clipboard-write\""));
     }

@@ -9,11 +9,11 @@ use std::rc::Rc;
 keyword_enums! {
     /// The part of the site that a single file opens.
     pub enum FileContents {
-        /// The current lesson or exercise, without the workbench.
+        /// The current lesson or exercise, without the playground.
         Lesson = "lesson",
-        /// The current scenario in the workbench.
+        /// The current scenario in the playground.
         Scenario = "scenario",
-        /// All lessons and the workbench.
+        /// All lessons and the playground.
         Course = "course",
     }
 }
@@ -40,7 +40,7 @@ impl App {
 }
 
 impl StandaloneFile {
-    /// Describes a file that opens a lesson and keeps students out of the workbench.
+    /// Describes a file that opens a lesson and keeps students out of the playground.
     pub(crate) fn lesson(source: &Source, include_answers: bool) -> Self {
         Self {
             title: source.document.scenario.title.clone(),
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn lesson_file_never_reaches_the_workbench() {
+    fn lesson_file_never_reaches_the_playground() {
         let file = StandaloneFile::lesson(&built_in("course/two-holders").source, false);
         let mut app = open(&file, other_scenario());
         let (source, other) = (app.lesson_source().unwrap(), App::new(&other_scenario()));

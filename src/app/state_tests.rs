@@ -1,15 +1,16 @@
 //! Tests of how commands change the application state.
 
-use crate::app::edit::{PauseEdit, PauseRef, new_pause};
+use crate::app::edit::{Insertion, PauseEdit, PauseRef};
 use crate::app::{
-    App, Command, Direction, Draft, Edit, LessonCommand, OpenLesson, Route, Selection, Settings, Ui,
+    App, Command, Direction, Draft, Edit, LessonCommand, OpenLesson, Route, Settings, Tool, Ui,
 };
-use leaseline::id::ResourceId;
+use leaseline::id::{ProcessId, ResourceId};
 use leaseline::property::Verdict;
 use leaseline::protocol::Ttl;
 use leaseline::resource::Check;
-use leaseline::scenario::Scenario;
+
 use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline_draw::view::Stroke;
 use proptest::prelude::*;
 
 const PAUSE: PauseRef = PauseRef { process: 0, index: 0 };
@@ -39,10 +40,11 @@ fn pause_for(millis: u64) -> Edit {
 }
 
 #[test]
-fn opens_the_default_scenario_with_its_pause_selected() {
+fn opens_the_default_scenario_at_rest() {
     let app = App::new(&Route::default());
     assert_eq!(app.document.version().source.name.as_deref(), Some("paused-holder"));
-    assert_eq!(app.selection(), Some(Selection::Pause(PAUSE)));
+    assert_eq!(app.selection(), None);
+    assert_eq!(app.viewport.visible_playhead(), None);
     assert_eq!(app.viewport.playhead, at(15_300), "the decisive moment");
     assert!(!app.document.is_edited() && !app.document.can_undo() && !app.document.can_redo());
 }
@@ -173,7 +175,7 @@ fn playback_starts_at_zero_unless_the_playhead_was_moved() {
 /// Events after the playhead are dimmed. If the playhead stayed put, an edit could move the
 /// decisive event into the dimmed part.
 #[test]
-fn playhead_tracks_the_verdict_until_moved() {
+fn an_edit_hides_the_playhead() {
     let longer = || Command::Edit(pause_for(13_000));
     let app = after([longer()]);
     assert_eq!(app.viewport.playhead, app.shown().run().report.initial_instant());
@@ -181,7 +183,7 @@ fn playhead_tracks_the_verdict_until_moved() {
         app.viewport.playhead > page().viewport.playhead,
         "the late write comes two seconds later"
     );
-    assert_eq!(after([Command::SetPlayhead(at(3000)), longer()]).viewport.playhead, at(3000));
+    assert_eq!(after([Command::SetPlayhead(at(3000)), longer()]).viewport.visible_playhead(), None);
 }
 
 #[test]
@@ -189,7 +191,7 @@ fn playback_rewinds_if_finished_and_stops_at_the_end() {
     let mut app = after([Command::SetPlayhead(at(99_000)), Command::Play(true)]);
     assert_eq!(app.viewport.playhead, Instant::ZERO);
     app.apply(Command::Tick(Duration::from_seconds(60)));
-    assert_eq!((app.viewport.playhead, app.viewport.playback.playing), (app.viewport.end, false));
+    assert_eq!((app.viewport.visible_playhead(), app.viewport.playback.playing), (None, false));
 }
 
 #[test]
@@ -267,9 +269,17 @@ fn edit() -> impl Strategy<Value = Edit> {
             Edit::Pause(pause, PauseEdit::Range(TimeRange::new(at(from), at(to))))
         }),
         pause().prop_map(Edit::RemovePause),
-        (0usize..3, millis.clone()).prop_map(|(process, start)| {
-            Edit::AddPause { process, pause: new_pause(&Scenario::default(), at(start)) }
+        (0u8..3, millis.clone()).prop_map(|(process, start)| {
+            let shown = crate::app::page("paused-holder").shown().clone();
+            Edit::Insert(Insertion::new(
+                &shown,
+                Tool::Pause,
+                ProcessId(process),
+                Stroke::click(at(start)),
+            ))
         }),
+        Just(Edit::AddClient),
+        (0usize..3).prop_map(Edit::RemoveClient),
         (1u64..60).prop_map(|ttl| Edit::Ttl(Ttl::After(Duration::from_seconds(ttl)))),
         any::<bool>().prop_map(Edit::Fencing),
     ]

@@ -9,6 +9,7 @@ fn summary(run: &Run) -> String {
 
 /// Describes a change and the resulting outcome.
 pub(crate) fn announcement(change: &str, before: &Run, after: &Run) -> String {
+    let change = describe::typeset(change);
     let sentence = summary(after);
     // "Unchanged" would be meaningless after switching to a different scenario.
     let is_same = before.plan.run_info.names == after.plan.run_info.names;

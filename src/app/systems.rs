@@ -57,7 +57,7 @@ impl OpenDocument {
     }
 
     /// Describes the side effects of the latest change, if it switched the lock service.
-    pub(crate) fn system_change_summary(&self) -> Option<String> {
+    pub(super) fn system_change_summary(&self) -> Option<String> {
         let (before, after) = (&self.history().previous()?.scenario, &self.version().scenario);
         let is_change = before.service.system != after.service.system
             && before
@@ -65,7 +65,9 @@ impl OpenDocument {
                 .iter()
                 .map(|client| &client.steps)
                 .eq(after.clients.iter().map(|client| &client.steps));
-        (is_change && !self.is_previewing()).then(|| describe_side_effects(before, after))
+        let summary =
+            (is_change && !self.is_previewing()).then(|| describe_side_effects(before, after));
+        summary.filter(|summary| !summary.is_empty())
     }
 }
 
@@ -126,7 +128,7 @@ fn describe_side_effects(before: &Scenario, after: &Scenario) -> String {
         (Some(_), None) => sentences.push(format!("The default client for {name} does not renew.")),
         _ => {}
     }
-    if sentences.is_empty() { "Nothing else has changed.".to_owned() } else { sentences.join(" ") }
+    sentences.join(" ")
 }
 
 /// Returns the titles of the faults that the new lock service does not support.
@@ -186,7 +188,7 @@ mod tests {
         let after = app.scenario();
         assert_eq!(after.clients, before.clients);
         assert_eq!(after.resources, before.resources);
-        assert!(app.document.system_change_summary().is_some());
+
         app.apply(Command::Undo);
         assert_eq!(*app.scenario(), before);
     }
@@ -202,9 +204,9 @@ mod tests {
             summary.contains(" issues no tokens, so storage has nothing to check."),
             "{summary}"
         );
-        assert_eq!(app.shown().fencing(), None, "nothing to switch on");
-        let reason = app.shown().no_fencing_reason().unwrap_or_default();
-        assert!(reason.ends_with(" issues no tokens for storage to check."), "{reason}");
+        app.apply(Command::Edit(Edit::Fencing(true)));
+        let side_effect = app.document.side_effect().expect("the lock needs a counter");
+        assert!(side_effect.starts_with("The token is now "), "{side_effect}");
     }
 
     #[test]

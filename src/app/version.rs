@@ -13,7 +13,7 @@ pub(crate) struct Source {
     pub name: Option<String>,
     /// The document with its variants.
     pub document: Document,
-    /// The availability figure that the document was opened from, if any.
+    /// The reason that the report opened this document, if it did.
     pub worst_case: Option<WorstCase>,
 }
 

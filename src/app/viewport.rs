@@ -4,6 +4,7 @@ use crate::app::command::Direction;
 use crate::app::playback::{Playback, Speed, advance};
 use crate::app::run::{Run, ShownScenario};
 use crate::app::selection::Selection;
+use crate::app::tool::Tool;
 use leaseline::id::RecordId;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::{Folding, Px, TimeScale, px};
@@ -13,6 +14,10 @@ use leaseline_draw::view::{Folding, Px, TimeScale, px};
 pub(crate) struct Viewport {
     /// The end of the run.
     pub end: Instant,
+    /// The end of the time axis when it is not zoomed.
+    axis_end: Instant,
+    /// The thing that a drag on a lane draws.
+    pub tool: Tool,
     /// The playhead's position, never past `end`.
     pub playhead: Instant,
     /// The playback state.
@@ -23,27 +28,29 @@ pub(crate) struct Viewport {
     pub collapses_gaps: bool,
     /// The kinds of repeated requests that are drawn as one bracket.
     pub folding: Folding,
-    /// The selected item. It is kept after the item is removed, so that undo selects it again.
+    /// The item whose popover is open.
     pub(super) selection: Option<Selection>,
     window: Option<TimeRange>,
-    /// Whether the playhead follows the moment that decides the verdict. Cleared when the user
-    /// moves the playhead or starts playback.
-    tracks_verdict: bool,
+    /// Whether the playhead is hidden. It then follows the moment that decides the verdict, for the
+    /// panels that show one instant.
+    is_at_rest: bool,
 }
 
 impl Viewport {
-    /// Shows the whole run and selects its first pause.
+    /// Shows the whole run.
     pub(super) fn new(shown: &ShownScenario, speed: Speed) -> Self {
         Self {
             end: shown.plan().until(),
+            axis_end: shown.axis_end(),
+            tool: Tool::Pause,
             playhead: shown.run().report.initial_instant(),
             playback: Playback { playing: false, speed },
             highlighted: None,
             collapses_gaps: false,
             folding: Folding::Repeats,
-            selection: Selection::first_pause(&shown.scenario),
+            selection: None,
             window: None,
-            tracks_verdict: true,
+            is_at_rest: true,
         }
     }
 
@@ -58,17 +65,41 @@ impl Viewport {
         self.folding != Folding::Repeats
     }
 
-    /// Adapts to an edited scenario without simulating it.
+    /// Returns the playhead's position, or `None` at rest.
+    pub(crate) fn visible_playhead(&self) -> Option<Instant> {
+        (!self.is_at_rest).then_some(self.playhead)
+    }
+
+    /// Stops playback and hides the playhead.
+    pub(super) fn rest(&mut self, run: &Run) {
+        self.playback.playing = false;
+        self.is_at_rest = true;
+        self.highlighted = None;
+        self.track_verdict(run);
+    }
+
+    /// Hides the playhead if it has reached the end of the time axis.
+    pub(super) fn rest_at_end(&mut self, run: &Run) {
+        if !self.is_at_rest && self.playhead >= self.axis_end {
+            self.rest(run);
+        }
+    }
+
+    /// Adapts to an edited scenario.
     pub(super) fn fit(&mut self, shown: &ShownScenario) {
         self.end = shown.plan().until();
+        self.axis_end = shown.axis_end();
+        if !Tool::MAIN.contains(&self.tool) && !Tool::more(shown).contains(&self.tool) {
+            self.tool = Tool::Pause;
+        }
         self.playhead = self.playhead.min(self.end);
         self.playback.playing = false;
         self.highlighted = None;
     }
 
-    /// Moves the playhead to the moment that decides the verdict, if `tracks_verdict` is still set.
+    /// Moves the playhead to the moment that decides the verdict, if it is at rest.
     pub(super) fn track_verdict(&mut self, run: &Run) {
-        if self.tracks_verdict {
+        if self.is_at_rest {
             self.playhead = run.report.initial_instant();
         }
     }
@@ -77,7 +108,7 @@ impl Viewport {
     pub(super) fn seek(&mut self, at: Instant) {
         self.playback.playing = false;
         self.playhead = at.min(self.end);
-        self.tracks_verdict = false;
+        self.is_at_rest = false;
     }
 
     /// Seeks to the next or previous event. With `unfold`, repeated requests that are drawn as one
@@ -85,17 +116,21 @@ impl Viewport {
     pub(super) fn step(&mut self, run: &Run, direction: Direction, unfold: bool) {
         let events = run.visible_events(unfold || self.is_unfolded());
         self.seek(match direction {
-            Direction::Back => events.previous(self.playhead).unwrap_or(Instant::ZERO),
-            Direction::Forward => events.next(self.playhead).unwrap_or(self.end),
+            Direction::Back => events
+                .previous(self.visible_playhead().unwrap_or(self.end))
+                .unwrap_or(Instant::ZERO),
+            Direction::Forward => {
+                events.next(self.visible_playhead().unwrap_or(Instant::ZERO)).unwrap_or(self.end)
+            }
         });
     }
 
     /// Starts or stops playback. Playback starts at zero unless the user left the playhead mid-run.
     pub(super) fn play(&mut self, playing: bool) {
-        if playing && (self.tracks_verdict || self.playhead >= self.end) {
+        if playing && (self.is_at_rest || self.playhead >= self.end) {
             self.playhead = Instant::ZERO;
         }
-        self.tracks_verdict = false;
+        self.is_at_rest = false;
         self.playback.playing = playing;
     }
 
@@ -129,7 +164,7 @@ impl Viewport {
     }
 
     fn full_range(&self) -> TimeRange {
-        TimeRange::new(Instant::ZERO, self.end)
+        TimeRange::new(Instant::ZERO, self.axis_end)
     }
 
     /// Returns a scale for computing zoom and pan. Its width in pixels is arbitrary.

@@ -1,11 +1,13 @@
 //! The Yew components of the page.
 
-pub(crate) mod lesson;
-pub(crate) mod panel;
-
 pub(crate) mod control;
+mod examples;
+pub(crate) mod lesson;
 mod page;
+pub(crate) mod panel;
 mod pending;
+mod playground;
+mod report;
 mod request;
 pub(crate) mod setup;
 mod teacher;

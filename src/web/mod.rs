@@ -13,7 +13,8 @@ pub(crate) use standalone::is_standalone;
 
 use js_sys::{Function, Object, Promise, Reflect};
 use wasm_bindgen::prelude::*;
-use web_sys::{Document, Element, window};
+use wasm_bindgen_futures::JsFuture;
+use web_sys::{Document, Element, FocusOptions, HtmlElement, HtmlInputElement, Response, window};
 
 /// Returns the DOM document.
 pub(crate) fn document() -> Option<Document> {
@@ -68,7 +69,7 @@ async fn next_frame() {
             let _ = window.request_animation_frame(&resolve);
         }
     });
-    let _ = wasm_bindgen_futures::JsFuture::from(frame).await;
+    let _ = JsFuture::from(frame).await;
 }
 
 /// Scrolls to the top of the page.
@@ -76,4 +77,40 @@ pub(crate) fn scroll_to_top() {
     if let Some(window) = web_sys::window() {
         window.scroll_to_with_x_and_y(0.0, 0.0);
     }
+}
+
+/// Takes the focus out of a text field, which makes the field apply what was typed.
+pub(crate) fn leave_field() {
+    let active = document().and_then(|document| document.active_element());
+    if let Some(field) = active.and_then(|element| element.dyn_into::<HtmlInputElement>().ok()) {
+        let _ = field.blur();
+    }
+}
+
+/// Focuses `element` or its closest focusable ancestor, without scrolling.
+pub(crate) fn focus_closest(element: &Element) {
+    let Ok(Some(focusable)) = element.closest("a, button, input, select, [tabindex]") else {
+        return;
+    };
+    let options = FocusOptions::new();
+    options.set_prevent_scroll(true);
+    // SVG elements are not `HtmlElement`s, but they have the same `focus` method.
+    let _ = focusable.unchecked_into::<HtmlElement>().focus_with_options(&options);
+}
+
+/// Focuses an element and scrolls it into view.
+pub(crate) fn focus(element: &Element) {
+    let _ = element.unchecked_ref::<HtmlElement>().focus();
+}
+
+/// Returns the first element that matches a CSS selector.
+pub(crate) fn find(selector: &str) -> Option<Element> {
+    document()?.query_selector(selector).ok()?
+}
+
+/// Downloads a text file of the site. Returns `None` if that fails.
+pub(crate) async fn fetch_text(url: &str) -> Option<String> {
+    let response: Response =
+        JsFuture::from(window()?.fetch_with_str(url)).await.ok()?.unchecked_into();
+    JsFuture::from(response.text().ok().filter(|_| response.ok())?).await.ok()?.as_string()
 }

@@ -1,7 +1,7 @@
 //! Converts between the page's URL and its state.
 
 use crate::app::snippet::LinkTarget;
-use crate::app::{App, Route};
+use crate::app::{App, Place, Route};
 use crate::web::{is_standalone, standalone};
 use web_sys::{UrlSearchParams, window};
 
@@ -35,15 +35,19 @@ pub(super) fn format(app: &App) -> Option<String> {
     }
     let location = window()?.location();
     let query = UrlSearchParams::new_with_str(&location.search().ok()?).ok()?;
-    for key in ["scenario", "variant", "lesson", "step"] {
+    for key in ["page", "scenario", "variant", "lesson", "step"] {
         query.delete(key);
     }
     match app.settings.view_parameter() {
         Some(view) => query.set("view", view),
         None => query.delete("view"),
     }
+    if let Some(page) = app.place().parameter() {
+        query.set("page", page);
+    }
     let mut fragment = String::new();
     match app.link_target() {
+        _ if app.place() == Place::Examples => {}
         Ok(LinkTarget::Lesson((name, step))) => {
             query.set("lesson", &name);
             query.set("step", &step.to_string());
@@ -83,9 +87,4 @@ pub(crate) fn base_url() -> String {
         Some((_, name)) if path.starts_with("file:") => name.to_owned(),
         _ => String::new(),
     }
-}
-
-/// Returns the link to the site's start page. A single file has no such page.
-pub(crate) fn home() -> Option<&'static str> {
-    (!is_standalone()).then_some("./")
 }

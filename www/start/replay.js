@@ -11,7 +11,7 @@
   const listen = (type, { signal }, listener) =>
     addEventListener(type, (event) => event.isTrusted && listener(event), { capture: true, signal });
   const nextFrame = () => new Promise(requestAnimationFrame);
-  const counterpart = (element) => document.querySelector(`#app [data-testid="${element?.dataset.testid}"]`);
+  const counterpart = (element) => document.querySelector(`#app [data-testid="${CSS.escape(element?.dataset.testid)}"]`);
 
   let queue = new Promise((resolve) => {
     new MutationObserver(() => {

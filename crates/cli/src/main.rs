@@ -4,7 +4,6 @@
 //! standard error. The exit code is 0 on success, 1 if an expectation fails, and 2 for bad input.
 
 mod availability;
-mod cases;
 mod check;
 mod explore;
 mod grade;
@@ -72,9 +71,6 @@ enum Command {
     /// Render the whole gallery into a directory, for the site build.
     #[command(hide = true)]
     Pictures(pictures::Arguments),
-    /// Run real incidents and print their outcomes, for the site build.
-    #[command(hide = true)]
-    Cases(cases::Arguments),
     /// Print the link that opens a scenario on the page.
     Link(link::LinkArguments),
     /// Print the scenario in a link as JSON.
@@ -125,7 +121,6 @@ fn main() -> ExitCode {
         Command::List(arguments) => list::list(arguments),
         Command::Svg(arguments) => svg::svg(arguments),
         Command::Pictures(arguments) => pictures::pictures(arguments),
-        Command::Cases(arguments) => cases::cases(arguments),
         Command::Link(arguments) => link::link(arguments),
         Command::Open(arguments) => link::open(arguments),
     };

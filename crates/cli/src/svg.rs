@@ -21,7 +21,7 @@ pub(crate) struct Arguments {
     #[arg(long, value_parser = crate::input::keyword::<Theme>(), default_value = "light")]
     theme: Theme,
     /// How much to draw: `simple` omits replies and the messages of the lock service.
-    #[arg(long, value_parser = crate::input::keyword::<ViewMode>(), default_value = "detailed")]
+    #[arg(long, value_parser = crate::input::keyword::<ViewMode>(), default_value = "simple")]
     view: ViewMode,
     /// The width on paper (12cm, 120mm, 4.8in, 345pt) or in pixels. Labels are at least 8 pt at
     /// this width. In a narrow figure, time runs from top to bottom in the detailed view.
@@ -83,9 +83,9 @@ pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
     Ok(output)
 }
 
-/// Draws a scenario with the playhead at the moment that decides its verdict.
+/// Draws a scenario as the playground first shows it.
 pub(crate) fn preview(input: &Input<'_>) -> Result<String> {
-    Ok(draw(input, Width::SCREEN, ViewMode::Detailed, Theme::Auto, Some(Playhead::Verdict))?.stdout)
+    Ok(draw(input, Width::SCREEN, ViewMode::Simple, Theme::Auto, None)?.stdout)
 }
 
 fn draw(

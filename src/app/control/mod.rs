@@ -1,19 +1,20 @@
 //! Controls: handles and switches that are bound to values of the scenario.
 //!
-//! A lesson's task declares its controls. The workbench offers every control that has an effect on
-//! the open scenario.
+//! A lesson's task declares its controls. The playground offers those that belong to what
+//! is drawn or selected.
 
 mod slider;
 #[cfg(test)]
 mod tests;
 
 use crate::app::edit::EditError;
-use crate::app::{Command, Edit, Path, ShownScenario, ValueEdit};
-use leaseline::protocol::Note;
+use crate::app::{Command, Edit, Path, Selection, ShownScenario, ValueEdit};
+use leaseline::id::ProcessId;
 use leaseline::protocol::{ClockKind, InFlight, LossDetection, OnLoss};
+use leaseline::protocol::{GrantEnd, Note};
 use leaseline::resource::Check;
 use leaseline::scenario::{Changes, Control, Keyword, Scenario, parse_duration};
-use leaseline::time::Offset;
+use leaseline::time::{HORIZON, Offset};
 use leaseline_draw::view::control::{ENDLESS, Slider, Target};
 use leaseline_draw::view::gesture::Precision;
 use serde_json::Value;
@@ -87,40 +88,87 @@ fn parse_limit(value: &Value) -> Option<i64> {
     Some(sign * parse_duration(text).ok()?.micros() as i64)
 }
 
-/// Returns the sliders for the settings that a scenario uses. Pauses, faults, messages and steps
-/// need no slider in the workbench, where they can be selected and dragged as timeline items.
-pub(crate) fn workbench_sliders(shown: &ShownScenario) -> Vec<Slider> {
-    let (plan, scenario) = (shown.plan(), &shown.scenario);
-    let mut pointers = vec!["/service/ttl".to_owned(), "/group/drift_allowance_ppm".to_owned()];
+/// Returns the playground's sliders: the ends of leases and clock jumps, and the settings of the
+/// `selected` lane. Pauses, faults, messages and steps have handles of their own.
+pub(crate) fn playground_sliders(
+    shown: &ShownScenario,
+    selected: Option<Selection>,
+) -> Vec<Slider> {
+    let scenario = &shown.scenario;
+    let mut pointers = Vec::from_iter(shows_ttl(shown).then(|| "/service/ttl".to_owned()));
+    pointers.push("/group/drift_allowance_ppm".to_owned());
     let replicas = 0..scenario.group.as_ref().map_or(0, |group| group.replicas.len());
     pointers.extend(replicas.map(|n| format!("/group/replicas/{n}/clock/rate_ppm")));
-    for (n, (client, settings)) in scenario.clients.iter().zip(&plan.clients).enumerate() {
-        let (lease, history) = (settings.lease, &shown.run().report.history);
-        let belief = history.clients.get(n).and_then(|client| client.beliefs.first());
-        let hold_time = belief.map(|belief| belief.range.duration());
-        // A client that never notices a loss has no deadline mark for the knob to sit on.
-        let mut notes = history.clients.get(n).into_iter().flat_map(|client| &client.notes);
-        let loses_lease = notes.any(|entry| matches!(entry.note, Note::LossDetected { .. }));
-        let has_deadline = loses_lease
-            && lease.loss.detection >= LossDetection::Deadline
-            && lease.deadline.limit.is_none();
-        let keys = [
-            ("ttl", client.lease.ttl.is_some()),
-            ("renew_every", client.lease.renew_every.is_some() || lease.renew_every < hold_time),
-            ("safety_margin", has_deadline || client.lease.safety_margin.is_some()),
-        ];
-        let keys = keys.iter().filter(|(_, is_used)| *is_used);
-        pointers.extend(keys.map(|(key, _)| format!("/clients/{n}/lease/{key}")));
+    for (n, client) in scenario.clients.iter().enumerate() {
+        let mut keys = Vec::from_iter(client.lease.ttl.map(|_| "ttl"));
+        if selected == Some(Selection::Process(n)) {
+            keys.extend(lease_keys_in_use(shown, n));
+        }
+        pointers.extend(keys.iter().map(|key| format!("/clients/{n}/lease/{key}")));
         let steps = 0..client.clock.steps.len();
         pointers.extend(steps.map(|step| format!("/clients/{n}/clock/steps/{step}/by")));
     }
-    for (n, resource) in plan.resources.iter().enumerate() {
-        pointers.push(format!("/resources/{n}/fence_on"));
-        if resource.checks.as_slice().contains(&Check::IdempotencyKey) {
+    for (n, resource) in shown.plan().resources.iter().enumerate() {
+        let is_selected = selected == Some(Selection::Resource(n));
+        if is_selected {
+            pointers.push(format!("/resources/{n}/fence_on"));
+        }
+        if resource.checks.contains(Check::IdempotencyKey)
+            && (is_selected || resource.retention.is_some())
+        {
             pointers.push(format!("/resources/{n}/retention"));
         }
     }
-    pointers.iter().filter_map(|pointer| slider(pointer, shown)).collect()
+    let mut sliders: Vec<_> =
+        pointers.iter().filter_map(|pointer| slider(pointer, shown)).collect();
+    let shared_ttl = sliders.first().filter(|slider| slider.pointer == "/service/ttl").cloned();
+    sliders.extend(shared_ttl.iter().flat_map(|first| other_lease_ends(shown, first)));
+    sliders
+}
+
+/// Returns whether the drawing shows where the first lease's TTL ends. If a fault cuts the lease
+/// short, the TTL's knob would float next to nothing.
+fn shows_ttl(shown: &ShownScenario) -> bool {
+    let ending = shown.run().report.history.grants.first().and_then(|grant| grant.ended);
+    ending.is_none_or(|(_, cause)| {
+        matches!(cause, GrantEnd::Expiry | GrantEnd::Takeover | GrantEnd::Release)
+    })
+}
+
+/// Returns the keys of a client's lease settings that have a visible effect in the run.
+fn lease_keys_in_use(shown: &ShownScenario, client: usize) -> Vec<&'static str> {
+    let lease = shown.plan().clients[client].lease;
+    let overrides = &shown.scenario.clients[client].lease;
+    let history = &shown.run().report.history.clients[client];
+    let hold_time = history.beliefs.first().map(|belief| belief.range.duration());
+    let renews = overrides.renew_every.is_some() || lease.renew_every < hold_time;
+    // A client that never notices a loss has no deadline mark for the knob to sit on.
+    let loses_lease =
+        history.notes.iter().any(|entry| matches!(entry.note, Note::LossDetected { .. }));
+    let has_deadline = loses_lease
+        && lease.loss.detection >= LossDetection::Deadline
+        && lease.deadline.limit.is_none();
+    let has_margin = has_deadline || overrides.safety_margin.is_some();
+    [renews.then_some("renew_every"), has_margin.then_some("safety_margin")]
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+/// Returns a copy of the shared TTL's slider for each other client whose first lease expires.
+fn other_lease_ends(shown: &ShownScenario, first: &Slider) -> Vec<Slider> {
+    let grants = &shown.run().report.history.grants;
+    let expires = |client: &ProcessId| {
+        let grant = grants.iter().find(|grant| grant.client == *client);
+        let inherits_ttl = shown.scenario.clients[client.index()].lease.ttl.is_none();
+        inherits_ttl
+            && grant.is_some_and(|grant| matches!(grant.ended, Some((_, GrantEnd::Expiry))))
+    };
+    let clients = shown.plan().run_info.clients().filter(expires);
+    let targets = clients.map(Target::Ttl).filter(|target| *target != first.target);
+    // These ends are often near the end of the axis, which must not mean "never expires" here.
+    let max = Some(HORIZON.micros() as i64);
+    targets.map(|target| Slider { target, max, ..first.clone() }).collect()
 }
 
 /// Returns the edit that moves the controls' handles a `fraction` of the way, from 0 to 1, between
@@ -160,7 +208,7 @@ pub(super) fn apply(slider: &Slider, scenario: &mut Scenario) -> Result<(), Edit
     Ok(())
 }
 
-/// Returns the workbench's switches for the way a client handles the end of its lease.
+/// Returns the playground's switches for the way a client handles the end of its lease.
 pub(crate) fn client_switches(shown: &ShownScenario, client: usize) -> Vec<Switch> {
     let settings = shown.plan().clients.get(client).filter(|_| shown.scenario.group.is_none());
     let Some(lease) = settings.map(|settings| settings.lease) else { return Vec::new() };

@@ -158,10 +158,14 @@ fn other_values_have_no_handle() {
 }
 
 #[test]
-fn every_workbench_knob_of_the_gallery_edits_its_value() {
+fn every_playground_knob_of_the_gallery_edits_its_value() {
     for entry in gallery() {
         let shown = show(Document::parse(entry.json).unwrap().scenario);
-        for knob in scene(&shown, &workbench_sliders(&shown), Emphasis::Quiet).knobs {
+        let clients = (0..shown.scenario.clients.len()).map(Selection::Process);
+        let selections = clients.chain([Selection::Resource(0)]);
+        let sliders: Vec<_> =
+            selections.flat_map(|selection| playground_sliders(&shown, Some(selection))).collect();
+        for knob in scene(&shown, &sliders, Emphasis::Quiet).knobs {
             let moved = knob.stepped(if knob.slider.value == ENDLESS { -1 } else { 1 });
             let (name, pointer) = (entry.name, &moved.pointer);
             let mut scenario = Scenario::clone(&shown.scenario);
@@ -194,7 +198,7 @@ fn a_switch_finds_room_on_each_lane_except_on_a_phone() {
 fn a_knob_that_avoids_text_stays_inside_the_drawing() {
     let entry = leaseline::scenario::gallery_entry("kubernetes-split-brain").unwrap();
     let shown = show(Document::parse(entry.json).unwrap().scenario);
-    let sliders = &workbench_sliders(&shown);
+    let sliders = &playground_sliders(&shown, Some(Selection::Process(0)));
     let options = SceneOptions { sliders, emphasis: Emphasis::Quiet, ..SceneOptions::default() };
     let layout = Layout::full(1000).with_view(ViewMode::Simple);
     for knob in Scene::with_options(shown.run(), &layout, options).knobs {
@@ -210,7 +214,7 @@ fn only_a_client_that_loses_its_lease_gets_a_deadline_knob() {
             ("/faults", json!([])),
             ("/clients/0/pauses/0/for", json!(pause)),
         ]);
-        let sliders = workbench_sliders(&shown);
+        let sliders = playground_sliders(&shown, Some(Selection::Process(0)));
         sliders.iter().any(|slider| slider.pointer == "/clients/0/lease/safety_margin")
     };
     assert_eq!(["1s", "12s"].map(has_knob), [false, true]);

@@ -1,7 +1,7 @@
 //! Decides which design the availability figures describe, and opens the schedules behind them.
 
 use crate::app::version::{Source, Version};
-use leaseline::availability::{Design, Figure};
+use leaseline::availability::Design;
 use leaseline::scenario::{self, Document, Errors, Scenario};
 use std::rc::Rc;
 
@@ -27,24 +27,27 @@ impl PartialEq for MeasuredDesign {
     }
 }
 
-/// The origin of a scenario that was opened from an availability figure.
+/// The origin of a scenario that the report opened to demonstrate something.
 #[derive(Debug)]
 pub(crate) struct WorstCase {
-    /// The figure that the scenario demonstrates.
-    pub figure: Rc<Figure>,
+    /// What the scenario demonstrates, in full sentences.
+    pub caption: String,
     /// The user's own scenario, which "Back" returns to.
     pub origin: Version,
-    /// The design that the figure was measured for.
+    /// The design that the report was about.
     measured: Option<MeasuredDesign>,
 }
 
 impl Version {
-    /// Creates a version that shows the schedule behind `figure`, if there is a schedule.
-    pub(in crate::app) fn worst_case(&self, figure: Rc<Figure>) -> Result<Self, Errors> {
-        let Some(schedule) = &figure.schedule else { return Ok(self.clone()) };
+    /// Creates a version that shows `schedule` and leads back to this one.
+    pub(in crate::app) fn worst_case(
+        &self,
+        schedule: &Scenario,
+        caption: String,
+    ) -> Result<Self, Errors> {
         let document = Document::from_value(scenario::print(schedule))?;
         let origin = self.source.worst_case.as_ref().map_or(self, |case| &case.origin).clone();
-        let worst_case = Some(WorstCase { figure, origin, measured: self.measured_design() });
+        let worst_case = Some(WorstCase { caption, origin, measured: self.measured_design() });
         Self::new(Rc::new(Source { name: None, document, worst_case }), None)
     }
 
@@ -63,7 +66,7 @@ impl Version {
 
 #[cfg(test)]
 mod tests {
-    use crate::app::{Command, Edit, PauseEdit, PauseRef, page};
+    use crate::app::{Command, Edit, PauseEdit, PauseRef, Place, page};
     use leaseline::availability::Metric;
     use leaseline::protocol::Ttl;
     use leaseline::time::Duration;
@@ -87,11 +90,27 @@ mod tests {
         let measured = origin.measured_design().unwrap();
         for metric in [Metric::Failover, Metric::PauseTolerance] {
             let figure = measured.design.figure(metric);
-            app.apply(Command::OpenWorstCase(figure.clone().into()));
+            app.apply(Command::OpenWorstCase(
+                figure.schedule.clone().unwrap().into(),
+                figure.sentence,
+            ));
             assert_eq!(Some(&**app.scenario()), figure.schedule.as_ref());
             assert_eq!(app.document.version().measured_design().as_ref(), Some(&measured));
         }
         app.apply(Command::CloseWorstCase);
         assert_eq!(*app.document.version(), origin);
+    }
+
+    #[test]
+    fn the_report_is_about_the_own_scenario_again_after_a_demonstration() {
+        let mut app = page("paused-holder");
+        let origin = app.document.version().clone();
+        app.apply(Command::OpenWorstCase(
+            page("forgotten-counter").scenario().clone(),
+            String::new(),
+        ));
+        app.apply(Command::GoTo(Place::Check));
+        assert_eq!(*app.document.version(), origin);
+        assert_eq!(app.place(), Place::Check);
     }
 }

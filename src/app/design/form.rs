@@ -1,10 +1,11 @@
-//! The answers in the "Check my design" dialog, as the user typed them.
+//! The answers in the form of "Check my design", as the user typed them.
 
 use crate::app::describe::parse_seconds;
 use leaseline::lease::System;
 use leaseline::protocol::Ttl;
 use leaseline::questionnaire::{Guard, Questionnaire, Work};
-use leaseline::scenario::{Library, Preset, Scenario, Service, parse_duration};
+use leaseline::resource::Kind;
+use leaseline::scenario::{Action, Library, Preset, Scenario, Service, parse_duration, print};
 use leaseline::setting::SettingType as _;
 use leaseline::time::Duration;
 
@@ -51,7 +52,7 @@ impl Lock {
     }
 }
 
-/// The state of the dialog. It outlives the dialog, so the user can revise a single answer.
+/// The state of the form.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct DesignForm {
     /// The library or lock service.
@@ -98,7 +99,47 @@ impl DesignForm {
     /// The label of a lock service's only setting.
     pub(crate) const TTL: &str = "TTL";
     /// The label of the work's duration.
-    pub(crate) const DURATION: &str = "Typical duration";
+    pub(crate) const DURATION: &str = "It takes up to";
+
+    /// Returns the answers that produce a scenario's design, if there are any. Pauses, faults and
+    /// titles are not part of the design.
+    pub(crate) fn describing(scenario: &Scenario) -> Option<Self> {
+        let [holder, _rival] = &scenario.clients[..] else { return None };
+        let duration = holder.steps.iter().find_map(|step| match step.action {
+            Action::Work(duration) => Some(duration.to_string()),
+            _ => None,
+        })?;
+        let service = &scenario.service;
+        let lock = service
+            .preset
+            .as_ref()
+            .map_or(Lock::Service(service.system), |library| Lock::Library(library.preset));
+        let settings: Vec<_> = match &service.preset {
+            Some(library) => {
+                library.preset.settings.iter().map(|setting| library.get(&setting.name)).collect()
+            }
+            None => vec![service.ttl.map(Ttl::to_value)],
+        };
+        let settings: Vec<_> = settings
+            .iter()
+            .map(|value| value.map(|value| value.to_string()).unwrap_or_default())
+            .collect();
+        let work = match scenario.resources.first()? {
+            resource if resource.initial.is_some() => Work::Update,
+            resource if resource.kind == Some(Kind::Effects) => Work::Effect,
+            _ => Work::Overwrite,
+        };
+        let wanted = bare_design(scenario);
+        let guards = Guard::choices(service.system, work).into_iter();
+        let mut forms = guards.map(|chosen_guard| Self {
+            lock,
+            settings: settings.clone(),
+            work,
+            duration: duration.clone(),
+            chosen_guard,
+        });
+        forms.find(|form| form.design().is_ok_and(|design| bare_design(&design) == wanted))
+    }
 
     /// Switches to another lock, with its default settings.
     pub(crate) fn choose(&mut self, lock: Lock) {
@@ -169,6 +210,20 @@ impl DesignForm {
             }
         }
     }
+}
+
+/// Serializes a scenario without its schedule and its texts.
+fn bare_design(scenario: &Scenario) -> serde_json::Value {
+    let mut clients = scenario.clients.clone();
+    clients.iter_mut().for_each(|client| client.pauses.clear());
+    print(&Scenario {
+        title: String::new(),
+        summary: String::new(),
+        until: None,
+        faults: Vec::new(),
+        clients,
+        ..scenario.clone()
+    })
 }
 
 /// Parses a number of seconds, or a duration with units.

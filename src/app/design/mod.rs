@@ -1,6 +1,7 @@
 //! Relates the results of the explorer, which runs in a web worker, to the scenario on display.
 
 mod availability;
+mod facts;
 mod form;
 mod safety_map;
 

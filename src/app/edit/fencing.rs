@@ -1,71 +1,176 @@
-//! The fencing switch: whether resources check tokens.
+//! The fencing switch.
+//!
+//! A token check alone often rejects every write, or still loses updates. Turning fencing on
+//! therefore also sets up what the check relies on, or says why nothing can.
 
-use crate::app::describe;
-use crate::app::edit::{EditError, issues_tokens, not_found};
-use crate::app::run::ShownScenario;
-use leaseline::resource::{Check, Checks};
-use leaseline::scenario::Scenario;
+use std::rc::Rc;
 
-/// Returns `true` if the switch applies to a resource with these checks. The switch skips external
-/// APIs and resources that are protected only by other means.
-fn can_fence(checks: &Checks) -> bool {
-    is_fenced(checks) || checks.only() == Some(Check::None)
+use leaseline::Verdict;
+use leaseline::client::TokenChoice;
+
+use leaseline::protocol::{Outcome, ReadMode};
+use leaseline::resource::{Check, Checks, Kind};
+use leaseline::scenario::{FenceOn, Resource, Scenario, Service, Write};
+
+use crate::app::describe::list;
+use crate::app::edit::operation::{for_each_write, writes};
+use crate::app::edit::{EditError, not_found, system};
+
+/// The reason that a design cannot be fenced, and the nearest design that works.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Refusal {
+    /// One or two sentences.
+    pub reason: String,
+    pub alternative: Option<Alternative>,
 }
 
-fn is_fenced(checks: &Checks) -> bool {
-    checks.as_slice().iter().any(|check| check.compares_tokens())
+/// A change that protects a design without a fencing token from its lock service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Alternative {
+    /// The change as an imperative, such as "Use idempotency keys".
+    pub label: &'static str,
+    pub scenario: Rc<Scenario>,
 }
 
-impl ShownScenario {
-    /// Returns the state of the switch, which is on if all resources that it applies to check
-    /// tokens. Returns `None` if there is no such resource, or if fencing is off and the lock
-    /// service issues no tokens.
-    pub(crate) fn fencing(&self) -> Option<bool> {
-        let all_checks = self.plan().resources.iter().map(|resource| &resource.checks);
-        let mut checks = all_checks.filter(|checks| can_fence(checks)).peekable();
-        let on = checks.peek().is_some().then(|| checks.all(is_fenced));
-        on.filter(|on| *on || issues_tokens(self.run()) != Some(false))
+fn checks(resource: &Resource) -> &[Check] {
+    resource.check.as_ref().map_or(&[Check::None], Checks::as_slice)
+}
+
+fn compares_tokens(resource: &Resource) -> bool {
+    checks(resource).iter().any(|check| check.compares_tokens())
+}
+
+fn is_unchecked(resource: &Resource) -> bool {
+    checks(resource) == [Check::None]
+}
+
+/// Returns the state of the switch. It is on if a resource checks tokens, and every other resource
+/// either has another check or cannot have one.
+pub(crate) fn is_fenced(scenario: &Scenario) -> bool {
+    scenario.resources.iter().any(compares_tokens) && !scenario.resources.iter().any(is_unchecked)
+}
+
+/// Removes every token check.
+pub(super) fn turn_off(scenario: &mut Scenario) {
+    for resource in scenario.resources.iter_mut().filter(|resource| compares_tokens(resource)) {
+        let others: Vec<_> =
+            checks(resource).iter().copied().filter(|check| !check.compares_tokens()).collect();
+        resource.check = Some(if others.is_empty() { Checks::default() } else { others.into() });
+        resource.fence_on = None;
     }
+}
 
-    /// Explains why the switch is unavailable. Returns `None` if the switch is available or the
-    /// scenario has no resources.
-    pub(crate) fn no_fencing_reason(&self) -> Option<String> {
-        let run_info = &self.plan().run_info;
-        let (resource, settings) = run_info.resources().zip(&self.plan().resources).next()?;
-        let name = describe::leading_name(run_info.name(resource));
-        let has_no_tokens = issues_tokens(self.run()) == Some(false);
-        self.fencing().is_none().then(|| match settings.checks.as_slice() {
-            [Check::None] if has_no_tokens => format!(
-                "{} issues no tokens for {} to check.",
-                self.scenario.service.system.name,
-                run_info.name(resource)
-            ),
-            [Check::External] => format!(
-                "{name} is an external API and cannot check a token. Use an idempotency key \
-                 instead."
-            ),
-            checks => format!(
-                "{name} does not check tokens. It uses a different check: {}.",
-                describe::lower_first(&describe::checks(checks))
-            ),
-        })
+/// Returns the scenario with fencing on.
+pub(crate) fn turned_on(scenario: &Scenario) -> Result<Scenario, Refusal> {
+    let resources = &scenario.resources;
+    let mut targets: Vec<_> =
+        (0..resources.len()).filter(|index| is_unchecked(&resources[*index])).collect();
+    if targets.is_empty() && resources.iter().any(compares_tokens) {
+        return Ok(scenario.clone());
+    }
+    if targets.is_empty() && !resources.iter().any(|resource| is_external(scenario, resource)) {
+        targets.extend(0..resources.len());
+    }
+    let fenced = if targets.is_empty() {
+        Err(why_no_target(scenario))
+    } else {
+        with_fences(scenario, &targets)
+    };
+    fenced.map_err(|reason| Refusal { reason, alternative: alternative(scenario, &targets) })
+}
+
+/// Returns whether a resource is an API that cannot compare tokens, though it may recognize keys.
+fn is_external(scenario: &Scenario, resource: &Resource) -> bool {
+    let index = scenario.resources.iter().position(|other| other.name == resource.name);
+    let has_effects = index.is_some_and(|index| scenario.resource_kind(index) == Kind::Effects);
+    checks(resource).contains(&Check::External)
+        || has_effects && checks(resource) == [Check::IdempotencyKey]
+}
+
+fn why_no_target(scenario: &Scenario) -> String {
+    match scenario.resources.iter().find(|resource| is_external(scenario, resource)) {
+        Some(resource) if checks(resource).contains(&Check::IdempotencyKey) => {
+            format!("{} cannot check a token. It recognizes repeats by their idempotency key instead.", resource.name)
+        }
+        Some(resource) => format!("{} is an external API, so it cannot check a token.", resource.name),
+        None if scenario.group.is_some() => {
+            "The replicas already reject writes from an old term, and there is no other storage to fence.".to_owned()
+        }
+        None => "No client writes, so there is nothing to fence. Add a write under More.".to_owned(),
     }
 }
 
-pub(super) fn set(scenario: &mut Scenario, on: bool) {
-    for resource in &mut scenario.resources {
-        let checks = resource.check.clone().unwrap_or_default();
-        if can_fence(&checks) {
-            let others = checks.as_slice().iter().copied();
-            let others = others.filter(|check| !check.compares_tokens() && !check.is_noop());
-            let checks: Vec<Check> = on.then_some(Check::Token).into_iter().chain(others).collect();
-            resource.check =
-                Some(if checks.is_empty() { Checks::default() } else { checks.into() });
+/// Makes the resources at `targets` check tokens, and gives the clients tokens that work.
+fn with_fences(scenario: &Scenario, targets: &[usize]) -> Result<Scenario, String> {
+    let mut fenced = scenario.clone();
+    if scenario.group.is_none() {
+        if !scenario.service.can_issue_tokens() {
+            return Err(format!(
+                "{} issues no token that the storage could check.",
+                scenario.service.system.name
+            ));
+        }
+        fenced.service.use_best_token();
+    }
+    for &index in targets {
+        add_check(&mut fenced, index, Check::Token);
+        // Otherwise an old holder can write between a new holder's read and its write.
+        let is_computed = |write: &Write| write.depends_on_read.unwrap_or(write.add.is_some());
+        let mut all_writes = scenario.clients.iter().flat_map(|client| writes(&client.steps));
+        if all_writes.any(|write| is_computed(write) && goes_to(scenario, write, index)) {
+            fenced.resources[index].fence_on = Some(FenceOn::ReadsAndWrites);
         }
     }
+    for client in &mut fenced.clients {
+        for_each_write(&mut client.steps, &mut |write| {
+            write.token.take_if(|token| *token != TokenChoice::Own);
+        });
+    }
+    if rejects_every_write(&fenced) {
+        // The fence may start above the tokens of a lock service that was chosen later.
+        targets.iter().for_each(|index| fenced.resources[*index].highest_token = None);
+    }
+    if rejects_every_write(&fenced) {
+        return Err(
+            "The writes are sent without the lock, so they have no token to check.".to_owned()
+        );
+    }
+    Ok(fenced)
+}
+
+fn goes_to(scenario: &Scenario, write: &Write, resource: usize) -> bool {
+    write.to.as_ref().map_or(resource == 0, |name| *name == scenario.resources[resource].name)
+}
+
+/// Returns whether there are writes, but none is accepted even without pauses and faults.
+fn rejects_every_write(scenario: &Scenario) -> bool {
+    let mut calm = Scenario { faults: Vec::new(), ..scenario.clone() };
+    calm.clients.iter_mut().for_each(|client| client.pauses.clear());
+    calm.run().is_ok_and(|run| {
+        let writes = &run.report.history.writes;
+        !writes.is_empty() && writes.iter().all(|write| write.outcome == Outcome::Rejected)
+    })
+}
+
+/// Adds a check in front of a resource's other checks.
+fn add_check(scenario: &mut Scenario, index: usize, check: Check) {
+    let others = checks(&scenario.resources[index]).iter().copied();
+    let others = others.filter(|other| !other.is_noop() && *other != check);
+    let all: Vec<_> = [check].into_iter().chain(others).collect();
+    replace_checks(scenario, index, all.into());
 }
 
 /// Replaces a resource's checks. If the old check implied the kind, the kind is made explicit.
+fn replace_checks(scenario: &mut Scenario, index: usize, checks: Checks) {
+    let kind = scenario.resource_kind(index);
+    let is_external = checks.contains(Check::External);
+    scenario.resources[index].check = Some(checks);
+    if !is_external && scenario.resource_kind(index) != kind {
+        scenario.resources[index].kind = Some(kind);
+    }
+}
+
+/// Makes `check` a resource's only check.
 pub(super) fn set_check(
     scenario: &mut Scenario,
     index: usize,
@@ -74,89 +179,189 @@ pub(super) fn set_check(
     if index >= scenario.resources.len() {
         return Err(not_found("resource"));
     }
-    let kind = scenario.resource_kind(index);
-    scenario.resources[index].check = Some(check.into());
-    if check != Check::External && scenario.resource_kind(index) != kind {
-        scenario.resources[index].kind = Some(kind);
+    replace_checks(scenario, index, check.into());
+    if check == Check::IdempotencyKey {
+        send_keys(scenario, index);
+    } else if check.compares_tokens() && scenario.group.is_none() && rejects_every_write(scenario) {
+        let mut fenced = with_fences(scenario, &[index]).map_err(EditError)?;
+        replace_checks(&mut fenced, index, check.into());
+        *scenario = fenced;
     }
     Ok(())
+}
+
+/// Gives each write to a resource a key that names its work, unless it has a key.
+fn send_keys(scenario: &mut Scenario, index: usize) {
+    let unchanged = scenario.clone();
+    for client in &mut scenario.clients {
+        for_each_write(&mut client.steps, &mut |write| {
+            if goes_to(&unchanged, write, index) && !write.value.is_empty() {
+                write.idempotency_key.get_or_insert_with(|| write.value.clone());
+            }
+        });
+    }
+}
+
+/// Returns the smallest change that protects the design or, failing that, stops this run's harm.
+fn alternative(scenario: &Scenario, targets: &[usize]) -> Option<Alternative> {
+    let changed = |change: &dyn Fn(&mut Scenario)| {
+        let mut scenario = scenario.clone();
+        change(&mut scenario);
+        scenario
+    };
+    let with_check = |check| {
+        changed(&|scenario| targets.iter().for_each(|index| add_check(scenario, *index, check)))
+    };
+    let with_keys = changed(&|scenario| {
+        for index in 0..scenario.resources.len() {
+            if scenario.resource_kind(index) == Kind::Effects {
+                add_check(scenario, index, Check::IdempotencyKey);
+                send_keys(scenario, index);
+                scenario.resources[index].retention = None;
+            }
+        }
+    });
+    let with_read_index = changed(&|scenario| {
+        scenario.group.iter_mut().for_each(|group| group.reads = Some(ReadMode::ReadIndex));
+    });
+    let with_other_lock = changed(&|scenario| {
+        if scenario.group.is_none() {
+            system::set(scenario, Service::default().system);
+        }
+    });
+    let candidates = [
+        ("Use idempotency keys", Some(with_keys)),
+        ("Read with ReadIndex", Some(with_read_index)),
+        ("Use compare-and-set", Some(with_check(Check::Version))),
+        ("Check the lock with each write", Some(with_check(Check::LockKey))),
+        (
+            "Use a lock that issues tokens",
+            with_fences(&with_other_lock, targets).ok().filter(|_| !targets.is_empty()),
+        ),
+    ];
+    let is_covered =
+        |scenario: &Scenario| scenario.guarantee().is_ok_and(|guarantee| guarantee.is_covered());
+    let is_harmless = |scenario: &Scenario| {
+        scenario.run().is_ok_and(|run| run.report.verdict != Verdict::Violated)
+    };
+    let candidates =
+        candidates.into_iter().filter_map(|(label, candidate)| Some((label, candidate?)));
+    let working: Vec<_> = candidates
+        .filter(|(_, candidate)| {
+            candidate != scenario && is_harmless(candidate) && !rejects_every_write(candidate)
+        })
+        .collect();
+    let protecting = working.iter().find(|(_, candidate)| is_covered(candidate));
+    let (label, scenario) =
+        protecting.or(working.first().filter(|_| !is_harmless(scenario)))?.clone();
+    Some(Alternative { label, scenario: Rc::new(scenario) })
+}
+
+/// Describes what else had to change for a token check to work.
+pub(crate) fn side_effects(before: &Scenario, after: &Scenario) -> Option<String> {
+    let mut sentences = Vec::new();
+    if before.service != after.service {
+        let token = before.service.clone().use_best_token();
+        sentences.extend(token.map(|token| format!("The token is now {token}.")));
+    }
+    let mut pairs = before.resources.iter().zip(&after.resources);
+    if pairs.any(|(old, new)| {
+        new.fence_on == Some(FenceOn::ReadsAndWrites) && old.fence_on != new.fence_on
+    }) {
+        sentences.push("Reads raise the fence too, because the writes depend on them.".to_owned());
+    }
+    let external =
+        after.resources.iter().filter(|resource| checks(resource).contains(&Check::External));
+    let external: Vec<_> = external.map(|resource| resource.name.as_str()).collect();
+    if !external.is_empty() {
+        sentences.push(format!("{} cannot check a token.", list(&external)));
+    }
+    (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::scenario::{Client, Resource};
-    use std::rc::Rc;
+    use crate::app::page;
+    use leaseline::lease::System;
+    use leaseline::scenario::{Document, gallery};
 
     fn with_checks(checks: &[Check]) -> Scenario {
-        let resource = |(index, check): (usize, &Check)| Resource {
-            name: format!("storage{index}").into(),
-            check: Some((*check).into()),
-            ..Default::default()
-        };
-        Scenario {
-            resources: checks.iter().enumerate().map(resource).collect(),
-            clients: vec![Client { name: "A".into(), ..Default::default() }],
-            ..Default::default()
+        let mut scenario = Scenario::clone(page("paused-holder").scenario());
+        scenario.resources[0].check = Some(checks.to_vec().into());
+        scenario
+    }
+
+    #[test]
+    fn turning_fencing_off_keeps_other_checks() {
+        let mut scenario = with_checks(&[Check::Token, Check::IdempotencyKey]);
+        assert!(is_fenced(&scenario));
+        turn_off(&mut scenario);
+        assert_eq!(checks(&scenario.resources[0]), [Check::IdempotencyKey]);
+    }
+
+    #[test]
+    fn one_unchecked_resource_turns_the_switch_off() {
+        let mut scenario = with_checks(&[Check::Token]);
+        scenario.resources.push(Resource { name: "cache".into(), ..Resource::default() });
+        assert!(!is_fenced(&scenario));
+        assert!(is_fenced(&turned_on(&scenario).unwrap()));
+    }
+
+    #[test]
+    fn an_external_api_is_offered_idempotency_keys() {
+        for name in ["external-api", "billing-twice"] {
+            let refusal = turned_on(page(name).scenario()).unwrap_err();
+            assert!(refusal.reason.contains("cannot check a token"), "{refusal:?}");
+            assert_eq!(
+                refusal.alternative.map(|alternative| alternative.label),
+                Some("Use idempotency keys")
+            );
         }
-    }
-
-    fn shown(scenario: &Scenario) -> ShownScenario {
-        ShownScenario::new(Rc::new(scenario.clone())).expect("compiles")
-    }
-
-    #[test]
-    fn fencing_is_on_if_every_resource_that_could_check_tokens_does() {
-        let mut scenario = with_checks(&[Check::TokenEqual, Check::None, Check::External]);
-        assert_eq!(shown(&scenario).fencing(), Some(false));
-        set(&mut scenario, true);
-        assert_eq!(shown(&scenario).fencing(), Some(true));
-        let checks: Vec<_> =
-            scenario.resources.iter().map(|resource| resource.check.clone()).collect();
-        assert_eq!(
-            checks,
-            [Check::Token, Check::Token, Check::External].map(|check| Some(check.into()))
-        );
-    }
-
-    #[test]
-    fn disabling_fencing_keeps_other_checks() {
-        let mut scenario = with_checks(&[Check::None]);
-        let both = vec![Check::Token, Check::IdempotencyKey];
-        scenario.resources[0].check = Some(both.into());
-        assert_eq!(shown(&scenario).fencing(), Some(true));
-        set(&mut scenario, false);
-        assert_eq!(scenario.resources[0].check, Some(Check::IdempotencyKey.into()));
-    }
-
-    #[test]
-    fn explains_why_an_external_api_cannot_be_fenced() {
-        for check in [Check::External, Check::Version, Check::IdempotencyKey, Check::LockKey] {
-            let mut scenario = with_checks(&[check]);
-            let before = scenario.clone();
-            set(&mut scenario, true);
-            assert_eq!(scenario, before);
-            assert_eq!(shown(&scenario).fencing(), None);
-            assert!(shown(&scenario).no_fencing_reason().is_some());
-        }
-        let reason =
-            shown(&with_checks(&[Check::External])).no_fencing_reason().unwrap_or_default();
-        assert!(
-            reason.contains("cannot check a token") && reason.contains("idempotency key"),
-            "{reason}"
-        );
-        assert_eq!(shown(&with_checks(&[Check::Token])).no_fencing_reason(), None);
-        assert_eq!(
-            shown(&with_checks(&[])).no_fencing_reason(),
-            None,
-            "there is nothing to protect"
-        );
     }
 
     #[test]
     fn an_external_api_still_has_effects_under_another_check() {
         let mut scenario = with_checks(&[Check::External]);
+        scenario.resources[0] =
+            Resource { kind: None, highest_token: None, ..scenario.resources[0].clone() };
         set_check(&mut scenario, 0, Check::Token).unwrap();
-        assert_eq!(scenario.resource_kind(0), leaseline::resource::Kind::Effects);
+        assert_eq!(scenario.resource_kind(0), Kind::Effects);
+    }
+
+    #[test]
+    fn with_every_lock_service_fencing_stops_the_harm_or_an_alternative_does() {
+        for name in ["paused-holder", "two-holders"] {
+            for &lock in System::ALL {
+                let mut scenario = Scenario::clone(page(name).scenario());
+                turn_off(&mut scenario);
+                system::set(&mut scenario, lock);
+                let protected = turned_on(&scenario).unwrap_or_else(|refusal| {
+                    let alternative =
+                        refusal.alternative.unwrap_or_else(|| panic!("{name} on {}", lock.name));
+                    Scenario::clone(&alternative.scenario)
+                });
+                assert_ne!(
+                    protected.run().unwrap().report.verdict,
+                    Verdict::Violated,
+                    "{name} on {}",
+                    lock.name
+                );
+                assert!(!rejects_every_write(&protected), "{name} on {}", lock.name);
+            }
+        }
+    }
+
+    #[test]
+    fn the_switch_works_both_ways_or_refuses_throughout_the_gallery() {
+        for entry in gallery() {
+            let mut scenario = Document::parse(entry.json).unwrap().scenario;
+            turn_off(&mut scenario);
+            assert!(!is_fenced(&scenario), "{}", entry.name);
+            if let Ok(fenced) = turned_on(&scenario) {
+                assert!(is_fenced(&fenced), "{}", entry.name);
+                assert!(fenced.run().is_ok() && !rejects_every_write(&fenced), "{}", entry.name);
+            }
+        }
     }
 }

@@ -3,20 +3,26 @@
 //! Edits hold absolute values ("starts at 3 s") instead of deltas, so a drag only has to apply its
 //! latest edit to the committed scenario.
 
+mod client;
 mod fault;
-mod fencing;
+pub(crate) mod fencing;
+mod insertion;
 mod message;
 mod moment;
+mod operation;
 mod pause;
+pub(crate) mod program;
 mod rename;
 mod step;
 mod system;
 mod value;
 
+pub(crate) use client::new_client;
 pub(crate) use fault::{FaultEdit, fault_time};
+pub(crate) use insertion::Insertion;
 pub(crate) use message::{MessageEdit, is_same_message, message_faults};
 pub(crate) use moment::{Moment, Period, TypedTime, takeover_notice};
-pub(crate) use pause::{MIN_PAUSE, PauseEdit, PauseRef, new_pause};
+pub(crate) use pause::{MIN_PAUSE, PauseEdit, PauseRef};
 pub(crate) use step::{WorkBefore, moved_step, work_before};
 pub(crate) use system::issues_tokens;
 pub(crate) use value::{Path, ValueEdit};
@@ -27,8 +33,8 @@ use leaseline::id::StepId;
 use leaseline::lease::System;
 use leaseline::protocol::{MessageName, Ttl};
 use leaseline::resource::Check;
-use leaseline::scenario::{Errors, Pause, Preset, Scenario};
-use leaseline::time::Duration;
+use leaseline::scenario::{Errors, Preset, Scenario};
+use leaseline::time::Instant;
 use leaseline_draw::view::control::Slider;
 use std::rc::Rc;
 
@@ -37,26 +43,32 @@ use std::rc::Rc;
 pub(crate) enum Edit {
     /// Changes a pause.
     Pause(PauseRef, PauseEdit),
-    /// Adds a pause to a client or to a node.
-    AddPause {
-        /// The process index. Clients come first, then nodes.
-        process: usize,
-        /// The new pause.
-        pause: Pause,
+    /// Adds a pause, a fault, a read or a write.
+    Insert(Insertion),
+    /// Adds a client that works like the others.
+    AddClient,
+    /// Removes the client at an index.
+    RemoveClient(usize),
+    /// Moves a client's step as close to an instant as it can get.
+    MoveStep {
+        /// The client's index.
+        client: usize,
+        /// The step's index in the client's program, with loops unrolled.
+        step: StepId,
+        /// The instant.
+        to: Instant,
+    },
+    /// Removes a step from a client's program.
+    RemoveStep {
+        /// The client's index.
+        client: usize,
+        /// The step's index in the client's program, with loops unrolled.
+        step: StepId,
     },
     /// Removes a pause.
     RemovePause(PauseRef),
     /// Changes the network faults of a message.
     Message(MessageName, MessageEdit),
-    /// Moves a client's step by resizing the work before it.
-    WorkBefore {
-        /// The client's index.
-        client: usize,
-        /// The step's index in the client's program, with loops unrolled.
-        step: StepId,
-        /// The duration of the preceding work or wait, or the start time for the first step.
-        duration: Duration,
-    },
     /// Changes the timing of the fault at an index.
     Fault(usize, FaultEdit),
     /// Sets the time of an event.
@@ -76,7 +88,7 @@ pub(crate) enum Edit {
         /// The new check.
         check: Check,
     },
-    /// Switches fencing on or off for every resource that can check tokens.
+    /// Switches fencing on or off.
     Fencing(bool),
     /// Changes the value at a path in the scenario's JSON.
     Value(Path, ValueEdit),
@@ -102,18 +114,18 @@ impl Edit {
     pub(crate) fn apply(&self, scenario: &mut Scenario) -> Result<(), EditError> {
         match self {
             Self::Pause(target, edit) => edit.apply(target.get_mut(scenario)?),
-            Self::AddPause { process, pause } => {
-                let pauses = scenario.pauses_mut(*process).ok_or_else(|| not_found("process"))?;
-                pauses.push(pause.clone());
+            Self::Insert(insertion) => insertion.apply(scenario)?,
+            Self::AddClient => client::add(scenario),
+            Self::RemoveClient(index) => client::remove(scenario, *index)?,
+            Self::MoveStep { client, step, to } => {
+                operation::move_step(scenario, *client, *step, *to)?
             }
+            Self::RemoveStep { client, step } => program::remove(scenario, *client, *step)?,
             Self::RemovePause(target) => {
                 target.get_mut(scenario)?;
                 scenario.pauses_mut(target.process).map(|pauses| pauses.remove(target.index));
             }
             Self::Message(message, edit) => edit.apply(scenario, *message)?,
-            Self::WorkBefore { client, step, duration } => {
-                step::set_work_before(scenario, *client, *step, *duration)?;
-            }
             Self::Fault(index, edit) => edit.apply(scenario, *index)?,
             Self::Moment(moment, time) => moment.set(scenario, *time)?,
             Self::RemoveFault(index) => {
@@ -130,7 +142,11 @@ impl Edit {
             Self::Preset(preset) => system::set_preset(scenario, preset),
             Self::System(new) => system::set(scenario, *new),
             Self::Check { resource, check } => fencing::set_check(scenario, *resource, *check)?,
-            Self::Fencing(on) => fencing::set(scenario, *on),
+            Self::Fencing(true) => {
+                *scenario =
+                    fencing::turned_on(scenario).map_err(|refusal| EditError(refusal.reason))?
+            }
+            Self::Fencing(false) => fencing::turn_off(scenario),
             Self::Value(path, edit) => edit.apply(path, scenario)?,
             Self::Sliders(sliders) => {
                 sliders.iter().try_for_each(|slider| control::apply(slider, scenario))?;
@@ -151,25 +167,24 @@ impl Edit {
                     describe::pause_edit(edit, scenario.time_format())
                 )
             }
-            Self::AddPause { process, .. } => {
-                format!("Added a pause to {}.", name_of(*process))
+            Self::Insert(insertion) => insertion.describe(scenario),
+            Self::AddClient => format!("Added the client {}.", name_of(scenario.clients.len() - 1)),
+            Self::RemoveClient(_) => "Removed a client.".to_owned(),
+            Self::MoveStep { client, step, to } => {
+                let at = scenario.time_format().instant(*to);
+                match step.0 {
+                    0 => format!("{} starts at {at}.", name_of(*client)),
+                    _ => format!("Moved {}'s step toward {at}.", name_of(*client)),
+                }
             }
+            Self::RemoveStep { client, .. } => format!("Removed a step from {}.", name_of(*client)),
             Self::RemovePause(target) => {
                 format!("Removed a pause from {}.", name_of(target.process))
             }
-            Self::Message(target, edit) => {
-                let name = message::name(scenario, *target).unwrap_or_default();
-                describe::message_edit(&name, *edit)
-            }
-            Self::WorkBefore { client, step, duration } => {
-                let name = name_of(*client);
-                match scenario.clients.get(*client).and_then(|client| work_before(client, *step)) {
-                    Some(WorkBefore::Start(start)) => {
-                        describe::start(name, start, scenario.time_format())
-                    }
-                    _ => describe::work_before(name, step.0 + 1, *duration),
-                }
-            }
+            Self::Message(target, edit) => describe::message_edit(
+                &describe::message(name_of(target.client.index()), *target),
+                *edit,
+            ),
             Self::Fault(index, _) => match scenario.faults.get(*index).and_then(fault_time) {
                 Some((at, Some(duration))) => format!(
                     "The fault lasts from {} to {}.",
@@ -190,7 +205,7 @@ impl Edit {
             Self::Check { resource, check } => {
                 let name =
                     scenario.resources.get(*resource).map_or("", |resource| resource.name.as_str());
-                format!("{}: {}.", describe::capitalized(name), describe::check(*check))
+                format!("{}: {}.", describe::leading_name(name), describe::check(*check))
             }
             Self::Fencing(true) => "Fencing is on.".to_owned(),
             Self::Fencing(false) => "Fencing is off.".to_owned(),
@@ -221,9 +236,10 @@ impl Edit {
         match (self, other) {
             (Self::Pause(one, _), Self::Pause(other, _)) => one == other,
             (Self::Message(one, _), Self::Message(other, _)) => one == other,
+            (Self::Insert(one), Self::Insert(other)) => one.process == other.process,
             (
-                Self::WorkBefore { client, step, .. },
-                Self::WorkBefore { client: other_client, step: other_step, .. },
+                Self::MoveStep { client, step, .. },
+                Self::MoveStep { client: other_client, step: other_step, .. },
             ) => (client, step) == (other_client, other_step),
             (Self::Fault(one, _), Self::Fault(other, _)) => one == other,
             (Self::Moment(one, _), Self::Moment(other, _)) => one == other,

@@ -71,29 +71,6 @@ impl PauseEdit {
     }
 }
 
-/// Creates a garbage collection pause.
-fn default_pause(at: Instant, duration: Duration) -> Pause {
-    Pause {
-        start: PauseStart::At(at),
-        duration,
-        cause: Some(PauseCause::Gc),
-        scope: None,
-        stops_clock: None,
-        run: None,
-        stall: None,
-    }
-}
-
-/// Creates a pause that is long enough to affect the scenario.
-pub(crate) fn new_pause(scenario: &Scenario, at: Instant) -> Pause {
-    let duration = match &scenario.group {
-        // Long enough for the followers to start an election.
-        Some(group) => group.election_timeout.unwrap_or(Duration::from_seconds(1)),
-        None => Duration::from_seconds(2),
-    };
-    default_pause(at, duration)
-}
-
 pub(super) fn clamp_instant(at: Instant) -> Instant {
     at.min(Instant::ZERO + HORIZON)
 }
@@ -108,6 +85,10 @@ mod tests {
 
     const fn seconds(n: u64) -> Instant {
         Instant::from_micros(n * 1_000_000)
+    }
+
+    fn default_pause(at: Instant, duration: Duration) -> Pause {
+        Pause { start: PauseStart::At(at), duration, ..Pause::default() }
     }
 
     fn eleven_seconds() -> Pause {

@@ -1,5 +1,7 @@
 //! Renames a process and all references to it.
 
+use crate::app::edit::client::replace_name;
+use crate::app::edit::operation::for_each_write;
 use crate::app::form::{Field, FieldKind};
 use leaseline::scenario::{Scenario, message_client, print};
 use serde_json::Value;
@@ -15,6 +17,12 @@ pub(super) fn rename(scenario: &Scenario, old: &str, new: &str) -> Value {
         identities
             .filter(|identity| *identity == old)
             .for_each(|identity| new.clone_into(identity));
+    }
+    // A value such as "A's data" should go on naming its writer.
+    for client in scenario.clients.iter_mut().filter(|client| client.name == old) {
+        for_each_write(&mut client.steps, &mut |write| {
+            replace_name(&mut write.value, old, new);
+        });
     }
     let mut value = print(&scenario);
     replace(&mut value, Field::root(), old, new);
@@ -54,7 +62,7 @@ mod tests {
         "clients": [
             { "name": "A", "steps": [
                 { "acquire": {} },
-                { "repeat": { "times": 2, "steps": [{ "write": { "value": "A", "to": "storage" } }] } },
+                { "repeat": { "times": 2, "steps": [{ "write": { "value": "plan A", "to": "storage" } }] } },
                 { "read": { "from": "storage" } }
             ] },
             { "name": "B", "identity": "A", "steps": [
@@ -83,8 +91,8 @@ mod tests {
     fn updates_every_reference_in_one_undo_step() {
         let (mut app, text) = renamed("clients", "worker");
         assert_eq!(app.panels.notice, None);
-        // The remaining "A" is a written value, not a reference.
-        assert_eq!(text.matches("\"A\"").count(), 1, "{text}");
+        assert!(!text.contains("\"A\""), "{text}");
+        assert!(text.contains("plan A"), "a value is not a reference: {text}");
         assert!(text.contains("worker.write#1"), "{text}");
         app.apply(Command::Undo);
         assert!(!app.document.is_edited());

@@ -1,5 +1,6 @@
 //! Moves a step by resizing the work or wait before it.
 
+use crate::app::edit::program::siblings_mut;
 use crate::app::edit::{EditError, not_found};
 use leaseline::id::StepId;
 use leaseline::scenario::{Action, Client, MAX_STEPS, Scenario, Step, step_path};
@@ -60,16 +61,9 @@ pub(super) fn set_work_before(
         return Ok(());
     }
     let path = step_path(client, step).ok_or_else(|| not_found("step"))?;
-    let (last, parents) = path.split_last().ok_or_else(|| not_found("step"))?;
-    let mut steps = &mut client.steps;
-    for outer in parents {
-        match steps.get_mut(*outer).map(|step| &mut step.action) {
-            Some(Action::Repeat { steps: inner, .. }) => steps = inner,
-            _ => return Err(not_found("step")),
-        }
-    }
+    let (steps, index) = siblings_mut(client, &path)?;
     match current {
-        WorkBefore::Work(_) => match &mut steps[*last - 1].action {
+        WorkBefore::Work(_) => match &mut steps[index - 1].action {
             Action::Work(current) | Action::Wait(current) => *current = duration,
             _ => return Err(not_found("step")),
         },
@@ -77,7 +71,7 @@ pub(super) fn set_work_before(
         _ if steps.len() as u64 >= MAX_STEPS => {
             return Err(EditError(format!("at most {MAX_STEPS} steps are allowed")));
         }
-        _ => steps.insert(*last, Step { action: Action::Work(duration), label: None }),
+        _ => steps.insert(index, Step { action: Action::Work(duration), label: None }),
     }
     Ok(())
 }
@@ -148,8 +142,11 @@ mod tests {
     #[test]
     fn moving_the_first_step_is_described_as_a_start_time() {
         let scenario = program(json!([{ "acquire": {} }]));
-        let duration = Duration::from_seconds(1);
-        let edit = crate::app::Edit::WorkBefore { client: 0, step: StepId(0), duration };
+        let edit = crate::app::Edit::MoveStep {
+            client: 0,
+            step: StepId(0),
+            to: Instant::from_micros(1_000_000),
+        };
         assert_eq!(edit.describe(&scenario), "A starts at 1.0\u{a0}s.");
     }
 }

@@ -40,7 +40,7 @@ pub(super) fn set(scenario: &mut Scenario, system: System) {
         }
     }
     if Run::from_scenario(scenario).is_ok_and(|run| issues_tokens(&run) == Some(false)) {
-        fencing::set(scenario, false);
+        fencing::turn_off(scenario);
     }
 }
 

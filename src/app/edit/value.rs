@@ -5,9 +5,10 @@
 
 use crate::app::edit::rename::rename;
 use crate::app::edit::{EditError, Moment, PauseRef, Period, TypedTime, not_found};
-use crate::app::form::{Field, FieldKind};
+use crate::app::form::{Field, FieldKind, process_names};
 use leaseline::scenario::{Document, Scenario, Timestamp, parse_duration, print};
 use leaseline::time::Instant;
+use leaseline::trace::describe::capitalized;
 use serde_json::{Map, Value};
 use std::fmt;
 
@@ -133,6 +134,9 @@ impl ValueEdit {
             && let (Some(Value::String(old)), Self::Put(Value::String(new))) =
                 (path.get(&value), self)
         {
+            if new != old && process_names(scenario).contains(new) {
+                return Err(EditError(format!("The name “{new}” is taken. Choose another one.")));
+            }
             value = rename(scenario, old, new);
         }
         if path.0.first() == Some(&Key::Name("began".to_owned())) {
@@ -146,8 +150,13 @@ impl ValueEdit {
             Self::Remove.apply_unchecked(&service.key("preset"), &mut value)?;
         }
         self.apply_unchecked(path, &mut value)?;
-        let document =
-            Document::from_value(value).map_err(|errors| EditError(errors.to_string()))?;
+        let document = Document::from_value(value).map_err(|errors| match &errors.0[..] {
+            // The error appears next to its field, which makes the path redundant.
+            [error] if error.path == path.to_string() => {
+                EditError(format!("{} {}", capitalized(&path.label()), error.message))
+            }
+            _ => errors.into(),
+        })?;
         *scenario = document.scenario;
         Ok(())
     }
@@ -317,10 +326,10 @@ mod tests {
     }
 
     #[test]
-    fn errors_include_the_path() {
+    fn errors_name_the_field() {
         let error =
             edited_json(&client(0).key("starts"), ValueEdit::Put(json!(5))).expect_err("a number");
-        assert!(error.starts_with("clients[0].starts: "), "{error}");
+        assert!(error.starts_with("Starts needs a unit"), "{error}");
         let missing = client(7).key("starts");
         assert!(edited_json(&missing, ValueEdit::Put(json!("1s"))).is_err());
         assert_eq!(missing.to_string(), "clients[7].starts");

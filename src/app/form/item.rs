@@ -1,6 +1,7 @@
 //! Creates, copies and labels list items in the setup form.
 
 use crate::app::describe;
+use crate::app::edit::new_client;
 use leaseline::Scenario;
 use leaseline::lease::{FaultEffect, System};
 use serde_json::{Value, json};
@@ -96,15 +97,10 @@ pub(crate) fn new_item(kind: &str, scenario: &Scenario) -> Value {
             from_template(r#"{"name":"$","check":"token"}"#, &unused_name(&names, "storage"))
         }
         "Node" => new_process(r#"{"name":"$"}"#),
-        "Client" if scenario.group.is_some() => {
-            new_process(r#"{"name":"$","steps":[{"read":{}}]}"#)
+        "Client" => {
+            let alone = Scenario { clients: vec![new_client(scenario)], ..Scenario::default() };
+            leaseline::scenario::print(&alone)["clients"][0].take()
         }
-        "Client" if scenario.resources.is_empty() => {
-            new_process(r#"{"name":"$","steps":[{"acquire":{}},{"work":"1s"}]}"#)
-        }
-        "Client" => new_process(
-            r#"{"name":"$","steps":[{"acquire":{}},{"work":"1s"},{"write":"written by $"}]}"#,
-        ),
         _ => json!({}),
     }
 }

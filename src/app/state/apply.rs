@@ -1,23 +1,20 @@
 //! Command dispatch.
 
 use crate::app::command::Command;
-use crate::app::document::OpenDocument;
-use crate::app::edit::{Edit, Path, ValueEdit};
+use crate::app::document::{OpenDocument, RunEnd};
+use crate::app::edit::{Edit, Path, ValueEdit, fencing};
 use crate::app::history::MAX_UNDO;
 use crate::app::selection::Selection;
 use crate::app::source::SourceText;
 use crate::app::state::App;
 use crate::app::version::Version;
 use crate::app::viewport::Viewport;
-use leaseline::scenario::{self, Document, Errors, Scenario};
+use crate::app::{Place, Run};
+use leaseline::scenario::{Document, Errors, Scenario};
+use std::rc::Rc;
 
 /// The scenario that "New" opens.
-const NEW_SCENARIO: &str = r#"{
-  "leaseline": 1,
-  "title": "New scenario",
-  "resources": [ { "name": "storage", "check": "token" } ],
-  "clients": [ { "name": "A", "steps": [ { "acquire": {} } ] } ]
-}"#;
+const NEW_SCENARIO: &str = include_str!("new.json");
 
 impl App {
     /// Executes a command. Failures are reported in a notice.
@@ -33,8 +30,14 @@ impl App {
             Command::Reset => self.open_variant(self.document.version().variant.clone()),
             Command::Load(text) => self.load(&text),
             Command::New => self.load(NEW_SCENARIO),
-            Command::OpenDesign(design) => self.open_design(&design),
-            Command::OpenWorstCase(figure) => self.try_open(before.worst_case(figure)),
+            Command::GoTo(place) => self.follow_link(place),
+            Command::Answer(form) => self.answer(form),
+            Command::ShowSchedule(scenario, description) => {
+                self.show_schedule(scenario, description)
+            }
+            Command::OpenWorstCase(schedule, caption) => {
+                self.try_open(before.worst_case(&schedule, caption))
+            }
             Command::CloseWorstCase => self.close_worst_case(),
             Command::OpenLink(link) => self.open_link(&link),
             Command::OpenDraft(draft) => draft.open(self),
@@ -42,14 +45,7 @@ impl App {
             Command::Task(command) => self.apply_task_command(command),
             Command::Exercise(command) => self.apply_exercise_command(command),
 
-            Command::Edit(Edit::Value(path, edit)) if path.is_in_lesson() => {
-                self.edit_lesson(path, edit);
-            }
-            Command::Edit(edit) => {
-                self.commit();
-                self.preview(edit, false);
-                self.commit();
-            }
+            Command::Edit(edit) => self.edit(edit),
             Command::Preview(edit) => self.preview(edit, false),
             Command::Drag(edit) => self.preview(edit, true),
             Command::Commit => self.commit(),
@@ -65,17 +61,19 @@ impl App {
             Command::Undo => panels.notify("There is nothing left to undo."),
             Command::Redo => self.traverse(OpenDocument::redo),
 
-            Command::SetPlayhead(at) => viewport.seek(at),
+            Command::SetPlayhead(at) => self.move_playhead(|viewport, _| viewport.seek(at)),
+            Command::Rest => viewport.rest(document.shown().run()),
             Command::StepEvent(direction) => {
-                viewport.step(document.shown().run(), direction, false)
+                self.move_playhead(|viewport, run| viewport.step(run, direction, false))
             }
             Command::StepUnfolded(direction) => {
-                viewport.step(document.shown().run(), direction, true)
+                self.move_playhead(|viewport, run| viewport.step(run, direction, true))
             }
             Command::Play(playing) => viewport.play(playing),
-            Command::Tick(elapsed) => viewport.tick(elapsed),
+            Command::Tick(elapsed) => self.move_playhead(|viewport, _| viewport.tick(elapsed)),
+            Command::SetTool(tool) => viewport.tool = tool,
             Command::SetSpeed(speed) => viewport.playback.speed = speed,
-            Command::Select(selection) => viewport.selection = selection,
+            Command::Select(selection) => self.select(selection),
             Command::Highlight(record) => {
                 // During a drag, panels can still refer to records of an earlier run.
                 let records = &document.shown().run().trace.records;
@@ -88,27 +86,70 @@ impl App {
             Command::Fold(folding) => viewport.folding = folding,
 
             Command::OpenText => panels.open_text(document.version()),
-            Command::CheckText(text) => panels.text = Some(SourceText::new(&text)),
+            Command::CheckText(text) => {
+                panels.clear_errors();
+                panels.text = Some(SourceText::new(&text));
+            }
             Command::CloseText => panels.close_text(document.version()),
             Command::SetPanels(layout) => panels.layout = layout,
             Command::ShowNotice(message) => panels.notify(message),
-            Command::DismissNotice => panels.notice = None,
+            Command::DismissNotice => panels.clear_errors(),
             Command::SetTheme(theme) => self.settings.theme = theme,
             Command::SetView(view) => self.settings.view = view,
         }
         self.sync_exercise_text(&before);
     }
 
-    /// Opens a version in the workbench as one undo step.
+    /// Applies an edit as one undo step.
+    fn edit(&mut self, edit: Edit) {
+        match edit {
+            Edit::Fencing(true)
+                if let Err(refusal) = fencing::turned_on(&self.document.version().scenario) =>
+            {
+                self.panels.fencing_refusal = Some(refusal);
+            }
+            Edit::Value(path, edit) if path.is_in_lesson() => self.edit_lesson(path, edit),
+            edit => {
+                self.commit();
+                self.preview(edit, false);
+                self.commit();
+            }
+        }
+    }
+
+    fn show_schedule(&mut self, scenario: Rc<Scenario>, description: String) {
+        self.edit(Edit::Replace(scenario, description));
+        self.go_to(Place::Playground);
+    }
+
+    fn select(&mut self, selection: Option<Selection>) {
+        // A field of the popover that closes may hold an unfinished edit or an error.
+        self.commit();
+        self.panels.clear_errors();
+        self.viewport.selection = selection;
+    }
+
+    /// Moves the playhead. Outside a lesson, it disappears at the end of the time axis.
+    fn move_playhead(&mut self, change: impl FnOnce(&mut Viewport, &Run)) {
+        let run = self.document.shown().run();
+        change(&mut self.viewport, run);
+        if self.lesson().is_none() {
+            self.viewport.rest_at_end(run);
+        }
+    }
+
+    /// Opens a version in the playground as one undo step.
     pub(in crate::app) fn open(&mut self, version: Version) {
         if self.is_confined_to_lesson() {
             return;
         }
         self.commit();
+        self.restore_playground();
         let description = version.description();
         match self.document.replace(version, description) {
             Ok(()) => {
                 self.leave_lesson();
+                self.page = Place::Playground;
                 self.reset_view();
             }
             Err(errors) => self.panels.notify(errors),
@@ -119,13 +160,7 @@ impl App {
         self.try_open(Version::new(self.document.version().source.clone(), variant));
     }
 
-    fn open_design(&mut self, design: &Scenario) {
-        // The lock service's card would cover the answers.
-        (self.panels.layout.card, self.panels.layout.system_info) = (None, false);
-        self.load(&scenario::print(design).to_string());
-    }
-
-    fn close_worst_case(&mut self) {
+    pub(super) fn close_worst_case(&mut self) {
         if let Some(case) = &self.document.version().source.worst_case {
             self.open(case.origin.clone());
         }
@@ -148,6 +183,7 @@ impl App {
             Err(_) => {
                 self.panels.notify("This scenario has errors and cannot be run.");
                 self.panels.text = Some(SourceText::new(text));
+                self.go_to(Place::Playground);
             }
         }
     }
@@ -159,7 +195,7 @@ impl App {
         if !self.document.is_continued_by(&edit) {
             self.commit();
         }
-        self.panels.field_error = None;
+        self.panels.clear_errors();
         let committed = &self.document.version().scenario;
         let mut scenario = Scenario::clone(committed);
         if let Err(error) = edit.apply(&mut scenario) {
@@ -173,10 +209,19 @@ impl App {
         {
             return;
         }
-        match self.document.preview(edit.clone(), scenario, is_drag) {
+        let is_lesson = self.lesson().is_some();
+        let end = if is_lesson { RunEnd::Fixed } else { RunEnd::FollowsStory };
+        match self.document.preview(edit.clone(), scenario, is_drag, end) {
             Ok(()) => {
                 self.viewport.fit(self.document.shown());
-                self.panels.notice = None;
+                // A playhead would dim the result of the edit.
+                if !is_lesson {
+                    self.viewport.rest(self.document.shown().run());
+                }
+            }
+            // The toolbar shows an error about the TTL next to its field, which makes the path redundant.
+            Err(Errors(errors)) if matches!(edit, Edit::Ttl(_)) && errors.len() == 1 => {
+                self.panels.reject(&edit, errors[0].message.clone());
             }
             Err(errors) => self.panels.reject(&edit, errors.to_string()),
         }
@@ -199,7 +244,7 @@ impl App {
         let Some(edit) = self.document.commit() else { return };
         let version = self.document.version();
         let selection = &mut self.viewport.selection;
-        *selection = Selection::after_edit(*selection, &edit, &before, &version.scenario);
+        *selection = Selection::after_edit(*selection, &edit, &before, self.document.shown());
         self.viewport.track_verdict(self.document.shown().run());
         if self.lesson().is_none()
             && version.lesson_value().is_some()
@@ -230,7 +275,7 @@ impl App {
     fn traverse(&mut self, step: fn(&mut OpenDocument) -> bool) {
         self.finish_interaction();
         if step(&mut self.document) {
-            self.panels.notice = None;
+            self.panels.clear_errors();
             self.sync_viewport();
             self.judge_changes();
         }

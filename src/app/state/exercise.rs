@@ -32,7 +32,7 @@ impl App {
         self.suspended_lesson().map(|lesson| lesson.source.clone()).or_else(|| self.lesson_source())
     }
 
-    /// Returns `true` if the workbench or its text editor holds a lesson of the user's own.
+    /// Returns `true` if the playground or its text editor holds a lesson of the user's own.
     pub(crate) fn is_writing_exercise(&self) -> bool {
         let Version { source, variant, .. } = self.document.version();
         let has_lesson = match &self.panels.text {

@@ -3,6 +3,7 @@
 use crate::app::document::OpenDocument;
 use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson, TaskCommand};
 use crate::app::lesson_progress::TaskStatus;
+use crate::app::place::Place;
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::app::version::Version;
@@ -15,12 +16,12 @@ impl App {
         self.lesson.as_ref().filter(|lesson| !lesson.is_suspended)
     }
 
-    /// Returns `true` if the user can open neither the workbench nor another lesson.
+    /// Returns `true` if the user can open neither the playground nor another lesson.
     pub(crate) fn is_confined_to_lesson(&self) -> bool {
-        !self.settings.workbench && self.lesson().is_some()
+        !self.settings.playground && self.lesson().is_some()
     }
 
-    /// Returns the lesson that the user left, if the workbench still shows its document.
+    /// Returns the lesson that the user left, if the playground still shows its document.
     pub(crate) fn suspended_lesson(&self) -> Option<&OpenLesson> {
         let is_same =
             |lesson: &&OpenLesson| Rc::ptr_eq(&lesson.source, &self.document.version().source);
@@ -33,7 +34,7 @@ impl App {
         demo.filter(|_| !self.document.is_previewing()).unwrap_or(self.shown())
     }
 
-    /// Shows the workbench instead of the lesson.
+    /// Shows the playground instead of the lesson.
     pub(super) fn leave_lesson(&mut self) {
         if let Some(lesson) = &mut self.lesson {
             lesson.is_suspended = true;
@@ -69,7 +70,7 @@ impl App {
             LessonCommand::Next | LessonCommand::Advance if index + 1 == lesson.steps().len() => {
                 match lesson.gallery_index().and_then(|index| LESSONS.get(index + 1)) {
                     Some(name) => self.open_lesson(Some((*name).to_owned()), 0),
-                    None => self.open_in_workbench(),
+                    None => self.open_in_playground(),
                 }
             }
             LessonCommand::Next | LessonCommand::Advance => self.go_to_step(index + 1),
@@ -79,7 +80,7 @@ impl App {
                 self.lesson = OpenLesson::new(lesson.source.clone(), 0);
                 self.show_step();
             }
-            LessonCommand::Leave => self.open_in_workbench(),
+            LessonCommand::Leave => self.open_in_playground(),
         }
     }
 
@@ -97,7 +98,7 @@ impl App {
     }
 
     /// Leaves the lesson and keeps the run on display, in the same view.
-    fn open_in_workbench(&mut self) {
+    fn open_in_playground(&mut self) {
         if self.is_confined_to_lesson() {
             return;
         }
@@ -107,7 +108,7 @@ impl App {
         self.finish_interaction();
         let scenario = self.drawn_scenario().scenario.clone();
         let Version { source, variant, .. } = self.document.version().clone();
-        // The workbench knows nothing about steps, so a step's own changes count as edits there.
+        // The playground knows nothing about steps, so a step's own changes count as edits there.
         let document = Version::new(source, variant).and_then(|original| {
             let edited = scenario != original.scenario;
             OpenDocument::new(Version { edited, scenario, ..original })
@@ -119,6 +120,7 @@ impl App {
             self.settings.view = lesson.view();
         }
         self.leave_lesson();
+        self.page = Place::Playground;
         self.reset_view();
     }
 
@@ -137,6 +139,9 @@ impl App {
             return;
         }
         self.commit();
+        if self.lesson().is_none() {
+            self.set_aside = Some(self.document.clone());
+        }
         if self
             .lesson
             .as_ref()

@@ -5,6 +5,9 @@ mod exercise;
 #[cfg(test)]
 mod exercise_tests;
 mod lesson;
+mod place;
+#[cfg(test)]
+mod playground_tests;
 mod task;
 #[cfg(test)]
 mod task_tests;
@@ -12,6 +15,7 @@ mod task_tests;
 use crate::app::document::OpenDocument;
 use crate::app::lesson::{LessonCommand, OpenLesson};
 use crate::app::panels::Panels;
+use crate::app::place::Place;
 use crate::app::playback::Speed;
 use crate::app::route::{Route, Settings};
 use crate::app::run::ShownScenario;
@@ -39,7 +43,11 @@ pub(crate) struct App {
     pub panels: Panels,
     /// The display options from the URL.
     pub settings: Settings,
+    /// The place to show while no lesson is open.
+    page: Place,
     lesson: Option<OpenLesson>,
+    /// The playground's document, while a lesson has displaced it.
+    set_aside: Option<OpenDocument>,
     /// The document and the text to return to after trying an exercise.
     editor: Option<(OpenDocument, Option<SourceText>)>,
 }
@@ -66,12 +74,14 @@ impl App {
             viewport,
             panels,
             settings: route.settings,
+            page: Place::Playground,
             lesson: None,
+            set_aside: None,
             editor: None,
         };
         if let Some(json) = &route.document {
             app.load(json);
-            if !route.settings.workbench {
+            if !route.settings.playground {
                 let index = route.step.unwrap_or(1).saturating_sub(1);
                 app.apply_lesson_command(LessonCommand::Open(None, index));
             }
@@ -90,10 +100,26 @@ impl App {
                 step.saturating_sub(1),
             ));
         }
+        if route.link.is_none() {
+            app.forget_unseen_document();
+        }
+        match route.place.filter(|_| app.lesson().is_none() && !route.settings.is_embedded()) {
+            Some(Place::Check) if !route.names_document() => {
+                app.answer(Rc::default());
+                app.document.clear_history();
+            }
+            Some(place) => app.go_to(place),
+            None => {}
+        }
         if let Some(at) = route.at {
             app.viewport.seek(at);
         }
         app
+    }
+
+    /// Forgets the default scenario that a lesson displaced during the page load.
+    pub(in crate::app) fn forget_unseen_document(&mut self) {
+        self.set_aside = None;
     }
 
     /// Returns the scenario on display with its runs.

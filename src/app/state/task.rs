@@ -1,6 +1,6 @@
 //! Runs a lesson's tasks: attempts, answers, attacks and demonstrations.
 
-use crate::app::document::OpenDocument;
+use crate::app::document::{OpenDocument, RunEnd};
 use crate::app::edit::Edit;
 use crate::app::lesson::{OpenLesson, TaskCommand};
 use crate::app::lesson_animation::{Animation, interpolate};
@@ -247,7 +247,7 @@ impl TaskRunner<'_> {
     /// Makes `scenario` the student's attempt, as one undo step, and judges it.
     fn edit(&mut self, scenario: Scenario) -> Option<()> {
         let edit = Edit::Replace(Rc::new(scenario.clone()), "Changed the design".to_owned());
-        self.document.preview(edit, scenario, false).ok()?;
+        self.document.preview(edit, scenario, false, RunEnd::Fixed).ok()?;
         self.document.commit();
         self.judge_changes()
     }

@@ -130,7 +130,7 @@ fn a_step_starts_from_the_latest_solution_of_the_step_before() {
         assert_eq!(pause_seconds(&app), (seconds, seconds));
     }
     navigate(&mut app, LessonCommand::Leave);
-    assert!(app.document.is_edited(), "a link from the workbench must include the pause");
+    assert!(app.document.is_edited(), "a link from the playground must include the pause");
 }
 
 #[test]

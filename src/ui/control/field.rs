@@ -11,7 +11,7 @@ use yew::prelude::*;
 /// The configuration of a [`time_field`].
 pub(crate) struct TimeField {
     pub label: AttrValue,
-    pub testid: &'static str,
+    pub testid: AttrValue,
     pub value: Option<Duration>,
     /// The text shown while `value` is `None`.
     pub placeholder: String,
@@ -26,7 +26,7 @@ pub(crate) struct TimeField {
 impl TimeField {
     /// Creates a field for a duration.
     pub(crate) fn new(label: &'static str, testid: &'static str, value: Option<Duration>) -> Self {
-        Self { label: label.into(), testid, value, ..Self::default() }
+        Self { label: label.into(), testid: testid.into(), value, ..Self::default() }
     }
 }
 
@@ -34,7 +34,7 @@ impl Default for TimeField {
     fn default() -> Self {
         Self {
             label: AttrValue::Static(""),
-            testid: "",
+            testid: AttrValue::Static(""),
             value: None,
             placeholder: String::new(),
             min: Duration::ZERO,
@@ -53,7 +53,7 @@ pub(crate) fn time_field(
     dispatch: &Callback<Command>,
 ) -> Html {
     let TimeField { label, testid, value, placeholder, min, step, on_clear } = field;
-    let input_text = focused_text(testid);
+    let input_text = focused_text(&testid);
     let parse_valid = move |text: &str| {
         parse_typed_duration(text).filter(|time| min <= *time && *time <= HORIZON)
     };
@@ -104,7 +104,7 @@ pub(crate) fn time_field(
     });
     let formatted = value.map(format_seconds).unwrap_or_default();
     let onblur = restore_on_blur(formatted.clone());
-    let range = [min, HORIZON].map(format_seconds);
+    let allowed = format!("Enter a number of seconds, from {} up to 30 days", format_seconds(min));
     html! {
         <label class="field">
             <span class="label">{ label }</span>
@@ -113,14 +113,14 @@ pub(crate) fn time_field(
                     {placeholder} data-testid={testid} aria-invalid={is_invalid.then_some("true")}
                     {oninput} {onchange} {onblur} {onkeydown} />
                 <span class="unit" aria-hidden="true">{ "s" }</span>
-                <span class="allowed" role="alert">{ format!("{} s", range.join(" to ")) }</span>
+                <span class="allowed" role="alert">{ allowed }</span>
             </span>
         </label>
     }
 }
 
 /// Returns a blur handler that replaces the typed text with `formatted`.
-pub(super) fn restore_on_blur(formatted: String) -> Callback<FocusEvent> {
+pub(crate) fn restore_on_blur(formatted: String) -> Callback<FocusEvent> {
     Callback::from(move |event: FocusEvent| {
         let input = event.target_unchecked_into::<HtmlInputElement>();
         input.set_value(&formatted);
@@ -129,7 +129,7 @@ pub(super) fn restore_on_blur(formatted: String) -> Callback<FocusEvent> {
 }
 
 /// Returns the field's current text if it has focus.
-pub(super) fn focused_text(testid: &str) -> Option<String> {
+pub(crate) fn focused_text(testid: &str) -> Option<String> {
     let active = web::document()?.active_element()?;
     let input = active.dyn_into::<HtmlInputElement>().ok()?;
     (input.get_attribute("data-testid").as_deref() == Some(testid)).then(|| input.value())

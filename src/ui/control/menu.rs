@@ -111,7 +111,7 @@ fn labeled_select(
         }
         html! { <optgroup key={group.to_string()} label={group}>{ for options }</optgroup> }
     });
-    // Browsers without `field-sizing` size the menu from this label (see `workbench.css`).
+    // Browsers without `field-sizing` size the menu from this label (see `page.css`).
     let selected = choices.iter().find(|choice| *choice.value == *value);
     html! {
         <label class="menu">

@@ -1,7 +1,7 @@
 //! Playback controls, and the event at the playhead.
 
 use crate::app::{App, Command, Direction, Run, Speed, describe};
-use crate::ui::control::drop_down::drop_down;
+
 use crate::ui::control::{Choice, menu};
 use crate::ui::panel::{Icon, click, icon, icon_button};
 use leaseline::id::RecordId;
@@ -21,6 +21,11 @@ pub(crate) struct CurrentEventProps {
 
 /// Renders the play and step buttons.
 pub(crate) fn playback_controls(playing: bool, dispatch: &Callback<Command>) -> Html {
+    html! { <div class="transport">{ play_button(playing, dispatch) }{ step_buttons(dispatch) }</div> }
+}
+
+/// Renders the buttons that move the playhead from event to event.
+pub(crate) fn step_buttons(dispatch: &Callback<Command>) -> Html {
     let step = |direction| {
         dispatch.reform(move |event: MouseEvent| match event.shift_key() {
             true => Command::StepUnfolded(direction),
@@ -28,11 +33,10 @@ pub(crate) fn playback_controls(playing: bool, dispatch: &Callback<Command>) -> 
         })
     };
     html! {
-        <div class="transport">
-            { icon_button("previous-event", "Previous event", None, Icon::BACK, step(Direction::Back)) }
-            { play_button(playing, dispatch) }
-            { icon_button("next-event", "Next event", None, Icon::FORWARD, step(Direction::Forward)) }
-        </div>
+        <>
+            { icon_button("previous-event", "Previous event", "Previous event", Icon::BACK, step(Direction::Back)) }
+            { icon_button("next-event", "Next event", "Next event", Icon::FORWARD, step(Direction::Forward)) }
+        </>
     }
 }
 
@@ -43,19 +47,21 @@ pub(crate) fn current_event(props: &CurrentEventProps) -> Html {
     // Describe the highlighted event if there is one, and the most recent event otherwise.
     let reached_count = events.steps_until(highlighted.map_or(at, |row| row.at));
     let last = reached_count.checked_sub(1).map(|index| events.steps[index].at);
+    let run_info = &props.run.plan.run_info;
+    let text = highlighted.map_or_else(|| events.describe_step(at), |row| row.text.clone());
     html! {
         <p class="now">
-            <b class="time">{ props.run.plan.run_info.time.instant(last.unwrap_or(at)) }</b>
+            <b class="time">{ run_info.time.instant(last.unwrap_or(at)) }</b>
             <span class="what" data-testid="current-event">
-                { highlighted.map_or_else(|| events.describe_step(at), |row| describe::capitalized(&row.text)) }
+                { describe::sentence_case(run_info, &text) }
             </span>
             <span class="count">{ format!("event {reached_count} of {}", events.steps.len()) }</span>
         </p>
     }
 }
 
-/// Renders the View menu: zoom, pan and playback speed.
-pub(crate) fn view_menu(app: &App, dispatch: &Callback<Command>) -> Html {
+/// Renders the controls for zoom, pan and playback speed.
+pub(super) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
     let button = |testid: &'static str,
                   label: &'static str,
                   sign: &'static str,
@@ -72,8 +78,9 @@ pub(crate) fn view_menu(app: &App, dispatch: &Callback<Command>) -> Html {
         let speed = Speed::ALL.into_iter().find(|speed| speed.label() == label);
         Command::SetSpeed(speed.unwrap_or_default())
     });
-    let controls = html! {
-        <div class="card view-buttons">
+    html! {
+        <div class="view-buttons" data-testid="view">
+            <span class="label">{ "Zoom" }</span>
             { button("zoom-out", "Zoom out", "−", Command::Zoom(0.5)) }
             { button("zoom-in", "Zoom in", "+", Command::Zoom(2.0)) }
             if app.viewport.window().is_some() {
@@ -94,18 +101,16 @@ pub(crate) fn view_menu(app: &App, dispatch: &Callback<Command>) -> Html {
             }
             { menu("Speed", "speed", speed.label(), speeds, choose_speed) }
         </div>
-    };
-    drop_down("view", "View", controls)
+    }
 }
 
 /// Renders the button that starts and stops playback.
 pub(crate) fn play_button(playing: bool, dispatch: &Callback<Command>) -> Html {
-    let (label, symbol) =
-        if playing { ("Stop playing", Icon::PAUSE) } else { ("Play", Icon::PLAY) };
+    let (label, symbol) = if playing { ("Stop", Icon::PAUSE) } else { ("Play", Icon::PLAY) };
     html! {
-        <button type="button" class="play" aria-label={label} data-testid="play"
+        <button type="button" class="button play" aria-label={label} data-testid="play"
             onclick={click(dispatch, Command::Play(!playing))}>
-            { icon(symbol) }
+            { icon(symbol) }<span class="wide-only">{ label }</span>
         </button>
     }
 }

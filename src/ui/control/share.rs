@@ -23,7 +23,7 @@ pub(crate) fn share_card(app: &App, base_url: &str, dispatch: &Callback<Command>
             html! { <p data-testid="copy-result">{ capitalized(&error.to_string()) }{ "." }</p> }
         }
         Ok(link) => {
-            let url = LinkTarget::Link(link).url(base_url, &app.settings.shared_query());
+            let url = LinkTarget::Link(link).url(base_url, &app.shared_query());
             let usage = if crate::web::is_standalone() {
                 "Anyone who pastes this link onto a Leaseline page sees what you see."
             } else {
@@ -48,7 +48,7 @@ pub(crate) fn share_card(app: &App, base_url: &str, dispatch: &Callback<Command>
     dialog("Link to this scenario", "sheet", dispatch, close(&app.panels.layout), children)
 }
 
-/// Renders the dialog with a link that opens the exercise without its answers or the workbench.
+/// Renders the dialog with a link that opens the exercise without its answers or the playground.
 pub(crate) fn student_link_card(app: &App, base_url: &str, dispatch: &Callback<Command>) -> Html {
     let children = match app.exercise().map(|source| source.lesson_target(0, false)) {
         None => html! { <p>{ "This scenario has no exercise." }</p> },
@@ -99,8 +99,8 @@ pub(crate) fn embed_card(app: &App, base_url: &str, dispatch: &Callback<Command>
         Ok(target) => {
             let title = app.scenario().title.clone();
             // In a lesson, the task determines what readers can edit.
-            let workbench = !source.is_some_and(|source| source.is_exercise());
-            let lesson_settings = Settings { ui: Ui::Minimal, edit: true, workbench, ..settings };
+            let playground = !source.is_some_and(|source| source.is_exercise());
+            let lesson_settings = Settings { ui: Ui::Minimal, edit: true, playground, ..settings };
             let settings = if shows_lesson {
                 lesson_settings
             } else {

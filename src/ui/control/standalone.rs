@@ -35,12 +35,12 @@ pub(super) fn standalone_form(app: &App, dispatch: &Callback<Command>) -> Html {
     let answers = panels.embed.answers;
     let (file, summary) = match (contents, &source) {
         (FileContents::Lesson, Some(source)) => {
-            (StandaloneFile::lesson(source, answers), "It does not offer the workbench.")
+            (StandaloneFile::lesson(source, answers), "It does not offer the playground.")
         }
         (FileContents::Course, _) => {
-            (StandaloneFile::default(), "It has all built-in lessons and the workbench.")
+            (StandaloneFile::default(), "It has all built-in lessons and the playground.")
         }
-        _ => (StandaloneFile::scenario(app), "It opens in the workbench."),
+        _ => (StandaloneFile::scenario(app), "It opens in the playground."),
     };
     let has_answers = steps.iter().flat_map(LessonStep::tasks).any(|task| task.answer.is_some());
     let toggle_answers = panels.update(|panels| panels.embed.answers = !answers);

@@ -1,22 +1,17 @@
 //! Switches.
 
-use crate::app::{Command, Edit, ShownScenario, Switch};
+use crate::app::{Command, Edit, Switch};
 use crate::ui::panel::click;
 use leaseline_draw::view::ViewMode;
 use yew::prelude::*;
 
-/// Renders the fencing switch. If no resource can check tokens, it is disabled with a tooltip.
-pub(crate) fn fencing_switch(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
-    let fencing = shown.fencing();
-    let enabled = fencing.unwrap_or_default();
-    let onclick = click(dispatch, Command::Edit(Edit::Fencing(!enabled)));
+/// Renders the fencing switch.
+pub(crate) fn fencing_switch(is_on: bool, dispatch: &Callback<Command>) -> Html {
     html! {
-        <button type="button" class="switch" role="switch" data-testid="fencing"
-            aria-checked={if enabled { "true" } else { "false" }} disabled={fencing.is_none()}
-            title={shown.no_fencing_reason()} {onclick}>
-            <span>{ "Fencing" }</span>
+        <button type="button" class="switch" role="switch" data-testid="fencing" aria-checked={is_on.to_string()}
+            onclick={click(dispatch, Command::Edit(Edit::Fencing(!is_on)))}>
             <span class="track" aria-hidden="true"><i /></span>
-            <span class="position" aria-hidden="true">{ if enabled { "On" } else { "Off" } }</span>
+            <span>{ "Fencing" }</span>
         </button>
     }
 }
@@ -25,9 +20,9 @@ pub(crate) fn fencing_switch(shown: &ShownScenario, dispatch: &Callback<Command>
 pub(crate) fn view_switch(current: ViewMode, dispatch: &Callback<Command>) -> Html {
     let views = [("Simple", ViewMode::Simple), ("Detailed", ViewMode::Detailed)];
     html! {
-        <div class="view-switch" role="group" aria-label="Level of detail">
+        <div class="segments view-switch" role="group" aria-label="Level of detail">
             { for views.map(|(label, view)| html! {
-                <button type="button" data-testid={format!("view-{}", view.keyword())}
+                <button type="button" class="button" data-testid={format!("view-{}", view.keyword())}
                     aria-pressed={(view == current).to_string()}
                     onclick={click(dispatch, Command::SetView(view))}>{ label }</button>
             }) }

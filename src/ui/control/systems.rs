@@ -2,39 +2,32 @@
 
 use crate::app::{App, Card, Command, Edit, SystemRun, describe};
 use crate::ui::control::dialog;
-use crate::ui::panel::{Icon, click, icon, verdict_glyph};
+use crate::ui::panel::{click, verdict_glyph};
 use leaseline::lease::System;
 use leaseline::property::Verdict;
 use leaseline::scenario::{Preset, PresetSetting};
 use leaseline_draw::part::{keyed, part};
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{Folding, Layers, Layout, Scene};
+use leaseline_draw::view::{Layout, Scene, ViewMode};
 use std::rc::Rc;
 use yew::prelude::*;
 
 /// Renders the current lock service's info card. `www/system-card.js` loads its text on demand.
 pub(crate) fn system_card(app: &App, dispatch: &Callback<Command>) -> Html {
-    if !app.panels.layout.system_info {
-        return Html::default();
-    }
     let system = app.scenario().service.system;
     let library = app.scenario().service.preset.as_ref().map(|library| library.preset);
-    let close = app.panels.layout.update(|panels| panels.system_info = false);
+    let close = app.panels.layout.update(|panels| panels.card = None);
     let compare_all = app.panels.layout.update(|panels| panels.card = Some(Card::Systems));
-    html! {
-        <section class="system" aria-labelledby="system-title" data-testid="system">
-            <div class="card-head">
-                <h2 id="system-title">{ system.name }</h2>
-                <button type="button" class="plain" aria-label="Close the card" data-testid="close-system"
-                    onclick={click(dispatch, close)}>{ icon(Icon::CLOSE) }</button>
-            </div>
+    let content = html! {
+        <div class="system">
             <button type="button" class="button" data-testid="every-system" onclick={click(dispatch, compare_all)}>
                 { "Same pause, every system" }
             </button>
             { part((system, library, dispatch.clone()), presets) }
             <system-card system={system.keyword}></system-card>
-        </section>
-    }
+        </div>
+    };
+    dialog(system.name, "system", dispatch, close, content)
 }
 
 /// Renders the libraries for a lock service, each with a button that switches to its preset.
@@ -62,7 +55,7 @@ fn presets(
 }
 
 /// Renders a preset's settings, the behavior that it leaves out, and the source of its defaults.
-pub(super) fn preset_notes(preset: &Preset) -> Html {
+pub(crate) fn preset_notes(preset: &Preset) -> Html {
     let setting = |PresetSetting { name, default, description, .. }: &PresetSetting| {
         html! { <li>{ with_code(&format!("`{name}` (default {default}): {description}.")) }</li> }
     };
@@ -165,8 +158,5 @@ fn system_run_card(props: &SystemRunProps) -> Html {
     }
 }
 
-/// A minimal layout that still shows the holder, pauses and write outcomes.
-const THUMBNAIL: Layout = Layout {
-    layers: Layers { tokens: true, beliefs: true, remarks: false, folds: Folding::Denials },
-    ..Layout::minimal(520)
-};
+/// A small layout that still shows the holder, the pauses and the outcome of each write.
+const THUMBNAIL: Layout = Layout::minimal(440).with_view(ViewMode::Simple);

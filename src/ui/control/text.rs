@@ -10,16 +10,15 @@ use yew::prelude::*;
 pub(crate) const TEXT_FIELD_ID: &str = "source-text";
 
 /// Renders the editor and its error list.
-pub(crate) fn text_card((source, dispatch): &(SourceText, Callback<Command>)) -> Html {
+pub(crate) fn text_editor((source, dispatch): &(SourceText, Callback<Command>)) -> Html {
     let SourceText { text, problems } = source;
     let oninput = dispatch.reform(|event: InputEvent| {
         Command::CheckText(event.target_unchecked_into::<HtmlTextAreaElement>().value())
     });
     let show = click(dispatch, Command::Load(text.clone()));
-    let close = click(dispatch, Command::CloseText);
+
     html! {
-        <section class="card text-card" aria-labelledby="text-title" data-testid="text">
-            <h2 id="text-title">{ "Scenario as text" }</h2>
+        <section class="text-card" aria-label="Scenario as text" data-testid="text">
             <div class="text-and-problems">
                 <textarea id={TEXT_FIELD_ID} rows="22" spellcheck="false" aria-label="Scenario as JSON"
                     aria-invalid={(!problems.is_empty()).then_some("true")} value={text.clone()}
@@ -37,8 +36,7 @@ pub(crate) fn text_card((source, dispatch): &(SourceText, Callback<Command>)) ->
             <p class="row">
                 <button type="button" class="button" disabled={!problems.is_empty()} onclick={show}
                     data-testid="text-show">{ "Run it" }</button>
-                <button type="button" class="button" onclick={close}>{ "Close" }</button>
-            </p>
+                </p>
         </section>
     }
 }

@@ -2,8 +2,9 @@
 
 use crate::app::describe::typeset;
 use crate::app::{App, Command, OpenLesson, Switch, TaskCommand, plain_text};
-use crate::ui::control::{answer_icon, option_switch};
+use crate::ui::control::option_switch;
 use crate::ui::lesson::targets::Shield;
+use crate::ui::report::answer_icon;
 use leaseline::scenario::AnswerStyle;
 use leaseline::{Answer, Verdict};
 use leaseline_draw::render::summary;

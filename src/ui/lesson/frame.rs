@@ -21,7 +21,7 @@ pub(crate) fn lesson_frame(
             { figure }
             <footer>
                 { task_panel(app, lesson, dispatch) }
-                if app.settings.workbench {
+                if app.settings.playground {
                     <a class="open" href={full_page_url} target="_blank" data-testid="open"
                         aria-label="Open in Leaseline">{ logo() }{ "Leaseline" }</a>
                 }

@@ -11,19 +11,19 @@ use yew::prelude::*;
 
 #[derive(PartialEq)]
 struct MenuProps {
-    label: String,
-    panels: Option<PanelState>,
+    /// The lesson's place in the course, such as "1 of 10". Empty for a custom lesson.
+    position: String,
+    panels: PanelState,
     dispatch: Callback<Command>,
 }
 
-/// Renders the lesson list popover and its button. Pass `panels` while a lesson is open to add the
-/// actions for teachers.
-pub(crate) fn lesson_menu(
-    label: String,
-    panels: Option<&PanelState>,
+/// Renders the lesson list popover and its button.
+pub(super) fn lesson_menu(
+    position: String,
+    panels: &PanelState,
     dispatch: &Callback<Command>,
 ) -> Html {
-    part(MenuProps { label, panels: panels.cloned(), dispatch: dispatch.clone() }, menu)
+    part(MenuProps { position, panels: panels.clone(), dispatch: dispatch.clone() }, menu)
 }
 
 fn menu(props: &MenuProps) -> Html {
@@ -41,16 +41,19 @@ fn menu(props: &MenuProps) -> Html {
     });
     html! {
         <>
-            <button type="button" class="quiet-button" popovertarget="lesson-list" data-testid="lessons">{ &props.label }</button>
+            <button type="button" class="quiet-button" popovertarget="lesson-list" data-testid="lessons">
+                <span class={(!props.position.is_empty()).then_some("wide-only")}>{ "Lesson " }</span>{ &props.position }
+                { icon(Icon::DOWN) }
+            </button>
             <div id="lesson-list" popover="auto" class="card lesson-list">
                 <ol>{ for lessons }</ol>
-                { teacher_actions(props.panels.as_ref(), &props.dispatch) }
+                { actions(props) }
             </div>
         </>
     }
 }
 
-fn teacher_actions(panels: Option<&PanelState>, dispatch: &Callback<Command>) -> Html {
+fn actions(MenuProps { panels, dispatch, .. }: &MenuProps) -> Html {
     let button = |testid: &'static str, symbol: Icon, label: &str, command: Command| {
         let onclick = dispatch.reform(move |_: MouseEvent| command.clone());
         html! {
@@ -61,11 +64,9 @@ fn teacher_actions(panels: Option<&PanelState>, dispatch: &Callback<Command>) ->
     };
     html! {
         <div class="for-teachers">
-            if let Some(panels) = panels {
-                { button("present-lesson", Icon::PRESENT, "Present this lesson", panels.update(|panels| panels.presenting = true)) }
-                { button("embed-lesson", Icon::EMBED, "Embed in course notes", panels.update(|panels| panels.card = Some(Card::Embed))) }
-                { button("download-lesson", Icon::EXPORT, "Download as one HTML file", panels.update(|panels| panels.card = Some(Card::Standalone))) }
-            }
+            { button("present-lesson", Icon::PRESENT, "Present this lesson", panels.update(|panels| panels.presenting = true)) }
+            { button("embed-lesson", Icon::EMBED, "Embed in course notes", panels.update(|panels| panels.card = Some(Card::Embed))) }
+            { button("download-lesson", Icon::EXPORT, "Download as one HTML file", panels.update(|panels| panels.card = Some(Card::Standalone))) }
             { button("write-exercise", Icon::TEXT, "Write an exercise", Command::Exercise(ExerciseCommand::New)) }
             { button("grade-solutions", Icon::CHECK, "Grade solutions", Command::Exercise(ExerciseCommand::Show(Card::Grade))) }
         </div>
@@ -90,7 +91,7 @@ pub(crate) fn lesson_link(app: &App, dispatch: &Callback<Command>) -> Html {
     let onclick = dispatch.reform(move |_: MouseEvent| Command::Lesson(open.clone()));
     html! {
         <button type="button" class="quiet-button lesson-link" data-testid="open-lesson" {onclick}>
-            { label }<span aria-hidden="true">{ " →" }</span>
+            <span class="wide-only">{ label }</span><span class="narrow-only">{ "Lesson" }</span><span aria-hidden="true">{ " →" }</span>
         </button>
     }
 }

@@ -21,7 +21,7 @@ pub(crate) use drawing::LessonDrawing;
 pub(crate) use figure::lesson_figure;
 pub(crate) use focus::use_lesson_focus;
 pub(crate) use frame::lesson_frame;
-pub(crate) use menu::{lesson_link, lesson_menu};
+pub(crate) use menu::lesson_link;
 pub(crate) use page::lesson_page;
 pub use prerender::first_step;
 pub(crate) use present::use_clicker;

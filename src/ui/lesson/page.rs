@@ -1,13 +1,13 @@
 //! The full-page layout of a lesson: title, step text and timeline.
 
 use crate::app::describe::typeset;
-use crate::app::{App, Command, LESSONS, LessonCommand, OpenLesson};
-use crate::ui::control::check_design_button;
-use crate::ui::lesson::lesson_menu;
+use crate::app::{App, Command, LESSONS, LessonCommand, OpenLesson, Place};
+use crate::ui::control::places;
+use crate::ui::lesson::menu::lesson_menu;
 use crate::ui::lesson::task::task_panel;
 use crate::ui::lesson::text::step_text;
 use crate::ui::panel::{click, logo};
-use crate::web;
+
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -44,18 +44,15 @@ pub(crate) fn lesson_page(
 fn top_bar(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
     let panels = &app.panels.layout;
     let menu_label = match lesson.gallery_index() {
-        Some(number) => format!("Lesson {} of {}", number + 1, LESSONS.len()),
-        None => "Lesson".to_owned(),
+        Some(number) => format!("{} of {}", number + 1, LESSONS.len()),
+        None => String::new(),
     };
     let leave = if panels.presenting {
         panels.update(|panels| panels.presenting = false)
     } else {
         Command::Lesson(LessonCommand::Leave)
     };
-    let offers_design_check = app.settings.workbench
-        && app.settings.edit
-        && !panels.presenting
-        && lesson.gallery_index().is_some();
+    let has_places = app.settings.playground && !panels.presenting && !app.is_trying_exercise();
     let steps = (0..lesson.steps().len()).map(|index| html! {
         <button type="button" class={(index <= lesson.index()).then_some("is-reached")}
             data-testid={format!("step-{}", index + 1)} aria-label={format!("Step {}", index + 1)}
@@ -63,20 +60,23 @@ fn top_bar(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
             onclick={click(dispatch, Command::Lesson(LessonCommand::GoTo(index)))} />
     });
     html! {
-        <header class="lesson-top">
-            <a class="brand" href={web::url::home().filter(|_| app.settings.workbench)} aria-label="Leaseline">{ logo() }<span>{ "Leaseline" }</span></a>
-            if app.settings.workbench { { lesson_menu(menu_label, Some(panels), dispatch) } }
-            <nav class="lesson-steps" aria-label="Steps">{ for steps }</nav>
+        <header class="top lesson-top">
+            if has_places {
+                { places(Place::Learn, dispatch) }
+            } else {
+                <span class="brand grow">{ logo() }{ "Leaseline" }</span>
+            }
             if lesson.is_resumed() {
-                <button type="button" class="quiet-button" data-testid="restart-lesson"
+                <button type="button" class="quiet-button restart" data-testid="restart-lesson"
                     onclick={click(dispatch, Command::Lesson(LessonCommand::Restart))}>{ "Start over" }</button>
             }
-            if offers_design_check { { check_design_button(panels, dispatch) } }
-            if app.settings.workbench {
+            if app.settings.playground { { lesson_menu(menu_label, panels, dispatch) } }
+            <nav class="lesson-steps" aria-label="Steps">{ for steps }</nav>
+            if app.settings.playground {
                 <button type="button" class="quiet-button leave" data-testid="leave-lesson" onclick={click(dispatch, leave)}>
                     if panels.presenting { { "Stop presenting" } }
                     else if app.is_trying_exercise() { { "Back to editing" } }
-                    else { { "Workbench" }<span aria-hidden="true">{ " →" }</span> }
+                    else { { "Edit this run" }<span aria-hidden="true">{ " →" }</span> }
                 </button>
             }
         </header>

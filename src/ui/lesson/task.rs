@@ -137,12 +137,12 @@ fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
         add("attack", class, "Attack", Command::Task(TaskCommand::Attack));
     }
     // An embedded lesson does not link to the next one, and an exercise ends with handing it in.
-    let has_next = !is_last || (!lesson.is_exercise() && !is_embedded && app.settings.workbench);
+    let has_next = !is_last || (!lesson.is_exercise() && !is_embedded && app.settings.playground);
     if has_next && !needs_solution {
         let label = match lesson.gallery_index() {
             _ if !is_last => "Next",
             Some(number) if number + 1 < LESSONS.len() => "Next lesson",
-            _ => "Open the workbench",
+            _ => "Open the playground",
         };
         add("lesson-next", "next", label, Command::Lesson(LessonCommand::Next));
     }
@@ -175,7 +175,7 @@ fn field(field: TaskField, dispatch: &Callback<Command>) -> Html {
         FieldValue::Time(value) => {
             let field = TimeField {
                 label: label.into(),
-                testid: "task-field",
+                testid: "task-field".into(),
                 value,
                 step: Duration::from_millis(500),
                 ..TimeField::default()

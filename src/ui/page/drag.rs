@@ -1,13 +1,14 @@
 //! The state of a pointer or keyboard drag.
 
+use crate::app::edit::Insertion;
 use crate::app::{Command, Edit, gesture_edit};
 use crate::ui::pending::Pending;
 use gloo_render::{AnimationFrame, request_animation_frame};
 use gloo_timers::callback::Timeout;
 use leaseline::time::Instant;
 use leaseline_draw::view::control::KnobDrag;
-use leaseline_draw::view::gesture::{Gesture, GestureOutcome, Grip, Precision, TimelineItem};
-use leaseline_draw::view::{Orientation, Point, Px, TimeScale, snap, tick_for_range};
+use leaseline_draw::view::gesture::{Gesture, GestureOutcome, Precision};
+use leaseline_draw::view::{Orientation, Point, Px, StrokeDrag, TimeScale, snap, tick_for_range};
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::Callback;
@@ -15,25 +16,60 @@ use yew::prelude::Callback;
 /// The interval within which key presses count as one gesture.
 const DEBOUNCE_MS: u32 = 300;
 
+/// The time that a finger must rest before it draws on a timeline that runs downward.
+const LONG_PRESS_MS: u32 = 350;
+
+/// The distance in screen pixels beyond which a press is no longer a click.
+const CLICK_RADIUS: f64 = 10.0;
+
 /// An active drag or sequence of key presses.
 #[derive(Default)]
 pub(super) struct Drag {
-    gesture: Gesture,
-    /// The instants that the dragged item's start snaps to.
-    snap_points: Vec<Instant>,
-    /// The drag of a knob, which takes the place of `gesture`.
-    knob: Option<KnobDrag>,
-    /// Whether the playhead is being dragged.
-    is_scrubbing: bool,
-    screen_map: Option<ScreenMap>,
+    press: Option<Press>,
+    /// Whether the press has previewed an edit.
+    has_edited: bool,
     /// The latest pointer position, until it is applied.
     pending_position: Option<(f64, Precision)>,
     /// The animation frame that will apply `pending_position`.
     frame: Option<(AnimationFrame, Pending)>,
     /// The timer that commits a sequence of key presses.
     debounce: Option<(Timeout, Pending)>,
-    /// The most recently dragged item, until the pointer leaves it.
-    last_dragged: Option<TimelineItem>,
+    /// The timer that recognizes a long press.
+    long_press: Option<Timeout>,
+}
+
+/// A pointer that is down on the timeline.
+pub(super) struct Press {
+    pub(super) screen_map: ScreenMap,
+    /// The position of the press on the screen.
+    pub(super) origin: (f64, f64),
+    pub(super) subject: Subject,
+    pub(super) threshold: Threshold,
+    /// The command to run if the pointer is released where it was pressed.
+    pub(super) on_click: Option<Command>,
+}
+
+/// The thing that follows the pointer.
+pub(super) enum Subject {
+    /// Nothing does, so the press can only be a click.
+    Nothing,
+    Playhead,
+    Knob(Box<KnobDrag>),
+    /// An item, whose start snaps to the given instants.
+    Item(Gesture, Vec<Instant>),
+    /// Something new, which is being drawn on a lane.
+    Stroke(StrokeDrag, Insertion),
+}
+
+/// The condition for a press to become a drag.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Threshold {
+    /// The subject follows the pointer.
+    Passed,
+    /// The pointer must move this many pixels, mostly in the direction of time.
+    Distance(f64),
+    /// A finger must rest, because a swipe scrolls the page.
+    LongPress,
 }
 
 /// A mapping from screen to drawing coordinates. It is fixed for the duration of a drag, even if
@@ -63,32 +99,99 @@ impl ScreenMap {
     }
 }
 
+impl Press {
+    /// Notes a new pointer position. Returns whether the subject should follow.
+    fn follows(&mut self, x: f64, y: f64) -> bool {
+        let (along, across) =
+            self.screen_map.orientation.transform(x - self.origin.0, y - self.origin.1);
+        if along.hypot(across) > CLICK_RADIUS {
+            self.on_click = None;
+        }
+        if let Threshold::Distance(distance) = self.threshold
+            && along.abs() >= distance
+            && along.abs() >= across.abs()
+        {
+            self.threshold = Threshold::Passed;
+        }
+        self.threshold == Threshold::Passed
+    }
+}
+
+impl Subject {
+    /// Moves the subject to a position along the time axis, and returns the resulting command.
+    fn move_to(&mut self, at: f64, precision: Precision, scale: &TimeScale) -> Option<Command> {
+        let edit = match self {
+            Self::Nothing => return None,
+            Self::Playhead => {
+                let tick = tick_for_range(scale.range().duration());
+                return Some(Command::SetPlayhead(snap(scale.instant_from_x(at), tick)));
+            }
+            Self::Knob(knob) => Edit::Sliders(vec![knob.move_to(at, precision, scale)?]),
+            Self::Item(gesture, snap_points) => {
+                let change = gesture.move_to(at, precision, scale)?;
+                let part = gesture.grip()?.part;
+                // Fine precision disables snapping, so that an item can be placed close to a snap point.
+                let snap_points =
+                    if precision == Precision::Fine { &[] } else { snap_points.as_slice() };
+                gesture_edit(part, change.snapped_to(part, snap_points))
+            }
+            Self::Stroke(drag, insertion) => {
+                insertion.stroke = drag.move_to(at, precision, scale)?;
+                Edit::Insert(insertion.clone())
+            }
+        };
+        Some(Command::Drag(edit))
+    }
+
+    /// Ends the drag. Returns the command that settles its preview, if it has made one.
+    fn release(&mut self) -> Option<Command> {
+        match self {
+            Self::Nothing | Self::Playhead => None,
+            Self::Knob(knob) => knob.has_moved().then_some(Command::Commit),
+            Self::Stroke(drag, _) => drag.has_moved().then_some(Command::Commit),
+            Self::Item(gesture, _) => match gesture.release() {
+                GestureOutcome::Drag(_) => Some(Command::Commit),
+                GestureOutcome::Cancel(_) => Some(Command::Cancel),
+                GestureOutcome::Click(_) | GestureOutcome::Nothing => None,
+            },
+        }
+    }
+}
+
 impl Drag {
-    /// Returns whether a pointer drag is in progress.
+    /// Returns whether a pointer is down.
     pub(super) fn is_active(&self) -> bool {
-        self.screen_map.is_some()
+        self.press.is_some()
     }
 
+    /// Returns whether something follows the pointer, in which case the page must not scroll.
+    pub(super) fn is_following(&self) -> bool {
+        self.press.as_ref().is_some_and(|press| {
+            press.threshold == Threshold::Passed && !matches!(press.subject, Subject::Nothing)
+        })
+    }
+
+    /// Starts tracking a press. `on_long_press` runs once a finger has rested long enough to draw.
     pub(super) fn start(
-        &mut self,
-        screen_map: ScreenMap,
-        grip: Grip,
-        at: f64,
-        snap_points: Vec<Instant>,
+        this: &Rc<RefCell<Self>>,
+        press: Press,
+        on_long_press: impl FnOnce() + 'static,
     ) {
-        self.screen_map = Some(screen_map);
-        self.snap_points = snap_points;
-        self.gesture.press(grip, at);
-    }
-
-    pub(super) fn start_knob(&mut self, screen_map: ScreenMap, knob: KnobDrag) {
-        (self.screen_map, self.knob) = (Some(screen_map), Some(knob));
-    }
-
-    pub(super) fn start_scrub(&mut self, screen_map: ScreenMap, at: f64) {
-        self.screen_map = Some(screen_map);
-        self.is_scrubbing = true;
-        self.pending_position = Some((at, Precision::Normal));
+        let mut drag = this.borrow_mut();
+        if matches!(press.subject, Subject::Playhead) {
+            let (x, y) = press.origin;
+            drag.pending_position = Some((press.screen_map.along(x, y), Precision::Normal));
+        }
+        let shared = this.clone();
+        drag.long_press = (press.threshold == Threshold::LongPress).then(|| {
+            Timeout::new(LONG_PRESS_MS, move || {
+                if let Some(press) = &mut shared.borrow_mut().press {
+                    press.threshold = Threshold::Passed;
+                }
+                on_long_press();
+            })
+        });
+        drag.press = Some(press);
     }
 
     /// Handles a pointer move. The first move in a frame is applied immediately, because browsers
@@ -101,11 +204,14 @@ impl Drag {
         dispatch: Callback<Command>,
     ) {
         let mut drag = this.borrow_mut();
-        let Some(screen_map) = drag.screen_map.filter(|screen_map| screen_map.pointer == pointer)
+        let Some(press) = drag.press.as_mut().filter(|press| press.screen_map.pointer == pointer)
         else {
             return;
         };
-        drag.pending_position = Some((screen_map.along(x, y), precision));
+        if !press.follows(x, y) {
+            return;
+        }
+        drag.pending_position = Some((press.screen_map.along(x, y), precision));
         if drag.frame.is_some() {
             return;
         }
@@ -135,88 +241,57 @@ impl Drag {
     /// Consumes the latest position and returns the resulting command, if any.
     fn flush(&mut self) -> Option<Command> {
         let (at, precision) = self.pending_position.take()?;
-        let scale = self.screen_map?.scale;
-        if self.is_scrubbing {
-            let tick = tick_for_range(scale.range().duration());
-            let at = snap(scale.instant_from_x(at), tick);
-            return Some(Command::SetPlayhead(at));
-        }
-        if let Some(knob) = &mut self.knob {
-            return Some(Command::Drag(Edit::Sliders(vec![knob.move_to(at, precision, &scale)?])));
-        }
-        let change = self.gesture.move_to(at, precision, &scale)?;
-        let part = self.gesture.grip()?.part;
-        // Fine precision disables snapping, so that an item can be placed close to a snap point.
-        let snap_points =
-            if precision == Precision::Fine { &[] } else { self.snap_points.as_slice() };
-        Some(Command::Drag(gesture_edit(part, change.snapped_to(part, snap_points))))
+        let press = self.press.as_mut()?;
+        let command = press.subject.move_to(at, precision, &press.screen_map.scale)?;
+        self.has_edited |= matches!(command, Command::Drag(_));
+        Some(command)
     }
 
-    /// Ends the drag and commits its edit, if any. Returns whether `pointer` was dragging.
+    /// Ends a press as a drag or as a click. Returns whether `pointer` was down.
     pub(super) fn release(&mut self, pointer: i32, dispatch: &Callback<Command>) -> bool {
-        if self.screen_map.is_none_or(|screen_map| screen_map.pointer != pointer) {
+        if self.press.as_ref().is_none_or(|press| press.screen_map.pointer != pointer) {
             return false;
         }
-        if let Some(command) = self.flush() {
-            dispatch.emit(command);
-        }
-        if self.has_moved_knob() {
-            dispatch.emit(Command::Commit);
-        }
-        let item = self.gesture.grip().map(|grip| grip.item);
-        match self.gesture.release() {
-            GestureOutcome::Drag(_) => {
-                self.last_dragged = item;
-                dispatch.emit(Command::Commit);
-            }
-            GestureOutcome::Cancel(_) => dispatch.emit(Command::Cancel),
-            GestureOutcome::Click(_) | GestureOutcome::Nothing => {}
-        }
-        self.reset();
+        let last_move = self.flush();
+        let ending =
+            self.end_press().and_then(|mut press| press.subject.release().or(press.on_click));
+        last_move.into_iter().chain(ending).for_each(|command| dispatch.emit(command));
         true
-    }
-
-    /// Returns whether `item` was just dragged and the pointer has not left it since.
-    pub(super) fn hovers_last_dragged(&mut self, item: Option<TimelineItem>) -> bool {
-        if item != self.last_dragged {
-            self.last_dragged = None;
-        }
-        self.last_dragged.is_some()
     }
 
     /// Cancels the pointer drag and any uncommitted key presses. Returns whether either was in
     /// progress. A `pointer` of `None` matches any pointer.
     pub(super) fn cancel(&mut self, pointer: Option<i32>, dispatch: &Callback<Command>) -> bool {
         let was_debouncing = self.debounce.take().is_some();
-        let is_pointer_down =
-            self.screen_map.is_some_and(|map| pointer.is_none_or(|id| id == map.pointer));
-        let was_dragging = is_pointer_down
-            && (self.has_moved_knob()
-                || matches!(self.gesture.cancel(), GestureOutcome::Cancel(_)));
-        if was_dragging || was_debouncing {
+        let is_pointer_down = self
+            .press
+            .as_ref()
+            .is_some_and(|press| pointer.is_none_or(|id| id == press.screen_map.pointer));
+        if is_pointer_down && self.has_edited || was_debouncing {
             dispatch.emit(Command::Cancel);
         }
         if is_pointer_down {
-            self.reset();
+            self.end_press();
         }
         is_pointer_down || was_debouncing
     }
 
+    /// Returns whether the gesture in progress has previewed an edit.
+    pub(super) fn has_previewed(&self) -> bool {
+        self.has_edited || self.debounce.is_some()
+    }
+
     /// Ends the drag without notifying the app, which has already discarded the preview.
     pub(super) fn discard(&mut self) {
-        self.gesture.cancel();
-        self.debounce = None;
-        self.reset();
+        *self = Self::default();
     }
 
-    fn has_moved_knob(&self) -> bool {
-        self.knob.as_ref().is_some_and(KnobDrag::has_moved)
-    }
-
-    fn reset(&mut self) {
-        self.knob = None;
-        (self.screen_map, self.pending_position, self.frame, self.is_scrubbing) =
-            (None, None, None, false);
+    fn end_press(&mut self) -> Option<Press> {
+        self.pending_position = None;
+        self.frame = None;
+        self.long_press = None;
+        self.has_edited = false;
+        self.press.take()
     }
 
     /// Previews a keyboard adjustment and commits it once the key presses stop.

@@ -1,12 +1,12 @@
 //! Hooks for page-level side effects and derived state.
 
-use crate::app::{App, Command, PanelState, Run, ShownScenario, Theme, announcement};
+use crate::app::{App, Command, PanelState, Place, Theme, announcement};
 use crate::ui::control::{CLOSE_BUTTON_ID, TEXT_FIELD_ID, data_url};
 use crate::ui::lesson::task_announcement;
-use crate::ui::pending::Pending;
+
 use crate::web;
 use gloo_events::{EventListener, EventListenerOptions};
-use gloo_timers::callback::Timeout;
+
 use leaseline_draw::Shared;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -15,7 +15,7 @@ use yew::prelude::*;
 
 /// Listens for an event on the window, using the handler from the component's first render.
 #[hook]
-pub(super) fn use_window_event<E, F>(name: &'static str, handler: F)
+pub(crate) fn use_window_event<E, F>(name: &'static str, handler: F)
 where
     E: JsCast + 'static,
     F: Fn(&E) + 'static,
@@ -90,67 +90,42 @@ pub(super) fn use_announcement(app: &App) -> String {
     message.borrow().clone()
 }
 
-/// Returns the latest run that is not a preview, for panels that are slow to render.
+/// Returns the latest state in which no drag was in progress.
 #[hook]
-pub(super) fn use_committed_run(app: &App) -> Shared<Run> {
-    let committed = use_mut_ref(|| app.shown().run().clone());
-    if !app.document.is_previewing() {
-        committed.replace(app.shown().run().clone());
+pub(super) fn use_settled(app: &Shared<App>) -> Shared<App> {
+    let settled = use_mut_ref(|| app.clone());
+    if !app.document.is_dragging() {
+        settled.replace(app.clone());
     }
-    committed.borrow().clone()
+    settled.borrow().clone()
 }
 
-/// The idle time during a drag after which all panels catch up.
-const IDLE_MS: u32 = 100;
-/// The number of changes between panel refreshes during a continuous drag.
-const REFRESH_INTERVAL: usize = 60;
-
-/// The app state shown by the inspector, the lower panels and the sidebar, in that order.
-pub(super) type PanelSnapshots = [Shared<App>; 3];
-
-/// Throttles panel updates during a drag, because they cost half of the frame budget. The panels
-/// take turns refreshing, and all of them catch up when the pointer stops.
+/// Notes in the root's `data-input` attribute whether a key or a pointer was used last.
+/// `:focus-visible` cannot tell, because the timeline moves the focus itself.
 #[hook]
-pub(super) fn use_panel_snapshots(app: &Shared<App>) -> PanelSnapshots {
-    let (state, rerender) = (use_mut_ref(|| Throttle::new(app)), use_force_update());
-    let mut throttle = state.borrow_mut();
-    // During a drag, a render without a new run means that the idle timer fired. The `else` branch
-    // then brings all panels up to date.
-    if app.document.is_dragging() && throttle.newest != *app.shown() {
-        throttle.newest = app.shown().clone();
-        throttle.change_count += 1;
-        let (turn, remainder) =
-            (throttle.change_count / REFRESH_INTERVAL, throttle.change_count % REFRESH_INTERVAL);
-        if remainder == 0 {
-            let snapshot_count = throttle.snapshots.len();
-            throttle.snapshots[turn % snapshot_count] = app.clone();
-        }
-        let timer = Timeout::new(IDLE_MS, move || rerender.force_update());
-        throttle.timer = Some((timer, Pending::start()));
-    } else {
-        *throttle = Throttle::new(app);
-    }
-    throttle.snapshots.clone()
+pub(super) fn use_input_mode() {
+    use_effect_with((), |()| {
+        let listeners = web_sys::window().map(|window| {
+            [("keydown", "keyboard"), ("pointerdown", "pointer")].map(|(event, mode)| {
+                let options = EventListenerOptions::run_in_capture_phase();
+                EventListener::new_with_options(&window, event, options, move |_| {
+                    web::set_root_data("input", Some(mode))
+                })
+            })
+        });
+        move || drop(listeners)
+    });
 }
 
-/// The state of [`use_panel_snapshots`].
-struct Throttle {
-    snapshots: PanelSnapshots,
-    newest: Shared<ShownScenario>,
-    change_count: usize,
-    timer: Option<(Timeout, Pending)>,
-}
-
-impl Throttle {
-    fn new(app: &Shared<App>) -> Self {
-        let newest = app.shown().clone();
-        Self {
-            snapshots: std::array::from_fn(|_| app.clone()),
-            newest,
-            change_count: 0,
-            timer: None,
+/// Scrolls to the top when the user goes to another place.
+#[hook]
+pub(super) fn use_place_change(place: Place) {
+    let previous = use_mut_ref(|| place);
+    use_effect_with(place, move |place| {
+        if previous.replace(*place) != *place {
+            web::scroll_to_top();
         }
-    }
+    });
 }
 
 /// Handles the undo and redo shortcuts. Text fields keep their native undo, except time fields,

@@ -1,7 +1,7 @@
 //! Connects the page to the worker that explores the current scenario.
 
-use crate::app::{App, MapPosition, MeasuredDesign, OpenLesson, SafetyMap};
-use crate::ui::control::AvailabilityResults;
+use crate::app::{App, MapPosition, MeasuredDesign, OpenLesson, Place, SafetyMap};
+use crate::ui::report::AvailabilityResults;
 use crate::ui::worker::{self, Listener};
 use js_sys::Function;
 use leaseline::availability::Figure;
@@ -16,15 +16,17 @@ use wasm_bindgen::prelude::*;
 use yew::prelude::*;
 
 /// The worker's results so far.
-pub(super) struct ExplorerResults {
+pub(crate) struct ExplorerResults {
     /// The state of the current scenario's exploration, once the first update has arrived.
-    pub(super) design: Option<Rc<DesignState>>,
+    pub design: Option<Rc<DesignState>>,
+    /// The latest exploration that has finished, which may be of an earlier scenario.
+    pub finished: Option<Rc<DesignState>>,
     /// The latest safety map. It may lag behind during a drag.
-    pub(super) map: Option<Shared<SafetyMap>>,
+    pub map: Option<Shared<SafetyMap>>,
     /// The measurement of the current design.
-    pub(super) availability: AvailabilityResults,
+    pub availability: AvailabilityResults,
     /// Restarts the worker. Present only after a failure.
-    pub(super) retry: Option<Callback<()>>,
+    pub retry: Option<Callback<()>>,
 }
 
 /// The connection to the worker, with the latest request of each kind.
@@ -53,26 +55,26 @@ type Measurement = (MeasuredDesign, Shared<Vec<Rc<Figure>>>);
 /// A scenario and the state of its exploration.
 type DesignUpdate = (Rc<Scenario>, Rc<DesignState>);
 
-/// Explores the current scenario while the workbench is visible or an attack needs the search.
+/// Explores the current scenario while its answer is on display or an attack needs the search.
 #[hook]
 pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let connection = use_mut_ref(Connection::default);
     let design = use_state(|| None::<DesignUpdate>);
+    let finished = use_mut_ref(|| None::<Rc<DesignState>>);
     let map = use_state(|| None::<Shared<SafetyMap>>);
     let measurement = use_state(|| None::<Measurement>);
     let failed_scenario = use_state(|| None::<Rc<Scenario>>);
     let scenario = app.document.version().scenario.clone();
-    let is_visible =
-        app.lesson().is_none() && !app.settings.is_embedded() && !app.panels.layout.presenting;
-    let version = is_visible.then(|| app.document.version().clone());
+    let is_full_page = !app.settings.is_embedded() && !app.panels.layout.presenting;
+    let is_report = is_full_page && app.place() == Place::Check;
+    let is_visible = is_report || is_full_page && app.place() == Place::Playground;
+    let version = is_report.then(|| app.document.version().clone());
     let measured =
         Option::clone(&*use_memo(version, |version| version.as_ref()?.measured_design()));
     let query = if is_visible {
-        Some((
-            scenario.clone(),
-            MapPosition::new(app).map(|position| position.request),
-            measured.clone(),
-        ))
+        let position = (is_report && app.panels.layout.safety_map).then(|| MapPosition::new(app));
+        let map = position.flatten().map(|position| position.request);
+        Some((scenario.clone(), map, measured.clone()))
     } else {
         app.lesson().is_some_and(OpenLesson::is_searching).then(|| (scenario.clone(), None, None))
     };
@@ -106,6 +108,12 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
         },
     );
     let update = design.as_ref().filter(|(current, _)| *current == scenario);
+    if let Some((_, state)) = update.filter(|(_, state)| state.remedies.is_some()) {
+        finished.replace(Some(state.clone()));
+    } else if !is_report {
+        finished.take();
+    }
+    let finished = finished.borrow().clone();
     let setter = failed_scenario.setter();
     let retry = Callback::from(move |()| setter.set(None));
     let has_failed = failed_scenario.as_ref() == Some(&scenario);
@@ -113,6 +121,7 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let figures = measurement.map(|(_, figures)| figures.clone());
     ExplorerResults {
         design: update.map(|(_, state)| state.clone()),
+        finished,
         map: (*map).clone(),
         availability: AvailabilityResults { measured, figures, has_failed },
         retry: has_failed.then_some(retry),

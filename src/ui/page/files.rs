@@ -72,7 +72,7 @@ fn open_text(text: &str, dispatch: &Callback<Command>) {
 }
 
 /// Opens the file selected in the file picker.
-pub(super) fn open_selected_file(event: &Event, dispatch: &Callback<Command>) {
+pub(crate) fn open_selected_file(event: &Event, dispatch: &Callback<Command>) {
     let Some(input) = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok())
     else {
         return;

@@ -48,3 +48,18 @@ fn item(element: &Element) -> Option<TimelineItem> {
         }
     })
 }
+
+/// Returns the process whose name contains `element`.
+pub(super) fn lane_name(element: &Element) -> Option<ProcessId> {
+    number_of(element, "data-lane").map(ProcessId)
+}
+
+/// Returns the process whose line contains `element`. Only the keyboard reaches these elements.
+pub(super) fn lane_line(element: &Element) -> Option<ProcessId> {
+    number_of(element, "data-line").map(ProcessId)
+}
+
+/// Parses an attribute of the closest element that has it.
+pub(super) fn number_of<T: std::str::FromStr>(element: &Element, attribute: &str) -> Option<T> {
+    element.closest(&format!("[{attribute}]")).ok()??.get_attribute(attribute)?.parse().ok()
+}

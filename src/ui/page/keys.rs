@@ -7,30 +7,22 @@ use leaseline_draw::view::control::{Knob, Slider};
 use leaseline_draw::view::gesture::{Change, Grip, Part, Precision};
 use yew::prelude::KeyboardEvent;
 
-/// The effect of a key press on a timeline item.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum ItemKey {
-    Change(Change),
-    Remove,
-}
-
 /// Maps a key to its effect on the focused item.
-pub(super) fn item_key(event: &Key, grip: Grip, until: Instant) -> Option<ItemKey> {
+pub(super) fn item_key(event: &Key, grip: Grip, until: Instant) -> Option<Change> {
     let normal = if event.shift { Precision::Coarse } else { Precision::Normal };
-    let nudged = |ticks, precision| Some(ItemKey::Change(grip.nudged(ticks, precision)));
+    let nudged = |ticks, precision| Some(grip.nudged(ticks, precision));
     let end = Grip { part: Part::End, ..grip };
     match event.name.as_str() {
         "ArrowLeft" | "ArrowDown" => nudged(-1, normal),
         "ArrowRight" | "ArrowUp" => nudged(1, normal),
         "PageDown" => nudged(-1, Precision::Coarse),
         "PageUp" => nudged(1, Precision::Coarse),
-        "Home" => Some(ItemKey::Change(grip.moved(f64::MIN, Precision::Fine))),
-        "End" => Some(ItemKey::Change(move_to_end(grip, until))),
-        "Delete" | "Backspace" => Some(ItemKey::Remove),
+        "Home" => Some(grip.moved(f64::MIN, Precision::Fine)),
+        "End" => Some(move_to_end(grip, until)),
         "," if event.shortcuts => nudged(-1, Precision::Fine),
         "." if event.shortcuts => nudged(1, Precision::Fine),
-        "[" if event.shortcuts => Some(ItemKey::Change(end.nudged(-1, Precision::Normal))),
-        "]" if event.shortcuts => Some(ItemKey::Change(end.nudged(1, Precision::Normal))),
+        "[" if event.shortcuts => Some(end.nudged(-1, Precision::Normal)),
+        "]" if event.shortcuts => Some(end.nudged(1, Precision::Normal)),
         _ => None,
     }
 }
@@ -142,7 +134,7 @@ mod tests {
     #[track_caller]
     fn check(name: &str, shift: bool, part: Part, start: u64, end: u64) {
         let key = Key { name: name.to_owned(), shift, shortcuts: true };
-        let Some(ItemKey::Change(change)) = item_key(&key, grip(part), at(22_000)) else {
+        let Some(change) = item_key(&key, grip(part), at(22_000)) else {
             panic!("{name} does nothing");
         };
         assert_eq!((change.start, change.start + change.duration), (at(start), at(end)), "{name}");

@@ -2,9 +2,10 @@
 
 use crate::app::{App, Command, OpenLesson, TaskCommand, Ui};
 use crate::ui::lesson::{LessonDrawing, lesson_figure, lesson_frame, lesson_page};
+use crate::ui::page::PageContext;
 use crate::ui::page::explorer::ExplorerResults;
+use crate::ui::page::layouts::{dialogs, full_page_url};
 use crate::ui::page::playback::prefers_reduced_motion;
-use crate::ui::page::shell::{PageContext, dialogs, full_page_url};
 use crate::ui::page::stage::Stage;
 use crate::ui::pending::Pending;
 use gloo_render::request_animation_frame;
@@ -19,10 +20,9 @@ pub(super) fn lesson(app: &App, lesson: &OpenLesson, context: &PageContext) -> H
     let previewing = app.document.is_previewing();
     let drawing = Rc::new(LessonDrawing::new(lesson, app.drawn_scenario(), previewing));
     let timeline = html! {
-        <Stage shown={shown.clone()} playhead={app.viewport.playhead} selection={None} outlined={None}
-            compared={Rc::default() as Rc<Option<_>>} highlighted={None} window={None}
-            collapse={false} playing={false} {previewing} edit={settings.edit && lesson.task().is_some()}
-            shortcuts={false} embedded={settings.is_embedded()} lesson={Some(drawing)} dispatch={dispatch.clone()} onhelp={Callback::noop()} />
+        <Stage shown={shown.clone()} playhead={app.viewport.playhead} {previewing}
+            edit={settings.edit && lesson.task().is_some()} embedded={settings.is_embedded()}
+            lesson={drawing} {dispatch} />
     };
     let figure = lesson_figure(app, lesson, timeline, dispatch);
     match settings.ui {

@@ -7,35 +7,64 @@ mod explorer;
 mod files;
 mod hit;
 mod keys;
+mod layouts;
 mod lesson;
-mod panels;
 mod playback;
 mod regions;
-mod shell;
 mod size;
 mod stage;
 mod store;
 mod systems;
 mod touch;
 
+use crate::app::{App, Command, ComparedRun, Place, SystemRun};
+use crate::ui::examples::Examples;
 use crate::ui::lesson::{use_clicker, use_lesson_focus};
+use crate::ui::playground::playground;
+use crate::ui::report::report;
 use crate::web;
 use effects::{
-    use_announcement, use_card_focus, use_committed_run, use_download, use_media_query,
-    use_panel_snapshots, use_popstate, use_theme, use_undo_keys,
+    use_announcement, use_card_focus, use_download, use_media_query, use_place_change,
+    use_popstate, use_settled, use_theme, use_undo_keys,
 };
 use embed::use_parent_messages;
 use explorer::use_explorer;
 use files::use_drop_and_paste;
+use layouts::{embedded_page, full_page, presentation};
+use leaseline_draw::Shared;
 use lesson::{use_animation, use_attack_search};
 use playback::use_playback;
 use regions::use_region_keys;
-use shell::{PageContext, embedded_page, presentation, workbench};
+use std::rc::Rc;
 use store::use_store;
 use systems::use_system_runs;
 use yew::prelude::*;
 
-/// The media query for the phone layout, which has a vertical timeline.
+pub(super) use effects::use_window_event;
+pub(super) use explorer::ExplorerResults;
+pub(super) use files::open_selected_file;
+pub(super) use size::use_width;
+pub(super) use stage::Stage;
+
+/// Derived state and callbacks shared by all layouts.
+pub(super) struct PageContext {
+    /// The state from before the drag in progress. Rendering from it skips work on every frame.
+    pub settled: Shared<App>,
+    /// The scenario's file name and download URL.
+    pub file: (AttrValue, AttrValue),
+    /// The run selected for comparison.
+    pub compared: Rc<Option<ComparedRun>>,
+    pub base_url: AttrValue,
+    /// The results of exploring other schedules.
+    pub explorer: ExplorerResults,
+    /// The runs completed so far for the lock service comparison.
+    pub system_runs: Vec<SystemRun>,
+    /// Whether to use the phone layout.
+    pub phone: bool,
+    pub dispatch: Callback<Command>,
+}
+
+/// The media query for the phone layout.
 const PHONE: &str = "(max-width: 640px)";
 
 /// The root component.
@@ -47,6 +76,7 @@ pub fn Page() -> Html {
     use_effect_with((), |()| web::mark_ready());
     use_undo_keys(&dispatch);
     use_region_keys();
+    effects::use_input_mode();
     use_popstate(&dispatch);
     effects::use_unload_warning(app.has_unsaved_text());
     use_parent_messages(app, &dispatch);
@@ -59,9 +89,7 @@ pub fn Page() -> Html {
     let comparison = (app.document.version().clone(), app.panels.layout.compare.clone());
     let context = PageContext {
         compared: use_memo(comparison, |(_, compare)| app.document.compared_run(compare)),
-        announcement: use_announcement(app),
-        committed_run: use_committed_run(app),
-        panel_snapshots: use_panel_snapshots(app),
+        settled: use_settled(app),
         file: use_download(app),
         base_url: (*use_memo((), |()| AttrValue::from(web::url::base_url()))).clone(),
         phone: use_media_query(PHONE),
@@ -69,6 +97,8 @@ pub fn Page() -> Html {
         system_runs: use_system_runs(app),
         dispatch,
     };
+    let announcement = use_announcement(app);
+    use_place_change(app.place());
     use_lesson_focus(app);
     use_animation(app, &context.dispatch);
     use_attack_search(app, &context.explorer, &context.dispatch);
@@ -76,22 +106,28 @@ pub fn Page() -> Html {
     // Dropping the guard lets the page report that it is idle, so this must be the last effect.
     // Dropping it during the render is too early, because Yew may yield before running effects.
     use_effect(move || drop(render_guard));
-    let body = match (app.settings.is_embedded(), app.panels.layout.presenting) {
+    let body = match app.place() {
         _ if let Some(open_lesson) = app.lesson() => lesson::lesson(app, open_lesson, &context),
-        (true, _) => embedded_page(app, &context),
-        (_, true) => presentation(app, &context),
-        _ => workbench(app, &context),
+        _ if app.settings.is_embedded() => embedded_page(app, &context),
+        _ if app.panels.layout.presenting => presentation(app, &context),
+        Place::Examples => full_page(
+            app,
+            &context,
+            html! { <Examples panels={app.panels.layout.clone()} dispatch={&context.dispatch} /> },
+        ),
+        Place::Check => full_page(app, &context, report(app, &context)),
+        Place::Learn | Place::Playground => full_page(app, &context, playground(app, &context)),
     };
     html! {
         <>
             { body }
-            <p class="hidden" role="status" data-testid="status">{ &context.announcement }</p>
+            <p class="hidden" role="status" data-testid="status">{ announcement }</p>
         </>
     }
 }
 
 /// Returns whether a media query matches.
-fn matches_media(query: &str) -> bool {
+pub(super) fn matches_media(query: &str) -> bool {
     web_sys::window()
         .and_then(|window| window.match_media(query).ok().flatten())
         .is_some_and(|list| list.matches())

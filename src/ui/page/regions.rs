@@ -7,18 +7,18 @@ use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
 /// The regions' CSS selectors, in reading order.
-const REGIONS: [&str; 9] = [
+const REGIONS: [&str; 10] = [
     ".top",
+    ".intro",
+    ".toolbar",
     ".stage",
-    ".strip",
-    ".why",
-    ".details",
-    ".design-answer",
-    ".remedies:not(.checklist)",
-    ".availability",
-    ".map .plot",
+    ".popover",
+    ".tools",
+    ".story",
+    ".all-settings",
+    ".design-form",
+    ".findings-column",
 ];
-
 /// The CSS selector for focusable elements.
 const FOCUSABLE: &str = "a[href],button:not([disabled]),select,input,summary,[tabindex='0']";
 

@@ -4,13 +4,9 @@ use wasm_bindgen::prelude::*;
 use web_sys::{Element, ResizeObserver};
 use yew::prelude::*;
 
-/// The media query for short laptop windows, where the timeline shrinks to keep the causal chain
-/// visible. Keep in sync with `www/workbench.css`.
-pub(super) const SHORT_WINDOW: &str = "(min-width: 1101px) and (max-height: 720px)";
-
 /// Returns an element's width in pixels, or an estimate before the first render.
 #[hook]
-pub(super) fn use_width(node: &NodeRef) -> u32 {
+pub(crate) fn use_width(node: &NodeRef) -> u32 {
     let width = use_state_eq(estimate_width);
     let (node, setter) = (node.clone(), width.setter());
     use_effect_with((), move |()| {
@@ -54,8 +50,7 @@ impl Drop for ResizeListener {
 fn estimate_width() -> u32 {
     let window = web_sys::window().and_then(|window| window.inner_width().ok()?.as_f64());
     match window.unwrap_or(1440.0) as u32 {
-        width @ 1400.. => width.min(1440) - 406,
-        width @ 641..1400 => width - 34,
+        width @ 641.. => width.min(1366) - 82,
         width => width,
     }
 }

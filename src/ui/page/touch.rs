@@ -1,37 +1,56 @@
-//! Dragging handles by touch.
+//! Decides whether a touch drags something or scrolls the page.
+//!
+//! The style sheet lets a vertical swipe scroll, which suffices while time runs to the right.
+//! Browsers ignore `touch-action` inside an SVG, and Yew's own touch listeners are passive, so the
+//! exceptions need listeners of their own.
 
+use crate::ui::page::drag::Drag;
 use gloo_events::{EventListener, EventListenerOptions};
+use std::cell::RefCell;
+use std::rc::Rc;
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// Returns whether a touch on `target` starts a drag instead of scrolling. An item must be tapped
-/// first, unless its handle is visible or a lesson is open.
-pub(super) fn is_touch_draggable(target: &Element) -> bool {
-    let is_in = |selector: &str| matches!(target.closest(selector), Ok(Some(_)));
-    let was_tapped = || {
-        let item = target.closest("[tabindex]").ok().flatten();
-        item.is_some()
-            && item == target.owner_document().and_then(|document| document.active_element())
-    };
-    is_in("[data-grip]") && (is_in(".lesson, .playhead, .is-selected > .grip-edge") || was_tapped())
+/// Returns whether a touch on `target` never scrolls, whatever its direction.
+pub(super) fn blocks_scrolling(target: &Element) -> bool {
+    is_in(target, ":is(.lesson, .is-down) [data-grip]")
 }
 
-/// Prevents scrolling when a touch starts on a handle. The style sheet's `touch-action` is not
-/// enough, because browsers ignore it inside an SVG, and Yew's own touch listeners are passive.
+fn is_in(element: &Element, selector: &str) -> bool {
+    matches!(element.closest(selector), Ok(Some(_)))
+}
+
+/// Keeps the browser from acting on the touches that the timeline uses.
 #[hook]
-pub(super) fn use_touch_drag(node: &NodeRef) {
-    let node = node.clone();
+pub(super) fn use_touch_drag(node: &NodeRef, drag: &Rc<RefCell<Drag>>) {
+    let (node, drag) = (node.clone(), drag.clone());
     use_effect_with((), move |()| {
-        let listener = node.cast::<Element>().map(|element| {
-            let options = EventListenerOptions::enable_prevent_default();
-            EventListener::new_with_options(&element, "touchstart", options, |event| {
-                let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-                if target.is_some_and(|target| is_touch_draggable(&target)) {
-                    event.prevent_default();
-                }
-            })
+        let listeners = node.cast::<Element>().map(|stage| {
+            let held = drag.clone();
+            [
+                prevent(&stage, "touchstart", blocks_scrolling),
+                prevent(&stage, "touchmove", move |_| drag.borrow().is_following()),
+                prevent(&stage, "contextmenu", move |_| held.borrow().is_following()),
+                // The click that follows a tap would land on the popover that the tap has opened.
+                prevent(&stage, "touchend", |target| !is_in(target, ".lesson")),
+            ]
         });
-        move || drop(listener)
+        move || drop(listeners)
     });
+}
+
+/// Prevents an event's default action if its target satisfies `applies`.
+fn prevent(
+    stage: &Element,
+    name: &'static str,
+    applies: impl Fn(&Element) -> bool + 'static,
+) -> EventListener {
+    let options = EventListenerOptions::enable_prevent_default();
+    EventListener::new_with_options(stage, name, options, move |event| {
+        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+        if event.cancelable() && target.is_some_and(|target| applies(&target)) {
+            event.prevent_default();
+        }
+    })
 }

@@ -1,9 +1,10 @@
 //! Buttons and click handlers.
 
-use crate::app::Command;
+use crate::app::{Command, PanelState};
 use crate::ui::panel::{Icon, icon};
 use leaseline::id::RecordId;
 use leaseline::time::Instant;
+use web_sys::Element;
 use yew::prelude::*;
 
 /// Returns a click handler that dispatches `command`.
@@ -37,4 +38,17 @@ pub(crate) fn icon_button(
         <button type="button" class="plain" data-testid={testid} aria-label={label} title={title.into()}
             disabled={onclick.is_none()} {onclick}>{ icon(symbol) }</button>
     }
+}
+
+/// Returns the `toggle` handler of a `<details>` element, which stores in `flag` whether it is open.
+pub(crate) fn on_toggle(
+    panels: &PanelState,
+    dispatch: &Callback<Command>,
+    flag: fn(&mut PanelState) -> &mut bool,
+) -> Callback<Event> {
+    let panels = panels.clone();
+    dispatch.reform(move |event: Event| {
+        let is_open = event.target_unchecked_into::<Element>().has_attribute("open");
+        panels.update(|panels| *flag(panels) = is_open)
+    })
 }

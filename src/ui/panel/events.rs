@@ -1,7 +1,7 @@
 //! The event table, a text equivalent of the timeline.
 
 use crate::app::{Command, PanelState, Run, describe};
-use crate::ui::panel::click;
+use crate::ui::panel::show_record;
 use leaseline_draw::Shared;
 use yew::prelude::*;
 
@@ -36,7 +36,7 @@ pub(crate) fn event_table(props: &EventTableProps, controls: Html) -> Html {
     };
     let match_count = matching().count();
     let rows = matching().take(MAX_ROWS).map(|(index, row)| {
-        let onclick = click(&props.dispatch, Command::SetPlayhead(row.at));
+        let onclick = show_record(&props.dispatch, row.at, Some(row.records.0));
         let is_current = current.as_ref().is_some_and(|rows| rows.contains(&index));
         let decision = row.decision.map(|decision| decision.keyword());
         html! {
@@ -44,7 +44,7 @@ pub(crate) fn event_table(props: &EventTableProps, controls: Html) -> Html {
                 aria-current={is_current.then_some("step")}>
                 <td class="time">{ run.plan.run_info.time.instant(row.at) }</td>
                 <td>{ describe::heading(&run.plan.run_info, row.process) }</td>
-                <td>{ describe::capitalized(&row.text) }</td>
+                <td>{ describe::sentence_case(&run.plan.run_info, &row.text) }</td>
                 <td class="number">{ row.token.map(|token| token.to_string()) }</td>
                 <td class={classes!("decision", decision)}>{ decision }</td>
             </tr>
@@ -59,7 +59,7 @@ pub(crate) fn event_table(props: &EventTableProps, controls: Html) -> Html {
         <section class="card events" aria-labelledby="events-title">
             <h2 id="events-title">{ "Events" }<span class="count">{ count }</span></h2>
             { controls }
-            <div class="scroll" tabindex="0" role="region" aria-label="Events as a table">
+            <div>
                 <table data-testid="event-table">
                     <thead><tr>
                         <th scope="col">{ "Time" }</th>

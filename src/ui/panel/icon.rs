@@ -33,6 +33,7 @@ impl Icon {
         Self("M5.6 6a2.4 2.4 0 1 1 3.6 2.1c-.8.5-1.2.9-1.2 1.9M8 12.4v.2", "");
     pub(crate) const MORE: Self =
         Self("", "M3 6.8h2.4v2.4H3zM6.8 6.8h2.4v2.4H6.8zM10.6 6.8H13v2.4h-2.4z");
+    pub(crate) const SETTINGS: Self = Self("M2.5 5h11M2.5 11h11", "M4.5 3h3v4h-3zM9 9h3v4H9z");
     pub(crate) const CLOSE: Self = Self("m4 4 8 8M12 4l-8 8", "");
     pub(crate) const CHECK: Self = Self("m3.5 8.5 3 3 6-7", "");
     pub(crate) const PLUS: Self = Self("M8 3v10M3 8h10", "");

@@ -12,25 +12,9 @@ pub(crate) fn verdict(run: &Shared<Run>) -> Html {
     sentence(run, Some(verdict_glyph(run.report.verdict, 28)))
 }
 
-/// Renders the verdict sentence and the longest period of unavailability.
-pub(crate) fn outcome(run: &Shared<Run>) -> Html {
-    let downtime = run.report.metrics.longest_unavailable;
-    // Do not say that a group could not work: a leader without a majority may still serve reads
-    // under its lease.
-    let subject = match run.report.history.group {
-        Some(_) => "No leader heard from a majority",
-        None => "No client could work",
-    };
-    // Every grant takes a round trip. Mention a gap only if it is visible on the timeline.
-    let is_notable = downtime.times(200) > run.plan.until().since(Instant::ZERO);
-    html! {
-        <>
-            { sentence(run, None) }
-            if is_notable {
-                <p class="idle">{ format!("{subject} for {}", describe::duration(downtime)) }</p>
-            }
-        </>
-    }
+/// Renders the verdict sentence on its own.
+pub(crate) fn headline(run: &Shared<Run>) -> Html {
+    sentence(run, None)
 }
 
 fn sentence(run: &Shared<Run>, glyph: Option<Html>) -> Html {
@@ -60,7 +44,7 @@ pub(crate) struct CausalChainProps {
 
 /// Renders the causal chain. Clicking a sentence moves the playhead to its event.
 pub(crate) fn causal_chain(props: &CausalChainProps) -> Html {
-    let (shown, run) = (&props.shown, props.shown.run());
+    let run = props.shown.run();
     let visible_count =
         if props.playing { props.current.map_or(0, |index| index + 1) } else { usize::MAX };
     let links = run.report.chain.iter().enumerate().take(visible_count).map(|(index, link)| {
@@ -84,10 +68,7 @@ pub(crate) fn causal_chain(props: &CausalChainProps) -> Html {
             <ol class="chain">{ for links }</ol>
             { for run.report.notes.iter().map(|note| html! { <p>{ describe::typeset(note) }</p> }) }
             <dl class="data">{ for resource_contents(run) }</dl>
-            if let Some(reason) = shown.no_fencing_reason() {
-                <p class="other-run" data-testid="no-fencing"><span>{ reason }</span></p>
-            }
-        </>
+            </>
     }
 }
 
@@ -99,7 +80,7 @@ fn resource_contents(run: &Run) -> impl Iterator<Item = Html> + '_ {
         let data = describe::contents(run, resource, Instant::MAX);
         html! {
             <div key={name}>
-                <dt>{ format!("{} at the end", describe::capitalized(name)) }</dt>
+                <dt>{ format!("{} at the end", describe::leading_name(name)) }</dt>
                 <dd><code data-testid={format!("{name}-data")}>{ data }</code></dd>
             </div>
         }

@@ -20,6 +20,7 @@ pub(super) fn form(context: &FormContext, path: &Path) -> Html {
         };
         let title = form::item_title(kind, index, value);
         collapsible(
+            context,
             &item_path.to_string(),
             &title,
             buttons(context, kind, path, index, items),

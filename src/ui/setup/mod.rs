@@ -20,6 +20,8 @@ pub(crate) struct SetupProps {
     pub scenario: Rc<Scenario>,
     /// The scenario's lesson as JSON.
     pub lesson: Option<Value>,
+    /// The part of the scenario whose section starts out open.
+    pub opened: Path,
     /// The most recently rejected edit.
     pub rejection: Option<FieldError>,
     pub dispatch: Callback<Command>,
@@ -29,6 +31,7 @@ pub(crate) struct SetupProps {
 pub(super) struct FormContext {
     value: Rc<Value>,
     processes: Vec<String>,
+    opened: String,
     scenario: Rc<Scenario>,
     rejection: Option<FieldError>,
     dispatch: Callback<Command>,
@@ -69,6 +72,7 @@ pub(crate) fn setup(props: &SetupProps) -> Html {
     let context = FormContext {
         value: Rc::new(value),
         processes: process_names(scenario),
+        opened: props.opened.to_string(),
         scenario: scenario.clone(),
         rejection: props.rejection.clone(),
         dispatch: props.dispatch.clone(),
@@ -77,6 +81,7 @@ pub(crate) fn setup(props: &SetupProps) -> Html {
     let sections =
         Field::root().properties().filter(|(_, field)| field.is_nested()).map(|(key, _)| {
             collapsible(
+                &context,
                 key,
                 &object::heading(key),
                 Html::default(),
@@ -85,17 +90,25 @@ pub(crate) fn setup(props: &SetupProps) -> Html {
         });
     html! {
         <div class="setup-form" data-testid="setup">
-            { collapsible("scenario", "Scenario", Html::default(), object::form(&context, &root, true)) }
+            { collapsible(&context, "scenario", "Scenario", Html::default(), object::form(&context, &root, true)) }
             { for sections }
         </div>
     }
 }
 
 /// Renders a collapsible section. The browser tracks whether it is open.
-fn collapsible(key: &str, title: &str, buttons: Html, content: Html) -> Html {
+fn collapsible(
+    context: &FormContext,
+    key: &str,
+    title: &str,
+    buttons: Html,
+    content: Html,
+) -> Html {
+    let rest = context.opened.strip_prefix(key);
+    let open = rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']));
     html! {
         <div key={key.to_owned()} class="fold-item">
-            <details class="fold" data-testid={format!("fold-{key}")}>
+            <details class="fold" {open} data-testid={format!("fold-{key}")}>
                 <summary><span class="fold-title">{ title }</span></summary>
                 <div class="fold-body">{ content }</div>
             </details>

@@ -18,7 +18,13 @@ pub(super) fn form(context: &FormContext, path: &Path, skip_nested: bool) -> Htm
         keys.filter(|(_, field)| !(skip_nested && field.is_nested())).map(|(key, field)| {
             let content = entry(context, path, key);
             if field.is_nested() {
-                collapsible(&path.key(key).to_string(), &heading(key), Html::default(), content)
+                collapsible(
+                    context,
+                    &path.key(key).to_string(),
+                    &heading(key),
+                    Html::default(),
+                    content,
+                )
             } else {
                 content
             }

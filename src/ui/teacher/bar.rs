@@ -1,4 +1,4 @@
-//! The bar that checks the exercise in the workbench and offers ways to hand it out.
+//! The bar that checks the exercise in the playground and offers ways to hand it out.
 
 use crate::app::{App, Card, Command, ExerciseCommand, Problem, Version};
 use crate::ui::control::problem_item;

@@ -303,7 +303,7 @@ fn svg_labels_the_lock_delay() {
         "clients": [ { "name": "A", "steps": [ { "acquire": {} }, { "exit": {} } ] },
                      { "name": "B", "starts": "1s", "steps": [ { "acquire": {} } ] } ] }"#;
     let picture = stdout(&leaseline(&["svg", &file("lock-delay.json", scenario)]), 0);
-    assert!(picture.contains("(lock-delay)") && !picture.contains("free for"), "{picture}");
+    assert!(picture.contains(">lock-delay: nobody") && !picture.contains("free for"), "{picture}");
 }
 
 #[test]
@@ -600,7 +600,7 @@ fn began_switches_output_to_times_of_day() {
     let text = stdout(&leaseline(&["run", &scenario]), 0);
     assert!(text.contains("03:00:0"), "{text}");
     let svg = stdout(&leaseline(&["svg", &scenario]), 0);
-    assert!(svg.contains(">03:00:05<"), "{svg}");
+    assert!(svg.contains(">03:00:04<"), "{svg}");
     assert_bad_input(
         &with_input(&["run", "-"], br#"{ "leaseline": 1, "until": "03:00:00", "clients": [] }"#),
         &["until: must be an elapsed time", "`began`"],

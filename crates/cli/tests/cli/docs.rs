@@ -58,7 +58,7 @@ fn readme_picture_is_up_to_date() {
     const PICTURE: &str = "docs/paused-holder.svg";
     assert!(files::read("README.md").contains(&format!("]({PICTURE})")), "README.md shows it");
     let output = Command::new(env!("CARGO_BIN_EXE_leaseline"))
-        .args(["svg", "paused-holder", "--theme", "auto", "--at", "verdict"])
+        .args(["svg", "paused-holder", "--theme", "auto"])
         .output()
         .expect("the binary runs");
     // `assert_eq` would print both pictures.

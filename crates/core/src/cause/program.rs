@@ -58,7 +58,7 @@ pub(super) fn flaw(
             let (first, second) =
                 if rival.grant < write.grant { (rival, write) } else { (write, rival) };
             let first = run_info.name(first.client);
-            cause(second, &format!("redid {first}'s work"))
+            cause(second, &format!("did the same work as {first}"))
         }
         StaleWriteAccepted
             if missed_lease_loss

@@ -44,7 +44,7 @@ pub struct Assumption {
 }
 
 impl SearchResult {
-    /// Runs the workbench's search on this thread.
+    /// Runs the playground's search on this thread.
     ///
     /// # Errors
     ///

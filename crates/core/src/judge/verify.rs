@@ -24,7 +24,7 @@ pub fn verify_lesson(document: &Document) -> Vec<Error> {
     verify_lesson_with_budget(document, Options::default().budget)
 }
 
-/// Works like [`verify_lesson`], but gives each search `budget` instead of the workbench's budget.
+/// Works like [`verify_lesson`], but gives each search `budget` instead of the playground's budget.
 pub fn verify_lesson_with_budget(document: &Document, budget: Budget) -> Vec<Error> {
     let options = Options { budget, remedies: false, ..Options::default() };
     let mut verifier = Verifier { document, options, searches: Vec::new(), problems: Vec::new() };
@@ -307,7 +307,7 @@ impl Verifier<'_> {
         }
         let Some(expected) = design else { return };
         if scenario.clients.iter().all(|client| client.steps.is_empty()) {
-            let message = "no client has a step, so the workbench shows no answer";
+            let message = "no client has a step, so the playground shows no answer";
             return self.report(&format!("{path}.claim.design"), message.to_owned());
         }
         let actual = self.design_answer(scenario);
@@ -317,7 +317,7 @@ impl Verifier<'_> {
         }
     }
 
-    /// Returns the workbench's answer. The first harmful schedule settles it.
+    /// Returns the playground's answer. The first harmful schedule settles it.
     fn design_answer(&self, scenario: &Scenario) -> Result<explore::Answer, Errors> {
         if let Some(index) = self.cached_search_index(scenario) {
             return Ok(self.searches[index].1.answer);

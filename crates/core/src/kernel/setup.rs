@@ -76,7 +76,7 @@ pub struct ProcessSetup {
     /// The drift of both clocks in parts per million; positive is fast.
     pub rate_ppm: i32,
     /// The initial offset of the wall clock; positive is ahead.
-    pub(crate) offset: Offset,
+    pub offset: Offset,
     /// Steps of the wall clock, in order.
     pub(crate) clock_steps: Vec<(Instant, Offset)>,
     /// The process's host, if any. The host's pauses and crashes also affect the hosted process.

@@ -73,7 +73,7 @@ pub fn gallery_entry(name: &str) -> Option<&'static Entry> {
     gallery().iter().chain(course()).find(|entry| entry.name == name)
 }
 
-/// The scenario that the workbench opens by default.
+/// The scenario that the playground opens by default.
 pub const DEFAULT_SCENARIO: &str = "paused-holder";
 
 /// Returns the file name of the picture of a scenario or variant. The build writes these files to

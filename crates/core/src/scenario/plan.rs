@@ -20,6 +20,8 @@ pub struct Plan {
     pub clients: Vec<client::Settings>,
     /// The longest TTL that any client requests, or `None` if no lease expires.
     pub ttl: Option<Duration>,
+    /// Whether the end of the run is an estimate, because the scenario has no `until`.
+    pub has_default_end: bool,
 }
 
 impl Plan {

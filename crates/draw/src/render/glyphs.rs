@@ -16,6 +16,15 @@ pub fn badge_icon(appearance: Appearance) -> Html {
     }
 }
 
+/// Renders the mark of a read or write as an icon.
+pub fn sign_icon(sign: Sign) -> Html {
+    html! {
+        <svg class="ll" width="18" height="18" viewBox="0 0 18 18" aria-hidden="true">
+            { plain(&[Shape::Sign { at: Point::new(px(9), px(9)), radius: Px(75), sign }]) }
+        </svg>
+    }
+}
+
 /// Returns a badge about 9 px wide, centered on `at`.
 pub(super) fn badge(appearance: Appearance, at: Point, class: Class) -> Shape {
     let corners: &[_] = match appearance.badge {

@@ -1,9 +1,11 @@
 //! Drag handles. Their `data-*` attributes tell the page's event handlers what is being dragged.
 
+use leaseline::id::ProcessId;
+use leaseline::protocol::RequestKind;
 use leaseline::time::Instant;
 use leaseline::trace::describe;
 use yew::virtual_dom::VTag;
-use yew::{Html, html};
+use yew::{Html, classes, html};
 
 use super::shape::{plain, rect};
 use crate::Shared;
@@ -11,13 +13,58 @@ use crate::view::control::{Emphasis, Knob, Target};
 use crate::view::gesture::{Part, TimelineItem, default_tick};
 use crate::view::{Area, Frame, Handle, Px, Shape, center, px};
 
-/// The minimum size of a pointer target.
-const MIN_TARGET: Px = px(24);
+const MIN_TARGET: Px = Handle::MIN_TARGET;
 
-/// Renders a lane's handles other than pauses. They are invisible until hovered or focused.
-pub(super) fn non_pause_handles((handles, frame): &(Shared<Vec<Handle>>, Frame)) -> Html {
-    let others = handles.iter().filter(|handle| !handle.is_pause());
-    html! { <g>{ for others.map(|handle| non_pause_handle(handle, frame)) }</g> }
+#[derive(PartialEq)]
+pub(super) struct LaneProps {
+    pub process: ProcessId,
+    pub name: String,
+    pub name_area: Option<Area>,
+    /// The lane's line, if pauses can be drawn on it.
+    pub line: Option<Px>,
+    pub is_selected: bool,
+    pub handles: Shared<Vec<Handle>>,
+    pub frame: Frame,
+}
+
+/// Renders a lane's name and line as buttons, and its handles other than pauses. All of them are
+/// invisible until hovered or focused.
+pub(super) fn lane(props: &LaneProps) -> Html {
+    let LaneProps { name, frame, .. } = props;
+    let process = props.process.0.to_string();
+    let track = props.line.map(|line| {
+        let along = (frame.scale.start(), frame.scale.end());
+        frame.orientation.area(along, (line - MIN_TARGET.half(), line + MIN_TARGET.half()))
+    });
+    let others = props.handles.iter().filter(|handle| !handle.is_pause());
+    html! {
+        <g>
+            if let Some(area) = props.name_area {
+                <g class={classes!("lane-name", props.is_selected.then_some("is-selected"))}
+                    data-lane={process.clone()} data-testid={format!("name-{name}")}
+                    role="button" tabindex="0" aria-haspopup="dialog" aria-label={format!("Settings of {name}")}>
+                    { rect(area, px(6), "") }
+                </g>
+            }
+            if let Some(area) = track {
+                <g class="lane-line" data-line={process} data-testid={format!("line-{name}")}
+                    role="button" tabindex="0" aria-label={format!("Add to the timeline of {name}")}>
+                    { rect(area, px(6), "") }
+                </g>
+            }
+            { for others.map(|handle| non_pause_handle(handle, frame)) }
+        </g>
+    }
+}
+
+/// Returns the shapes that show where a handle can be grabbed. Unlike the handle, they follow a drag.
+pub(super) fn markers(handle: &Handle) -> Vec<Shape> {
+    let ring = handle.ring.map(|appearance| Shape::Circle {
+        at: handle.area.middle(),
+        radius: Px(55),
+        class: appearance.stroke().with("start"),
+    });
+    Vec::from_iter(ring)
 }
 
 fn non_pause_handle(handle: &Handle, frame: &Frame) -> Html {
@@ -25,20 +72,30 @@ fn non_pause_handle(handle: &Handle, frame: &Frame) -> Html {
     group.add_child(html! { <title>{ &handle.title }</title> });
     if let Some(record) = handle.record {
         group.add_attribute("data-record", record.to_string());
+    }
+    let name = handle.name.as_deref().unwrap_or(&handle.title);
+    make_time_slider(&mut group, frame, name, [Instant::ZERO, handle.range.from, frame.until]);
+    if let TimelineItem::Message(message) = handle.item
+        && (message.reply || !matches!(message.kind, RequestKind::Read | RequestKind::Write))
+    {
+        // Lock traffic would add hundreds of tab stops. The M key reaches it.
         group.add_attribute("tabindex", "-1");
     }
-    if let Some(name) = &handle.name {
-        make_time_slider(&mut group, frame, name, [Instant::ZERO, handle.range.from, frame.until]);
+    if handle.name.is_some() {
         group.add_child(fault_grips(handle, frame));
     } else {
         group.add_attribute("data-grip", "end");
-        group.add_child(rect(handle.area, px(9), ""));
+        group.add_child(rect(handle.area, px(13), ""));
+        group.add_children(handle.stem.map(|stem| rect(stem, Px::ZERO, "stem")));
     }
     group.into()
 }
 
 fn fault_grips(handle: &Handle, frame: &Frame) -> Html {
-    let ((from, to), across) = frame.orientation.spans(handle.area.grown(px(4)));
+    let ((from, to), (near, far)) = frame.orientation.spans(handle.area.grown(px(4)));
+    // A finger needs more than the few pixels of a thin bar.
+    let half = (far - near).max(px(18)).half();
+    let across = (center((near, far)) - half, center((near, far)) + half);
     let grip = |part: &'static str, class: Option<&'static str>, along, across| {
         let Area { x, y, w, h } = frame.orientation.area(along, across);
         html! { <rect {class} data-grip={part} {x} {y} width={w} height={h} rx="3" /> }
@@ -67,7 +124,7 @@ pub(super) fn selection(handle: &Handle) -> Html {
     match handle.item {
         TimelineItem::Pause { .. } => Html::default(),
         TimelineItem::Message(_) | TimelineItem::Step { .. } => {
-            rect(handle.area, px(9), "selected")
+            rect(handle.area, px(13), "selected")
         }
         TimelineItem::Fault(_) | TimelineItem::Transfer(_) => {
             rect(handle.area.grown(px(3)), px(3), "selected")
@@ -169,9 +226,22 @@ fn item_group(item: TimelineItem, class: &'static str, test_id: String) -> VTag 
     group
 }
 
-/// Renders the knob of a slider. `lane` is the name of the lane that the knob sits on.
-pub(super) fn knob((knob, lane, frame): &(Knob, String, Frame)) -> Html {
-    let (slider, mut group) = (&knob.slider, VTag::new("g"));
+#[derive(PartialEq)]
+pub(super) struct KnobProps {
+    pub knob: Knob,
+    /// The position in [`Scene::knobs`](crate::view::Scene::knobs).
+    pub index: usize,
+    /// Whether an earlier knob edits the same value, as the ends of two leases do.
+    pub is_repeat: bool,
+    /// The name of the lane that the knob sits on.
+    pub lane: String,
+    pub frame: Frame,
+}
+
+/// Renders the knob of a slider.
+pub(super) fn knob(KnobProps { knob, index, is_repeat, lane, frame }: &KnobProps) -> Html {
+    let slider = &knob.slider;
+    let mut group = VTag::new("g");
     let edge = if matches!(slider.target, Target::Start(_)) { "body" } else { "end" };
     let test_id = match slider.target {
         Target::Start(TimelineItem::Pause { index, .. })
@@ -183,7 +253,10 @@ pub(super) fn knob((knob, lane, frame): &(Knob, String, Frame)) -> Html {
     };
     let is_quiet = knob.emphasis == Emphasis::Quiet;
     group.add_attribute("class", if is_quiet { "grip knob is-quiet" } else { "grip knob" });
-    group.add_attribute("data-testid", test_id);
+    if !is_repeat {
+        group.add_attribute("data-testid", test_id);
+    }
+    group.add_attribute("data-knob", index.to_string());
     group.add_attribute("data-grip", edge);
     group.add_attribute("data-control", slider.pointer.clone());
     group.add_attribute("data-value", slider.file_value().unwrap_or_default());

@@ -23,6 +23,8 @@ const BAND: &str = "M.5 3h25v8h-25z";
 const BAR: &str = "M.5 2h25v10h-25z";
 const END_MARK: &str = "M24.5 1v12";
 const PAUSE: Entry = ("pause", &[Hatched(Hatch::Pause, "pause", BAR)]);
+const START: Entry =
+    ("the client's start", &[Path("start h0-line", "M8 7a5 5 0 0 0 10 0A5 5 0 0 0 8 7")]);
 const OVERLAP: &[Layer] = &[Path("wash", BAR), Path("wash-edge", "M.5 1v12M25.5 1v12")];
 const FENCE: &[Layer] = &[Hatched(Hatch::Fence, "", "M0 3h26v11H0z"), Path("step", "M0 3h26")];
 
@@ -32,6 +34,7 @@ const LOCK: &[Entry] = &[
         "still held after its TTL",
         &[Path("h0-tint overtime", BAR), Hatched(Hatch::Overtime, "", BAR)],
     ),
+    START,
     ("client believes", &[Path("h0-tint", BAND)]),
     ("believes after expiry", &[Hatched(Hatch::Late, "late", BAND)]),
     ("both believe", OVERLAP),
@@ -50,14 +53,17 @@ const LOCK: &[Entry] = &[
 const SIMPLE_LOCK: &[Entry] = &[
     ("who holds the lock", &[Path("h0", "M.5 2h11v10H.5z"), Path("h1", "M14 2h11v10H14z")]),
     ("renewal", &[Path("h0", BAR), Path("notch", "M9 1l4 7 4-7")]),
+    START,
     ("waiting for the lock", &[Path("m waiting h0-line", "M1 7h24")]),
     ("working", &[Path("m working h0-line", "M0 7h26")]),
     PAUSE,
     ("check of the lease", &[Path("diamond h0-line", "M13 1l6 6-6 6-6-6z")]),
     ("the client's deadline", &[Path("flag h0", "M9 14V1l10 3-10 3")]),
     ("read or write", &[Path("m op h0-line", "M0 7h19"), Path("h0-tip", "M26 7l-7 4V3z")]),
-    ("rejected", &[Path("m op barred", "M0 7h19"), Path("tip barred", "M26 7l-7 4V3z")]),
+    ("accepted", &[Symbol(Sign::Accepted)]),
+    ("rejected", &[Symbol(Sign::Rejected)]),
     ("accepted, and it does harm", &[Symbol(Sign::Harmful)]),
+    ("skipped as a duplicate", &[Symbol(Sign::Deduplicated)]),
     ("outage", &[Path("fault", BAR)]),
     ("crash or lost message", &[Path("lost", "M8 2l10 10M18 2 8 12")]),
 ];
@@ -90,6 +96,9 @@ const SIMPLE_RAFT: &[Entry] = &[
     ("heartbeats", &[Path("m h0-line", "M4 4v6M13 4v6M22 4v6")]),
     ("a cut or slow link", &[Path("severed", "M0 7h26")]),
     PAUSE,
+    START,
+    ("write accepted", &[Symbol(Sign::Accepted)]),
+    ("write rejected", &[Symbol(Sign::Rejected)]),
     ("stale read, or harmful write", &[Symbol(Sign::Harmful)]),
     ("lower terms are rejected", FENCE),
 ];

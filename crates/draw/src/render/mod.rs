@@ -16,7 +16,7 @@ mod tests;
 
 use std::rc::Rc;
 
-use leaseline::id::RecordId;
+use leaseline::id::{ProcessId, RecordId};
 use leaseline::time::{Duration, Instant};
 use yew::{AttrValue, Html, html};
 
@@ -24,10 +24,10 @@ use crate::Shared;
 use crate::part::{keyed, part};
 use crate::view::gesture::TimelineItem;
 use crate::view::{Area, Depth, Figure, Lane, OriginalOverlay, Px, Scene, Shape, Subject, px};
-use handles::PauseProps;
+use handles::{KnobProps, LaneProps, PauseProps};
 use shape::{Renderer, rect};
 
-pub use glyphs::badge_icon;
+pub use glyphs::{badge_icon, sign_icon};
 pub use legend::legend;
 pub use shape::plain;
 pub use summary::summary;
@@ -37,8 +37,8 @@ pub use summary::summary;
 pub struct TimelineProps {
     /// The scene to render.
     pub scene: Rc<Scene>,
-    /// The scene from before the drag, while a pause is being dragged. All handles except those of
-    /// pauses come from this scene: updating them is slow, and they cannot be used during a drag.
+    /// The scene from before the drag in progress. The invisible handles come from this scene:
+    /// updating them is slow, and they cannot be used during a drag.
     pub before_drag: Option<Rc<Scene>>,
     /// The inspected instant. Everything after it is dimmed.
     pub playhead: Option<Instant>,
@@ -46,6 +46,8 @@ pub struct TimelineProps {
     pub hides_future: bool,
     /// The selected item.
     pub selected: Option<TimelineItem>,
+    /// The process whose lane is selected.
+    pub selected_lane: Option<ProcessId>,
     /// The operations whose outcome differs in the compared run.
     pub differing: Rc<Vec<RecordId>>,
     /// A pause and the duration at which it would cause harm.
@@ -72,6 +74,7 @@ impl TimelineProps {
             playhead: None,
             hides_future: false,
             selected: None,
+            selected_lane: None,
             differing: Rc::default(),
             limit: None,
             original: Rc::default(),
@@ -113,7 +116,9 @@ pub fn timeline(props: &TimelineProps) -> Html {
             { part(renderer.clone(), defs::hatches) }
             <g>{ draw(&[Grid, Backdrop, Heading, Shading]) }</g>
             if let Some(at) = *playhead { { playhead::line(frame, at) } }
-            <g>{ draw(&[Activity, BackLines, Bars, Lines, BarText, Pauses, Marks]) }</g>
+            <g>{ draw(&[Activity, BackLines, Bars, Lines, BarText, Pauses]) }</g>
+            { markers(props) }
+            <g>{ draw(&[Marks]) }</g>
             if let Some(at) = *playhead {
                 <clipPath id={format!("{id}-after")}>
                     { rect(playhead::future_area(frame, at), Px::ZERO, "") }
@@ -144,6 +149,12 @@ pub fn timeline(props: &TimelineProps) -> Html {
     }
 }
 
+/// Renders the definitions of the hatched fills, for drawings that borrow them without a timeline.
+/// A fill is then `url(#ID-fence)` or `url(#ID-late)`.
+pub fn hatches(id: &'static str) -> Html {
+    defs::hatches(&Renderer { id: id.into(), ..Renderer::default() })
+}
+
 /// Returns the sections at `depths`, with keys that are stable during a drag. A section holds the
 /// shapes of one lane, or of the background, at one depth.
 fn sections(
@@ -159,33 +170,59 @@ fn section((shapes, renderer): &(Shared<Vec<Shape>>, Renderer)) -> Html {
     html! { <g>{ renderer.shapes(shapes) }</g> }
 }
 
+/// Renders the shapes that show where handles are. They lie below the marks, which say more.
+fn markers(props: &TimelineProps) -> Html {
+    let has_handles = props.editable && !props.knobs_only;
+    let handles = props.scene.lanes.iter().flat_map(|lane| lane.handles.iter());
+    let shapes: Vec<_> = handles.filter(|_| has_handles).flat_map(handles::markers).collect();
+    html! { <g class="quiet">{ plain(&shapes) }</g> }
+}
+
 /// Renders all handles. Their order never changes, because moving an element takes its focus away.
 fn all_handles(props: &TimelineProps) -> Html {
     let TimelineProps { scene, before_drag, selected, .. } = props;
     let editable = props.editable && !props.knobs_only;
     let before_drag = before_drag.as_ref().unwrap_or(scene);
     let others = before_drag.lanes.iter().filter(|_| editable).map(|lane| {
-        keyed(
-            lane.process.0,
-            (Rc::clone(&lane.handles).into(), before_drag.frame),
-            handles::non_pause_handles,
-        )
+        let props = LaneProps {
+            process: lane.process,
+            name: lane.name.clone(),
+            name_area: lane.name_area,
+            line: lane.can_pause.then_some(lane.line),
+            is_selected: props.selected_lane == Some(lane.process),
+            handles: Rc::clone(&lane.handles).into(),
+            frame: before_drag.frame,
+        };
+        keyed(lane.process.0, props, handles::lane)
     });
+    let axis = editable.then(|| part((scene.frame, props.playhead), playhead::axis));
     let pauses = scene.lanes.iter().flat_map(Lane::pauses).map(|pause| {
         let (frame, selected) = (scene.frame, *selected == Some(pause.item));
         let props = PauseProps { pause: pause.clone(), frame, selected, editable };
         keyed(pause.test_id.as_str(), props, handles::pause)
     });
-    let knobs = scene.knobs.iter().filter(|_| props.editable).filter_map(|knob| {
-        let props = (knob.clone(), scene.lane(knob.process)?.name.clone(), scene.frame);
-        Some(keyed(knob.slider.pointer.as_str(), props, handles::knob))
-    });
+    let knobs =
+        scene.knobs.iter().enumerate().filter(|_| props.editable).filter_map(|(index, knob)| {
+            let is_repeat = scene.knobs[..index]
+                .iter()
+                .any(|other| other.slider.pointer == knob.slider.pointer);
+            let lane = scene.lane(knob.process)?.name.clone();
+            let key = if is_repeat {
+                format!("{}#{index}", knob.slider.pointer)
+            } else {
+                knob.slider.pointer.clone()
+            };
+            let props =
+                KnobProps { knob: knob.clone(), index, is_repeat, lane, frame: scene.frame };
+            Some(keyed(key, props, handles::knob))
+        });
     html! {
         <>
             <g>{ for others }</g>
             { for selected.and_then(|item| scene.handle(item)).map(handles::selection) }
             <g>{ for pauses }</g>
             <g>{ for knobs }</g>
+            <g>{ axis }</g>
         </>
     }
 }

@@ -62,6 +62,19 @@ pub(super) fn tick_labels((labels, chip): &(Rc<Vec<Label>>, Option<Area>)) -> Ht
     html! { <g class="quiet">{ for visible.map(|label| text(label, &label.class)) }</g> }
 }
 
+/// Renders the time axis as a slider that moves the playhead. At rest, its value is the end.
+pub(super) fn axis((frame, playhead): &(Frame, Option<Instant>)) -> Html {
+    let end = frame.scale.range().to;
+    let mut group = VTag::new("g");
+    group.add_attribute("class", "playhead");
+    group.add_attribute("data-testid", "time-axis");
+    group.add_attribute("data-grip", "playhead");
+    make_time_slider(&mut group, frame, "Time", [Instant::ZERO, playhead.unwrap_or(end), end]);
+    group.add_child(rect(frame.axis_area(), Px::ZERO, "hit"));
+    group.add_child(rect(frame.axis_area().grown(px(-2)), px(5), "ring"));
+    group.into()
+}
+
 pub(super) fn chip((frame, at, editable): &(Frame, Instant, bool)) -> Html {
     let (area, shapes) = frame.playhead_chip(*at);
     let mut group = VTag::new("g");

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use super::*;
-use crate::view::tests::{paused_holder, tenths};
+use crate::view::tests::{gallery_run, paused_holder, tenths};
 use crate::view::{Appearance, Layout, Point, Sign};
 
 fn render(layout: Layout, editable: bool) -> String {
@@ -73,13 +73,9 @@ fn handles_are_sliders_with_names_and_values() {
 
 #[test]
 fn dragging_a_pause_keeps_the_other_handles() {
-    let scene = |fencing| {
-        let run = paused_holder(fencing);
-        let layout = Layout::full(1034);
-        Rc::new(Scene::new(&run, &layout))
-    };
+    let scene = |name| Rc::new(Scene::new(&gallery_run(name), &Layout::full(1034)));
     let draw = |before_drag: Option<Rc<Scene>>| {
-        let picture = TimelineProps::picture(scene(true), "ll");
+        let picture = TimelineProps::picture(scene("paused-holder"), "ll");
         crate::part::render_to_string(
             TimelineProps { before_drag, editable: true, ..picture },
             timeline,
@@ -90,9 +86,9 @@ fn dragging_a_pause_keeps_the_other_handles() {
         let (_, title) = handle.split_once("<title>").unwrap();
         title.split_once("</title>").unwrap().0.to_owned()
     };
-    assert!(title(&draw(None)).contains("rejected"));
-    let svg = draw(Some(scene(false)));
-    assert!(title(&svg).contains("accepted"), "expected the old title: {}", title(&svg));
+    assert!(title(&draw(None)).contains("arrives at 15.4"));
+    let svg = draw(Some(scene("paused-holder, no pause")));
+    assert!(title(&svg).contains("arrives at 9.2"), "expected the old title: {}", title(&svg));
     assert!(svg.contains("data-testid=\"write-A-1\" data-outcome=\"rejected\""), "shapes update");
 }
 

@@ -1,20 +1,22 @@
 //! Collects the shapes, handles and labels of a scene.
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use leaseline::Run;
 use leaseline::id::{ProcessId, RecordId};
 use leaseline::time::TimeRange;
-use leaseline::trace::history::{History, Operation, StepStart};
-use leaseline::trace::{RunInfo, describe};
+use leaseline::trace::history::{History, Message, Operation, StepStart};
+use leaseline::trace::{Role, RunInfo, describe};
 
 use super::control::{Rail, Target};
 use super::gesture::TimelineItem;
 use super::orientation::Strategy;
 use super::scene::Stack;
 use super::{
-    Anchor, Area, Class, Density, Depth, Figure, Folds, Frame, Handle, Heading, LabelRequest, Lane,
-    Layout, Metrics, Placer, Px, SceneOptions, Shape, Site, Span, Subject, Tone, center, px,
+    Anchor, Appearance, Area, Class, Density, Depth, Figure, Folds, Frame, Handle, Heading,
+    LabelRequest, Lane, Layout, Metrics, Orientation, Placer, Point, Px, SceneOptions, Shape, Site,
+    Span, Subject, Tone, center, px,
 };
 
 /// The maximum number of labels placed in one pass. This bounds the work, and more would not fit.
@@ -54,6 +56,8 @@ pub(super) struct Canvas<'a> {
     shaded_areas: Vec<(Area, &'static str)>,
     label_requests: Vec<(Priority, Option<usize>, LabelRequest)>,
     rails: Vec<Rail>,
+    /// The centers of the marks drawn so far, by the record of their operation.
+    marks: BTreeMap<RecordId, Point>,
     background: Stack,
     lanes: Vec<Lane>,
     current_lane: Option<usize>,
@@ -86,6 +90,7 @@ impl<'a> Canvas<'a> {
             shaded_areas: Vec::new(),
             label_requests: Vec::new(),
             rails: Vec::new(),
+            marks: BTreeMap::new(),
             background: Stack::default(),
             lanes: Vec::new(),
             current_lane: None,
@@ -103,6 +108,21 @@ impl<'a> Canvas<'a> {
     pub(super) fn operation(&self, request: RecordId) -> Option<&'a Operation> {
         let index = self.operations.partition_point(|op| op.sent_record < Some(request));
         self.operations.get(index).copied().filter(|op| op.sent_record == Some(request))
+    }
+
+    pub(super) fn register_mark(&mut self, operation: RecordId, at: Point) {
+        self.marks.insert(operation, at);
+    }
+
+    /// Returns the center of the mark in which a request ends, if it has been drawn.
+    pub(super) fn mark_of(&self, request: RecordId) -> Option<Point> {
+        self.marks.get(&self.operation(request)?.record).copied()
+    }
+
+    /// Returns whether one of the latest marks is within `distance` of a point.
+    pub(super) fn has_mark_near(&self, at: Point, distance: Px) -> bool {
+        const RECENT_MARKS: usize = 4;
+        self.marks.values().rev().take(RECENT_MARKS).any(|mark| mark.distance(at) < distance.get())
     }
 
     pub(super) const fn is_simple(&self) -> bool {
@@ -151,18 +171,47 @@ impl<'a> Canvas<'a> {
             if self.is_simple() && heading.names[0].ends_with(name) && heading.appearance.is_some()
             {
                 heading.names.push(name.to_owned());
-            } else if self.is_simple() && name == "service" {
-                heading.names.push("Lock".to_owned());
             }
         }
         let area = self.frame.orientation.area(self.frame.edge_to_edge(), heading.lane);
-        let (stack, handles) = Default::default();
+        let name_shapes = self.strategy.heading(self.frame, &heading);
+        let name_area = self.name_area(&heading, &name_shapes);
+        let is_replica = self.info.group.is_some() && self.info.role(process) == Role::Service;
         self.current_lane = Some(self.lanes.len());
-        self.lanes.push(Lane { process, name: name.to_owned(), area, line, stack, handles });
+        self.lanes.push(Lane {
+            process,
+            name: name.to_owned(),
+            area,
+            name_area,
+            line,
+            can_pause: is_replica || self.info.role(process) == Role::Client,
+            stack: Stack::default(),
+            handles: Rc::default(),
+        });
         let mut shapes = vec![Shape::rect(area, "ground")];
-        shapes.extend(self.strategy.heading(self.frame, &heading));
+        shapes.extend(name_shapes);
         let figure = Figure::new(shapes).subject(Subject::Heading(summary));
         self.add(Depth::Heading, figure.test_id(format!("lane-{name}")));
+    }
+
+    /// Returns the target of the button that a heading's name and badge form.
+    fn name_area(&self, heading: &Heading, shapes: &[Shape]) -> Option<Area> {
+        let parts = shapes.iter().filter_map(|shape| match shape {
+            Shape::Text(label) if label.tone == Tone::Name => Some(label.area()),
+            Shape::Badge { at, .. } => Some(Area::around(*at, px(6))),
+            _ => None,
+        });
+        let content = parts.reduce(Area::union)?;
+        let height = (content.h + px(6)).max(Handle::MIN_TARGET);
+        let width = (content.w + px(8)).max(Handle::MIN_TARGET);
+        let mut area = Area::centered(content.middle(), width, height);
+        if self.frame.orientation == Orientation::Horizontal {
+            // Text widths are estimates, so only a button that fills the gutter looks aligned.
+            let right = self.frame.scale.start() - heading.reserved_width.max(Px::ZERO) - px(4);
+            area.x = self.frame.margin() - px(6);
+            area.w = right.max(content.right()) - area.x;
+        }
+        Some(Area { x: area.x.max(Px::ZERO), y: area.y.max(Px::ZERO), ..area })
     }
 
     /// Directs output to the lane of a process, or to the background.
@@ -264,7 +313,7 @@ impl<'a> Canvas<'a> {
         self.extend(Depth::BarText, label.map(|label| label.with_class(class)));
     }
 
-    /// Draws the start of a client's step, with a handle.
+    /// Draws the start of a client's step. The first step gets the handle that moves the client.
     pub(super) fn draw_step(
         &mut self,
         client: ProcessId,
@@ -282,17 +331,12 @@ impl<'a> Canvas<'a> {
             title += &format!("; it was due at {}", frame.time(step.due_at));
         }
         let at = frame.point(step.at, line);
-        let item = TimelineItem::Step { process: client, step: step.step };
-        let hint = format!("{title}. Drag it to extend the preceding work");
-        self.add_handle(Handle::point(
-            item,
-            format!("hold-{name}-{number}"),
-            hint,
-            step.record,
-            step.at,
-            at,
-        ));
-
+        if self.history.clients[client.index()].steps.first() == Some(step) {
+            let title = format!("{name} starts at {}. Drag to move its start", frame.time(step.at));
+            let mut handle = self.step_handle(client, step, title, Area::around(at, px(12)));
+            handle.ring = Some(Appearance::for_client(client));
+            self.add_handle(handle);
+        }
         let hover = frame.area(range, (line - px(12), line + px(12)));
         let hover = Shape::rect(hover.unwrap_or(Area::around(at, px(12))), "reach");
         let sends_request = matches!(
@@ -307,6 +351,69 @@ impl<'a> Canvas<'a> {
         let shapes = if self.is_simple() { vec![hover] } else { vec![hover, dot] };
         let figure = Figure::new(shapes).test_id(format!("step-{name}-{number}"));
         self.add(Depth::Marks, figure.title(title).record(step.record));
+    }
+
+    fn step_handle(
+        &self,
+        client: ProcessId,
+        step: &StepStart,
+        title: String,
+        area: Area,
+    ) -> Handle {
+        let item = TimelineItem::Step { process: client, step: step.step };
+        let test_id = format!("hold-{}-{}", self.info.name(client), step.step.0 + 1);
+        Handle::point(item, test_id, title, step.record, step.at, area)
+    }
+
+    /// Adds the handle that changes when a client sends a read or write. It lies on the arrow
+    /// from `tail` to the mark at `head`, or around `tail` if both are the same.
+    pub(super) fn add_tail_handle(&mut self, request: &Message, tail: Point, head: Point) {
+        let client = request.name.client;
+        let steps = &self.history.clients[client.index()].steps;
+        let Some(step) = steps[..steps.partition_point(|step| step.record < request.record)].last()
+        else {
+            return;
+        };
+        // The first step already has a handle, and a restarted program only repeats its steps.
+        let is_first_run = steps.iter().find(|first| first.step == step.step) == Some(step);
+        if request.name.attempt > 1 || !is_first_run || steps.first() == Some(step) {
+            return;
+        }
+        let name = self.info.name(client);
+        let kind = describe::request(request.name.kind);
+        let sent = self.frame.time(step.at);
+        let title = format!("{name} sends its {kind} at {sent}. Drag to change when");
+        let orientation = self.frame.orientation;
+        let (area, stem) = match tail_target(orientation, tail, head) {
+            Some(area) => {
+                let neck =
+                    orientation.point(orientation.along(tail), orientation.across(area.middle()));
+                (area, Some(Area::between(tail, neck).grown(px(3))))
+            }
+            None => (Area::centered(tail, Handle::MIN_TARGET, px(16)), None),
+        };
+        let handle = self.step_handle(client, step, title, area);
+        self.add_handle(Handle { stem, ..handle });
+    }
+
+    /// Adds the handle that delays a message, centered on `at`.
+    pub(super) fn add_head_handle(&mut self, message: &Message, at: Point, radius: Px) {
+        let name = message.name;
+        let client = self.info.name(name.client);
+        let kind = describe::request(name.kind);
+        let subject = match name.reply {
+            true => format!("The response to {client}'s {kind}"),
+            false => format!("{client}'s {kind}"),
+        };
+        let time = message.arrives_at.unwrap_or(message.sent_at);
+        let title = match message.arrival.and_then(|arrival| arrival.loss) {
+            Some(_) => format!("{subject} is lost"),
+            None => format!("{subject} arrives at {}. Drag to delay it", self.frame.time(time)),
+        };
+        let test_id = format!("head-{}", name.format(client));
+        let item = TimelineItem::Message(name);
+        let area = Area::around(at, radius);
+        self.add_handle(Handle::point(item, test_id, title, message.record, time, area));
     }
 
     /// Registers a shaded area, so that labels on it are outlined with `class`.
@@ -373,9 +480,31 @@ impl<'a> Canvas<'a> {
     }
 }
 
+/// Returns the part of an arrow that moves its request, or `None` if the arrow is too short. The
+/// part stays off the client's line, where a drag draws a pause, and off the handle at `head`.
+fn tail_target(orientation: Orientation, tail: Point, head: Point) -> Option<Area> {
+    const LINE_CLEARANCE: Px = px(9);
+    const MAX_REACH: Px = px(36);
+
+    let rise = orientation.across(head) - orientation.across(tail);
+    let distance = rise.max(-rise);
+    let reach = (distance - Handle::MARK_REACH).min(MAX_REACH);
+    if reach <= LINE_CLEARANCE {
+        return None;
+    }
+    let on_arrow = |offset: Px| tail.lerp(head, offset.get() / distance.get());
+    let across =
+        (orientation.across(on_arrow(LINE_CLEARANCE)), orientation.across(on_arrow(reach)));
+    // On a slanted arrow, the target runs from below the tail to the token.
+    let start = orientation.along(tail);
+    let token = orientation.along(on_arrow(center((LINE_CLEARANCE, reach))));
+    let half = Handle::MIN_TARGET.half();
+    Some(orientation.area((start.min(token) - half, start.max(token) + half), across))
+}
+
 /// Returns a name without the leading words that it shares with another name, such as "oslo" for
 /// "worker-oslo". Returns `None` if the rest is a number, because truncation keeps trailing digits.
-fn distinctive_ending<'a>(name: &'a str, names: &[String]) -> Option<&'a str> {
+pub(super) fn distinctive_ending<'a>(name: &'a str, names: &[String]) -> Option<&'a str> {
     let is_shared =
         |start: &str| names.iter().any(|other| other != name && other.starts_with(start));
     let mut splits = name.rmatch_indices(['-', '_']).map(|(index, _)| name.split_at(index + 1));

@@ -88,6 +88,8 @@ impl Fault<'_> {
             test_id: format!("fault-{}", self.info.index + 1),
             name: Some(self.info.description.clone()),
             title: format!("{}. Drag to move or resize it", self.title(canvas)),
+            ring: None,
+            stem: None,
         });
     }
 

@@ -134,6 +134,14 @@ impl Frame {
         self.orientation.area((self.scale.start(), self.scale.end()), self.lanes)
     }
 
+    /// Returns the area of the time axis and its labels.
+    pub(crate) fn axis_area(&self) -> Area {
+        let is_before_lanes = self.axis <= self.lanes.0;
+        let across =
+            if is_before_lanes { (Px::ZERO, self.axis) } else { (self.axis, self.axis + px(30)) };
+        self.orientation.area((self.scale.start(), self.scale.end()), across)
+    }
+
     /// Returns the extent of the whole drawing along the time axis.
     pub(crate) const fn edge_to_edge(&self) -> Span {
         (Px::ZERO, self.orientation.along(self.size))

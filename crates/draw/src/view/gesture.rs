@@ -24,11 +24,11 @@ pub enum TimelineItem {
     },
     /// A message's delay, from its normal arrival time to its actual one.
     Message(MessageName),
-    /// The work or wait that precedes a client's step.
+    /// The time from the start of the run until a client's step.
     Step {
         /// The client.
         process: ProcessId,
-        /// The step that follows the work or wait.
+        /// The step.
         step: StepId,
     },
     /// A fault, by its index in the scenario.
@@ -129,6 +129,17 @@ pub const fn default_tick(until: Instant) -> Duration {
     Duration::from_millis(if until.micros() < SHORT_RUN_MICROS { 10 } else { 100 })
 }
 
+impl Precision {
+    /// Returns the snapping interval, given the interval at [`Self::Normal`].
+    pub(super) const fn scale(self, tick: Duration) -> Duration {
+        match self {
+            Self::Fine => tick.divided_by(10),
+            Self::Normal => tick,
+            Self::Coarse => tick.times(10),
+        }
+    }
+}
+
 impl Change {
     /// Snaps the start to the nearest of `instants` within 15 ms. The window between a check and
     /// the action it guards is often narrower than a pixel, yet that is where a pause matters most.
@@ -153,11 +164,7 @@ impl Change {
 
 impl Grip {
     const fn tick(&self, precision: Precision) -> Duration {
-        match precision {
-            Precision::Fine => self.tick.divided_by(10),
-            Precision::Normal => self.tick,
-            Precision::Coarse => self.tick.times(10),
-        }
+        precision.scale(self.tick)
     }
 
     /// Returns a change that keeps the original times.
@@ -187,8 +194,8 @@ impl Grip {
                 (start, end.since(start))
             }
             Part::End => {
-                // Snap the value that users look at: the duration of a delay or step, and the end
-                // time of any other item.
+                // Snap the value that users look at: the duration of a delay, and the end time of
+                // any other item.
                 let end = if self.can_be_empty() {
                     self.start + shifted(Instant::ZERO + self.duration).since(Instant::ZERO)
                 } else {

@@ -15,9 +15,10 @@ pub struct Layout {
     pub orientation: Orientation,
     /// The level of detail.
     pub density: Density,
-    /// Whether to use shorter rows, so that the explanation also fits on a laptop screen.
-    pub compact: bool,
-    /// The visible time range, or `None` for the whole run.
+    /// Whether the drawing is edited in place. Its lanes are then short enough for a laptop screen,
+    /// and keep their size whatever happens in the run.
+    pub steady: bool,
+    /// The visible time range, or `None` for the [`story_range`](super::story_range).
     pub range: Option<TimeRange>,
     /// Whether to collapse long idle intervals.
     pub collapse: bool,
@@ -119,7 +120,7 @@ impl Layout {
             view: ViewMode::Detailed,
             orientation,
             density,
-            compact: false,
+            steady: false,
             range: None,
             collapse: false,
             axis_length: None,

@@ -32,10 +32,14 @@ mod resource;
 mod scale;
 mod scene;
 mod shape;
+mod story;
+mod stroke;
 mod summary;
 mod text;
 mod ticks;
 
+#[cfg(test)]
+mod playground_tests;
 #[cfg(test)]
 pub(crate) mod tests;
 
@@ -51,6 +55,8 @@ pub use px::{Area, Point, Px, Span, px};
 pub use scale::{TimeScale, snap, tick_for_range};
 pub use scene::{Handle, Lane, Scene, SceneOptions, idle_gaps};
 pub use shape::{Appearance, Arrow, Class, Delivery, Figure, Hatch, Shape, Sign, Subject};
+pub use story::story_range;
+pub use stroke::{Stroke, StrokeDrag};
 pub use summary::Summary;
 
 pub(crate) use px::center;

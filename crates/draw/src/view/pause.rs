@@ -7,7 +7,7 @@ use leaseline::trace::history::PauseSpan;
 use leaseline::trace::{PauseInfo, describe};
 
 use super::gesture::TimelineItem;
-use super::text::short_duration;
+
 use super::{
     Anchor, Area, Canvas, Depth, Figure, Handle, Hatch, Label, Point, Priority, Px, Room, Scene,
     Shape, Site, Span, Tone, center, px,
@@ -65,16 +65,11 @@ fn draw_block(
     let (cause, time) = (describe::pause_cause(info.cause), describe::duration(duration));
     let texts = texts!["{thread}{cause}, {time}", "{cause}, {time}", "{time}"];
     if is_simple {
-        let time = short_duration(duration);
-        let verb = if info.slices.is_some() { "throttled" } else { "paused" };
-        let mut texts = texts!["{thread}{verb} for {time}", "{verb} {time}", "{verb}"];
-        if info.stops_clock {
-            texts.splice(..0, texts!["{verb} for {time}, clock and all", "{verb}, clock and all"]);
-        }
-        label_simple_block(canvas, area, texts);
+        let texts = simple_texts(info, duration, canvas.layout.layers.remarks);
+        label_simple_block(canvas, area, texts, info.scope);
     } else {
         let inner_text = label_detailed_block(canvas, area, &texts, &delayed);
-        let short = cause.strip_suffix(" pause").unwrap_or(cause);
+        let short = if info.cause == "gc" { "GC" } else { cause };
         let outer_texts = match inner_text {
             _ if canvas.metrics.room == Room::Tight => Vec::new(),
             None => texts!["{cause}\n{time}", "{short}\n{time}", "{time}"],
@@ -98,6 +93,8 @@ fn draw_block(
         test_id: format!("pause-{}-{}", canvas.info.name(process), info.index + 1),
         name: Some(name),
         title,
+        ring: None,
+        stem: None,
     });
 }
 
@@ -123,20 +120,44 @@ fn delayed_steps(
         .collect()
 }
 
-/// Writes one of `texts` on a block, or the shortest text next to a block that is too small.
-fn label_simple_block(canvas: &mut Canvas<'_>, block: Area, mut texts: Vec<String>) {
+/// Returns the alternative labels of a pause in the Simple view.
+fn simple_texts(info: &PauseInfo, duration: Duration, shows_cause: bool) -> Vec<String> {
+    let time = describe::short_duration(duration);
+    let verb = if info.slices.is_some() { "throttled" } else { "paused" };
+    let thread = match info.scope {
+        Thread::Worker => "worker ",
+        Thread::Renewer => "renewal thread ",
+        _ => "",
+    };
+    let mut texts = texts!["{thread}{verb} for {time}", "{thread}{verb} {time}", "{verb}"];
+    if info.stops_clock {
+        texts.splice(..0, texts!["{verb} for {time}, clock stopped", "{verb}, clock stopped"]);
+    }
+    // A GC pause is the usual example, and "throttled" already gives the cause.
+    let is_notable = matches!(
+        info.cause,
+        "sigstop" | "swap" | "debugger" | "disk-stall" | "vm-migration" | "suspend"
+    );
+    if shows_cause && is_notable {
+        let cause = describe::pause_cause(info.cause);
+        texts.insert(0, format!("{} ({cause})", texts[0]));
+    }
+    texts
+}
+
+/// Writes one of `texts` on a block, or next to a block that is too small.
+fn label_simple_block(canvas: &mut Canvas<'_>, block: Area, mut texts: Vec<String>, scope: Thread) {
     let ((start, end), across) = canvas.frame.orientation.spans(block);
     let along = (start + px(9), end - px(9));
     let label = canvas.frame.fit(&texts, along, center(across), Anchor::Start, Tone::Pause);
     if let Some(label) = label.filter(|_| across.1 - across.0 >= px(13)) {
         canvas.add(Depth::Text, label.with_class("on-pause"));
+    } else if scope == Thread::Any {
+        let shortest = Vec::from_iter(texts.pop());
+        canvas.queue_label(Priority::State, Site::Around(block), Tone::Faint, shortest);
     } else {
-        canvas.queue_label(
-            Priority::State,
-            Site::Around(block),
-            Tone::Faint,
-            Vec::from_iter(texts.pop()),
-        );
+        // The block of one thread is too thin for text, however long it is.
+        canvas.queue_label(Priority::Fault, Site::Around(block), Tone::Strong, texts);
     }
 }
 

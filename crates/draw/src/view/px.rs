@@ -122,6 +122,13 @@ impl Area {
         }
     }
 
+    /// Returns the smallest rectangle that covers both rectangles.
+    pub(crate) fn union(self, other: Self) -> Self {
+        let start = Point::new(self.x.min(other.x), self.y.min(other.y));
+        let end = Point::new(self.right().max(other.right()), self.bottom().max(other.bottom()));
+        Self::between(start, end)
+    }
+
     /// Returns the right edge.
     pub fn right(self) -> Px {
         self.x + self.w

@@ -9,13 +9,15 @@ use leaseline::protocol::MessageName;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::{Trace, describe};
 
+use super::canvas::distinctive_ending;
 use super::control::{self, Emphasis, Knob, Slider};
 use super::gesture::TimelineItem;
 use super::orientation::Content;
 use super::resource::ResourceTrack;
 use super::{
-    Area, Arrow, Canvas, Depth, Figure, Folding, Folds, Font, Frame, Gaps, Label, Layout, Metrics,
-    Point, Px, Shape, Span, Subject, Summary, axis, lock, px, raft, summary,
+    Appearance, Area, Arrow, Canvas, Depth, Figure, Folding, Folds, Font, Frame, Gaps, Label,
+    Layout, Metrics, Point, Px, Shape, Span, Subject, Summary, axis, lock, px, raft, story_range,
+    summary,
 };
 
 /// Everything that is drawn for one run.
@@ -43,13 +45,17 @@ pub struct Scene {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lane {
     /// The process that the lane shows.
-    pub(crate) process: ProcessId,
+    pub process: ProcessId,
     /// The name used in test ids and to match lanes between scenes.
     pub name: String,
     /// The whole lane, including its heading.
     pub(crate) area: Area,
+    /// The button around the lane's name and badge, unless there was no room for it.
+    pub(crate) name_area: Option<Area>,
     /// The position of the lane's main line across the time axis.
     pub line: Px,
+    /// Whether the lane belongs to a client or a replica, on which a drag draws a pause.
+    pub can_pause: bool,
     pub(crate) stack: Stack,
     pub(crate) handles: Rc<Vec<Handle>>,
 }
@@ -70,6 +76,10 @@ pub struct Handle {
     /// The accessible name, if the handle is a slider.
     pub(crate) name: Option<String>,
     pub(crate) title: String,
+    /// The color of the circle that makes a client's start visible.
+    pub(crate) ring: Option<Appearance>,
+    /// A thin extension of the target, which joins it to the client's line.
+    pub(crate) stem: Option<Area>,
 }
 
 /// Optional inputs of a scene.
@@ -225,10 +235,10 @@ impl Scene {
         self.lanes.iter().find(|lane| lane.process == process)
     }
 
-    /// Returns the process whose lane contains a point.
-    pub fn lane_at(&self, at: Point) -> Option<ProcessId> {
+    /// Returns the lane that contains a point.
+    pub fn lane_at(&self, at: Point) -> Option<&Lane> {
         let point = Area::around(at, Px::ZERO);
-        self.lanes.iter().find(|lane| lane.area.covers(point)).map(|lane| lane.process)
+        self.lanes.iter().find(|lane| lane.area.covers(point))
     }
 
     /// Returns the first handle of an item, if it is visible.
@@ -259,11 +269,6 @@ impl Scene {
         self.shapes().filter_map(Shape::as_label).chain(self.tick_labels.iter())
     }
 
-    /// Returns the time range of the whole run.
-    pub fn full_range(&self) -> TimeRange {
-        TimeRange::new(Instant::ZERO, self.frame.until)
-    }
-
     pub(crate) fn stacks(&self) -> impl Iterator<Item = &Stack> {
         [&self.background].into_iter().chain(self.lanes.iter().map(|lane| &lane.stack))
     }
@@ -287,6 +292,11 @@ impl Lane {
 }
 
 impl Handle {
+    /// The minimum size of a pointer target.
+    pub(crate) const MIN_TARGET: Px = px(24);
+    /// The distance from the center of an operation's mark to the edge of its handle.
+    pub(super) const MARK_REACH: Px = px(13);
+
     /// Creates a handle for a point in time.
     pub(super) fn point(
         item: TimelineItem,
@@ -294,10 +304,22 @@ impl Handle {
         title: String,
         record: RecordId,
         time: Instant,
-        at: Point,
+        area: Area,
     ) -> Self {
-        let (area, range) = (Area::around(at, px(9)), TimeRange::new(time, time));
-        Self { item, area, range, duration: None, record: Some(record), test_id, name: None, title }
+        let range = TimeRange::new(time, time);
+        let record = Some(record);
+        Self {
+            item,
+            area,
+            range,
+            duration: None,
+            record,
+            test_id,
+            name: None,
+            title,
+            ring: None,
+            stem: None,
+        }
     }
 
     pub(crate) const fn is_pause(&self) -> bool {
@@ -334,8 +356,16 @@ fn metrics(run: &Run, complete: &Run, layout: &Layout, tracks: &[ResourceTrack])
     let width = |process| Font::NAME.width(&describe::heading(info, process));
     let clients = info.clients().map(|client| width(client) + px(48));
     let resources = tracks.iter().map(|track| track.heading_width(run));
+    let min_width = |process| {
+        let name = info.name(process);
+        Font::NAME.two_line_width(distinctive_ending(name, &info.names).unwrap_or(name))
+    };
+    let badge_width = px(if info.group.is_some() { 0 } else { 18 });
+    let min_clients = info.clients().map(|client| min_width(client) + badge_width);
+    let min_resources = tracks.iter().map(|track| min_width(track.process));
     let content = Content {
-        range: layout.range.unwrap_or(TimeRange::new(Instant::ZERO, until)),
+        min_heading_width: min_clients.chain(min_resources).max().unwrap_or_default(),
+        range: layout.range.unwrap_or_else(|| story_range(run)),
         gaps: if layout.collapse {
             idle_gaps(&run.trace, &run.report, until)
         } else {
@@ -345,7 +375,10 @@ fn metrics(run: &Run, complete: &Run, layout: &Layout, tracks: &[ResourceTrack])
         client_count: info.client_count as i32,
         replica_count: info.group.as_ref().map_or(0, |_| info.node_count as i32),
         resource_count: tracks.len() as i32,
-        max_waiters: complete.report.history.max_queue_len() as i32,
+        max_waiters: match complete.report.history.max_queue_len() {
+            1.. if layout.steady => info.client_count.max(2) as i32 - 1,
+            count => count as i32,
+        },
         heading_width: clients.chain(resources).max().unwrap_or_default(),
         trailing_width: tracks
             .iter()

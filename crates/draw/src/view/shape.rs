@@ -335,7 +335,8 @@ impl Figure {
 }
 
 impl Sign {
-    pub(crate) fn from_operation(report: &Report, op: &Operation) -> Self {
+    /// Returns the sign of an operation in the run that `report` describes.
+    pub fn from_operation(report: &Report, op: &Operation) -> Self {
         let does_harm = report.harm(op.record).is_some() || op.stale && !op.is_write;
         match op.outcome {
             Outcome::Accepted if does_harm => Self::Harmful,

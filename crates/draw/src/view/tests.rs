@@ -153,7 +153,7 @@ pub(super) fn label_defects(name: &str, run: &Run, layout: &Layout) -> Vec<Strin
 fn labels_are_neither_clipped_nor_overlapping() {
     let mut layouts = [1440, 1034, 992, 700, 390, 320].map(Layout::full).to_vec();
     layouts.extend([
-        Layout { compact: true, ..Layout::full(1026) },
+        Layout { steady: true, ..Layout::full(1026) },
         Layout::minimal(760),
         Layout::minimal(600),
         Layout::full(868).with_view(ViewMode::Simple),
@@ -173,7 +173,11 @@ fn lanes_contain_their_pauses() {
             let scene = Scene::new(&run, &layout);
             for lane in &scene.lanes {
                 for area in lane.pauses().map(|pause| pause.area).chain([lane.area]) {
-                    assert_eq!(scene.lane_at(area.middle()), Some(lane.process), "{name}");
+                    assert_eq!(
+                        scene.lane_at(area.middle()).map(|found| found.process),
+                        Some(lane.process),
+                        "{name}"
+                    );
                 }
             }
             assert_eq!(scene.lane_at(scene.frame.size.shifted(px(1), px(1))), None);

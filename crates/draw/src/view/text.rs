@@ -3,9 +3,6 @@
 //! The metrics are those of Helvetica, Arial and Liberation Sans, scaled up to cover the widest
 //! of the fonts that `--sans` lists in `www/tokens.css`.
 
-use leaseline::time::Duration;
-use leaseline::trace::describe;
-
 use crate::view::Px;
 
 /// Widths of the printable ASCII characters, in hundredths of an em.
@@ -18,6 +15,9 @@ const WIDTHS: [u8; 95] = [
 
 /// The widest font's regular and bold widths, as percentages of [`WIDTHS`].
 const WIDTH_SCALE: [i32; 2] = [106, 119];
+
+/// The characters after which a name may continue on the next line.
+const WORD_BREAKS: [char; 3] = [' ', '-', '_'];
 
 /// A font size and weight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -67,6 +67,32 @@ impl Font {
             .unwrap_or_else(|| "…".to_owned())
     }
 
+    /// Splits `text` so that the first part fits `width`: after a word if possible, and otherwise
+    /// between two characters, since some scripts have no spaces.
+    pub(crate) fn split_in_two(self, text: &str, width: Px) -> [&str; 2] {
+        let offsets = text.char_indices().map(|(offset, _)| offset).skip(1);
+        let fitting: Vec<_> =
+            offsets.take_while(|offset| self.width(text[..*offset].trim_end()) <= width).collect();
+        let rest_fits = |offset: usize| self.width(&text[offset..]) <= width;
+        let ends_word = |offset: &usize| text[..*offset].ends_with(WORD_BREAKS);
+        let word_end = fitting.iter().copied().rfind(ends_word);
+        let last = fitting.last().copied().unwrap_or(0);
+        // Breaking a word is only worth it if that avoids an ellipsis.
+        let word_end = word_end.filter(|offset| rest_fits(*offset) || !rest_fits(last));
+        let (first, second) = text.split_at(word_end.unwrap_or(last));
+        [first.trim_end(), second.trim_start()]
+    }
+
+    /// Returns the width that `name` needs to fit on two lines without breaking a word. A number
+    /// stays with the word before it.
+    pub(crate) fn two_line_width(self, name: &str) -> Px {
+        let splits = name.match_indices(WORD_BREAKS).map(|(offset, _)| name.split_at(offset + 1));
+        splits
+            .filter(|(_, second)| second.contains(char::is_alphabetic))
+            .map(|(first, second)| self.width(first.trim_end()).max(self.width(second)))
+            .fold(self.width(name), Px::min)
+    }
+
     /// Wraps `text` at word boundaries to fit `max_width`.
     pub(crate) fn wrap(self, text: &str, max_width: Px) -> Vec<String> {
         let mut lines: Vec<String> = Vec::new();
@@ -88,11 +114,6 @@ impl Font {
         }
         lines
     }
-}
-
-/// Formats a duration without a trailing ".0": "13 s" rather than "13.0 s".
-pub(super) fn short_duration(duration: Duration) -> String {
-    describe::duration(duration).replace(".0\u{a0}", "\u{a0}")
 }
 
 fn char_width(c: char) -> i32 {

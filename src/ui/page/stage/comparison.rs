@@ -18,11 +18,12 @@ pub(super) fn use_outlines(
     scene: &Rc<Scene>,
     layout: Layout,
 ) -> Rc<OriginalOverlay> {
+    let outlined = props.compared.as_ref().as_ref().map(|other| other.run.clone());
     // Neither the outlined run nor the layout changes during a drag, so this scene is built once.
-    let other = use_memo((props.outlined.clone(), layout), |(outlined, layout)| {
+    let other = use_memo((outlined.clone(), layout), |(outlined, layout)| {
         outlined.as_ref().map(|run| Scene::new(run, layout))
     });
-    let inputs = (props.shown.clone(), props.outlined.clone(), layout);
+    let inputs = (props.shown.clone(), outlined.clone(), layout);
     let scene = scene.clone();
     use_memo(inputs, move |inputs: &(Shared<ShownScenario>, Option<Shared<Run>>, Layout)| {
         let (Some(run), Some(other)) = (&inputs.1, other.as_ref()) else {
@@ -57,7 +58,7 @@ pub(super) fn comparison_view(
 ) -> Html {
     let (scene, _, differing) = comparison;
     let picture = TimelineProps {
-        playhead: Some(props.playhead),
+        playhead: props.playhead,
         hides_future: props.playing,
         differing: differing.clone(),
         ..TimelineProps::picture(scene.clone(), "beside")

@@ -7,7 +7,7 @@ use leaseline_draw::view::control::{Emphasis, Slider};
 use leaseline_draw::view::{Area, Px, Scene, px};
 use yew::prelude::*;
 
-/// The controls of a lesson's task, or those of the workbench.
+/// The controls of a lesson's task, or those of the playground.
 #[derive(Default, PartialEq)]
 pub(super) struct Controls {
     pub(super) sliders: Vec<Slider>,
@@ -28,9 +28,10 @@ impl Controls {
                     switches,
                 }
             }
-            None if props.edit => {
-                Self { sliders: control::workbench_sliders(&props.shown), ..Self::default() }
-            }
+            None if props.edit => Self {
+                sliders: control::playground_sliders(&props.shown, props.selection),
+                ..Self::default()
+            },
             None => Self::default(),
         }
     }

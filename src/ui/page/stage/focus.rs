@@ -41,8 +41,9 @@ pub(super) fn use_focus_recovery(
 pub(super) fn use_gesture_cleanup(stage: &Rc<StageState>) {
     // The app can discard the preview mid-drag, such as when another scenario opens. End the drag.
     let was_previewing = use_mut_ref(|| false).replace(stage.props.previewing);
-    if was_previewing && !stage.props.previewing {
+    if was_previewing && !stage.props.previewing && stage.drag.borrow().has_previewed() {
         stage.drag.borrow_mut().discard();
+        stage.pinned_range.set(None);
     }
     let (drag, dispatch) = (stage.drag.clone(), stage.props.dispatch.clone());
     let pinned_range = stage.pinned_range.setter();

@@ -7,15 +7,15 @@ mod causal_links;
 mod comparison;
 mod controls;
 mod focus;
+mod ghost;
 mod keys;
 mod pointer;
 mod scene;
 
-use crate::app::{Command, ComparedRun, Run, Selection, ShownScenario};
+use crate::app::{Command, ComparedRun, Selection, ShownScenario, Tool};
 use crate::ui::lesson::LessonDrawing;
 use crate::ui::page::drag::Drag;
-use crate::ui::page::effects::use_media_query;
-use crate::ui::page::size::{SHORT_WINDOW, use_width};
+use crate::ui::page::size::use_width;
 use crate::ui::page::touch::use_touch_drag;
 use causal_links::use_causal_links;
 use comparison::{comparison_view, lay_out_comparison, use_outlines};
@@ -27,50 +27,66 @@ use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
 use leaseline_draw::view::gesture::TimelineItem;
-use leaseline_draw::view::{Folding, Layers, Layout, ViewMode};
+use leaseline_draw::view::{Folding, Layers, Layout, ViewMode, story_range};
 use pointer::{StageState, use_wheel};
 use scene::{use_handle_scene, use_scene};
 use std::rc::Rc;
 use yew::prelude::*;
 
+/// The width at which a presented run is laid out before it is stretched across the screen.
+const PRESENTED_WIDTH: u32 = 1160;
+
 /// Properties of [`Stage`].
 #[derive(Clone, PartialEq, Properties)]
-pub(super) struct StageProps {
-    pub(super) shown: Shared<ShownScenario>,
-    pub(super) playhead: Instant,
-    pub(super) selection: Option<Selection>,
-    /// The run to outline where it differs from the current one.
-    pub(super) outlined: Option<Shared<Run>>,
-    /// The run to be drawn below, on the same axis.
-    pub(super) compared: Rc<Option<ComparedRun>>,
-    pub(super) highlighted: Option<RecordId>,
-    /// The visible time range. `None` shows the whole run.
-    pub(super) window: Option<TimeRange>,
+pub(crate) struct StageProps {
+    pub shown: Shared<ShownScenario>,
+    /// The playhead's position, or `None` at rest.
+    pub playhead: Option<Instant>,
+    #[prop_or_default]
+    pub selection: Option<Selection>,
+    /// The thing that a drag on a lane draws.
+    #[prop_or(Tool::Pause)]
+    pub tool: Tool,
+    /// The run to be drawn below on the same axis, and outlined where it differs.
+    #[prop_or_default]
+    pub compared: Rc<Option<ComparedRun>>,
+    #[prop_or_default]
+    pub highlighted: Option<RecordId>,
+    /// The visible time range. `None` shows the whole story.
+    #[prop_or_default]
+    pub window: Option<TimeRange>,
     /// Whether long idle periods are compressed.
-    pub(super) collapse: bool,
+    #[prop_or_default]
+    pub collapse: bool,
     /// The folding of repeated requests into brackets.
     #[prop_or_default]
-    pub(super) folding: Folding,
+    pub folding: Folding,
     /// A pause and the duration at which it becomes harmful.
     #[prop_or_default]
-    pub(super) limit: Option<(TimelineItem, Duration)>,
-    pub(super) playing: bool,
+    pub limit: Option<(TimelineItem, Duration)>,
+    #[prop_or_default]
+    pub playing: bool,
     /// Whether a gesture is in progress.
-    pub(super) previewing: bool,
-    pub(super) edit: bool,
+    pub previewing: bool,
+    pub edit: bool,
     /// Whether single-key shortcuts are enabled.
-    pub(super) shortcuts: bool,
+    #[prop_or_default]
+    pub shortcuts: bool,
     /// Whether to use the compact layout for embedding.
-    pub(super) embedded: bool,
+    pub embedded: bool,
+    /// Whether the drawing is enlarged for a presentation.
+    #[prop_or_default]
+    pub magnified: bool,
     /// The view, unless a lesson step chooses the view.
     #[prop_or(ViewMode::Detailed)]
-    pub(super) view: ViewMode,
+    pub view: ViewMode,
     /// The current lesson step's timeline options.
     #[prop_or_default]
-    pub(super) lesson: Option<Rc<LessonDrawing>>,
-    pub(super) dispatch: Callback<Command>,
+    pub lesson: Option<Rc<LessonDrawing>>,
+    pub dispatch: Callback<Command>,
     /// Opens the keyboard shortcuts dialog.
-    pub(super) onhelp: Callback<()>,
+    #[prop_or_default]
+    pub onhelp: Callback<()>,
 }
 
 impl StageProps {
@@ -81,57 +97,64 @@ impl StageProps {
 
     /// Returns the playhead's position, or the instant at which a lesson step stops the run.
     fn playhead_line(&self) -> Option<Instant> {
-        if self.can_scrub() { Some(self.playhead) } else { self.lesson.as_ref()?.now }
+        if self.can_scrub() { self.playhead } else { self.lesson.as_ref()?.now }
+    }
+
+    /// Returns the layout for a width. `pinned_range` is the range at the start of a drag.
+    fn layout(&self, width: u32, pinned_range: Option<TimeRange>) -> Layout {
+        // A wider lesson page, such as a presentation, magnifies the drawing along with its labels.
+        let is_lesson_page = self.lesson.is_some() && !self.embedded;
+        let width = match (is_lesson_page, self.magnified) {
+            (true, _) => width.min(LessonDrawing::WIDTH),
+            (_, true) => width.min(PRESENTED_WIDTH),
+            _ => width,
+        };
+        let common_range = self.compared.as_ref().as_ref().map(|other| {
+            TimeRange::new(Instant::ZERO, self.shown.axis_end().max(story_range(&other.run).to))
+        });
+        let base = if self.embedded { Layout::minimal(width) } else { Layout::full(width) };
+        let layout = Layout {
+            range: pinned_range.or(self.window).or(common_range),
+            collapse: self.collapse,
+            steady: self.lesson.is_none(),
+            layers: Layers { folds: self.folding, ..Layers::ALL },
+            ..base
+        };
+        layout.with_view(self.view)
     }
 }
 
 /// The interactive timeline.
 #[component]
-pub(super) fn Stage(props: &StageProps) -> Html {
+pub(crate) fn Stage(props: &StageProps) -> Html {
     let node = use_node_ref();
-    let width = use_width(&node);
-    let is_short = use_media_query(SHORT_WINDOW) && !props.embedded && props.lesson.is_none();
-    // A wider lesson page, such as a presentation, magnifies the drawing along with its labels.
-    let is_lesson_page = props.lesson.is_some() && !props.embedded;
-    let width = if is_lesson_page { width.min(LessonDrawing::WIDTH) } else { width };
-    use_touch_drag(&node);
     let pinned_range = use_state_eq(|| None::<TimeRange>);
-    let full_range = |run: &Run| TimeRange::new(Instant::ZERO, run.plan.until());
-    let common_range = props.compared.as_ref().as_ref().map(|other| {
-        let (current, other) = (full_range(props.shown.run()), full_range(&other.run));
-        TimeRange::new(Instant::ZERO, current.to.max(other.to))
-    });
-    let folds = props.folding;
-    let layout = Layout {
-        range: pinned_range.or(props.window).or(common_range),
-        collapse: props.collapse,
-        compact: is_short,
-        layers: Layers { folds, ..Layers::ALL },
-        ..if props.embedded { Layout::minimal(width) } else { Layout::full(width) }
-    }
-    .with_view(props.view);
+    let layout = props.layout(use_width(&node), *pinned_range);
     let controls =
-        use_memo((props.shown.clone(), props.lesson.clone(), props.edit), |_| Controls::new(props));
+        use_memo((props.shown.clone(), props.lesson.clone(), props.edit, props.selection), |_| {
+            Controls::new(props)
+        });
     let scene = use_scene(&props.shown, &props.lesson, &controls, layout);
-    let before_drag = use_handle_scene(props, &scene);
+    let before_drag = use_handle_scene(props.previewing && pinned_range.is_some(), &scene);
     let drag = use_mut_ref(Drag::default);
+    use_touch_drag(&node, &drag);
+    let hover = use_state_eq(|| None);
+    let ghost = hover
+        .filter(|_| !props.previewing && !props.playing)
+        .and_then(|hover| ghost::ghost(&scene, hover, props));
     let stage = Rc::new(StageState {
         props: props.clone(),
         scene: scene.clone(),
         node: node.clone(),
         drag,
         pinned_range,
+        hover: hover.setter(),
     });
     use_wheel(&node, &stage);
     use_causal_links(&node, props.shown.run(), props.highlighted);
     let focused = use_focus_recovery(&node, &scene);
-    let onfocusin = {
-        let stage = stage.clone();
-        Callback::from(move |event: FocusEvent| {
-            *focused.borrow_mut() = event.target_dyn_into();
-            stage.highlight(event.target());
-        })
-    };
+    let onfocusin =
+        Callback::from(move |event: FocusEvent| *focused.borrow_mut() = event.target_dyn_into());
     use_gesture_cleanup(&stage);
     let outlines = use_outlines(props, &scene, layout);
     let comparison = use_memo((props.shown.clone(), props.compared.clone(), layout), |inputs| {
@@ -144,27 +167,30 @@ pub(super) fn Stage(props: &StageProps) -> Html {
         playhead: props.playhead_line(),
         hides_future: props.playing,
         selected: props.selection.and_then(Selection::item),
+        selected_lane: props.selection.and_then(|selection| selection.lane(&props.shown)),
         limit: props.limit.filter(|_| !props.playing),
-        original: outlines.clone(),
+        original: outlines,
         differing: (*comparison).as_ref().map_or_else(Rc::default, |(_, ours, _)| ours.clone()),
         editable: props.edit,
         knobs_only: props.lesson.is_some(),
         portable: false,
         id: AttrValue::Static("ll"),
     };
+    // Every child takes one slot even if it is absent. Otherwise Yew would recreate the drawing,
+    // which loses the focus and any touch in progress.
     let drawing = html! {
         <div ref={node} class="stage" tabindex="-1" onpointerdown={stage.callback(StageState::pointer_down)}
             onpointermove={stage.callback(StageState::pointer_move)} onpointerup={stage.callback(StageState::pointer_up)}
             onpointercancel={stage.callback(StageState::pointer_cancel)} onlostpointercapture={stage.callback(StageState::pointer_cancel)}
-            onpointerover={stage.callback(StageState::pointer_over)} onpointerleave={stage.callback(StageState::pointer_leave)}
-            onkeydown={stage.callback(StageState::key_down)} ondblclick={stage.callback(StageState::double_click)}
+            onpointerleave={stage.callback(StageState::pointer_leave)} onkeydown={stage.callback(StageState::key_down)}
             {onfocusin} onfocusout={stage.callback(StageState::focus_out)}>
             { part(timeline_props, timeline) }
-            { for props.lesson.iter().map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch)) }
-            { for controls.lane_overlay(&scene, &props.dispatch) }
-            { for props.compared.iter().zip(comparison.iter()).map(|(compared, comparison)| {
+            { ghost.unwrap_or_default() }
+            { props.lesson.as_ref().map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch)).unwrap_or_default() }
+            { controls.lane_overlay(&scene, &props.dispatch).unwrap_or_default() }
+            { Option::as_ref(&props.compared).zip(Option::as_ref(&comparison)).map(|(compared, comparison)| {
                 comparison_view(compared, comparison, props)
-            }) }
+            }).unwrap_or_default() }
         </div>
     };
     html! { <>{ controls.top_switches(&scene, &props.dispatch) }{ drawing }</> }

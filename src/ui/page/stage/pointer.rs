@@ -1,23 +1,28 @@
 //! The timeline's pointer and wheel handlers.
 
-use crate::app::edit::new_pause;
+use crate::app::edit::Insertion;
 use crate::app::{Command, Edit, Selection, item_span, lease_check_instants};
-use crate::ui::page::drag::{Drag, ScreenMap};
-use crate::ui::page::hit::{Hit, hit_test};
+use crate::ui::page::drag::{Drag, Press, ScreenMap, Subject, Threshold};
+use crate::ui::page::hit::{Hit, hit_test, lane_name, number_of};
 use crate::ui::page::stage::StageProps;
-use crate::ui::page::stage::causal_links::{next_mark, record_of};
-use crate::ui::page::touch::is_touch_draggable;
+use crate::ui::page::stage::ghost::Hover;
+use crate::ui::page::touch::blocks_scrolling;
+use crate::web;
 use gloo_events::{EventListener, EventListenerOptions};
-use leaseline::id::ProcessId;
-use leaseline::time::{Instant, TimeRange};
+use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::control::{Knob, KnobDrag};
-use leaseline_draw::view::gesture::{Grip, Part, Precision, TimelineItem, default_tick};
-use leaseline_draw::view::{Bracket, Folding, Scene, snap, tick_for_range};
+use leaseline_draw::view::gesture::{Gesture, Grip, Part, Precision, TimelineItem, default_tick};
+use leaseline_draw::view::{Bracket, Folding, Orientation, Point, Scene, StrokeDrag};
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
+
+/// The distance in pixels that a finger must move before it drags. Less may be a tap or a scroll.
+const TOUCH_SLOP: f64 = 8.0;
+/// The distance in pixels that a mouse must move before it draws. Less is an unsteady click.
+const MOUSE_SLOP: f64 = 5.0;
 
 /// The state shared by the timeline's event handlers.
 pub(super) struct StageState {
@@ -25,7 +30,23 @@ pub(super) struct StageState {
     pub(super) scene: Rc<Scene>,
     pub(super) node: NodeRef,
     pub(super) drag: Rc<RefCell<Drag>>,
+    /// The time range on display when the drag began.
     pub(super) pinned_range: UseStateHandle<Option<TimeRange>>,
+    pub(super) hover: UseStateSetter<Option<Hover>>,
+}
+
+/// The meaning of a press at some position.
+struct Intent {
+    subject: Subject,
+    on_click: Option<Command>,
+}
+
+impl Intent {
+    const SCRUB: Self = Self { subject: Subject::Playhead, on_click: None };
+
+    const fn click(command: Command) -> Self {
+        Self { subject: Subject::Nothing, on_click: Some(command) }
+    }
 }
 
 impl StageState {
@@ -37,10 +58,6 @@ impl StageState {
 
     pub(super) fn element(&self) -> Option<HtmlElement> {
         self.node.cast()
-    }
-
-    pub(super) fn hit(&self, target: Option<web_sys::EventTarget>) -> Option<Hit> {
-        hit_test(&target?.dyn_into::<Element>().ok()?)
     }
 
     /// Returns the current mapping from screen to drawing coordinates.
@@ -65,7 +82,12 @@ impl StageState {
     pub(super) fn grip(&self, item: TimelineItem, part: Part) -> Option<Grip> {
         let range = self.scene.handle(item)?.range;
         let (start, duration) = item_span(&self.props.shown.scenario, item, range.from)?;
-        Some(Grip { item, part, start, duration, tick: default_tick(self.until()) })
+        Some(Grip { item, part, start, duration, tick: self.tick() })
+    }
+
+    /// Returns the step by which drags and arrow keys change a time.
+    pub(super) fn tick(&self) -> Duration {
+        default_tick(self.props.shown.axis_end())
     }
 
     /// Returns the instants that a pause's start snaps to.
@@ -82,246 +104,198 @@ impl StageState {
     }
 
     /// Returns the knob that contains `target`.
-    pub(super) fn knob(&self, target: Option<web_sys::EventTarget>) -> Option<&Knob> {
-        let element = target?.dyn_into::<Element>().ok()?.closest("[data-control]").ok()??;
-        let pointer = element.get_attribute("data-control")?;
-        self.scene.knobs.iter().find(|knob| knob.slider.pointer == pointer)
+    pub(super) fn knob(&self, target: &Element) -> Option<&Knob> {
+        self.scene.knobs.get(number_of::<usize>(target, "data-knob")?)
     }
 
     pub(super) fn pointer_down(&self, event: &PointerEvent) {
-        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        let Some(target) = target else { return };
-        // A touch outside a draggable handle is a scroll or a tap. Taps are handled on release.
-        let may_scroll = event.pointer_type() == "touch" && !is_touch_draggable(&target);
-        if may_scroll {
-            // Keep the browser from moving focus after a tap, because `tap` sets the focus itself.
-            return event.prevent_default();
+        let Some(press) = self.press(event) else { return };
+        let dispatch = &self.props.dispatch;
+        web::leave_field();
+        self.drag.borrow_mut().commit_nudges(dispatch);
+        if self.closes_popover(&press) {
+            dispatch.emit(Command::Select(None));
         }
-        if !self.start_drag(event) {
-            return;
+        if matches!(press.subject, Subject::Knob(_) | Subject::Item(..) | Subject::Stroke(..)) {
+            self.pinned_range.set(Some(press.screen_map.scale.range()));
         }
+        let (x, y) = press.origin;
+        let hover = self.drawable_at(press.screen_map.point(x, y));
+        let set_hover = self.hover.clone();
+        Drag::start(&self.drag, press, move || set_hover.set(hover));
+
         // Prevent text selection. That also stops the browser from moving focus, so move it here.
         event.prevent_default();
-        focus_closest(&target);
+        if let Some(target) = event.target_dyn_into::<Element>() {
+            web::focus_closest(&target);
+        }
         // Capture now, because the pointer may leave the drawing before the next event.
         if let Some(element) = self.element() {
             let _ = element.set_pointer_capture(event.pointer_id());
         }
     }
 
-    /// Starts dragging the event's target. Returns whether a drag started.
-    pub(super) fn start_drag(&self, event: &PointerEvent) -> bool {
-        let mut drag = self.drag.borrow_mut();
-        if event.button() != 0 || drag.is_active() || self.unfold(event.target()) {
-            return false;
+    /// Interprets a press. Returns `None` if the timeline has no use for it.
+    fn press(&self, event: &PointerEvent) -> Option<Press> {
+        let target = event.target_dyn_into::<Element>()?;
+        if event.button() != 0 || self.drag.borrow().is_active() {
+            return None;
         }
-        let hit = self.hit(event.target());
-        let Some(screen_map) = self.screen_map(event.pointer_id()) else { return false };
-        let at = screen_map.along(f64::from(event.client_x()), f64::from(event.client_y()));
-        if let Some(knob) = self.knob(event.target()) {
-            drag.commit_nudges(&self.props.dispatch);
-            drag.start_knob(screen_map, KnobDrag::new(knob.clone(), at));
-            self.pinned_range.set(Some(screen_map.scale.range()));
-            self.props.dispatch.emit(Command::Highlight(None));
-            return true;
-        }
-        match hit {
-            Some(Hit::TimelineItem(item, part)) if self.can_edit_items() => {
-                let Some(grip) = self.grip(item, part) else { return false };
-                drag.commit_nudges(&self.props.dispatch);
-                drag.start(screen_map, grip, at, self.snap_points(item));
-                self.pinned_range.set(Some(screen_map.scale.range()));
-                self.props.dispatch.emit(Command::Select(Some(Selection::from(item))));
-                // Clear the highlight, because updating it on every frame would slow the drag.
-                self.props.dispatch.emit(Command::Highlight(None));
+        let screen_map = self.screen_map(event.pointer_id())?;
+        let (x, y) = position(event);
+        let Intent { subject, on_click } = self.intent(&target, &screen_map, x, y)?;
+        let may_scroll = event.pointer_type() == "touch" && !blocks_scrolling(&target);
+        let threshold = match subject {
+            _ if may_scroll && self.props.lesson.is_some() => return None,
+            _ if may_scroll && screen_map.orientation == Orientation::Vertical => {
+                Threshold::LongPress
             }
-            _ if !self.props.can_scrub() => return false,
-            // The lane headings come before the start of the time axis.
-            hit if hit != Some(Hit::Playhead) && at < self.scene.frame.scale.start().get() => {
-                self.select_at_pointer(&screen_map, event);
-                return false;
-            }
-            // Elsewhere, a press moves the playhead.
-            _ => {
-                if hit != Some(Hit::Playhead) {
-                    self.select_at_pointer(&screen_map, event);
-                }
-                drag.start_scrub(screen_map, at);
-            }
-        }
-        true
+            _ if may_scroll => Threshold::Distance(TOUCH_SLOP),
+            Subject::Stroke(..) => Threshold::Distance(MOUSE_SLOP),
+            _ => Threshold::Passed,
+        };
+        Some(Press { screen_map, origin: (x, y), subject, threshold, on_click })
     }
 
-    /// Expands the bracket of repeated requests at `target`. Returns whether a bracket was opened.
-    pub(super) fn unfold(&self, target: Option<web_sys::EventTarget>) -> bool {
-        let target = target.and_then(|target| target.dyn_into::<Element>().ok());
-        let fold = target.and_then(|target| target.closest("[data-fold]").ok().flatten());
-        let bracket = fold.and_then(|fold| Bracket::parse(&fold.get_attribute("data-fold")?));
-        if let Some(bracket) = bracket.filter(|_| self.props.lesson.is_none()) {
-            self.props.dispatch.emit(Command::Fold(Folding::Except(bracket)));
-            // The focused bracket disappears, so focus the stage to keep Escape working.
-            if let Some(element) = self.element() {
-                let _ = element.focus();
-            }
-            return true;
-        }
-        false
-    }
-
-    /// Selects the read, write or takeover under the pointer, or else the lane.
-    fn select_at_pointer(&self, screen_map: &ScreenMap, event: &PointerEvent) {
+    /// Returns what dragging and clicking do at a position on the screen.
+    fn intent(&self, target: &Element, screen_map: &ScreenMap, x: f64, y: f64) -> Option<Intent> {
         let shown = &self.props.shown;
-        let point = screen_map.point(f64::from(event.client_x()), f64::from(event.client_y()));
-        let record = event.target_dyn_into::<Element>().and_then(|target| record_of(&target));
-        let record = record.filter(|_| self.can_edit_items());
-        let marked = record.and_then(|record| Selection::from_record(shown, record));
-        let lane = self.scene.lane_at(point).map(|process| Selection::from_lane(shown, process));
-        if let Some(selection) = marked.or(lane) {
-            self.props.dispatch.emit(Command::Select(Some(selection)));
+        let along = screen_map.along(x, y);
+        let select = |selection| self.can_edit_items().then_some(Command::Select(Some(selection)));
+        if let Some(unfold) = self.unfold(target) {
+            return Some(Intent::click(unfold));
         }
+        if let Some(knob) = self.knob(target) {
+            let subject = Subject::Knob(Box::new(KnobDrag::new(knob.clone(), along)));
+            return Some(Intent { subject, on_click: select(Selection::from_knob(shown, knob)) });
+        }
+        if !self.can_edit_items() {
+            let is_on_axis =
+                along >= screen_map.scale.start().get() || hit_test(target) == Some(Hit::Playhead);
+            return (self.props.can_scrub() && is_on_axis).then_some(Intent::SCRUB);
+        }
+        match hit_test(target) {
+            Some(Hit::Playhead) => Some(Intent::SCRUB),
+            Some(Hit::TimelineItem(item, part)) if let Some(grip) = self.grip(item, part) => {
+                let mut gesture = Gesture::default();
+                gesture.press(grip, along);
+                let subject = Subject::Item(gesture, self.snap_points(item));
+                Some(Intent { subject, on_click: select(Selection::from_click(shown, item)) })
+            }
+            _ => Some(self.lane_intent(target, screen_map.point(x, y), along)),
+        }
+    }
+
+    /// Returns what dragging and clicking do where there is no handle.
+    fn lane_intent(&self, target: &Element, point: Point, along: f64) -> Intent {
+        let StageProps { shown, tool, selection, embedded, .. } = &self.props;
+        let select =
+            |process| Intent::click(Command::Select(Some(Selection::from_lane(shown, process))));
+        if let Some(process) = lane_name(target) {
+            return select(process);
+        }
+        // A click that closes a popover does nothing else. In an embed, a click may be meant only
+        // to focus the frame.
+        let is_click_free = selection.is_none() && !embedded;
+        if let Some(Hover { process, .. }) = self.drawable_at(point) {
+            let drag = StrokeDrag::new(along, self.tick(), &self.scene.frame.scale);
+            let insertion = Insertion::new(shown, *tool, process, drag.stroke());
+            let on_click = is_click_free.then(|| Command::Edit(Edit::Insert(insertion.clone())));
+            return Intent { subject: Subject::Stroke(drag, insertion), on_click };
+        }
+        match self.scene.lane_at(point) {
+            Some(lane) if is_click_free => select(lane.process),
+            _ => Intent::click(Command::Rest),
+        }
+    }
+
+    /// Returns the position on a lane at `point`, if the current tool can draw there.
+    fn drawable_at(&self, point: Point) -> Option<Hover> {
+        let frame = &self.scene.frame;
+        let along = frame.orientation.along(point);
+        let lane = self.scene.lane_at(point)?;
+        let is_on_axis = (frame.scale.start()..=frame.scale.end()).contains(&along);
+        let accepts_tool = lane.can_pause || self.props.tool.works_on_any_lane();
+        (self.can_edit_items() && is_on_axis && accepts_tool)
+            .then_some(Hover { process: lane.process, along })
+    }
+
+    /// Returns whether a press is on something other than the selection. Some knobs exist only
+    /// while their lane is selected, so a knob never closes the popover.
+    fn closes_popover(&self, press: &Press) -> bool {
+        let selection = self.props.selection;
+        selection.is_some()
+            && !matches!(press.subject, Subject::Knob(_))
+            && press.on_click != Some(Command::Select(selection))
+    }
+
+    /// Returns the command that expands the bracket of repeated requests at `target`.
+    pub(super) fn unfold(&self, target: &Element) -> Option<Command> {
+        let fold = target.closest("[data-fold]").ok()??;
+        let bracket = Bracket::parse(&fold.get_attribute("data-fold")?)?;
+        self.props.lesson.is_none().then_some(Command::Fold(Folding::Except(bracket)))
     }
 
     pub(super) fn pointer_move(&self, event: &PointerEvent) {
-        let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
+        if !self.drag.borrow().is_active() {
+            return self.hover.set(self.hovered(event));
+        }
         let precision = match (event.shift_key(), event.alt_key()) {
             (true, _) => Precision::Coarse,
             (_, true) => Precision::Fine,
             _ => Precision::Normal,
         };
         let dispatch = self.props.dispatch.clone();
-        Drag::pointer_moved(&self.drag, event.pointer_id(), (x, y), precision, dispatch);
+        Drag::pointer_moved(&self.drag, event.pointer_id(), position(event), precision, dispatch);
+    }
+
+    /// Returns the position of a mouse that is over an empty stretch of a lane.
+    fn hovered(&self, event: &PointerEvent) -> Option<Hover> {
+        if event.pointer_type() == "touch" || !self.can_edit_items() {
+            return None;
+        }
+        let target = event.target_dyn_into::<Element>()?;
+        let screen_map = self.screen_map(event.pointer_id())?;
+        let (x, y) = position(event);
+        match self.intent(&target, &screen_map, x, y)?.subject {
+            Subject::Stroke(..) => self.drawable_at(screen_map.point(x, y)),
+            _ => None,
+        }
     }
 
     pub(super) fn pointer_up(&self, event: &PointerEvent) {
-        let was_dragged = self.drag.borrow_mut().release(event.pointer_id(), &self.props.dispatch);
-        if was_dragged {
-            // A lesson judges the playhead's position once the gesture is committed.
-            if self.props.lesson.is_some() && self.props.can_scrub() {
-                self.props.dispatch.emit(Command::Commit);
-            }
-            self.pinned_range.set(None);
+        if !self.drag.borrow_mut().release(event.pointer_id(), &self.props.dispatch) {
+            return;
         }
-        if event.pointer_type() == "touch" {
-            self.tap(event, was_dragged);
+        // A lesson judges the playhead's position once the gesture is committed.
+        if self.props.lesson.is_some() && self.props.can_scrub() {
+            self.props.dispatch.emit(Command::Commit);
         }
-    }
-
-    /// Highlights the touched item, and selects it unless it was dragged. Finds the item by
-    /// position, because pointer capture can make the stage the event's target.
-    fn tap(&self, event: &PointerEvent, was_dragged: bool) {
-        let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
-        let document = self.element().and_then(|element| element.owner_document());
-        let target = document.and_then(|document| document.element_from_point(x as f32, y as f32));
-        let Some(target) = target else { return };
-        if !was_dragged && self.props.lesson.is_none() {
-            if self.unfold(Some(target.clone().into())) {
-                return;
-            }
-            focus_closest(&target);
-            match (hit_test(&target), self.screen_map(event.pointer_id())) {
-                (Some(Hit::TimelineItem(item, _)), _) if self.can_edit_items() => {
-                    self.props.dispatch.emit(Command::Select(Some(Selection::from(item))));
-                }
-                (_, Some(screen_map)) => self.select_at_pointer(&screen_map, event),
-                _ => {}
-            }
-        }
-        self.highlight(Some(target.into()));
+        self.end_gesture();
     }
 
     pub(super) fn pointer_cancel(&self, event: &PointerEvent) {
         if self.drag.borrow_mut().cancel(Some(event.pointer_id()), &self.props.dispatch) {
-            self.pinned_range.set(None);
+            self.end_gesture();
         }
     }
 
-    /// Adds a pause at the pointer, unless one is already there.
-    pub(super) fn double_click(&self, event: &MouseEvent) {
-        if self.props.lesson.is_some() {
-            return;
-        }
-        let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
-        let Some(screen_map) = self.screen_map(0) else { return };
-        let is_on_pause = |process: ProcessId, at: Instant| {
-            let lane = self.scene.lane(process);
-            lane.is_some_and(|lane| lane.pauses().any(|pause| pause.range.contains(at)))
-        };
-        let at = screen_map.scale.instant_from_x(screen_map.along(x, y));
-        // Find the lane by position, because pointer capture makes the stage the event's target.
-        let Some(process) = self.scene.lane_at(screen_map.point(x, y)) else { return };
-        let can_pause =
-            matches!(Selection::from_lane(&self.props.shown, process), Selection::Process(_));
-        if self.props.edit && can_pause && !is_on_pause(process, at) {
-            self.add_pause(process, at);
-        }
+    /// Lets the axis fit the story again, and hides the preview.
+    pub(super) fn end_gesture(&self) {
+        self.pinned_range.set(None);
+        self.hover.set(None);
     }
 
-    pub(super) fn add_pause(&self, process: ProcessId, at: Instant) {
-        let at = snap(at, tick_for_range(self.until().since(Instant::ZERO)));
-        let pause = new_pause(&self.props.shown.scenario, at);
-        self.props.dispatch.emit(Command::Edit(Edit::AddPause { process: process.index(), pause }));
-        // Focus the timeline so that the new pause can be edited with the keyboard.
-        if let Some(element) = self.element() {
-            let _ = element.focus();
-        }
-    }
-
-    /// Highlights the record at `target`. Does nothing during a drag or until the pointer leaves
-    /// the dragged item, because highlighting would dim the results of the edit.
-    pub(super) fn highlight(&self, target: Option<web_sys::EventTarget>) {
-        let item = match self.hit(target.clone()) {
-            Some(Hit::TimelineItem(item, _)) => Some(item),
-            _ => None,
-        };
-        let is_idle = self
-            .drag
-            .try_borrow_mut()
-            .is_ok_and(|mut drag| !drag.is_active() && !drag.hovers_last_dragged(item));
-        if is_idle && self.props.lesson.is_none() {
-            let record = target.and_then(|target| record_of(&target.dyn_into::<Element>().ok()?));
-            if record != self.props.highlighted {
-                self.props.dispatch.emit(Command::Highlight(record));
-            }
-        }
-    }
-
-    /// Highlights the hovered mark. Ignores touches, which may be the start of a scroll.
-    pub(super) fn pointer_over(&self, event: &PointerEvent) {
-        if event.pointer_type() != "touch" {
-            self.highlight(event.target());
-        }
-    }
-
-    /// Clears the highlight. Ignores touches, so that a tapped item stays highlighted.
-    pub(super) fn pointer_leave(&self, event: &PointerEvent) {
-        if event.pointer_type() != "touch" {
-            self.highlight(None);
-        }
+    pub(super) fn pointer_leave(&self, _: &PointerEvent) {
+        self.hover.set(None);
     }
 
     /// Handles focus loss. `self.drag` may already be borrowed, because this handler also runs when
     /// a gesture removes the focused element.
-    pub(super) fn focus_out(&self, event: &FocusEvent) {
+    pub(super) fn focus_out(&self, _: &FocusEvent) {
         if let Ok(mut drag) = self.drag.try_borrow_mut() {
             drag.commit_nudges(&self.props.dispatch);
         }
-        // Clear the highlight when focus leaves the timeline.
-        let next = event.related_target().and_then(|target| target.dyn_into::<Element>().ok());
-        let keeps_focus = self.element().is_some_and(|stage| stage.contains(next.as_deref()));
-        if next.is_some() && !keeps_focus {
-            self.highlight(None);
-        }
-    }
-
-    /// Moves the focus to the next or previous mark and selects it.
-    pub(super) fn go_to_mark(&self, forward: bool) -> Option<()> {
-        let stage = self.element()?;
-        let mark = next_mark(&stage, forward)?;
-        mark.dyn_ref::<web_sys::SvgElement>()?.focus().ok()?;
-        if let (Some(Hit::TimelineItem(item, _)), true) = (hit_test(&mark), self.props.edit) {
-            self.props.dispatch.emit(Command::Select(Some(Selection::from(item))));
-        }
-        Some(())
     }
 
     /// Zooms on Ctrl+wheel or a touchpad pinch, and pans on Shift+wheel or a horizontal scroll.
@@ -331,10 +305,11 @@ impl StageState {
         }
         let Some(screen_map) = self.screen_map(0) else { return };
         let at = screen_map.along(f64::from(event.client_x()), f64::from(event.client_y()));
+        let full_range = TimeRange::new(Instant::ZERO, self.props.shown.axis_end());
         if event.ctrl_key() {
             event.prevent_default();
             let factor = (-event.delta_y() / 200.0).exp().clamp(0.25, 4.0);
-            let range = screen_map.scale.zoomed(at, factor, self.scene.full_range());
+            let range = screen_map.scale.zoomed(at, factor, full_range);
             return self.props.dispatch.emit(Command::SetWindow(Some(range)));
         }
         let pan_delta = if event.shift_key() && event.delta_x() == 0.0 {
@@ -344,20 +319,15 @@ impl StageState {
         };
         if self.props.window.is_some() && pan_delta != 0.0 {
             event.prevent_default();
-            let range =
-                screen_map.scale.panned(pan_delta * screen_map.zoom, self.scene.full_range());
+            let range = screen_map.scale.panned(pan_delta * screen_map.zoom, full_range);
             self.props.dispatch.emit(Command::SetWindow(Some(range)));
         }
     }
 }
 
-/// Focuses `element` or its closest focusable SVG ancestor.
-fn focus_closest(element: &Element) {
-    let slider = element.closest("[role=slider],[tabindex]").ok().flatten();
-    if let Some(slider) = slider.and_then(|element| element.dyn_into::<web_sys::SvgElement>().ok())
-    {
-        let _ = slider.focus();
-    }
+/// Returns the pointer's position on the screen.
+fn position(event: &MouseEvent) -> (f64, f64) {
+    (f64::from(event.client_x()), f64::from(event.client_y()))
 }
 
 /// Listens for wheel events. Yew's own listener is passive and cannot prevent scrolling.

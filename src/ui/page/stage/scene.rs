@@ -1,8 +1,7 @@
 //! Layout of the current run.
 
-use super::StageProps;
 use super::controls::Controls;
-use crate::app::{Selection, ShownScenario};
+use crate::app::ShownScenario;
 use crate::ui::lesson::LessonDrawing;
 use leaseline_draw::Shared;
 use leaseline_draw::view::{Layout, Scene, SceneOptions};
@@ -39,13 +38,12 @@ pub(super) fn use_scene(
     scene
 }
 
-/// Returns the scene from before the drag while a pause is being dragged. Message and step handles
-/// come from that scene, because rerendering them on every frame would be slow.
+/// Returns the scene from before the drag in progress. The invisible handles come from that scene,
+/// because rerendering them on every frame would be slow.
 #[hook]
-pub(super) fn use_handle_scene(props: &StageProps, scene: &Rc<Scene>) -> Option<Rc<Scene>> {
+pub(super) fn use_handle_scene(is_dragging: bool, scene: &Rc<Scene>) -> Option<Rc<Scene>> {
     let previous = use_mut_ref(|| scene.clone());
-    let is_pause_selected = matches!(props.selection, Some(Selection::Pause(_)));
-    if props.previewing && is_pause_selected {
+    if is_dragging {
         return Some(previous.borrow().clone());
     }
     *previous.borrow_mut() = scene.clone();

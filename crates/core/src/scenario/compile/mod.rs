@@ -134,6 +134,7 @@ impl<'a> Compiler<'a> {
         self.warn_about_ignored_settings(&clients);
         Compiled {
             plan: Plan {
+                has_default_end: self.scenario.until.is_none(),
                 // Clients of a Raft group never request a lease.
                 ttl: self
                     .service

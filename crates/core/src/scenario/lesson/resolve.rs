@@ -312,7 +312,7 @@ impl<'a> Resolver<'a> {
             .as_ref()
             .is_some_and(|bounds| bounds.within.is_some() || bounds.moves.is_some())
         {
-            let message = "may have only \"assumes\", because a task uses the workbench's search";
+            let message = "may have only \"assumes\", because a task uses the playground's search";
             self.errors.add(path.key("expect").key("protected"), message);
         }
         self.check_length(task.ask.len(), path.key("ask"));

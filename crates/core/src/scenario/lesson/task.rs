@@ -89,7 +89,7 @@ pub struct Goal {
 pub struct Claim {
     /// The outcome of the run.
     pub run: Option<Expectation>,
-    /// The answer that the workbench gives for the design.
+    /// The answer that the playground gives for the design.
     pub design: Option<property::Answer>,
 }
 

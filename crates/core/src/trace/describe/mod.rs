@@ -82,17 +82,22 @@ pub fn leading_name(name: &str) -> String {
     if name == DEFAULT_RESOURCE { capitalized(name) } else { name.to_owned() }
 }
 
-/// Turns a clause into a sentence. A name at its start keeps its spelling, as in [`leading_name`].
-pub(crate) fn sentence(run_info: &RunInfo, clause: &str) -> String {
+/// Turns a clause into a sentence.
+pub fn sentence(run_info: &RunInfo, clause: &str) -> String {
+    sentence_case(run_info, clause) + "."
+}
+
+/// Capitalizes a clause. A name at its start keeps its spelling, as in [`leading_name`].
+pub fn sentence_case(run_info: &RunInfo, clause: &str) -> String {
     let is_leading = |name: &str| {
         clause.strip_prefix(name).is_some_and(|rest| rest.starts_with([' ', '\'', ',']))
     };
     let mut names = run_info.names.iter().filter(|name| *name != DEFAULT_RESOURCE);
     let is_product = is_leading(&service_heading(run_info));
     if is_product || names.any(|name| is_leading(name)) {
-        format!("{clause}.")
+        clause.to_owned()
     } else {
-        capitalized(clause) + "."
+        capitalized(clause)
     }
 }
 
@@ -141,17 +146,17 @@ pub fn heading(run_info: &RunInfo, process: ProcessId) -> String {
     }
 }
 
-/// Summarizes a resource's checks for its lane heading.
-pub fn resource_checks(checks: &[Check]) -> String {
+/// Summarizes a resource's checks for its lane heading. `token` is the word for a fencing token.
+pub fn resource_checks(checks: &[Check], token: &str) -> String {
     let text = |check: &Check| match *check {
-        Check::Token => "fenced by token",
-        Check::TokenEqual => "accepts only the first token it saw",
-        Check::TokenOneWriter => "fenced by token, one writer per token",
-        Check::Version => "compare-and-set",
-        Check::IdempotencyKey => "idempotency key",
-        Check::LockKey => "guarded by the lock",
-        Check::External => "cannot check",
-        Check::None => "checks nothing",
+        Check::Token => format!("fenced by {token}"),
+        Check::TokenEqual => format!("accepts only the first {token} it saw"),
+        Check::TokenOneWriter => format!("fenced by {token}, one writer per {token}"),
+        Check::Version => "compare-and-set".to_owned(),
+        Check::IdempotencyKey => "idempotency key".to_owned(),
+        Check::LockKey => "guarded by the lock".to_owned(),
+        Check::External => "cannot check".to_owned(),
+        Check::None => "checks nothing".to_owned(),
     };
     checks.iter().map(text).collect::<Vec<_>>().join(", ")
 }

@@ -194,6 +194,20 @@ pub struct Operation {
     pub sent_record: Option<RecordId>,
 }
 
+impl Operation {
+    /// Returns "stale" if a newer holder's operation came first, "late" if the operation only
+    /// arrived after its lease had ended, and `None` if it was in time.
+    pub const fn timing(&self) -> Option<&'static str> {
+        if self.stale {
+            Some("stale")
+        } else if self.late {
+            Some("late")
+        } else {
+            None
+        }
+    }
+}
+
 /// The history of one client. All lists are in chronological order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ClientHistory {

@@ -10,10 +10,10 @@ mod draw;
 use leaseline::id::{ProcessId, StepId};
 use leaseline::protocol::MessageName;
 use leaseline::time::{Duration, Instant, Offset, TimeRange};
-use leaseline::trace::describe;
+use leaseline::trace::describe::{self, short_duration};
 
 use super::gesture::{DRAG_THRESHOLD, Precision, TimelineItem};
-use super::text::short_duration;
+
 use super::{Point, Shape, TimeScale};
 
 pub(super) use anchor::{Rail, longest_renewal_gap_start};
@@ -128,6 +128,13 @@ fn micros(at: Instant) -> i64 {
 pub(super) fn clock_step_text(by: i64) -> String {
     let size = short_duration(Duration::from_micros(by.unsigned_abs()));
     format!("clock set {} {size}", if by < 0 { "back" } else { "ahead" })
+}
+
+/// Returns the alternative labels of a clock that runs at the wrong rate.
+pub(super) fn clock_rate_texts(rate_ppm: i32) -> Vec<String> {
+    let drift = describe::percent(rate_ppm.unsigned_abs());
+    let pace = if rate_ppm > 0 { "fast" } else { "slow" };
+    texts!["clock {drift}% {pace}", "{drift}% {pace}"]
 }
 
 impl Slider {

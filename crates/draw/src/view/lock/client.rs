@@ -23,6 +23,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span
     canvas.draw_separator();
     fault::draw(canvas, client);
     pause::draw(canvas, client, track.pause);
+    super::simple::faults::draw_clock_steps(canvas, client, line);
     fold::draw(canvas, info.name(client), |_, fold| {
         let offset = match fold.bracket.result {
             FoldKind::Denied => metrics.fold_offsets[0],

@@ -1,14 +1,14 @@
 //! Message arrows and the tokens they carry.
 
 use leaseline::id::ProcessId;
-use leaseline::protocol::{Outcome, Payload};
+use leaseline::protocol::{Outcome, Payload, RequestKind};
 use leaseline::time::Instant;
 use leaseline::trace::Role;
 use leaseline::trace::describe::{self, EventFormatter};
 use leaseline::trace::history::Message;
 
 use super::Tracks;
-use crate::view::gesture::TimelineItem;
+
 use crate::view::resource::ResourceTrack;
 use crate::view::{
     Appearance, Area, Arrow, Canvas, Class, Delivery, Depth, Figure, Font, Frame, Handle, Label,
@@ -124,7 +124,7 @@ fn classes(message: &Message, arrow: Arrow) -> (Class, Class) {
             | Payload::ReadResponse { rejection: Some(_), .. }
     );
     match (is_rejection, name.reply, arrow.involves_resource) {
-        (true, ..) => ("m reply bad".into(), "tip bad".into()),
+        (true, ..) => ("m reply barred".into(), "tip barred".into()),
         (_, true, _) => (appearance.stroke().with("m reply"), appearance.arrowhead()),
         (_, _, true) => (appearance.stroke().with("m op"), appearance.arrowhead()),
         _ => (appearance.stroke().with("m"), appearance.arrowhead()),
@@ -149,17 +149,8 @@ pub(super) fn figure(
     };
     let (id, title) =
         (name.format(canvas.info.name(name.client)), title(canvas, message, end, delivery));
-    if name.is_addressable() && delivery == Delivery::Arrived && !is_duplicate {
-        let (item, time) = (TimelineItem::Message(name), message.arrives_at.unwrap_or(end));
-        let hint = format!("{title}. Drag the arrowhead to delay it");
-        canvas.add_handle(Handle::point(
-            item,
-            format!("head-{id}"),
-            hint,
-            message.record,
-            time,
-            to,
-        ));
+    if name.is_addressable() && !is_duplicate {
+        add_handles(canvas, message, arrow);
     }
     let is_faded = canvas.options.fade_before.is_some_and(|at| message.sent_at < at)
         && !canvas.options.highlighted.contains(&arrow.name);
@@ -168,6 +159,28 @@ pub(super) fn figure(
         .test_id(format!("message-{id}{}", if is_duplicate { ".again" } else { "" }))
         .title(title)
         .record(message.record)
+}
+
+/// Adds the handle that delays a message and, for a read or write, the one that moves it.
+fn add_handles(canvas: &mut Canvas<'_>, message: &Message, arrow: Arrow) {
+    const ARROWHEAD_REACH: Px = px(8);
+    let is_operation = matches!(arrow.name.kind, RequestKind::Read | RequestKind::Write);
+    if is_operation && !arrow.name.reply {
+        // The Simple view draws a fast read as its response, which points at the client.
+        let request = message.in_reply_to.and_then(|request| canvas.history.message(request));
+        let (tail, head) =
+            if request.is_some() { (arrow.to, arrow.from) } else { (arrow.from, arrow.to) };
+        let request = request.unwrap_or(message);
+        let mark = canvas.mark_of(request.record).unwrap_or(head);
+        if canvas.frame.shows(request.sent_at) {
+            canvas.add_tail_handle(request, tail, mark);
+        }
+        canvas.add_head_handle(request, mark, Handle::MARK_REACH);
+    } else if arrow.delivery != Delivery::InFlight {
+        // A drag on a client's line draws a pause, so a response's handle stays off that line.
+        let setback = if message.name.reply { ARROWHEAD_REACH.get() + 5.0 } else { 1.0 };
+        canvas.add_head_handle(message, arrow.to.toward(arrow.from, setback), ARROWHEAD_REACH);
+    }
 }
 
 fn title(canvas: &Canvas<'_>, message: &Message, end: Instant, delivery: Delivery) -> String {

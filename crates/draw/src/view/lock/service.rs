@@ -2,8 +2,8 @@
 
 use leaseline::protocol::GrantEnd;
 use leaseline::time::{Instant, TimeRange};
-use leaseline::trace::describe;
 use leaseline::trace::history::{DeniedRequest, Grant};
+use leaseline::trace::{RunInfo, describe};
 
 use super::Tracks;
 use crate::view::{
@@ -14,6 +14,11 @@ use crate::view::{
 /// The description of the lane for screen readers.
 pub(super) const SUMMARY: &str = "Lock service: who really holds the lease";
 
+/// Returns the alternative headings of the lane.
+pub(super) fn names(info: &RunInfo) -> Vec<String> {
+    vec![describe::service_heading(info), "Lock".to_owned()]
+}
+
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let Canvas { history, layout, .. } = *canvas;
     let (service, bar) = (canvas.info.service(), tracks.lease_bar);
@@ -23,11 +28,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     notes.extend(granted.and(requested).map(|ttl| format!("asked: {}", describe::duration(ttl))));
     let heading = canvas.heading(service, tracks.service, center(bar), notes);
     // The lane represents the whole service, even if that has several nodes.
-    let names = vec![describe::service_heading(canvas.info), "Lock".to_owned()];
+    let names = names(canvas.info);
     let heading = Heading { names, short_note: granted.map(ttl), ..heading };
     canvas.begin_lane(service, "service", center(bar), heading, SUMMARY.to_owned());
     canvas.draw_separator();
     fault::draw(canvas, service);
+    super::simple::faults::draw_service_clock_steps(canvas, bar);
     draw_lock_delays(canvas, bar);
     for grant in &history.grants {
         grant.held.iter().for_each(|held| draw_lease(canvas, grant, *held, bar));

@@ -68,7 +68,7 @@ fn late_write_lands_below_the_raised_fence() {
     let [(b, Sign::Accepted), (a, Sign::Rejected)] = signs(&scene)[..] else { panic!() };
     assert_eq!([low.x, high.x, a.x], [120, 120, 153].map(|at| scene.frame.along(tenths(at))));
     assert!(b == high && high.y < low.y && high.y < a.y);
-    assert_eq!(points(&scene, "tip bad").len(), 3, "the rejection is red");
+    assert_eq!(points(&scene, "tip barred").len(), 3, "the rejection has the fence's color");
     assert_eq!(count_labels(&scene.lanes[1], "34"), 2, "the grant and the write carry the token");
 }
 

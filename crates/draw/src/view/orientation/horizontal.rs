@@ -36,16 +36,16 @@ pub(super) struct Horizontal;
 impl Strategy for Horizontal {
     fn metrics(&self, layout: &Layout, content: &Content) -> Metrics {
         let (full, room) = (layout.density == Density::Full, content.room());
-        let (client, paused_client) = match (room, full, layout.compact) {
+        let (client, paused_client) = match (room, full, layout.steady) {
             (Room::Ample, true, false) => ([46, 17, 22, 9, 24], [56, 17, 28, 9, 28]),
-            (Room::Ample, true, true) => ([38, 15, 19, 8, 20], [46, 15, 24, 8, 22]),
+            (Room::Ample, true, true) => ([44, 15, 24, 8, 22], [44, 15, 24, 8, 22]),
             (Room::Ample, false, _) => ([26, 12, 16, 8, 17], [32, 12, 21, 8, 21]),
             (Room::Limited, ..) => ([24, 11, 13, 6, 16], [28, 11, 17, 6, 17]),
             (Room::Tight, ..) => ([11, 7, 9, 4, 6], [11, 7, 9, 4, 6]),
         };
-        let (service, chart, raft, raft_chart) = match (full, layout.compact) {
+        let (service, chart, raft, raft_chart) = match (full, layout.steady) {
             (true, false) => ([26, 32, 22], [40, 26, 130, 34], RAFT, [28, 36, 36, 32]),
-            (true, true) => ([22, 26, 18], [30, 22, 110, 24], RAFT_COMPACT, [14, 22, 22, 18]),
+            (true, true) => ([22, 26, 21], [30, 22, 110, 24], RAFT_COMPACT, [14, 22, 22, 18]),
             (false, _) => ([20, 24, 14], [28, 22, 110, 22], RAFT_COMPACT, [14, 22, 22, 18]),
         };
         let width = layout.width as i32 * 100 / layout.zoom();
@@ -54,7 +54,10 @@ impl Strategy for Horizontal {
             // A narrow drawing has smaller margins, and long names get what the axis can spare.
             let spare = (content.heading_width.0 / 10 - 18).min(width - 340);
             let (min, max) = if is_narrow { (70, spare.max(78)) } else { (120, width / 4) };
-            (width, content.heading_width.max(px(min)).min(px(max)), chart)
+            let gutter = content.heading_width.max(px(min)).min(px(max));
+            // The axis gives up a little more to keep words whole.
+            let unbroken = (content.min_heading_width + px(8)).min(px(width * 3 / 10));
+            (width, gutter.max(unbroken), chart)
         } else if content.replica_count > 0 {
             (width.max(700), px(150), raft_chart)
         } else {
@@ -71,7 +74,7 @@ impl Strategy for Horizontal {
             tick_spacing: if is_sparse { 80.0 } else { 56.0 },
             tick_lengths: if layout.is_simple() { [0, 5] } else { [4, 7] },
             room,
-            client,
+            client: if layout.steady { paused_client } else { client },
             paused_client,
             fold_offsets: [34, 65],
             service,
@@ -84,6 +87,7 @@ impl Strategy for Horizontal {
             confines_labels: true,
             terse: false,
             shows_extras: full,
+            steady: layout.steady,
         }
     }
 
@@ -98,7 +102,7 @@ impl Strategy for Horizontal {
         let mut at = Point::new(frame.margin() + indent, heading.baseline);
         let gap = px(if frame.view == ViewMode::Simple && frame.is_narrow() { 0 } else { 6 });
         let width = frame.scale.start() - at.x - heading.reserved_width - gap;
-        let mut shapes = heading.name_and_badge(at, width);
+        let mut shapes = heading.wrapped_name_and_badge(at, width);
         for line in heading.notes.iter().flat_map(|note| Font::LABEL.wrap(note, width)) {
             at.y += px(15);
             if at.y + px(2) < heading.notes_end.unwrap_or(heading.lane.1) {

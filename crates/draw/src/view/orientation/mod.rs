@@ -9,7 +9,7 @@ use leaseline::trace::describe::TimeFormat;
 
 use super::{
     Appearance, Area, Frame, Gaps, Hatch, Label, Layout, Placement, Point, Priority, Px, Shape,
-    Span, TimeScale, Tone,
+    Span, TimeScale, Tone, px,
 };
 
 /// The direction of the time axis.
@@ -176,6 +176,8 @@ pub(super) struct Heading {
     pub lane: Span,
     /// The baseline of the name in a horizontal layout.
     pub baseline: Px,
+    /// Whether a name on two lines must end at the baseline, because text follows it.
+    pub wraps_upward: bool,
     /// The offset of the name in a vertical layout. The name may extend into a neighboring lane.
     pub indent: Px,
     /// Alternative names, from longest to shortest.
@@ -206,6 +208,27 @@ impl Heading {
         badge.into_iter().chain(name).collect()
     }
 
+    /// Like [`Self::name_and_badge`], but a name that would be cut takes two lines instead.
+    fn wrapped_name_and_badge(&self, at: Point, width: Px) -> Vec<Shape> {
+        const TWO_LINES: Px = px(26);
+
+        let font = Tone::Name.font();
+        let mut shapes = self.name_and_badge(at, width);
+        let is_cut = self.names.iter().all(|name| font.width(name) > width);
+        let has_room = self.lane.1 - self.lane.0 >= TWO_LINES;
+        let Some(name) = self.names.last().filter(|_| is_cut && has_room) else { return shapes };
+        let [first, second] = font.split_in_two(name, width);
+        // The last line keeps the baseline if notes follow it.
+        let rise = px(if self.wraps_upward || !self.notes.is_empty() { 14 } else { 7 });
+        let top = at.shifted(Px::ZERO, -rise);
+        shapes.retain(|shape| shape.as_label().is_none());
+        shapes.push(Label::truncated(first, top, Tone::Name, width).into());
+        shapes.push(
+            Label::truncated(second, top.shifted(Px::ZERO, px(14)), Tone::Name, width).into(),
+        );
+        shapes
+    }
+
     fn note(&self, text: &str, at: Point, width: Px) -> Shape {
         Label::truncated(text, at, if self.is_warning { Tone::Bad } else { Tone::Faint }, width)
             .into()
@@ -224,6 +247,8 @@ pub(super) struct Content {
     pub max_waiters: i32,
     /// The width of the widest heading, including its indent.
     pub heading_width: Px,
+    /// The width that the headings need to wrap between words, including their indents.
+    pub min_heading_width: Px,
     /// The width that lanes need after the end of a horizontal time axis.
     pub trailing_width: Px,
 }
@@ -285,6 +310,8 @@ pub(super) struct Metrics {
     pub terse: bool,
     /// Whether to draw tokens on messages and the comparison of read modes.
     pub shows_extras: bool,
+    /// See [`Layout::steady`].
+    pub steady: bool,
 }
 
 /// The dimensions of a Raft group's lanes.

@@ -75,6 +75,7 @@ impl Strategy for Vertical {
             confines_labels: false,
             terse: true,
             shows_extras: false,
+            steady: layout.steady,
         }
     }
 

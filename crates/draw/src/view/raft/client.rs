@@ -8,10 +8,10 @@ use leaseline::trace::describe::{duration, quoted};
 use leaseline::trace::history::{Operation, RegisterOperation};
 
 use super::{Group, Replica, Row, Tracks};
-use crate::view::resource::{ResourceTrack, highest_accepted};
+use crate::view::resource::{MARK_RADIUS, ResourceTrack, highest_accepted};
 use crate::view::{
-    Anchor, Appearance, Area, Canvas, Depth, Figure, Heading, Label, LabelRequest, Point, Shape,
-    Sign, Site, Tone, center, pause, px,
+    Anchor, Appearance, Area, Canvas, Depth, Figure, Heading, Label, LabelRequest, Point, Px,
+    Shape, Sign, Site, Tone, center, pause, px,
 };
 
 /// A read or write, from request to response.
@@ -30,9 +30,9 @@ pub(super) fn begin_lane(canvas: &mut Canvas<'_>, client: ProcessId, Row { lane,
     let heading = canvas.heading(client, lane, line + px(4), Vec::new());
     canvas.begin_lane(client, name, line, heading, name.to_owned());
     pause::draw(canvas, client, (line - px(8), line + px(8)));
-    for step in &history.clients[client.index()].steps {
+    for (index, step) in history.clients[client.index()].steps.iter().enumerate() {
         let info = info.steps[client.index()].get(step.step.index());
-        if info.is_some_and(|info| matches!(info.kind, "read" | "write")) {
+        if index == 0 || info.is_some_and(|info| matches!(info.kind, "read" | "write")) {
             canvas.draw_step(client, step, TimeRange::new(step.at, step.at), line);
         }
     }
@@ -95,6 +95,36 @@ pub(super) fn draw_requests(
         }
     }
     draw_row(canvas, row, requests);
+    add_request_handles(canvas, client, row, |replica| Some(tracks.replica(replica)?.role_bar.0));
+}
+
+/// Adds the handles that move and delay a client's requests. `edge_of` returns the position at which
+/// a request reaches a replica.
+pub(super) fn add_request_handles(
+    canvas: &mut Canvas<'_>,
+    client: ProcessId,
+    row: Row,
+    edge_of: impl Fn(ProcessId) -> Option<Px>,
+) {
+    let Canvas { frame, history, .. } = *canvas;
+    canvas.select_lane(Some(client));
+    let requests = history.messages.iter().filter(|message| {
+        message.from == client && message.name.attempt == 1 && frame.shows(message.sent_at)
+    });
+    for request in requests {
+        let Some(edge) = edge_of(request.to) else { continue };
+        let tail = frame.point(request.sent_at, row.line);
+        canvas.add_tail_handle(request, tail, tail);
+        // A write that went on to a resource is grabbed at its mark there.
+        let forwarded = history.writes.iter().find(|write| {
+            let message = write.sent_record.and_then(|sent| history.message(sent));
+            message.is_some_and(|message| message.name == request.name)
+        });
+        let mark = forwarded.and_then(|write| canvas.mark_of(write.sent_record?));
+        let arrival = request.arrives_at.unwrap_or(request.sent_at);
+        let head = frame.orientation.point(frame.along(arrival), edge - MARK_RADIUS);
+        canvas.add_head_handle(request, mark.unwrap_or(head), px(10));
+    }
 }
 
 /// Draws one row of the comparison of read modes: the result that this run's key read

@@ -8,7 +8,8 @@ use leaseline::trace::history::RoleSpan;
 use super::{Group, Replica};
 use crate::view::gesture::TimelineItem;
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Handle, Heading, Px, Shape, Tone, center, fault, pause, px,
+    Anchor, Area, Canvas, Depth, Handle, Heading, Priority, Px, Shape, Site, Tone, center, fault,
+    pause, px,
 };
 
 /// Begins a replica's lane. If `exceeds_allowance` is true, the clock rate is highlighted as
@@ -101,19 +102,21 @@ pub(super) fn draw_transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica:
             .roles(replica.process)
             .find(|span| span.range.contains(at))
             .map_or(at, |span| span.range.to);
-        let texts = texts!["transfers to {target}", "to {target}"];
-        let range = TimeRange::new(at, end);
-        canvas.draw_bar_text(
-            &texts,
-            unpaused_range(canvas, replica, range),
-            bar,
-            Tone::Name,
-            appearance.on_solid(),
-        );
+        if canvas.is_simple() {
+            let texts = texts!["{name} hands over to {target}", "to {target}"];
+            let site = Site::Around(Area::around(line.0, Px::ZERO));
+            canvas.queue_label(Priority::Fault, site, Tone::Strong, texts);
+        } else {
+            let range = unpaused_range(canvas, replica, TimeRange::new(at, end));
+            let texts = texts!["transfers to {target}", "to {target}"];
+            canvas.draw_bar_text(&texts, range, bar, Tone::Name, appearance.on_solid());
+        }
         // A scenario has at most one transfer per replica.
         if let Some(index) = group.info.transfers.iter().position(|from| *from == replica.process) {
             let name = format!("{name} transfers leadership to {target}");
             canvas.add_handle(Handle {
+                ring: None,
+                stem: None,
                 item: TimelineItem::Transfer(index),
                 area: Area::between(line.0, line.1),
                 range: TimeRange::new(at, at),

@@ -11,7 +11,11 @@ use crate::view::{
     Shape, Span, Tone, px,
 };
 
+/// The space between a cell's edge and its text.
+const PADDING: Px = px(5);
+
 /// A stored value.
+#[derive(Clone)]
 pub(super) struct Cell {
     range: TimeRange,
     value: String,
@@ -77,6 +81,10 @@ pub(super) fn draw_entries(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) 
     let background = frame.area(TimeRange::new(Instant::ZERO, frame.until), band);
     canvas.extend(Depth::Shading, background.map(|area| Shape::rounded(area, px(3), "shelf")));
     for cell in cells.iter().filter(|cell| cell.writer.is_some() && frame.shows(cell.range.from)) {
+        // Without quotes, a sentence such as "A: write from expired lease" reads as a verdict.
+        let is_sentence = cell.value.split_whitespace().count() > 3;
+        let value = if is_sentence { format!("“{}”", cell.value) } else { cell.value.clone() };
+        let cell = Cell { value, ..cell.clone() };
         let (from, to) = frame.span(cell.range);
         let length = (to - from).clamp(px(3), Font::STRONG.width(&cell.value) + px(22));
         cell.draw(canvas, frame.orientation.area((from, from + length), band), Tone::Strong);
@@ -110,25 +118,26 @@ impl Cell {
 
     /// Lays out the value with a note after it or, if the cell is too short, below it.
     fn horizontal_labels(&self, area: Area, tone: Tone) -> Vec<Label> {
-        let room = area.w - px(4);
+        let room = area.w - PADDING - PADDING;
         let fits = |tone: &Tone| tone.font().width(&self.value) <= room;
         let tone = [tone, Tone::Strong].into_iter().find(fits).unwrap_or(Tone::Plain);
         let width = tone.font().width(&self.value).min(room);
         let x = area.x + (area.w - width).half().min(px(10));
         let at = Point::new(x, area.middle().y + Px(tone.font().size.0 * 35 / 100));
         let mut value = Label::truncated(&self.value, at, tone, room);
-        // A fragment of a short value, such as "$1…0", would mislead. Wrap or rotate it instead.
-        if value.full.is_some() && value.text.chars().count() < 7 {
-            let at = area.middle().shifted(Px::ZERO, px(-3));
-            let wrapped = Label::new(&self.value.replacen(' ', "\n", 1), at, Anchor::Middle, tone);
-            let at = area.middle().shifted(Px(-35), Px::ZERO);
-            let rotated =
-                Label { rotated: true, ..Label::new(&self.value, at, Anchor::Middle, tone) };
-            return Vec::from_iter(
-                [wrapped, rotated]
-                    .into_iter()
-                    .find(|label| area.grown(Px(-5)).covers(label.area())),
-            );
+        if value.full.is_some() {
+            if let Some(wrapped) = self.wrapped_label(area) {
+                return vec![wrapped];
+            }
+            // A fragment of a short value, such as "$1…0", would mislead. Rotate it instead.
+            if value.text.chars().count() < 7 {
+                let at = area.middle().shifted(Px(-35), Px::ZERO);
+                let rotated =
+                    Label { rotated: true, ..Label::new(&self.value, at, Anchor::Middle, tone) };
+                return Vec::from_iter(
+                    area.grown(Px(-5)).covers(rotated.area()).then_some(rotated),
+                );
+            }
         }
         let after = at.shifted(width + px(if self.value.is_empty() { 0 } else { 6 }), Px::ZERO);
         let positions = [after, at.shifted(Px::ZERO, px(7))];
@@ -142,6 +151,15 @@ impl Cell {
             value.at.y += px(-7);
         }
         [value].into_iter().filter(|_| !self.value.is_empty()).chain(note).collect()
+    }
+
+    /// Centers the whole value on at most two lines, if that fits with less padding.
+    fn wrapped_label(&self, area: Area) -> Option<Label> {
+        let inner = area.grown(-PADDING.half());
+        let lines = Font::LABEL.wrap(&self.value, inner.w - PADDING);
+        let at = area.middle().shifted(Px::ZERO, px(if lines.len() > 1 { -3 } else { 4 }));
+        let label = Label::new(&lines.join("\n"), at, Anchor::Middle, Tone::Plain);
+        inner.covers(label.area()).then_some(label)
     }
 
     /// Wraps the value and a note to fit a narrow column.

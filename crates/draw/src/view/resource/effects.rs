@@ -137,7 +137,7 @@ impl Rows {
             let figure = Figure::new(shapes).title(format!("{scope}{name}: {verb} {text}"));
             let id = format!("tally-{}-{}", canvas.info.name(resource), row + 1);
             canvas.add(Depth::Folds, figure.test_id(id));
-            label_row(canvas, &name, line);
+            label_row(canvas, &name, line, Px((band.1 - band.0).0 / self.len as i32));
         }
         if canvas.info.checks_keys(resource) {
             self.draw_key_retention(canvas, resource, band);
@@ -197,7 +197,7 @@ pub(in crate::view) fn short_name(name: &str) -> &str {
 }
 
 /// Names a row in the gutter or, in a vertical layout, beside a free stretch of its line.
-fn label_row(canvas: &mut Canvas<'_>, name: &str, line: Px) {
+fn label_row(canvas: &mut Canvas<'_>, name: &str, line: Px, height: Px) {
     let (frame, short) = (canvas.frame, short_name(name));
     if frame.orientation == Orientation::Horizontal {
         let (at, width) = (
@@ -205,6 +205,16 @@ fn label_row(canvas: &mut Canvas<'_>, name: &str, line: Px) {
             frame.scale.start() - frame.margin() - px(4),
         );
         let text = if Font::LABEL.width(name) <= width { name } else { short };
+        let lines = Font::LABEL.wrap(text, width);
+        if let [first, second] = &lines[..]
+            && height >= px(28)
+        {
+            for (text, dy) in [(first, -7), (second, 6)] {
+                let at = at.shifted(Px::ZERO, px(dy));
+                canvas.add(Depth::Text, Label::truncated(text, at, Tone::Plain, width));
+            }
+            return;
+        }
         return canvas.add(Depth::Text, Label::truncated(text, at, Tone::Plain, width));
     }
     let texts = [Font::LABEL.truncate(short, px(110))];

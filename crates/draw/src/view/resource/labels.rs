@@ -13,7 +13,7 @@ pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
         let token = op.token.filter(|_| op.stale && canvas.shows_tokens(op.resource));
         let order = token.zip(highest_accepted(canvas.history, op));
         let long = order.map(|(old, new)| format!("{old} after {new}: {}", harm.cost));
-        let short = if op.stale { "stale" } else { "harm" };
+        let short = op.timing().unwrap_or("harm");
         let texts = long.into_iter().chain([harm.cost.clone(), short.to_owned()]).collect();
         return canvas.queue_label(Priority::Outcome, Site::Outcome(at), Tone::Outcome, texts);
     }
@@ -30,13 +30,18 @@ pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
                 }
                 reason => reason.map(|reason| format!("rejected: {}", reason.keyword())),
             };
-            (Tone::Outcome, long.into_iter().chain(texts!["rejected"]).collect())
+            (Tone::FenceStrong, long.into_iter().chain(texts!["rejected"]).collect())
         }
         Sign::Deduplicated if canvas.info.has_effects(op.resource) => {
             (Tone::Fence, texts!["skipped"])
         }
         Sign::Deduplicated => {
             (Tone::Strong, texts!["duplicate: not applied again", "deduplicated"])
+        }
+        _ if let Some(timing) =
+            op.timing().filter(|_| op.is_write && canvas.layout.layers.remarks) =>
+        {
+            (Tone::Strong, texts!["{timing}, but accepted", "{timing}"])
         }
         _ => return,
     };

@@ -1,5 +1,6 @@
 //! The marks that show the outcome of each read and write.
 
+use leaseline::id::ProcessId;
 use leaseline::property::FindingId;
 use leaseline::protocol::{Outcome, Reason};
 use leaseline::trace::history::Operation;
@@ -12,72 +13,139 @@ use crate::view::{
 };
 
 /// The radius of a mark in the Simple view.
-pub(super) const RADIUS: Px = Px(65);
+pub(in crate::view) const RADIUS: Px = px(8);
+
+/// The radius of an accepted write's mark where full-size marks would cover each other.
+const CROWDED_RADIUS: Px = px(4);
+/// The distance below which marks with the same label form a series.
+const SERIES_SPACING: Px = px(100);
+
+/// Returns whether an operation's arrow ends in a mark. A read that succeeds needs none.
+pub(super) fn has_mark(op: &Operation) -> bool {
+    op.is_write || op.outcome != Outcome::Accepted || op.stale
+}
 
 impl ResourceTrack {
-    /// Marks an operation in the Simple view. `is_below` is true if the client's lane is below the
+    /// Marks operations in the Simple view. `is_below` returns whether a client's lane is below the
     /// resource's.
-    pub(super) fn draw_simple_mark(&self, canvas: &mut Canvas<'_>, op: &Operation, is_below: bool) {
-        let Canvas { run, frame, info, .. } = *canvas;
-        let (sign, verb) = (Sign::from_operation(&run.report, op), info.effect_verb(self.process));
-        let mut at = frame.point(op.decided_at, self.mark_position(op, is_below));
-        let is_on_row = self.is_on_row(op);
-        let (tone, texts) = match (sign, run.report.harm(op.record)) {
-            (Sign::Harmful, Some(harm)) if harm.finding == FindingId::DuplicateEffect => {
-                (Tone::BadStrong, texts!["{verb} again", "again"])
-            }
-            (Sign::Harmful, Some(_)) if op.late && matches!(self.data, DataDisplay::Entries) => {
-                (Tone::BadStrong, texts!["late"])
-            }
-            (Sign::Harmful, Some(harm)) => {
-                let short = op.stale.then(|| "stale".to_owned());
-                (Tone::BadStrong, [harm.cost.clone()].into_iter().chain(short).collect())
-            }
-            (Sign::Harmful, None) => (Tone::BadStrong, texts!["stale"]),
-            (Sign::Rejected, _) if matches!(self.data, DataDisplay::Dots) => {
-                let client = info.name(op.client);
-                (Tone::FenceStrong, texts!["{client} is rejected", "rejected"])
-            }
-            (Sign::Rejected, _) => (Tone::FenceStrong, rejection_texts(canvas, op)),
-            (Sign::Deduplicated, _) => (Tone::Fence, texts!["skipped"]),
-            _ if is_on_row && matches!(self.data, DataDisplay::Dots) => (Tone::Plain, Vec::new()),
-            _ if is_on_row => (Tone::Plain, texts!["{verb}"]),
-            // A harmless write already appears as a new cell, so it needs only a hover target.
-            _ => return add_mark(canvas, op, at, sign, Shape::circle(at, RADIUS, "reach")),
+    pub(super) fn draw_simple_marks<'a>(
+        &self,
+        canvas: &mut Canvas<'_>,
+        ops: impl Iterator<Item = &'a Operation>,
+        is_below: impl Fn(ProcessId) -> bool,
+    ) {
+        let Canvas { run, frame, .. } = *canvas;
+        let texts_of = |canvas: &Canvas<'_>, op| {
+            self.mark_texts(canvas, op, Sign::from_operation(&run.report, op))
         };
-        let outward = if is_below { 1 } else { -1 };
-        if sign == Sign::Harmful && !is_on_row {
-            let edge = if is_below { self.lane.1 } else { self.lane.0 };
-            at = Point::new(at.x + px(14), edge + px(11 * outward));
+        let has_rows = matches!(self.data, DataDisplay::Effects(_));
+        let mut ops = ops.peekable();
+        while let Some(op) = ops.next() {
+            let mut texts = texts_of(canvas, op);
+            let continues = ops.peek().is_some_and(|next| {
+                let distance = frame.along(next.decided_at) - frame.along(op.decided_at);
+                let is_close = Px::ZERO <= distance && distance < SERIES_SPACING;
+                next.client == op.client && is_close && texts_of(canvas, next) == texts
+            });
+            // Only the last mark of a series has room beside it, unless each has its own row.
+            if continues && !has_rows {
+                texts.clear();
+            }
+            self.draw_simple_mark(canvas, op, is_below(op.client), texts);
         }
-        let shape = match sign {
-            Sign::Accepted => dot(op, at, RADIUS),
-            _ => Shape::Sign { at, radius: RADIUS, sign },
+    }
+
+    fn draw_simple_mark(
+        &self,
+        canvas: &mut Canvas<'_>,
+        op: &Operation,
+        is_below: bool,
+        texts: Vec<String>,
+    ) {
+        let Canvas { run, frame, .. } = *canvas;
+        let sign = Sign::from_operation(&run.report, op);
+        let at = frame.point(op.decided_at, self.mark_position(op, is_below));
+        if !has_mark(op) {
+            return add_mark(canvas, op, at, sign, Shape::circle(at, RADIUS, "reach"));
+        }
+        let is_crowded = sign == Sign::Accepted && canvas.has_mark_near(at, RADIUS + RADIUS);
+        let radius = if is_crowded { CROWDED_RADIUS } else { RADIUS };
+        canvas.placer.block(Area::around(at, radius + px(1)));
+        add_mark(canvas, op, at, sign, Shape::Sign { at, radius, sign });
+
+        let (tone, priority) = match sign {
+            Sign::Harmful => (Tone::BadStrong, Priority::Outcome),
+            Sign::Rejected => (Tone::FenceStrong, Priority::Outcome),
+            Sign::Deduplicated => (Tone::Fence, Priority::Outcome),
+            _ if op.late => (Tone::Strong, Priority::State),
+            _ => (Tone::Plain, Priority::Repetition),
         };
-        canvas.placer.block(Area::around(at, RADIUS + px(1)));
-        add_mark(canvas, op, at, sign, shape);
-        let rows =
-            if is_on_row { vec![-5, 14] } else { [0, 9, 22].map(|dy| 3 + dy * outward).into() };
-        let sides = |dy| [Placement::near(at, 11, dy, Start), Placement::near(at, -11, dy, End)];
-        let mut placements: Vec<_> = rows.into_iter().flat_map(sides).collect();
-        if is_on_row {
-            // The side opposite the arrow is free even if other marks are close.
-            placements.push(Placement::near(at, 0, 4 - 15 * outward, Middle));
-        } else {
-            // The far side of the lane is the last resort.
-            let far =
-                Point::new(at.x, if is_below { self.lane.0 - px(6) } else { self.lane.1 + px(14) });
-            placements.extend(
-                [(-8, Start), (24, End)].map(|(dx, anchor)| Placement::near(far, dx, 0, anchor)),
-            );
-        }
+        let placements = self.mark_placements(op, at, is_below);
         let within =
             frame.orientation.area((frame.scale.start(), frame.size.x - px(2)), frame.lanes);
         let request = LabelRequest { texts, tone, placements, within, max_crossings: 0 };
-        canvas.queue_label_request(
-            if sign == Sign::Accepted { Priority::Repetition } else { Priority::Outcome },
-            request,
-        );
+        canvas.queue_label_request(priority, request);
+    }
+
+    /// Returns the alternative labels of a mark.
+    fn mark_texts(&self, canvas: &Canvas<'_>, op: &Operation, sign: Sign) -> Vec<String> {
+        let verb = canvas.info.effect_verb(self.process);
+        let timing = op.timing();
+        // Lessons introduce these words one at a time, in their own text.
+        let remark = timing.filter(|_| canvas.layout.layers.remarks);
+        let with_remark = |mut texts: Vec<String>| {
+            if let Some(remark) = remark {
+                let longer = texts.iter().map(|text| format!("{remark}, {text}"));
+                texts = longer.chain(texts.last().cloned()).collect();
+            }
+            texts
+        };
+        match (sign, canvas.run.report.harm(op.record)) {
+            (Sign::Harmful, Some(harm)) if harm.finding == FindingId::DuplicateEffect => {
+                texts!["{verb} again", "again"]
+            }
+            (Sign::Harmful, Some(_))
+                if let (Some(timing), DataDisplay::Entries) = (timing, &self.data) =>
+            {
+                if remark.is_some() {
+                    texts!["{timing}, but accepted", "{timing}"]
+                } else {
+                    texts!["{timing}"]
+                }
+            }
+            (Sign::Harmful, Some(harm)) => {
+                let mut texts = with_remark(vec![harm.cost.clone()]);
+                texts.extend(timing.map(str::to_owned));
+                texts
+            }
+            (Sign::Harmful, None) => texts!["stale"],
+            (Sign::Rejected, _) if matches!(self.data, DataDisplay::Dots) => {
+                let client = canvas.info.name(op.client);
+                texts!["{client} is rejected", "rejected"]
+            }
+            (Sign::Rejected, _) => with_remark(rejection_texts(canvas, op)),
+            (Sign::Deduplicated, _) => texts!["skipped"],
+            _ if let Some(remark) = remark => texts!["{remark}, but accepted", "{remark}"],
+            _ if matches!(self.data, DataDisplay::Effects(_)) => texts!["{verb}"],
+            _ => Vec::new(),
+        }
+    }
+
+    /// Returns the candidate positions of the label of a mark at `at`.
+    fn mark_placements(&self, op: &Operation, at: Point, is_below: bool) -> Vec<Placement> {
+        let outward = if is_below { 1 } else { -1 };
+        let sides = |dy| [Placement::near(at, 13, dy, Start), Placement::near(at, -13, dy, End)];
+        if self.is_on_row(op) {
+            // The side opposite the arrow is free even if other marks are close.
+            let opposite = Placement::near(at, 0, 4 - 17 * outward, Middle);
+            return [-5, 14].into_iter().flat_map(sides).chain([opposite]).collect();
+        }
+        let rows = [0, 9, 22].map(|dy| 3 + dy * outward);
+        // The far side of the lane is the last resort.
+        let far =
+            Point::new(at.x, if is_below { self.lane.0 - px(6) } else { self.lane.1 + px(14) });
+        let far = [Placement::near(far, -8, 0, Start), Placement::near(far, 24, 0, End)];
+        rows.into_iter().flat_map(sides).chain(far).collect()
     }
 
     /// Returns whether an operation is marked on a line rather than at the edge of a cell.
@@ -85,10 +153,9 @@ impl ResourceTrack {
         op.is_write && matches!(self.data, DataDisplay::Effects(_) | DataDisplay::Dots)
     }
 
-    /// Returns the position at which an operation's arrow ends in the Simple view. An operation
-    /// that is not applied stops short of the data.
+    /// Returns the position at which an operation's arrow ends in the Simple view.
     pub(super) fn mark_position(&self, op: &Operation, is_below: bool) -> Px {
-        let gap = if op.outcome == Outcome::Accepted { Px::ZERO } else { RADIUS + px(1) };
+        let gap = if has_mark(op) { RADIUS + px(1) } else { Px::ZERO };
         match &self.data {
             DataDisplay::Effects(rows) if op.is_write => rows.across(self.band, op),
             DataDisplay::Dots => center(self.band),
@@ -153,6 +220,7 @@ fn add_mark(canvas: &mut Canvas<'_>, op: &Operation, at: Point, sign: Sign, mark
         .subject(Subject::Operation { at, decided_at, outcome, sign, stale, late })
         .test_id(format!("{kind}-{client}-{}", operation_id(canvas, op)));
     canvas.add(Depth::Marks, figure.title(title).record(op.record));
+    canvas.register_mark(op.record, at);
 }
 
 /// Identifies an operation among its client's reads or writes.

@@ -26,7 +26,7 @@ use effects::Rows;
 use levels::Levels;
 
 pub(super) use effects::{Effect, short_name};
-pub(super) use marks::draw_operation;
+pub(super) use marks::{RADIUS as MARK_RADIUS, draw_operation};
 
 /// The height of a row of data in the Detailed view, in pixels.
 const ROW_HEIGHT: i32 = 24;
@@ -42,7 +42,11 @@ pub(super) struct ResourceTrack {
     band: Span,
     has_chart: bool,
     is_fenced: bool,
+    /// Whether the resource either checks tokens or checks nothing yet.
+    can_have_fence: bool,
     is_simple: bool,
+    /// The number of gaps between the levels of a steady chart.
+    steady_steps: i32,
 }
 
 /// The way a lane shows its data.
@@ -82,7 +86,21 @@ impl ResourceTrack {
             is_fenced || levels.len() > 0 && !is_simple && !matches!(data, DataDisplay::Effects(_));
         let levels = if has_chart { levels } else { Levels::default() };
         let (lane, floor, band) = Default::default();
-        Self { process, lane, levels, floor, data, band, has_chart, is_fenced, is_simple }
+        let can_have_fence = info.compares_tokens(process) || info.has_check(process, Check::None);
+        let steady_steps = info.client_count.max(2) as i32;
+        Self {
+            process,
+            lane,
+            levels,
+            floor,
+            data,
+            band,
+            has_chart,
+            is_fenced,
+            can_have_fence,
+            is_simple,
+            steady_steps,
+        }
     }
 
     /// Returns the width that the lane needs before a horizontal time axis.
@@ -110,7 +128,9 @@ impl ResourceTrack {
     pub(super) fn arrange(&mut self, start: Px, metrics: &Metrics, orientation: Orientation) {
         let rows = if let DataDisplay::Effects(rows) = &self.data { rows.len as i32 } else { 0 };
         if self.is_simple {
-            self.floor = start + px(if self.has_chart { 34 } else { 0 });
+            // A steady lane keeps the room for its fence, so that nothing moves with the switch.
+            let has_room = self.has_chart || metrics.steady && self.can_have_fence;
+            self.floor = start + px(if has_room { 34 } else { 0 });
             self.levels.arrange(self.floor - px(2), start + px(2), Px::ZERO);
             let (before, size) = match self.data {
                 DataDisplay::Effects(_) => (20, (rows * 32).min(144)),
@@ -140,7 +160,9 @@ impl ResourceTrack {
     /// Positions a detailed token chart and the band after the chart.
     fn arrange_chart(&mut self, start: Px, metrics: &Metrics, orientation: Orientation, rows: i32) {
         let [before, spacing, max, after] = metrics.chart;
-        let extent = ((self.levels.len().max(2) as i32 - 1) * spacing).min(max);
+        let steps =
+            if metrics.steady { self.steady_steps } else { self.levels.len().max(2) as i32 - 1 };
+        let extent = (steps * spacing).min(max);
         let end = start + px(before + extent + after);
         // Columns have a fixed width, so a vertical band takes its space from the chart.
         self.band = match (&self.data, orientation) {
@@ -173,7 +195,7 @@ impl ResourceTrack {
             history.reads.iter().filter(|op| op.resource == resource && op.sent_record.is_some());
         let ops = writes(history, resource).chain(reads).filter(|op| frame.shows(op.decided_at));
         if self.is_simple {
-            ops.for_each(|op| self.draw_simple_mark(canvas, op, is_below(op.client)));
+            self.draw_simple_marks(canvas, ops, is_below);
         } else {
             self.draw_signs(canvas, ops);
         }
@@ -195,8 +217,7 @@ impl ResourceTrack {
 
     fn begin_lane(&self, canvas: &mut Canvas<'_>) {
         let (info, history, resource) = (canvas.info, canvas.history, self.process);
-        let checks =
-            describe::resource_checks(info.checks(resource)).replace("token", canvas.token_name());
+        let checks = describe::resource_checks(info.checks(resource), canvas.token_name());
         let summary = format!("{}: {checks}", describe::heading(info, resource));
         let first = writes(history, resource).next().filter(|_| !self.is_fenced);
         let middle = center(self.lane);
@@ -212,6 +233,7 @@ impl ResourceTrack {
         // A heading above rows has no bar next to it, so it may fill the whole gutter.
         let is_above_rows = self.is_simple && matches!(self.data, DataDisplay::Effects(_));
         heading.reserved_width = if is_above_rows { px(-10) } else { self.axis_width() };
+        heading.wraps_upward = is_above_rows;
         heading.notes_end = matches!(self.data, DataDisplay::Effects(_)).then_some(self.band.0);
         canvas.begin_lane(resource, info.name(resource), line, heading, summary);
         canvas.draw_separator();
@@ -279,8 +301,7 @@ impl ResourceTrack {
         if !self.is_simple {
             return self.level(history, op);
         }
-        let has_mark = self.is_on_row(op) || op.outcome != Outcome::Accepted;
-        let rim = if has_mark { marks::RADIUS + px(1) } else { Px::ZERO };
+        let rim = if marks::has_mark(op) { marks::RADIUS + px(1) } else { Px::ZERO };
         let landing = self.mark_position(op, from > self.lane.1);
         from.clamp(landing - rim, landing + rim)
     }

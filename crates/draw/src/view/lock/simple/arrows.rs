@@ -13,12 +13,16 @@ use super::ProgramTrack;
 use crate::view::lock::message;
 use crate::view::resource::ResourceTrack;
 use crate::view::{
-    Appearance, Area, Arrow, Canvas, Class, Delivery, Depth, Figure, Font, Label, Point, Priority,
-    Px, Room, Shape, Sign, Site, Span, Subject, Tone, px,
+    Anchor, Appearance, Area, Arrow, Canvas, Class, Delivery, Depth, Figure, Font, Label,
+    LabelRequest, Lane, Placement, Point, Priority, Px, Room, Shape, Sign, Site, Span, Subject,
+    Tone, px,
 };
 
 /// An arrow that spans less than this distance along the time axis is drawn without a slant.
 const MIN_SLANT: Px = px(7);
+
+/// The width of the longest value that an arrow's label quotes.
+const MAX_VALUE_WIDTH: Px = px(140);
 
 /// The traffic between one client and one resource.
 struct Link<'a> {
@@ -71,13 +75,15 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
         let texts = link.texts(canvas, request, response, is_harmful, is_retry);
         let tag_text = tag_text(canvas, request);
         // In a series of identical requests, only the first is labeled.
-        let caption = Some((texts.clone(), tag_text.clone(), style.tone));
+        let value = canvas.operation(request.record).map(|op| &op.value);
+        let caption = Some((texts.clone(), tag_text.clone(), style.tone, value));
         if caption != last_caption || texts.is_empty() {
             let priority = if is_harmful { Priority::Outcome } else { Priority::State };
             let site = Site::Beside(link.draw_tag(canvas, tag_text, arrow));
             canvas.queue_label(priority, site, style.tone, texts);
             last_caption = caption;
         }
+        label_delay(canvas, request, arrow, style.tone);
     }
     link.draw_unsent_writes(canvas);
 }
@@ -173,7 +179,7 @@ impl Link<'_> {
         let text = Font::SMALL_BOLD.truncate(&text, px(90));
         let width = Font::SMALL_BOLD.width(&text) + px(8);
         let choices =
-            [-4, 2, -10, -16, 8, 14].map(|offset| Area::centered(point(offset), width, px(16)));
+            [-4, -1, 2, -10, -16, 8, 14].map(|offset| Area::centered(point(offset), width, px(16)));
         let Some(area) = canvas.placer.place_area(choices.into_iter()) else {
             return untagged_area;
         };
@@ -218,8 +224,13 @@ impl Link<'_> {
                     .and_then(balance_of)
                     .zip(info.addition(request.from, request.name.n));
                 let Some((numeric, (base, amount))) = numeric.zip(sum) else {
-                    let value =
-                        describe::quoted(&Font::LABEL.truncate(info.value(write.value), px(120)));
+                    let value = info.value(write.value);
+                    if Font::LABEL.width(value) > MAX_VALUE_WIDTH
+                        || self.is_in_cell(canvas, request, value)
+                    {
+                        return texts!["{verb}"];
+                    }
+                    let value = describe::quoted(value);
                     return texts!["{verb} {value}", "{verb}"];
                 };
                 let sign = if amount < 0 { '−' } else { '+' };
@@ -233,6 +244,18 @@ impl Link<'_> {
             }
             _ => vec![describe::request(request.name.kind).to_owned()],
         }
+    }
+
+    /// Returns whether a write was accepted and the resource's lane shows its whole value.
+    fn is_in_cell(&self, canvas: &Canvas<'_>, request: &Message, value: &str) -> bool {
+        let op = canvas.operation(request.record);
+        let lane = canvas.lanes().iter().find(|lane| lane.process == self.resource.process);
+        let lines: Vec<_> =
+            lane.into_iter().flat_map(Lane::labels).map(|label| &*label.text).collect();
+        let is_value = |text: &str| text == value || text == format!("“{value}”");
+        let is_shown = lines.iter().any(|line| is_value(line))
+            || lines.windows(2).any(|pair| is_value(&pair.join(" ")));
+        is_shown && op.is_some_and(|op| op.outcome == Outcome::Accepted)
     }
 
     /// Draws the outline of each write that the client was working toward when it crashed.
@@ -275,6 +298,24 @@ impl Link<'_> {
         (canvas.info.resource(write.to) == self.resource.process && !is_paused)
             .then(|| step.at + *work)
     }
+}
+
+/// Says how long a write was in flight, if that took a large part of the axis.
+fn label_delay(canvas: &mut Canvas<'_>, request: &Message, arrow: Arrow, tone: Tone) {
+    let frame = canvas.frame;
+    let Some(op) = canvas.operation(request.record).filter(|op| op.is_write) else { return };
+    if !canvas.layout.layers.remarks || arrow.to.x - arrow.from.x < Px(frame.plot().w.0 / 4) {
+        return;
+    }
+    let time = describe::short_duration(op.decided_at.since(request.sent_at));
+    // The corner between the arrow and the resource is empty.
+    let dy = if arrow.to.y > arrow.from.y { 14 } else { -7 };
+    let beside =
+        |fraction| Placement::near(arrow.from.lerp(arrow.to, fraction), 0, dy, Anchor::End);
+    let placements = [0.6, 0.75, 0.45, 0.9].map(beside).into();
+    let texts = texts!["in flight for {time}", "{time}"];
+    let label = LabelRequest::new(texts, tone, placements, frame.plot());
+    canvas.queue_label_request(Priority::Event, LabelRequest { max_crossings: 0, ..label });
 }
 
 /// Returns the text of a request's tag: its token, expected version and idempotency key, if

@@ -1,15 +1,21 @@
 //! Crashes, network outages and failures of the lock service.
 
-use leaseline::time::Instant;
-use leaseline::trace::Role;
+use leaseline::id::ProcessId;
+use leaseline::time::{Duration, Instant};
+use leaseline::trace::{Role, describe};
 
 use super::ProgramTrack;
-use crate::view::control::clock_step_text;
+use crate::view::control::{clock_rate_texts, clock_step_text};
 use crate::view::fault::{self, Fault};
-use crate::view::{Anchor, Area, Canvas, Depth, Priority, Shape, Site, Span, Tone, center, px};
+use crate::view::{
+    Anchor, Area, Canvas, Depth, Figure, LabelRequest, Placement, Priority, Px, Room, Shape, Site,
+    Span, Tone, center, px,
+};
 
 pub(super) fn draw_for_service(canvas: &mut Canvas<'_>, bar: Span) {
     let info = canvas.info;
+    draw_service_clock_steps(canvas, bar);
+    draw_clock_error(canvas, info.service(), center(bar));
     for fault in fault::find(canvas, |span, _| info.role(span.process) == Role::Service) {
         let mut texts = vec![fault.info.label.clone()];
         texts.extend(fault.info.crashed.map(|_| "down".to_owned()));
@@ -24,7 +30,8 @@ pub(super) fn draw_for_service(canvas: &mut Canvas<'_>, bar: Span) {
 /// Draws a client's faults. Outages go on the side of the line that faces away from the data.
 pub(super) fn draw_for_client(canvas: &mut Canvas<'_>, track: &ProgramTrack, is_above_data: bool) {
     let Canvas { frame, info, .. } = *canvas;
-    draw_clock_steps(canvas, track);
+    draw_clock_steps(canvas, track.client, track.line);
+    draw_clock_error(canvas, track.client, track.line);
     for fault in fault::find(canvas, |span, _| span.process == track.client) {
         let description = &fault.info.description;
         if fault.info.crashed.is_some() {
@@ -101,22 +108,68 @@ fn draw_interval(canvas: &mut Canvas<'_>, fault: &Fault<'_>, across: Span, texts
 }
 
 /// Draws a bracket from each step of the client's clock to the time that the clock shows afterward.
-fn draw_clock_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
+pub(in crate::view) fn draw_clock_steps(canvas: &mut Canvas<'_>, client: ProcessId, line: Px) {
     let Canvas { frame, history, .. } = *canvas;
-    let steps = history.clock_steps.iter().filter(|step| step.process == track.client);
+    let steps = history.clock_steps.iter().filter(|step| step.process == client);
     for step in steps.filter(|step| step.by.micros() != 0 && frame.shows(step.at)) {
         let clock_reading =
             Instant::from_micros(step.at.micros().saturating_add_signed(step.by.micros()));
         let [from, to] =
-            [step.at, clock_reading].map(|at| frame.line_at(at, (track.line - px(10), track.line)));
+            [step.at, clock_reading].map(|at| frame.line_at(at, (line - px(10), line)));
         canvas.add(Depth::Lines, Shape::lines([from, (from.0, to.0), to], "clock-step"));
         let top = Area::between(from.0, to.0).grown(px(1));
         canvas.placer.block(top);
+        let mut placements = canvas.strategy.placements(frame, Site::Beside(top));
+        // A long bracket has no room beside it.
+        placements.extend(
+            canvas.strategy.placements(frame, Site::Around(Area::around(from.0, Px::ZERO))),
+        );
+        placements.push(Placement::near(from.1, 0, 26, Anchor::Middle));
+        let within = canvas.strategy.label_bounds(frame, canvas.lane_span());
+        let texts = vec![clock_step_text(step.by.micros())];
+        let request = LabelRequest::new(texts, Tone::Strong, placements, within);
+        canvas.queue_label_request(Priority::Fault, LabelRequest { max_crossings: 3, ..request });
+    }
+}
+
+/// Draws a line across the lock's bar at each step of a lock server's clock.
+pub(in crate::view) fn draw_service_clock_steps(canvas: &mut Canvas<'_>, bar: Span) {
+    let Canvas { frame, info, history, .. } = *canvas;
+    let steps = history.clock_steps.iter().filter(|step| info.role(step.process) == Role::Service);
+    for step in steps.filter(|step| step.by.micros() != 0 && frame.shows(step.at)) {
+        let (from, to) = frame.line_at(step.at, (bar.0 - px(3), bar.1 + px(3)));
+        let text = clock_step_text(step.by.micros());
+        let title =
+            format!("{}: {}, {text}", frame.time(step.at), describe::process(info, step.process));
+        let line = Figure::new(vec![Shape::lines([(from, to)], "lost crash")]);
+        canvas.add(Depth::Marks, line.title(title));
         canvas.queue_label(
             Priority::Fault,
-            Site::Beside(top),
-            Tone::Strong,
-            vec![clock_step_text(step.by.micros())],
+            Site::Around(Area::between(from, to)),
+            Tone::Bad,
+            vec![text],
         );
+    }
+}
+
+/// Notes below a lane's name that its clock runs at the wrong rate or shows the wrong time.
+fn draw_clock_error(canvas: &mut Canvas<'_>, process: ProcessId, line: Px) {
+    let Canvas { run, frame, layout, .. } = *canvas;
+    let clock = &run.plan.kernel.processes[process.index()];
+    let offset = clock.offset.micros();
+    let texts = if clock.rate_ppm != 0 {
+        clock_rate_texts(clock.rate_ppm)
+    } else if offset != 0 {
+        let size = describe::short_duration(Duration::from_micros(offset.unsigned_abs()));
+        let direction = if offset < 0 { "behind" } else { "ahead" };
+        texts!["clock {size} {direction}", "{size} {direction}"]
+    } else {
+        return;
+    };
+    // A lesson's knob has its own caption.
+    if layout.layers.remarks && canvas.metrics.room > Room::Tight {
+        let gutter = (frame.margin(), frame.scale.start() - px(2));
+        let label = frame.fit(&texts, gutter, line + px(20), Anchor::Start, Tone::Bad);
+        canvas.extend(Depth::Text, label);
     }
 }

@@ -1,25 +1,26 @@
 //! The lock's lane: a bar for each grant, with a notch for each renewal.
 
 use leaseline::protocol::{GrantEnd, RequestKind};
-use leaseline::time::TimeRange;
-use leaseline::trace::describe;
+use leaseline::time::{Duration, TimeRange};
+use leaseline::trace::describe::{self, short_duration};
+
 use leaseline::trace::history::Grant;
 
 use crate::view::control::{Target, longest_renewal_gap_start};
 use crate::view::lock::service;
-use crate::view::text::short_duration;
+
 use crate::view::{
-    Anchor, Appearance, Area, Canvas, Depth, Figure, Heading, Point, Priority, Px, Shape, Site,
-    Span, Tone, center, px,
+    Anchor, Appearance, Area, Canvas, Depth, Figure, Heading, LabelRequest, Placement, Point,
+    Priority, Px, Shape, Site, Span, Tone, center, px,
 };
 
 /// The smallest distance between two notches or crosses. Closer marks would blur together.
-const MARK_SPACING: Px = px(6);
+const MARK_SPACING: Px = px(12);
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
     let Canvas { info, history, .. } = *canvas;
     let (process, line) = (info.service(), center(bar));
-    let names = vec![describe::service_heading(info), "Lock".to_owned()];
+    let names = service::names(info);
     let heading = Heading { names, ..canvas.heading(process, lane, line + px(4), Vec::new()) };
     canvas.begin_lane(process, "service", line, heading, service::SUMMARY.to_owned());
     canvas.draw_baseline(line);
@@ -30,18 +31,19 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
         for held in &grant.held {
             draw_lease(canvas, grant, *held, bar, history.grants.get(index + 1));
         }
-        if let Some(first) = draw_notches(canvas, grant, bar).filter(|_| !has_renewal_label) {
-            let tone = Tone::Holder(Appearance::for_client(grant.client).hue);
-            // The spot above the first notch is left free for the knob of the renewal interval.
-            let knob = Area::around(Point::new(first.middle().x, bar.0 - px(9)), px(2));
-            canvas.queue_label(Priority::Event, Site::Beside(knob), tone, texts!["renews"]);
+        label_foreign_end(canvas, grant, bar);
+        let notches = draw_notches(canvas, grant, bar);
+        if !notches.is_empty() && !has_renewal_label {
+            label_notches(canvas, grant, &notches);
             has_renewal_label = true;
         }
     }
     if let Some(first) = history.grants.first() {
         draw_ttl_bracket(canvas, first, bar);
     }
-    draw_lost_renewals(canvas, bar.0);
+    for kind in [RequestKind::Renew, RequestKind::Release] {
+        draw_lost_requests(canvas, kind, bar.0);
+    }
 }
 
 /// Draws one uninterrupted interval of a grant.
@@ -59,6 +61,7 @@ fn draw_lease(
     let cause = grant.ended.filter(|(at, _)| *at == held.to && frame.shows(*at));
     let mut ending = match cause {
         Some((_, GrantEnd::Release)) => None,
+        Some((_, GrantEnd::WorkLimit)) => Some("no poll in time"),
         Some((_, cause)) => Some(service::end_cause(cause)),
         None => grant.expires_at.is_none().then_some("never expires →"),
     };
@@ -85,8 +88,8 @@ fn draw_lease(
     canvas.add(Depth::Bars, service::figure(grant, area, shapes).title(title));
 }
 
-/// Cuts a notch into a bar at each renewal. Returns the position of the first visible notch.
-fn draw_notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Option<Area> {
+/// Cuts a notch into a bar at each renewal. Returns the positions of the visible notches.
+fn draw_notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Vec<Point> {
     let (frame, name) = (canvas.frame, canvas.info.name(grant.client));
     let mut renewals: Vec<_> = grant.renewals.iter().filter(|(at, _)| frame.shows(*at)).collect();
     renewals.dedup_by(|next, kept| frame.along(next.0) - frame.along(kept.0) < MARK_SPACING);
@@ -97,7 +100,44 @@ fn draw_notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Option<Are
         let title = format!("{}: {name} renews its lease", frame.time(at));
         canvas.add(Depth::Marks, figure.title(title).record(record));
     }
-    renewals.first().map(|(at, _)| Area::around(frame.point(*at, bar.0 + px(3)), Px::ZERO))
+    renewals.iter().map(|(at, _)| frame.point(*at, bar.0)).collect()
+}
+
+/// Labels one of the notches, of which there must be at least one.
+fn label_notches(canvas: &mut Canvas<'_>, grant: &Grant, notches: &[Point]) {
+    let tone = Tone::Holder(Appearance::for_client(grant.client).hue);
+    // The spot above a notch is left free for the knob of the renewal interval.
+    let sides = |at: &Point| {
+        [Placement::near(*at, 8, -5, Anchor::Start), Placement::near(*at, -8, -5, Anchor::End)]
+    };
+    // After the first notch, try those farthest from the label of the TTL's bracket.
+    let (first, rest) = notches.split_at(1);
+    let placements = first.iter().chain(rest.iter().rev()).flat_map(sides).collect();
+    let within = canvas.strategy.label_bounds(canvas.frame, canvas.lane_span());
+    let request = LabelRequest::new(texts!["renews"], tone, placements, within);
+    canvas.queue_label_request(Priority::Event, LabelRequest { max_crossings: 0, ..request });
+}
+
+/// Explains the end of a grant that another client caused.
+fn label_foreign_end(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
+    let Canvas { run, frame, info, history, .. } = *canvas;
+    let Some((at, cause)) = grant.ended.filter(|(at, _)| frame.shows(*at)) else { return };
+    let request =
+        grant.end_record.and_then(|end| run.trace.originating_request(run.trace.get(end)));
+    let Some(request) = request.and_then(|request| history.message(request.number)) else { return };
+    if request.name.client == grant.client {
+        return;
+    }
+    let holder = info.name(grant.client);
+    let other = info.name(request.name.client);
+    let texts = match cause {
+        GrantEnd::Release => texts!["{other} releases {holder}'s lock", "released by {other}"],
+        GrantEnd::Reacquired => texts!["same identity, so {other} gets it too", "same identity"],
+        _ => return,
+    };
+    let (from, to) = frame.line_at(at, (bar.0 - px(3), bar.1 + px(3)));
+    canvas.add(Depth::Marks, Shape::lines([(from, to)], "lost crash"));
+    canvas.queue_label(Priority::Fault, Site::Around(Area::between(from, to)), Tone::Bad, texts);
 }
 
 /// Draws a bracket over the countdown in which a released lease came closest to expiring.
@@ -117,20 +157,31 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     canvas.add(Depth::Lines, Shape::polyline(corners, appearance.stroke().with("m thin")));
     canvas.placer.block(area.grown(px(2)));
 
-    let (name, ttl) = (canvas.info.name(grant.client), short_duration(expiry.since(start)));
-    let ttl = ttl.replace("\u{a0}s", "-second");
+    let name = canvas.info.name(grant.client);
+    let ttl = duration_adjective(expiry.since(start));
     let site = Site::Beside(Area::around(Point::new(right, top - px(1)), Px::ZERO));
     let texts = texts!["{name}'s {ttl} limit", "{ttl} limit"];
     canvas.queue_label(Priority::State, site, Tone::Holder(appearance.hue), texts);
 }
 
-/// Draws a cross for each of the holder's renewals that was lost on its way to the lock service.
-fn draw_lost_renewals(canvas: &mut Canvas<'_>, across: Px) {
+/// Formats a duration for use before a noun: "10-second", "2.5 s".
+fn duration_adjective(duration: Duration) -> String {
+    let seconds = duration.micros() / 1_000_000;
+    if duration == Duration::from_seconds(seconds) && seconds < 120 {
+        format!("{seconds}-second")
+    } else {
+        short_duration(duration)
+    }
+}
+
+/// Draws a cross for each of the holder's requests that was lost on its way to the lock service.
+fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, across: Px) {
+    let request = describe::request(kind);
     let Canvas { frame, info, history, options, .. } = *canvas;
     let mut lost: Vec<_> = history
         .messages
         .iter()
-        .filter(|message| message.name.kind == RequestKind::Renew && !message.name.reply)
+        .filter(|message| message.name.kind == kind && !message.name.reply)
         .filter(|message| message.arrival.is_some_and(|arrival| arrival.loss.is_some()))
         .filter(|message| {
             history.holder_at(message.sent_at).is_some_and(|grant| grant.client == message.from)
@@ -146,7 +197,7 @@ fn draw_lost_renewals(canvas: &mut Canvas<'_>, across: Px) {
         let figure =
             Figure::new(vec![Shape::circle(at, px(6), "notch"), Shape::cross(at, px(3), "lost")])
                 .record(message.record);
-        canvas.add(Depth::Marks, figure.title(format!("{time}: {name}'s renewal is lost")));
+        canvas.add(Depth::Marks, figure.title(format!("{time}: {name}'s {request} is lost")));
         canvas.placer.block(Area::around(at, px(4)));
         if n == 0 {
             let above = Area::around(at, Px::ZERO);
@@ -154,7 +205,7 @@ fn draw_lost_renewals(canvas: &mut Canvas<'_>, across: Px) {
                 Priority::Fault,
                 Site::Around(above),
                 Tone::Bad,
-                texts!["renewal lost"],
+                texts!["{request} lost"],
             );
         }
     }

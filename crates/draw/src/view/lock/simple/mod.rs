@@ -5,7 +5,7 @@
 //! arrows of two clients never cross. Time always runs to the right.
 
 mod arrows;
-mod faults;
+pub(super) mod faults;
 mod leases;
 mod program;
 
@@ -64,7 +64,7 @@ impl Tracks {
         let resources: Vec<_> = info.resources().filter(is_shown).collect();
         let has_tall_data = resources.len() > 1 || resources.iter().any(|id| info.has_effects(*id));
         let sizes = match metrics.room {
-            Room::Ample if metrics.shows_extras && !has_tall_data => {
+            Room::Ample if metrics.shows_extras && !metrics.steady && !has_tall_data => {
                 Sizes { bar: 28, upper_padding: [54, 64], lower_padding: [64, 32] }
             }
             Room::Ample => Sizes { bar: 24, upper_padding: [38, 50], lower_padding: [50, 24] },
@@ -76,7 +76,12 @@ impl Tracks {
         let mut end = lock.map_or(metrics.origin, |(lane, _)| lane.1);
 
         let mut clients: Vec<_> = info.clients().filter(is_shown).collect();
-        let lower_clients = clients.split_off(clients.len().div_ceil(2));
+        let lower_clients = if metrics.steady {
+            // Clients take turns, so that adding one moves no other to the opposite side.
+            clients.extract_if(.., |client| client.index() % 2 == 1).collect()
+        } else {
+            clients.split_off(clients.len().div_ceil(2))
+        };
         let programs = clients
             .into_iter()
             .map(|client| ProgramTrack::append(client, &mut end, sizes.upper_padding, sizes.bar))

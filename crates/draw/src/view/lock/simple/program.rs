@@ -24,7 +24,7 @@ enum Phase {
 }
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
-    let Canvas { frame, info, history, .. } = *canvas;
+    let info = canvas.info;
     let ProgramTrack { client, lane, line, .. } = *track;
     let heading = canvas.heading(client, lane, line + px(4), Vec::new());
     let heading = Heading { appearance: Some(Appearance::for_client(client)), ..heading };
@@ -34,9 +34,30 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     let phases = draw_steps(canvas, track);
     draw_activity(canvas, track, &phases);
     draw_events(canvas, track);
-    let local_reads = history.reads.iter().filter(|read| read.sent_record.is_none());
-    for read in local_reads.filter(|read| read.client == client && frame.shows(read.decided_at)) {
-        resource::draw_operation(canvas, read, frame.point(read.decided_at, line));
+    draw_local_reads(canvas, track);
+}
+
+/// Marks the reads that a client answers itself. Labels the first one, and the first stale one.
+fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
+    let Canvas { frame, history, .. } = *canvas;
+    let reads = history.reads.iter().filter(|read| {
+        read.sent_record.is_none() && read.client == track.client && frame.shows(read.decided_at)
+    });
+    let mut was_stale = None;
+    for read in reads {
+        let at = frame.point(read.decided_at, track.line);
+        resource::draw_operation(canvas, read, at);
+        if was_stale.replace(read.stale) == Some(read.stale) {
+            continue;
+        }
+        let below = Site::Vacancy(Area::around(at, track.pause.1 - track.line + px(2)));
+        if read.stale {
+            canvas.queue_label(Priority::Outcome, below, Tone::BadStrong, texts!["stale read"]);
+        } else {
+            let after = Site::Beside(Area::around(at.shifted(px(60), px(22)), Px::ZERO));
+            let tone = Tone::Holder(Appearance::for_client(track.client).hue);
+            canvas.queue_label(Priority::Event, after, tone, texts!["reads from memory"]);
+        }
     }
 }
 
@@ -99,7 +120,12 @@ fn draw_activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, phases: &[(Phase
             Depth::Activity,
             Shape::lines([frame.line(range, track.line)], stroke.with(class)),
         );
-        if let Some((_, mut texts)) =
+        if phase == Phase::Working && is_long_job(canvas, track, range) {
+            captions.retain(|(next, _)| *next != Phase::Working);
+            let time = describe::short_duration(range.duration());
+            let site = Site::Vacancy(area.grown(px(3)));
+            canvas.queue_label(Priority::Remark, site, Tone::Faint, texts!["working for {time}"]);
+        } else if let Some((_, mut texts)) =
             captions.pop_if(|(next, _)| *next == phase && area.w >= MIN_LABELED_WIDTH)
         {
             texts.retain(|text| Tone::Faint.font().width(text) <= area.w + MIN_LABELED_WIDTH);
@@ -111,6 +137,16 @@ fn draw_activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, phases: &[(Phase
             );
         }
     }
+}
+
+/// Returns whether uninterrupted work takes so much of the axis that its length is the story.
+fn is_long_job(canvas: &Canvas<'_>, track: &ProgramTrack, range: TimeRange) -> bool {
+    let Canvas { frame, history, layout, .. } = *canvas;
+    let is_interrupted = history.pauses_of(track.client).next().is_some()
+        || history.outages_of(track.client).next().is_some();
+    let is_whole = frame.shows(range.from) && frame.shows(range.to) && range.to < frame.until;
+    let (from, to) = frame.span(range);
+    layout.layers.remarks && !is_interrupted && is_whole && to - from > Px(frame.plot().w.0 / 3)
 }
 
 /// Returns whether a check found the lease valid, or `None` if the check never completed.

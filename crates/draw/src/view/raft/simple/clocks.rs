@@ -3,11 +3,11 @@
 use leaseline::id::ProcessId;
 use leaseline::protocol::ReadMode;
 use leaseline::time::{Duration, Instant, TimeRange};
-use leaseline::trace::describe::{duration, list, percent};
+use leaseline::trace::describe::{duration, list};
 use leaseline::trace::history::LeaseSpan;
 
 use super::{Tracks, arrow, draw_bar, fits_on_bar, label_beside};
-use crate::view::control::Target;
+use crate::view::control::{Target, clock_rate_texts};
 use crate::view::raft::lease::{has_full_duration, misuse_range, true_duration};
 use crate::view::raft::{Group, Replica};
 use crate::view::{Anchor, Canvas, Depth, Point, Priority, Shape, Tone, center, px};
@@ -21,16 +21,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
         return;
     }
     if replica.rate_ppm != 0 {
-        let (frame, drift) = (canvas.frame, percent(replica.rate_ppm.unsigned_abs()));
-        let pace = if replica.rate_ppm > 0 { "fast" } else { "slow" };
-        let (texts, gutter) = (
-            texts!["clock {drift}% {pace}", "{drift}% {pace}"],
-            (frame.margin(), frame.scale.start() - px(4)),
-        );
-        canvas.extend(
-            Depth::Text,
-            frame.fit(&texts, gutter, center(replica.lease_bar), Anchor::Start, Tone::Faint),
-        );
+        let frame = canvas.frame;
+        let texts = clock_rate_texts(replica.rate_ppm);
+        let gutter = (frame.margin(), frame.scale.start() - px(4));
+        let label =
+            frame.fit(&texts, gutter, center(replica.lease_bar), Anchor::Start, Tone::Strong);
+        canvas.extend(Depth::Text, label);
     }
     if replica.process != group.change.old.replica {
         return draw_promise(canvas, group, replica);

@@ -1,11 +1,12 @@
 //! Partitions and other faults, drawn just above the bar of the replica that they affect.
 
+use leaseline::id::ProcessId;
 use leaseline::trace::Role;
 
 use super::{Tracks, label_beside};
 use crate::view::fault::{self, Fault};
 use crate::view::raft::Replica;
-use crate::view::{Area, Canvas, Depth, Point, Priority, Shape, Tone, px};
+use crate::view::{Area, Canvas, Depth, Point, Priority, Px, Shape, Tone, px};
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let (info, Some(leader)) = (canvas.info, tracks.replicas.first()) else { return };
@@ -19,15 +20,21 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
             && !matches!(info.role(span.process), Role::Resource(_))
     });
     for fault in faults {
+        if let Some((client, row)) =
+            tracks.clients.iter().find(|(client, _)| involves(&fault, *client))
+        {
+            draw_fault(canvas, &fault, *client, row.line, vec![fault.info.description.clone()]);
+            continue;
+        }
         let cuts = &fault.info.cuts;
         let is_cut_off = |replica: &&Replica| cuts.contains(&(leader.process, replica.process));
         let cut_off: Vec<_> = tracks.replicas.iter().filter(is_cut_off).collect();
         for follower in &cut_off {
-            draw_fault(canvas, &fault, follower, texts!["cut off from {name}", "cut off"]);
+            draw_above(canvas, &fault, follower, texts!["cut off from {name}", "cut off"]);
         }
         if cut_off.is_empty() {
             let replica = tracks.replica(fault.process).unwrap_or(leader);
-            draw_fault(canvas, &fault, replica, vec![fault.info.description.clone()]);
+            draw_above(canvas, &fault, replica, vec![fault.info.description.clone()]);
         }
     }
 }
@@ -36,6 +43,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
 fn draw_crashes(canvas: &mut Canvas<'_>, replica: &Replica) {
     let frame = canvas.frame;
     canvas.select_lane(Some(replica.process));
+    for crash in fault::find(canvas, |_, fault| fault.crashed == Some(replica.process)) {
+        let cross = Area::around(frame.point(crash.info.at, replica.role_bar.0), px(8));
+        let downtime = crash.info.duration.and_then(|_| frame.area(crash.range, replica.role_bar));
+        crash.add_handle(canvas, downtime.unwrap_or(cross));
+    }
     for outage in
         canvas.history.outages_of(replica.process).filter(|outage| frame.shows(outage.range.from))
     {
@@ -51,8 +63,26 @@ fn draw_crashes(canvas: &mut Canvas<'_>, replica: &Replica) {
     }
 }
 
-fn draw_fault(canvas: &mut Canvas<'_>, fault: &Fault<'_>, replica: &Replica, texts: Vec<String>) {
-    let (frame, across) = (canvas.frame, replica.role_bar.0 - px(5));
+/// Returns whether a fault crashes a client, or cuts links of only that client.
+fn involves(fault: &Fault<'_>, client: ProcessId) -> bool {
+    let cuts = &fault.info.cuts;
+    let is_isolated = cuts.iter().all(|(from, to)| *from == client || *to == client);
+    fault.info.crashed == Some(client) || !cuts.is_empty() && is_isolated
+}
+
+fn draw_above(canvas: &mut Canvas<'_>, fault: &Fault<'_>, replica: &Replica, texts: Vec<String>) {
+    draw_fault(canvas, fault, replica.process, replica.role_bar.0 - px(5), texts);
+}
+
+/// Draws a fault as a dashed line at `across` in the lane of a process.
+fn draw_fault(
+    canvas: &mut Canvas<'_>,
+    fault: &Fault<'_>,
+    process: ProcessId,
+    across: Px,
+    texts: Vec<String>,
+) {
+    let frame = canvas.frame;
     let start = Point::new(frame.along(fault.range.from), across);
     let area = if fault.info.is_instantaneous {
         frame.shows(fault.range.from).then(|| Area::around(start, px(3)))
@@ -60,7 +90,7 @@ fn draw_fault(canvas: &mut Canvas<'_>, fault: &Fault<'_>, replica: &Replica, tex
         frame.area(fault.range, (across, across))
     };
     let Some(area) = area else { return };
-    canvas.select_lane(Some(replica.process));
+    canvas.select_lane(Some(process));
     if !fault.info.is_instantaneous {
         canvas.add(Depth::Lines, Shape::lines([frame.line(fault.range, across)], "severed"));
     }

@@ -64,7 +64,8 @@ impl Tracks {
         let explains_reads = has_value && steps.any(|step| step.kind == "read");
         let has_lease_bar = |process| {
             group.filter(|_| explains_reads).is_some_and(|group| {
-                process == group.change.old.replica
+                metrics.steady
+                    || process == group.change.old.replica
                     || group.promises(process).any(|promise| promise.range.from > Instant::ZERO)
             })
         };

@@ -5,11 +5,11 @@ use leaseline::time::TimeRange;
 use leaseline::trace::describe::{capitalized, duration, quoted};
 use leaseline::trace::history::{Operation, RegisterOperation};
 
-use super::{Tracks, arrow, draw_bar, label_beside};
-use crate::view::raft::{Group, Replica, Row};
-use crate::view::resource::ResourceTrack;
+use super::{Tracks, arrow, draw_bar, facing_edge, label_beside};
+use crate::view::raft::{Group, Replica, Row, client};
+use crate::view::resource::{MARK_RADIUS, ResourceTrack};
 use crate::view::{
-    Area, Arrow, Canvas, Delivery, Depth, Figure, Heading, Point, Priority, Shape, Sign, Span,
+    Area, Arrow, Canvas, Delivery, Depth, Figure, Heading, Point, Priority, Px, Shape, Sign, Span,
     Subject, Tone, center, px,
 };
 
@@ -24,6 +24,8 @@ pub(super) fn draw(
         for op in group.history.operations.iter().filter(|op| op.client == client) {
             draw_request(canvas, group, tracks, row, op);
         }
+        let edge_of = |replica| Some(tracks.replica(replica)?.role_bar.0);
+        client::add_request_handles(canvas, client, row, edge_of);
     }
     for track in resources {
         for write in canvas.history.writes.iter().filter(|write| write.resource == track.process) {
@@ -70,7 +72,16 @@ fn draw_request(
     let (client, server) = frame.line_at(at, (row.line, replica.role_bar.0));
     let client_end = client.toward(server, if is_harmful { 10.0 } else { 3.0 });
     let is_answer = !op.is_write && op.completed_at.is_some();
-    let (from, to) = if is_answer { (server, client_end) } else { (client_end, server) };
+    let mut server_end = server;
+    if op.is_write && op.completed_at.is_some() && !is_harmful {
+        let mark = server.toward(client, MARK_RADIUS.get());
+        server_end = mark.toward(client, MARK_RADIUS.get());
+        canvas.placer.block(Area::around(mark, MARK_RADIUS));
+        let sign = Shape::Sign { at: mark, radius: MARK_RADIUS - px(1), sign: Sign::Accepted };
+        let test_id = format!("write-{}-{}", canvas.info.name(op.client), op.n);
+        canvas.add(Depth::Marks, Figure::new(vec![sign]).test_id(test_id));
+    }
+    let (from, to) = if is_answer { (server, client_end) } else { (client_end, server_end) };
     let mut shapes = arrow(canvas, from, to, replica);
     if is_harmful {
         shapes = Shape::arrow(from, to, "m op bad".into(), "tip bad".into());
@@ -87,8 +98,52 @@ fn draw_request(
     };
     // Only the last client's label can use the gap above the replicas without ambiguity.
     let gap = tracks.replicas[0].link;
-    let below = if row.lane.1 == gap.0 { center(gap) - px(2) } else { row.lane.1 };
-    label_beside(canvas, priority, &[Point::new(client.x, below), client], tone, texts);
+    let sites = if row.lane.1 == gap.0 {
+        [Point::new(client.x, center(gap) - px(2)), client]
+    } else {
+        [client, Point::new(client.x, row.lane.1)]
+    };
+    label_beside(canvas, priority, &sites, tone, texts);
+    if op.quorum_confirmed {
+        draw_confirmation(canvas, tracks, replica, TimeRange::new(op.sent_at, at));
+    }
+}
+
+/// Draws the round trips with which a leader confirmed its leadership while a read waited.
+fn draw_confirmation(canvas: &mut Canvas<'_>, tracks: &Tracks, leader: &Replica, wait: TimeRange) {
+    const MIN_WIDTH: Px = px(14);
+
+    let Canvas { frame, history, .. } = *canvas;
+    let first_delivery = |from, to, since| {
+        let mut messages = history
+            .messages
+            .iter()
+            .filter(|message| message.from == from && message.to == to && message.sent_at >= since);
+        let message = messages.next()?;
+        let arrival =
+            message.arrival.filter(|arrival| arrival.loss.is_none() && arrival.at <= wait.to)?;
+        Some(TimeRange::new(message.sent_at, arrival.at))
+    };
+    let mut sites = Vec::new();
+    for follower in &tracks.replicas {
+        let Some(out) = first_delivery(leader.process, follower.process, wait.from) else {
+            continue;
+        };
+        let Some(back) = first_delivery(follower.process, leader.process, out.to) else { continue };
+        // The arrows of a fast round trip would cover each other.
+        if !frame.shows(out.from) || frame.along(back.to) - frame.along(out.from) < MIN_WIDTH {
+            continue;
+        }
+        let near = facing_edge((leader.role_bar.0, leader.lease_bar.1), center(follower.role_bar));
+        let far = facing_edge(follower.role_bar, near);
+        let question = arrow(canvas, frame.point(out.from, near), frame.point(out.to, far), leader);
+        let end = frame.point(back.to, near);
+        let answer = arrow(canvas, frame.point(back.from, far), end, follower);
+        canvas.extend(Depth::BackLines, question.into_iter().chain(answer));
+        sites.push(Point::new(end.x, end.y + px(if far > near { 20 } else { -20 })));
+    }
+    let texts = texts!["still the leader? yes", "still leader?"];
+    label_beside(canvas, Priority::Event, &sites, Tone::Holder(leader.appearance().hue), texts);
 }
 
 /// Returns the alternative labels of a request, and whether the request did harm.

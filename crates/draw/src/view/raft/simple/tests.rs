@@ -25,7 +25,7 @@ fn stale_read_is_explained_on_a_laptop_and_on_a_phone() {
         {
             assert!(has_text(&scene, text), "{text} at {width}");
         }
-        assert_eq!(signs(&scene), [Sign::Harmful]);
+        assert_eq!(signs(&scene), [Sign::Harmful, Sign::Accepted]);
     }
 }
 

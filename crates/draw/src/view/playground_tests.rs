@@ -1,0 +1,229 @@
+//! The properties of a drawing that is edited in place.
+
+use leaseline::Run;
+use leaseline::scenario::{gallery, gallery_entry};
+use serde_json::{Value, json};
+
+use super::gesture::TimelineItem;
+use super::tests::{gallery_run, gallery_runs, has_text, label_defects, paused_holder, run_json};
+use super::{
+    Area, Handle, Lane, Layout, Px, Scene, SceneOptions, Subject, Tone, ViewMode, px, story_range,
+};
+
+const VIEWS: [ViewMode; 2] = [ViewMode::Simple, ViewMode::Detailed];
+const LAPTOP: Layout = layout(1284, ViewMode::Simple);
+const PHONE: Layout = layout(390, ViewMode::Simple);
+
+const fn layout(width: u32, view: ViewMode) -> Layout {
+    Layout { steady: true, ..Layout::full(width) }.with_view(view)
+}
+
+fn edited_run(name: &str, edit: impl FnOnce(&mut Value)) -> Run {
+    let mut file: Value = serde_json::from_str(gallery_entry(name).unwrap().json).unwrap();
+    file.as_object_mut().unwrap().retain(|key, _| key != "variants" && key != "expect");
+    edit(&mut file);
+    run_json(&file.to_string())
+}
+
+fn handles(scene: &Scene) -> impl Iterator<Item = &Handle> {
+    scene.lanes.iter().flat_map(|lane| lane.handles.iter())
+}
+
+fn name_lines(lane: &Lane) -> Vec<&str> {
+    let names = lane.labels().filter(|label| label.tone == Tone::Name);
+    names.map(|label| label.text.as_str()).collect()
+}
+
+#[test]
+fn every_write_has_a_mark_and_a_handle_in_both_views() {
+    for (name, run) in gallery_runs() {
+        let history = &run.report.history;
+        for view in VIEWS {
+            let mut layout = layout(1284, view);
+            layout.layers.folds = super::Folding::Nothing;
+            let scene = Scene::new(&run, &layout);
+            for write in &history.writes {
+                let mut marks =
+                    scene.figures().filter(|figure| figure.record == Some(write.record));
+                assert!(
+                    marks.any(|figure| matches!(figure.subject, Subject::Operation { .. })),
+                    "{name}, {view:?}: {write:?}"
+                );
+                let request = history.message(write.sent_record.unwrap()).unwrap();
+                assert!(
+                    scene.handle(TimelineItem::Message(request.name)).is_some(),
+                    "{name}, {view:?}: {write:?}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn lanes_stay_in_place_when_pauses_or_fencing_change() {
+    let geometry = |run: &Run, layout: &Layout| {
+        let scene = Scene::new(run, layout);
+        let across = |lane: &Lane| scene.frame.orientation.spans(lane.area).1;
+        (scene.frame.lanes, scene.lanes.iter().map(across).collect::<Vec<_>>())
+    };
+    let mut moved = Vec::new();
+    for entry in gallery() {
+        let original = gallery_run(entry.name);
+        let until = original.plan.until().micros();
+        let pause = |tenths: u64| json!([{ "at": format!("{}us", until * tenths / 100), "for": format!("{}us", until * 6 / 10) }]);
+        let mut edits = Vec::new();
+        for (index, pauses) in [(0, json!([])), (0, pause(5)), (0, pause(30)), (1, pause(20))] {
+            edits.push(edited_run(entry.name, |file| {
+                let list = if file["group"].is_null() { "/clients" } else { "/group/replicas" };
+                file.pointer_mut(list).unwrap()[index]["pauses"] = pauses;
+            }));
+        }
+        edits.push(edited_run(entry.name, |file| {
+            if let Some(check) = file.pointer_mut("/resources/0/check") {
+                match check.as_str() {
+                    Some("token") => *check = json!("none"),
+                    Some("none")
+                        if original
+                            .report
+                            .history
+                            .grants
+                            .iter()
+                            .any(|grant| grant.token.is_some()) =>
+                    {
+                        *check = json!("token");
+                    }
+                    _ => {}
+                }
+            }
+        }));
+        for layout in [LAPTOP, PHONE, layout(1284, ViewMode::Detailed)] {
+            let expected = geometry(&original, &layout);
+            for (index, run) in edits.iter().enumerate() {
+                if geometry(run, &layout) != expected {
+                    moved.push(format!("{}, edit {index}, {:?}", entry.name, layout.view));
+                }
+            }
+        }
+    }
+    assert_eq!(moved, [""; 0]);
+}
+
+#[test]
+fn the_axis_covers_the_story_and_never_outlasts_the_run() {
+    for (name, run) in gallery_runs() {
+        let end = story_range(&run).to;
+        let writes = run.report.history.writes.iter().map(|write| write.decided_at);
+        let mut events = writes.chain(run.report.chain.iter().map(|link| link.at));
+        assert!(events.all(|at| at <= end) && end <= run.plan.until(), "{name}");
+    }
+}
+
+#[test]
+fn labels_are_neither_clipped_nor_overlapping() {
+    let thumbnail = Layout::minimal(420).with_view(ViewMode::Simple);
+    let mut defects = Vec::new();
+    for (name, run) in gallery_runs() {
+        for layout in [LAPTOP, PHONE, thumbnail] {
+            defects.extend(label_defects(&name, &run, &layout));
+        }
+    }
+    assert_eq!(defects, [""; 0]);
+}
+
+#[test]
+fn the_opening_scenario_is_short_and_shows_both_tokens() {
+    let scene = Scene::new(&paused_holder(true), &LAPTOP);
+    assert!(scene.frame.pixel_size().y <= px(400));
+    assert!(!has_text(&scene, "…"));
+    assert_eq!(
+        scene.figures().filter(|figure| matches!(figure.subject, Subject::Token(_))).count(),
+        2
+    );
+}
+
+#[test]
+fn the_cause_of_each_story_is_labeled() {
+    for (name, text) in [
+        ("lease-row-and-clock", "clock set ahead 40"),
+        ("lease-row-and-clock, clients write the expiry", "s behind"),
+        ("old-leader, slow clock", "% slow"),
+        ("old-leader, slow clock", "stale read"),
+        ("release-without-owner-check", "A releases B's lock"),
+        ("one-identity-two-processes", "same identity"),
+        ("renewal-thread-lives-on", "worker paused for 30"),
+        ("renew-every-third", "renews"),
+        ("job-delivered-twice, lost acknowledgment", "release lost"),
+        ("pause-causes, debugger", "(debugger)"),
+        ("stop-before-expiry, wall clock set back", "clock set back"),
+        ("write-in-flight", "in flight for 12"),
+        ("slow-consumer", "working for 6"),
+        ("leader-transfer", "A hands over to B"),
+        ("read-index-waits", "still the leader?"),
+    ] {
+        assert!(has_text(&Scene::new(&gallery_run(name), &LAPTOP), text), "{name}");
+    }
+}
+
+#[test]
+fn the_tail_of_a_write_leaves_the_line_and_the_mark_free() {
+    for layout in [LAPTOP, PHONE] {
+        let scene = Scene::new(&paused_holder(true), &layout);
+        let handle = |id: &str| handles(&scene).find(|handle| handle.test_id == id).unwrap();
+        for (lane, tail, head) in
+            [(0, "hold-A-5", "head-A.write#1"), (1, "hold-B-3", "head-B.write#1")]
+        {
+            let tail = handle(tail);
+            let line = scene.lanes[lane].line;
+            let near_line = Area { x: Px::ZERO, y: line - px(8), w: scene.frame.size.x, h: px(16) };
+            assert!(!tail.area.overlaps(near_line) && !tail.area.overlaps(handle(head).area));
+            assert!(tail.area.w >= Handle::MIN_TARGET && tail.area.h >= px(16));
+            assert_eq!(tail.stem.unwrap().w, px(6));
+        }
+    }
+}
+
+#[test]
+fn a_name_button_covers_the_badge_and_fits_a_finger() {
+    for layout in [LAPTOP, PHONE, layout(390, ViewMode::Detailed)] {
+        for lane in Scene::new(&paused_holder(true), &layout).lanes {
+            let area = lane.name_area.unwrap();
+            assert!(area.w.min(area.h) >= Handle::MIN_TARGET, "{}", lane.name);
+            let heading =
+                lane.figures().find(|figure| matches!(figure.subject, Subject::Heading(_)));
+            for shape in &heading.unwrap().shapes {
+                if let super::Shape::Badge { at, .. } = shape {
+                    assert!(area.covers(Area::around(*at, px(5))), "{}", lane.name);
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn narrow_names_break_between_words() {
+    let lines = |name: &str| {
+        let mut run = paused_holder(true);
+        run.plan.run_info.names[0] = name.to_owned();
+        name_lines(&Scene::new(&run, &PHONE).lanes[0]).join("/")
+    };
+    assert_eq!(lines("controller-1"), "controller-1");
+    assert_eq!(lines("payment gateway"), "payment/gateway");
+    assert_eq!(lines("nightly-billing-job"), "nightly-/billing-job");
+    assert_eq!(lines("Überweisungsdienst 1").replace('/', ""), "Überweisungsdienst 1");
+}
+
+#[test]
+fn a_custom_heading_of_the_lock_wraps() {
+    let headings = &[("service".to_owned(), "ロックサービス".to_owned())];
+    let options = SceneOptions { headings, ..SceneOptions::default() };
+    let scene = Scene::with_options(&paused_holder(true), &PHONE, options);
+    assert_eq!(name_lines(&scene.lanes[2]).concat(), "ロックサービス");
+}
+
+#[test]
+fn a_logged_sentence_is_quoted_and_not_repeated_on_its_arrow() {
+    let scene = Scene::new(&edited_run("paused-holder", |_| ()), &LAPTOP);
+    let texts = scene.labels().map(|label| label.text.as_str());
+    let mentions: Vec<_> = texts.filter(|text| text.contains("valid lease")).collect();
+    assert_eq!(mentions, ["“B: write under valid lease”"]);
+}

@@ -1,0 +1,80 @@
+//! The part of a run that the time axis shows.
+
+use leaseline::Run;
+use leaseline::protocol::GrantEnd;
+use leaseline::time::{Instant, TimeRange};
+
+/// The room after the last event, as a divisor of the time until that event.
+const MARGIN_DIVISOR: u64 = 6;
+
+/// Returns the time range in which something happens.
+///
+/// That is the whole run if its scenario says when it ends. Otherwise the run lasts two TTLs
+/// longer than its programs, which would leave most of the axis empty.
+pub fn story_range(run: &Run) -> TimeRange {
+    let until = run.plan.until();
+    let last = last_event(run).filter(|last| run.plan.has_default_end && *last > Instant::ZERO);
+    let end =
+        last.map_or(until, |last| last + last.since(Instant::ZERO).divided_by(MARGIN_DIVISOR));
+    TimeRange::new(Instant::ZERO, end.min(until))
+}
+
+/// Returns the time of the last event worth showing, or `None` if the story is still going on at
+/// the end of the run.
+fn last_event(run: &Run) -> Option<Instant> {
+    let history = &run.report.history;
+    let info = &run.plan.run_info;
+    // An election can follow the last read or write, and the default end leaves room for it.
+    if info.group.is_some() {
+        return None;
+    }
+    let mut times = Vec::new();
+    for (client, client_history) in info.clients().zip(&history.clients) {
+        let final_crash = history.outages_of(client).find(|outage| !outage.has_ended);
+        times.push(client_history.program_end.or(final_crash.map(|crash| crash.range.from))?);
+    }
+    times.extend(history.writes.iter().chain(&history.reads).map(|op| op.decided_at));
+    times.extend(history.pauses.iter().map(|pause| pause.ends_at));
+    times.extend(history.clock_steps.iter().map(|step| step.at));
+    times.extend(info.faults.iter().map(|fault| fault.at + fault.duration.unwrap_or_default()));
+    times.extend(run.report.chain.iter().map(|link| link.at));
+    // A pause matters only if it outlasts the lease, so there must be room to draw one that does.
+    if let Some(first) = history.grants.first() {
+        let is_over = first.ended.is_some_and(|(_, cause)| cause != GrantEnd::Release);
+        times.extend(if is_over { first.ended.map(|(at, _)| at) } else { first.expires_at });
+    }
+    times.into_iter().max()
+}
+
+#[cfg(test)]
+mod tests {
+    use leaseline::Document;
+
+    use super::*;
+
+    fn axis_seconds(keys: &str, pauses: &str) -> u64 {
+        let json = format!(
+            r#"{{ "leaseline": 1, {keys} "resources": [{{ "name": "storage" }}], "clients": [
+                {{ "name": "A", "steps": [{{ "acquire": {{}} }}, {{ "work": "2s" }}, {{ "write": "a" }}],
+                   "pauses": [{pauses}] }},
+                {{ "name": "B", "starts": "1s", "steps": [{{ "acquire": {{}} }}, {{ "write": "b" }}] }} ] }}"#
+        );
+        let run = Document::parse(&json).unwrap().scenario.run().unwrap();
+        story_range(&run).to.micros() / 1_000_000
+    }
+
+    #[test]
+    fn the_axis_ends_soon_after_the_last_write() {
+        assert_eq!(axis_seconds("", r#"{ "at": "1s", "for": "14s" }"#), 18);
+    }
+
+    #[test]
+    fn an_explicit_end_is_kept() {
+        assert_eq!(axis_seconds(r#""until": "60s","#, ""), 60);
+    }
+
+    #[test]
+    fn a_client_that_waits_forever_keeps_the_whole_run_in_view() {
+        assert!(axis_seconds(r#""service": { "ttl": "never" },"#, "") >= 20);
+    }
+}

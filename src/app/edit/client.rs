@@ -1,0 +1,142 @@
+//! Adds and removes clients.
+
+use leaseline::scenario::{
+    Action, Client, Clock, Cut, Fault, Link, ProcessName, Scenario, Step, Write,
+};
+use leaseline::time::{Duration, Instant};
+
+use crate::app::edit::operation::{for_each_write, writes};
+use crate::app::edit::program::message_mut;
+use crate::app::edit::{EditError, not_found};
+use crate::app::form::process_names;
+
+/// Returns a client that does the same kind of work as the scenario's last writer, a little later.
+pub(crate) fn new_client(scenario: &Scenario) -> Client {
+    let name = next_name(scenario);
+    let Some(model) = model(scenario) else {
+        return Client { name: name.into(), ..Client::default() };
+    };
+    let mut steps = model.steps.clone();
+    steps.retain(|step| !matches!(step.action, Action::FenceOut { .. }));
+
+    // Clients that write the same thing do the same job. Otherwise each has data of its own.
+    let others: Vec<_> =
+        scenario.clients.iter().filter(|client| client.name != model.name).collect();
+    let other_writes: Vec<&Write> =
+        others.iter().flat_map(|client| writes(&client.steps)).collect();
+    for_each_write(&mut steps, &mut |write| {
+        let is_shared = |matches: &dyn Fn(&Write) -> bool| {
+            other_writes.is_empty() || other_writes.iter().any(|other| matches(other))
+        };
+        let has_shared_value = is_shared(&|other| other.value == write.value);
+        let has_shared_key = is_shared(&|other| other.idempotency_key == write.idempotency_key);
+        let personalize = |text: &mut String, is_shared: bool| {
+            if !replace_name(text, &model.name, &name) && !is_shared && !text.is_empty() {
+                *text = format!("{text} ({name})");
+            }
+        };
+        personalize(&mut write.value, has_shared_value);
+        if let Some(key) = &mut write.idempotency_key {
+            personalize(key, has_shared_key);
+        }
+    });
+
+    let last_start = scenario.clients.iter().filter_map(|client| client.starts).max();
+    let gap = Duration::from_millis(if scenario.group.is_some() { 100 } else { 1000 });
+    Client {
+        name: name.into(),
+        identity: None,
+        connects_to: model.connects_to.clone(),
+        starts: Some(last_start.unwrap_or(Instant::ZERO) + gap),
+        clock: Clock::default(),
+        lease: model.lease,
+        steps,
+        pauses: Vec::new(),
+    }
+}
+
+/// Returns the client that a new one is modeled on.
+fn model(scenario: &Scenario) -> Option<&Client> {
+    let acquires =
+        |step: &Step| matches!(step.action, Action::Acquire { .. } | Action::TryAcquire { .. });
+    let clients = scenario.clients.iter();
+    // The last of several equally good clients wins.
+    clients
+        .max_by_key(|client| (client.steps.iter().any(acquires), !writes(&client.steps).is_empty()))
+}
+
+/// Adds [`new_client`], with the same network links as its model.
+pub(super) fn add(scenario: &mut Scenario) {
+    let client = new_client(scenario);
+    let model = model(scenario).map(|model| model.name.clone());
+    let is_model = |name: &ProcessName| Some(name) == model.as_ref();
+    let links = scenario.network.links.iter().filter(|link| link.between.iter().any(is_model));
+    let copy = |link: &Link| {
+        let between =
+            link.between.clone().map(|end| if is_model(&end) { client.name.clone() } else { end });
+        Link { between, ..*link }
+    };
+    let copies: Vec<_> = links.map(copy).collect();
+    scenario.network.links.extend(copies);
+    scenario.clients.push(client);
+}
+
+/// Continues the clients' naming scheme: "worker-3" after "worker-2", and "C" for any third client.
+fn next_name(scenario: &Scenario) -> String {
+    let taken = process_names(scenario);
+    let last = scenario.clients.last().map_or("", |client| client.name.as_str());
+    let stem = last.trim_end_matches(|character: char| character.is_ascii_digit());
+    let last_number = last[stem.len()..].parse::<u32>().ok();
+    let counted = last_number
+        .into_iter()
+        .flat_map(|last| u64::from(last)..)
+        .map(|number| format!("{stem}{number}"));
+    let letters = ('A'..='Z').skip(scenario.clients.len()).map(String::from);
+    let numbered = (scenario.clients.len() + 1..).map(|number| format!("client-{number}"));
+    counted.chain(letters).chain(numbered).find(|name| !taken.contains(name)).unwrap_or_default()
+}
+
+/// Replaces `old` with `new` if `text` starts or ends with that name, as "A's data" and "from A"
+/// do. Returns whether it did.
+pub(super) fn replace_name(text: &mut String, old: &str, new: &str) -> bool {
+    if text
+        .strip_prefix(old)
+        .is_some_and(|rest| rest.is_empty() || rest.starts_with([':', '\'', '’']))
+    {
+        text.replace_range(..old.len(), new);
+        return true;
+    }
+    match text.strip_suffix(old).filter(|rest| rest.ends_with("from ") || rest.ends_with("by ")) {
+        Some(rest) => *text = format!("{rest}{new}"),
+        None => return false,
+    }
+    true
+}
+
+/// Removes a client, and everything that refers to it.
+pub(super) fn remove(scenario: &mut Scenario, index: usize) -> Result<(), EditError> {
+    if index >= scenario.clients.len() {
+        return Err(not_found("client"));
+    }
+    if scenario.clients.len() == 1 {
+        return Err(EditError("A scenario needs at least one client.".to_owned()));
+    }
+    let name = scenario.clients.remove(index).name;
+    let message_prefix = format!("{name}.");
+    scenario.network.links.retain(|link| !link.between.contains(&name));
+    scenario.faults.retain_mut(|fault| match fault {
+        Fault::Partition { cut: Cut::Between(ends), .. } | Fault::Slow { between: ends, .. } => {
+            !ends.contains(&name)
+        }
+        Fault::Partition { cut: Cut::OneWay { from, to }, .. } => *from != name && *to != name,
+        Fault::Partition { cut: Cut::All(process), .. } | Fault::Crash { process, .. } => {
+            *process != name
+        }
+        _ => message_mut(fault).is_none_or(|message| !message.starts_with(&message_prefix)),
+    });
+    for client in &mut scenario.clients {
+        let fences_out = |step: &Step| matches!(&step.action, Action::FenceOut { client, .. } if *client == name);
+        client.steps.retain(|step| !fences_out(step));
+    }
+    Ok(())
+}

@@ -1,0 +1,240 @@
+//! Adds what a [`Tool`] draws on a lane.
+
+use leaseline::id::ProcessId;
+use leaseline::lease::FaultEffect;
+use leaseline::protocol::RequestKind;
+use leaseline::scenario::{
+    ClockStep, Cut, Fault, Pause, PauseCause, PauseStart, ProcessName, Scenario, Transfer,
+};
+use leaseline::time::{Duration, Instant, Offset};
+use leaseline::trace::describe::lower_first;
+use leaseline_draw::view::gesture::default_tick;
+use leaseline_draw::view::{Stroke, snap};
+
+use crate::app::edit::pause::{clamp_duration, clamp_instant};
+use crate::app::edit::{EditError, PauseRef, not_found, operation};
+use crate::app::{Selection, ShownScenario, Tool, editable_processes, process_name};
+
+/// Something drawn on a lane.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Insertion {
+    pub tool: Tool,
+    /// The lane's process.
+    pub process: ProcessId,
+    pub stroke: Stroke,
+    /// The length that a click gives to a pause or fault.
+    default_duration: Duration,
+    /// The resource whose lane was hit, or else the first one with a fence.
+    resource: Option<ProcessName>,
+    /// The tool's name, for the description.
+    label: String,
+}
+
+impl Insertion {
+    /// Describes a drag or click with `tool` on the lane of `process`.
+    pub(crate) fn new(
+        shown: &ShownScenario,
+        tool: Tool,
+        process: ProcessId,
+        stroke: Stroke,
+    ) -> Self {
+        let info = &shown.plan().run_info;
+        let fenced = || info.resources().filter(|resource| info.compares_tokens(*resource));
+        let resource = fenced().find(|resource| *resource == process).or_else(|| fenced().next());
+        Self {
+            tool,
+            process,
+            stroke,
+            default_duration: useful_duration(shown),
+            resource: resource.map(|resource| info.name(resource).into()),
+            label: lower_first(&tool.label(shown)),
+        }
+    }
+
+    pub(super) fn apply(&self, scenario: &mut Scenario) -> Result<(), EditError> {
+        let process = self.process.index();
+        let name = ProcessName::from(process_name(scenario, process));
+        let at = clamp_instant(self.stroke.range().from);
+        let duration = self.drawn_duration().unwrap_or(self.default_duration);
+        let fault = match self.tool {
+            Tool::Pause => {
+                let start = PauseStart::At(at);
+                let pause =
+                    Pause { start, duration, cause: Some(PauseCause::Gc), ..Pause::default() };
+                scenario.pauses_mut(process).ok_or_else(|| not_found("process"))?.push(pause);
+                return Ok(());
+            }
+            Tool::Write => {
+                return operation::add(scenario, process, RequestKind::Write, self.stroke.to);
+            }
+            Tool::Read => {
+                return operation::add(scenario, process, RequestKind::Read, self.stroke.to);
+            }
+            Tool::ClockJump => {
+                let client =
+                    scenario.clients.get_mut(process).ok_or_else(|| not_found("client"))?;
+                client.clock.steps.push(ClockStep { at: self.stroke.from, by: self.clock_jump() });
+                client.clock.steps.sort_by_key(|step| step.at);
+                return Ok(());
+            }
+            Tool::Transfer => return add_transfer(scenario, process, self.stroke.to),
+            // A client that is only clicked stays down.
+            Tool::Crash => Fault::Crash { process: name, restart_after: self.drawn_duration(), at },
+            Tool::Partition => {
+                let cut = match scenario.group {
+                    Some(_) => Cut::All(name),
+                    None => Cut::Between([name, "service".into()]),
+                };
+                Fault::Partition { cut, at, duration: Some(duration) }
+            }
+            Tool::CutFromLeader => {
+                let cut = Cut::Between([leader_other_than(scenario, process)?, name]);
+                Fault::Partition { cut, at, duration: Some(duration) }
+            }
+            Tool::SlowLink => {
+                let between = [name, usual_peer(scenario, process)];
+                let one_way = self.default_duration.divided_by(4);
+                Fault::Slow { between, one_way, at, duration: Some(duration) }
+            }
+            Tool::ForgetFence => {
+                let resource = self.resource.clone().ok_or_else(|| not_found("fence"))?;
+                Fault::ForgetFence { resource, at: self.stroke.to }
+            }
+            Tool::ServiceFault(keyword) => self.service_fault(scenario, keyword)?,
+        };
+        scenario.faults.push(fault);
+        Ok(())
+    }
+
+    fn service_fault(&self, scenario: &Scenario, keyword: &str) -> Result<Fault, EditError> {
+        let kind = scenario.service.system.fault(keyword).ok_or_else(|| not_found("fault"))?;
+        let mut at = self.stroke.range().from;
+        let mut duration = None;
+        let mut by = None;
+        match kind.effect {
+            FaultEffect::Stall => duration = self.drawn_duration().or(Some(self.default_duration)),
+            FaultEffect::Restart => duration = self.drawn_duration(),
+            FaultEffect::StepClock => {
+                at = self.stroke.from;
+                by = Some(self.clock_jump());
+            }
+            FaultEffect::Notify => at = self.stroke.to,
+        }
+        Ok(Fault::Service { fault: keyword.to_owned(), node: None, at, duration, by })
+    }
+
+    /// Returns the length of the drag, or `None` for a click.
+    fn drawn_duration(&self) -> Option<Duration> {
+        let range = self.stroke.range();
+        (!range.is_empty()).then(|| clamp_duration(range.duration()))
+    }
+
+    /// Returns the jump that takes a clock from the start of the stroke to its end.
+    fn clock_jump(&self) -> Offset {
+        let size = self.drawn_duration().unwrap_or(self.default_duration.divided_by(2));
+        let sign = if self.stroke.to < self.stroke.from { -1 } else { 1 };
+        Offset::from_micros(sign * size.micros() as i64)
+    }
+
+    /// Describes the insertion in one sentence.
+    pub(super) fn describe(&self, scenario: &Scenario) -> String {
+        let label = &self.label;
+        let at = scenario.time_format().instant(self.stroke.range().from);
+        if self.tool.works_on_any_lane() {
+            return format!("Added at {at}: {label}.");
+        }
+        format!("Added a {label} to {} at {at}.", process_name(scenario, self.process.index()))
+    }
+
+    /// Explains why a new read or write is not where it was placed, if it is not.
+    pub(crate) fn displacement(&self, shown: &ShownScenario) -> Option<String> {
+        let Selection::Message(name) = self.selection(shown)? else { return None };
+        let mut messages = shown.run().report.history.messages.iter();
+        let sent_at = messages.find(|message| message.name == name)?.sent_at;
+        let tolerance = shown.axis_end().since(Instant::ZERO).divided_by(50);
+        let client = process_name(&shown.scenario, self.process.index());
+        let time = shown.plan().run_info.time.instant(sent_at);
+        (sent_at.since(self.stroke.to) > tolerance).then(|| {
+            format!("{client} was waiting or paused then, so the {} follows at {time}.", self.label)
+        })
+    }
+
+    /// Returns the added item, given the edited scenario.
+    pub(crate) fn selection(&self, shown: &ShownScenario) -> Option<Selection> {
+        let scenario = &shown.scenario;
+        let process = self.process.index();
+        let nearest_request = |kind| {
+            let messages = shown.run().report.history.messages.iter();
+            let requests = messages.filter(|message| {
+                message.from == self.process
+                    && message.name.kind == kind
+                    && message.name.attempt == 1
+            });
+            let nearest = requests
+                .min_by_key(|message| message.sent_at.micros().abs_diff(self.stroke.to.micros()));
+            nearest.map(|message| Selection::Message(message.name))
+        };
+        match self.tool {
+            Tool::Pause => {
+                let index = scenario.pauses(process).len().checked_sub(1)?;
+                Some(Selection::Pause(PauseRef { process, index }))
+            }
+            Tool::Write => nearest_request(RequestKind::Write),
+            Tool::Read => nearest_request(RequestKind::Read),
+            Tool::ClockJump => {
+                let steps = &scenario.clients.get(process)?.clock.steps;
+                let index = steps.iter().rposition(|step| step.at == self.stroke.from)?;
+                Some(Selection::ClockJump { client: process, index })
+            }
+            Tool::Transfer => {
+                scenario.group.as_ref()?.transfers.len().checked_sub(1).map(Selection::Transfer)
+            }
+            _ => scenario.faults.len().checked_sub(1).map(Selection::Fault),
+        }
+    }
+}
+
+/// Returns a duration that outlasts a lease or starts an election, unless that would cover most of
+/// the time axis.
+fn useful_duration(shown: &ShownScenario) -> Duration {
+    let plan = shown.plan();
+    let longest = shown.axis_end().since(Instant::ZERO).times(3).divided_by(5);
+    let wanted = match plan.coordinator.raft() {
+        Some(group) => group.election_timeout.times(2),
+        None => plan.ttl.map_or(longest.divided_by(2), |ttl| ttl + ttl.divided_by(5)),
+    };
+    let rounded = snap(Instant::ZERO + wanted.min(longest), default_tick(plan.until()));
+    clamp_duration(rounded.since(Instant::ZERO))
+}
+
+/// Returns the first leader of the group, if `process` is one of its followers.
+fn leader_other_than(scenario: &Scenario, process: usize) -> Result<ProcessName, EditError> {
+    let leader = scenario.group.as_ref().and_then(|group| group.start.leader.clone());
+    let leader = leader.ok_or_else(|| not_found("leader"))?;
+    if process < scenario.clients.len() || *leader == *process_name(scenario, process) {
+        return Err(EditError(format!("Draw this on one of {leader}'s followers.")));
+    }
+    Ok(leader)
+}
+
+/// Returns the process that `process` mostly talks to.
+fn usual_peer(scenario: &Scenario, process: usize) -> ProcessName {
+    if scenario.group.is_none() {
+        return "service".into();
+    }
+    let connects_to = scenario.clients.get(process).and_then(|client| client.connects_to.clone());
+    let replicas = editable_processes(scenario).skip(scenario.clients.len());
+    let other = replicas.into_iter().find(|replica| *replica != process).unwrap_or(process);
+    let leader = leader_other_than(scenario, process).ok();
+    connects_to.or(leader).unwrap_or_else(|| process_name(scenario, other).into())
+}
+
+fn add_transfer(scenario: &mut Scenario, follower: usize, at: Instant) -> Result<(), EditError> {
+    let from = leader_other_than(scenario, follower)?;
+    let to = process_name(scenario, follower).into();
+    let group = scenario.group.as_mut().ok_or_else(|| not_found("group"))?;
+    // A leader can hand over only once.
+    group.transfers.retain(|transfer| transfer.from != from);
+    group.transfers.push(Transfer { at, from, to });
+    Ok(())
+}

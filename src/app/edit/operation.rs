@@ -1,0 +1,290 @@
+//! Adds a read or write at a given time, and moves a step to a given time.
+
+use leaseline::Run;
+use leaseline::id::{ProcessId, StepId};
+use leaseline::kernel::Thread;
+use leaseline::protocol::RequestKind;
+use leaseline::resource::Kind;
+use leaseline::scenario::{Action, Resource, Scenario, Step, Write, step_path};
+use leaseline::time::{Duration, Instant, TimeRange};
+
+use crate::app::edit::program::{self, StepPath, siblings_mut};
+use crate::app::edit::{EditError, not_found};
+
+/// The distance that a moved step keeps from the edge of a pause, so that their order is certain.
+const PAUSE_CLEARANCE: Duration = Duration::from_millis(1);
+
+/// The amount that a new write adds to a number, if no other write shows what is usual.
+const DEFAULT_AMOUNT: i64 = 10;
+
+/// Makes a client read or write at `at`, or as soon afterward as it can.
+pub(super) fn add(
+    scenario: &mut Scenario,
+    client: usize,
+    kind: RequestKind,
+    at: Instant,
+) -> Result<(), EditError> {
+    if client >= scenario.clients.len() {
+        return Err(EditError("Only a client can read or write. Use a client's line.".to_owned()));
+    }
+    if scenario.resources.is_empty() && scenario.group.is_none() {
+        scenario.resources.push(Resource { name: "storage".into(), ..Resource::default() });
+    }
+    let run = scenario.run()?;
+    let operation = new_operation(scenario, client, kind);
+    let Slot { path, before, after } = make_room(scenario, &run, client, at)?;
+    let first_index = usize::from(before.is_some());
+    let operation_indices = first_index..first_index + operation.len();
+    let actions = before.into_iter().chain(operation).chain(after).collect();
+    program::insert(scenario, client, &path, actions)?;
+
+    let sibling = |offset: usize| {
+        let mut sibling = path.clone();
+        *sibling.last_mut()? += offset;
+        Some(sibling)
+    };
+    if let Some((first, next)) =
+        sibling(operation_indices.start).zip(sibling(operation_indices.end))
+    {
+        make_up_for(scenario, client, &first, &next)?;
+    }
+    Ok(())
+}
+
+/// Shortens the work or wait at `next` by the time that the steps from `first` to there take, so
+/// that the rest of the program keeps its timing.
+fn make_up_for(
+    scenario: &mut Scenario,
+    client: usize,
+    first: &[usize],
+    next: &[usize],
+) -> Result<(), EditError> {
+    let run = scenario.run()?;
+    let start_of = |path: &[usize]| {
+        let mut starts = run.report.history.clients[client].steps.iter();
+        let start = starts.find(|start| {
+            step_path(&scenario.clients[client], start.step).as_deref() == Some(path)
+        });
+        start.map(|start| start.at)
+    };
+    let (Some(from), Some(to)) = (start_of(first), start_of(next)) else { return Ok(()) };
+    let spent = running_time(&run, ProcessId(client as u8), TimeRange::new(from, to));
+    let (steps, index) = siblings_mut(&mut scenario.clients[client], next)?;
+    if let Action::Work(duration) | Action::Wait(duration) = &mut steps[index].action {
+        take(duration, spent);
+    }
+    Ok(())
+}
+
+/// The position of a new operation in a program, and the steps that keep the timing around it.
+struct Slot {
+    path: StepPath,
+    before: Option<Action>,
+    after: Option<Action>,
+}
+
+impl Slot {
+    /// Creates a slot in front of the step at `path`. `lead` is the time to spend first.
+    fn new(path: StepPath, lead: Duration, spend: fn(Duration) -> Action) -> Self {
+        Self { path, before: (lead > Duration::ZERO).then(|| spend(lead)), after: None }
+    }
+}
+
+/// Finds the step that the client executes at `at`, and shortens it if the operation splits it.
+fn make_room(
+    scenario: &mut Scenario,
+    run: &Run,
+    client: usize,
+    at: Instant,
+) -> Result<Slot, EditError> {
+    let id = ProcessId(client as u8);
+    let history = &run.report.history.clients[client];
+    let client = &mut scenario.clients[client];
+    let Some(current) = history.steps.iter().rfind(|step| step.at <= at) else {
+        let first = client.steps.first().map(|step| &step.action);
+        if matches!(first, Some(Action::Acquire { .. } | Action::TryAcquire { .. })) {
+            return Ok(Slot::new(vec![1], Duration::ZERO, Action::Work));
+        }
+        let old_start = client.starts.replace(at).filter(|_| first.is_some());
+        return Ok(Slot { path: vec![0], before: None, after: old_start.map(Action::WaitUntil) });
+    };
+    let ended_at = history.program_end.filter(|end| *end <= at);
+    let program_length = run.plan.clients[id.index()].program.len();
+    let has_quit = ended_at.is_some() && current.step.index() + 1 < program_length;
+    if has_quit || run.report.history.outages_of(id).any(|outage| outage.range.contains(at)) {
+        let time = run.plan.run_info.time.instant(at);
+        return Err(EditError(format!(
+            "{} is not running at {time}. Choose an earlier time.",
+            client.name
+        )));
+    }
+    // The pause between two rounds of a repeat is not a step of the file, so use the step before it.
+    let path = (0..=current.step.0).rev().find_map(|step| step_path(client, StepId(step)));
+    let mut path = path.ok_or_else(|| not_found("step"))?;
+    let worked = running_time(run, id, TimeRange::new(current.at, at));
+    let (steps, index) = siblings_mut(client, &path)?;
+    Ok(match (&mut steps[index].action, ended_at) {
+        (Action::Work(work), None) => Slot::new(path, take(work, worked), Action::Work),
+        (Action::Wait(wait), None) => {
+            Slot::new(path, take(wait, at.since(current.at)), Action::Wait)
+        }
+        (Action::WaitUntil(_), None) => {
+            Slot { path, before: Some(Action::WaitUntil(at)), after: None }
+        }
+        (Action::Release | Action::Exit, _) => Slot::new(path, worked, Action::Work),
+        (_, Some(end)) => {
+            let worked = running_time(run, id, TimeRange::new(end, at));
+            Slot::new(vec![client.steps.len()], worked, Action::Work)
+        }
+        (_, None) => {
+            path.pop();
+            path.push(index + 1);
+            Slot::new(path, Duration::ZERO, Action::Work)
+        }
+    })
+}
+
+/// Shortens `duration` by up to `wanted`, and returns the amount taken.
+fn take(duration: &mut Duration, wanted: Duration) -> Duration {
+    let taken = wanted.min(*duration);
+    *duration = duration.saturating_sub(taken);
+    taken
+}
+
+/// Returns the steps of a new operation that resembles the scenario's other writes.
+fn new_operation(scenario: &Scenario, client: usize, kind: RequestKind) -> Vec<Action> {
+    let own_writes = writes(&scenario.clients[client].steps);
+    let mut all_writes = scenario.clients.iter().flat_map(|client| writes(&client.steps));
+    let model = own_writes.first().copied().or_else(|| all_writes.next());
+    let mut write = model.cloned().unwrap_or_default();
+    let read = Action::Read { from: write.to.clone(), served_by: None };
+    if kind == RequestKind::Read {
+        return vec![read];
+    }
+
+    let is_target =
+        |resource: &Resource| write.to.as_ref().is_none_or(|name| *name == resource.name);
+    let target = scenario.resources.iter().position(is_target);
+    let is_number = target.is_some_and(|index| scenario.resources[index].initial.is_some());
+    let has_effects = target.is_some_and(|index| scenario.resource_kind(index) == Kind::Effects);
+    let name = &scenario.clients[client].name;
+    let noun = if has_effects { "request" } else { "data" };
+    write.value = match own_writes.len() {
+        0 => format!("{name}'s {noun}"),
+        count => format!("{name}'s {noun} {}", count + 1),
+    };
+    write.idempotency_key = write.idempotency_key.map(|_| write.value.clone());
+    if is_number {
+        write.value.clear();
+        write.add = write.add.or(Some(DEFAULT_AMOUNT));
+    }
+    let needs_read = is_number || write.depends_on_read == Some(true);
+    needs_read.then_some(read).into_iter().chain([Action::Write(write)]).collect()
+}
+
+/// Lists the writes of a program, including those in repeats.
+pub(super) fn writes(steps: &[Step]) -> Vec<&Write> {
+    let mut found = Vec::new();
+    for step in steps {
+        match &step.action {
+            Action::Write(write) => found.push(write),
+            Action::Repeat { steps, .. } => found.extend(writes(steps)),
+            _ => {}
+        }
+    }
+    found
+}
+
+/// Calls `change` on each write of a program, including those in repeats.
+pub(super) fn for_each_write(steps: &mut [Step], change: &mut dyn FnMut(&mut Write)) {
+    for step in steps {
+        match &mut step.action {
+            Action::Write(write) => change(write),
+            Action::Repeat { steps, .. } => for_each_write(steps, change),
+            _ => {}
+        }
+    }
+}
+
+/// Makes a step start as close to `target` as it can, by resizing the work or wait before it.
+pub(super) fn move_step(
+    scenario: &mut Scenario,
+    client: usize,
+    step: StepId,
+    target: Instant,
+) -> Result<(), EditError> {
+    let program = scenario.clients.get(client).ok_or_else(|| not_found("client"))?;
+    let path = step_path(program, step).ok_or_else(|| not_found("step"))?;
+    if step == StepId(0) {
+        scenario.clients[client].starts = Some(target);
+        return Ok(());
+    }
+    let run = scenario.run()?;
+    let id = ProcessId(client as u8);
+    let starts = &run.report.history.clients[client].steps;
+    let index = starts.iter().position(|start| start.step == step);
+    let index = index.filter(|index| *index > 0).ok_or_else(|| not_found("step"))?;
+    let current = starts[index].at;
+    let target = outside_pauses(&run, id, target, target > current);
+    let previous = starts[index - 1];
+    let since_previous = TimeRange::new(previous.at, target.max(previous.at));
+
+    let extra = TimeRange::new(current, target.max(current));
+    let Some(previous_path) = step_path(program, previous.step) else {
+        return delay_step(scenario, &run, id, &path, extra);
+    };
+    let (steps, index) = siblings_mut(&mut scenario.clients[client], &previous_path)?;
+    match &mut steps[index].action {
+        Action::Work(work) => *work = running_time(&run, id, since_previous),
+        Action::Wait(wait) => *wait = since_previous.duration(),
+        Action::WaitUntil(until) => *until = target,
+        _ => return delay_step(scenario, &run, id, &path, extra),
+    }
+    Ok(())
+}
+
+/// Inserts the work that fills `range` before the step at `path`.
+fn delay_step(
+    scenario: &mut Scenario,
+    run: &Run,
+    client: ProcessId,
+    path: &[usize],
+    range: TimeRange,
+) -> Result<(), EditError> {
+    match running_time(run, client, range) {
+        Duration::ZERO => Ok(()),
+        work => program::insert(scenario, client.index(), path, vec![Action::Work(work)]),
+    }
+}
+
+/// Returns the disjoint intervals in which a client's program cannot run, in order.
+fn pauses(run: &Run, client: ProcessId) -> Vec<TimeRange> {
+    let mut ranges = Vec::<TimeRange>::new();
+    for pause in run.report.history.pauses_of(client) {
+        if run.plan.run_info.pauses[usize::from(pause.pause)].scope == Thread::Renewer {
+            continue;
+        }
+        match ranges.last_mut().filter(|last| pause.range.from <= last.to) {
+            Some(last) => last.to = last.to.max(pause.ends_at),
+            None => ranges.push(TimeRange::new(pause.range.from, pause.ends_at)),
+        }
+    }
+    ranges
+}
+
+/// Returns the part of `range` in which a client is not paused.
+fn running_time(run: &Run, client: ProcessId, range: TimeRange) -> Duration {
+    pauses(run, client).iter().fold(range.duration(), |rest, pause| {
+        rest.saturating_sub(pause.to.min(range.to).since(pause.from.max(range.from)))
+    })
+}
+
+/// Moves an instant out of a pause, in the direction in which its step is being moved.
+fn outside_pauses(run: &Run, client: ProcessId, at: Instant, is_moving_later: bool) -> Instant {
+    let pauses = pauses(run, client);
+    match pauses.iter().find(|pause| pause.contains(at)) {
+        Some(pause) if is_moving_later => pause.to + PAUSE_CLEARANCE,
+        Some(pause) => pause.from - PAUSE_CLEARANCE,
+        None => at,
+    }
+}

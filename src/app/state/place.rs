@@ -1,0 +1,136 @@
+//! Moves between the four places, and keeps the form of "Check my design" in step with the document.
+
+use std::rc::Rc;
+
+use leaseline::scenario::{self, DEFAULT_SCENARIO, Scenario};
+
+use crate::app::document::OpenDocument;
+use crate::app::panels::TypedForm;
+use crate::app::version::built_in;
+use crate::app::{
+    App, Command, DesignForm, Edit, LESSONS, LessonCommand, Place, editable_processes,
+};
+
+impl App {
+    /// Returns the place on display.
+    pub(crate) fn place(&self) -> Place {
+        if self.lesson().is_some() { Place::Learn } else { self.page }
+    }
+
+    /// Goes to a place. The report is about the user's design, so it ends an untouched demonstration.
+    pub(super) fn follow_link(&mut self, place: Place) {
+        if place == Place::Check && !self.document.is_edited() {
+            self.close_worst_case();
+        }
+        self.go_to(place);
+    }
+
+    pub(in crate::app) fn go_to(&mut self, place: Place) {
+        if place == self.place() || self.is_confined_to_lesson() {
+            return;
+        }
+        self.commit();
+        self.panels.layout.card = None;
+        self.viewport.selection = None;
+        if place == Place::Learn {
+            return self.resume_course();
+        }
+        if self.lesson().is_some() {
+            self.finish_interaction();
+            let has_document = self.restore_playground();
+            if !has_document {
+                let default = OpenDocument::new(built_in(DEFAULT_SCENARIO));
+                self.document = default.expect("gallery scenarios compile");
+            }
+            self.leave_lesson();
+            self.reset_view();
+            if !has_document && place == Place::Check {
+                self.answer(Rc::default());
+            }
+        }
+        self.viewport.rest(self.document.shown().run());
+        self.page = place;
+    }
+
+    /// Brings back the document that an open lesson displaced. Returns `false` if there is none.
+    pub(super) fn restore_playground(&mut self) -> bool {
+        let document = self.set_aside.take().filter(|_| self.lesson().is_some());
+        document.map(|document| self.document = document).is_some()
+    }
+
+    /// Opens the course at the step where the user left it.
+    fn resume_course(&mut self) {
+        let left = self
+            .lesson
+            .as_ref()
+            .and_then(|lesson| Some((lesson.source.lesson_name()?, lesson.index())));
+        let (name, index) = left.unwrap_or((LESSONS[0], 0));
+        self.apply_lesson_command(LessonCommand::Open(Some(name.to_owned()), index));
+    }
+
+    /// Returns whether the document is the schedule behind an availability figure, without the
+    /// design's reads and writes.
+    pub(crate) fn is_bare_worst_case(&self) -> bool {
+        self.document.version().source.worst_case.is_some() && self.scenario().resources.is_empty()
+    }
+
+    /// Returns whether the document has neither pauses nor faults.
+    pub(crate) fn is_calm(&self) -> bool {
+        let scenario = self.scenario();
+        scenario.faults.is_empty()
+            && editable_processes(scenario).all(|process| scenario.pauses(process).is_empty())
+    }
+
+    /// Returns the command that opens a harmful schedule without losing the user's own schedule.
+    pub(crate) fn opening_of(&self, harmful: &Rc<Scenario>) -> Command {
+        let own = self.scenario();
+        if (Scenario { until: own.until, ..Scenario::clone(harmful) }) == **own {
+            Command::GoTo(Place::Playground)
+        } else if self.is_calm() {
+            Command::ShowSchedule(harmful.clone(), "The nearest harmful schedule".to_owned())
+        } else {
+            Command::OpenWorstCase(
+                harmful.clone(),
+                "This is the nearest schedule that does harm.".to_owned(),
+            )
+        }
+    }
+
+    /// Returns the answers that describe the document, or `None` if the three questions cannot.
+    pub(crate) fn design_form(&self) -> Option<Rc<DesignForm>> {
+        let described = || DesignForm::describing(&self.document.version().scenario).map(Rc::new);
+        self.typed_design_form().or_else(described)
+    }
+
+    /// Returns the answers as they were typed, unless the document has changed in another way since.
+    pub(crate) fn typed_design_form(&self) -> Option<Rc<DesignForm>> {
+        let typed = self.panels.typed_form.as_ref()?;
+        (typed.scenario == self.document.version().scenario).then(|| typed.form.clone())
+    }
+
+    /// Changes the document to the design that `form` describes. Invalid answers stay in the form,
+    /// and the document keeps the last valid design.
+    pub(in crate::app) fn answer(&mut self, form: Rc<DesignForm>) {
+        if let Ok(design) = form.design() {
+            if self.design_form().is_some() {
+                let design = with_schedule_of(design, self.scenario());
+                let description = "The design was changed".to_owned();
+                self.apply(Command::Edit(Edit::Replace(Rc::new(design), description)));
+            } else {
+                self.load(&scenario::print(&design).to_string());
+            }
+        }
+        self.page = Place::Check;
+        let scenario = self.document.version().scenario.clone();
+        self.panels.typed_form = Some(TypedForm { form, scenario });
+    }
+}
+
+/// Gives a new design the pauses and faults of the old one, if they still apply.
+fn with_schedule_of(design: Scenario, old: &Scenario) -> Scenario {
+    let mut scheduled = Scenario { faults: old.faults.clone(), ..design.clone() };
+    for (client, old) in scheduled.clients.iter_mut().zip(&old.clients) {
+        client.pauses.clone_from(&old.pauses);
+    }
+    if scenario::compile(&scheduled).is_ok() { scheduled } else { design }
+}

@@ -1,0 +1,110 @@
+//! The list of writes below the timeline.
+
+use leaseline::Run;
+use leaseline::protocol::{MessageName, Outcome, RequestKind};
+use leaseline::time::Instant;
+use leaseline::trace::history::{Message, Operation};
+use leaseline_draw::view::Sign;
+
+/// What became of one delivery of a write.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct WriteEntry {
+    /// The client's request.
+    pub message: MessageName,
+    /// The write's mark in the drawing, or `None` if nothing decided about the write.
+    pub sign: Option<Sign>,
+    /// The outcome in a few words, such as "Accepted, but stale".
+    pub outcome: String,
+    /// The writer and its token, such as "A, token 33".
+    pub sender: String,
+    /// The time of the decision, or else of sending.
+    pub at: Instant,
+}
+
+impl WriteEntry {
+    /// Returns the order in which writes are kept when a list is folded: harm first, and plain
+    /// successes last.
+    pub(crate) const fn rank(&self) -> u8 {
+        match self.sign {
+            Some(Sign::Harmful) => 0,
+            Some(Sign::Accepted) => 2,
+            _ => 1,
+        }
+    }
+}
+
+/// Lists a run's writes in chronological order.
+pub(crate) fn write_entries(run: &Run) -> Vec<WriteEntry> {
+    let history = &run.report.history;
+    let mut entries: Vec<_> =
+        history.writes.iter().filter_map(|write| decided(run, write)).collect();
+    let requests = history.messages.iter().filter(|message| {
+        let name = message.name;
+        name.kind == RequestKind::Write && !name.reply && message.from == name.client
+    });
+    for request in requests {
+        if entries.iter().all(|entry| entry.message != request.name) {
+            entries.extend(committed(run, request).or_else(|| undecided(run, request)));
+        }
+    }
+    entries.sort_by_key(|entry| entry.at);
+    entries
+}
+
+/// Describes a write that reached a resource.
+fn decided(run: &Run, write: &Operation) -> Option<WriteEntry> {
+    let info = &run.plan.run_info;
+    let sign = Sign::from_operation(&run.report, write);
+    let harm = run.report.harm(write.record).map(|harm| harm.cost.as_str());
+    let outcome = match (write.outcome, write.timing(), harm) {
+        (Outcome::Accepted, Some(timing), _) => format!("Accepted, but {timing}"),
+        (Outcome::Accepted, None, Some(cost)) => format!("Accepted: {cost}"),
+        (Outcome::Accepted, None, None) => "Accepted".to_owned(),
+        (Outcome::Rejected, Some(timing), _) => format!("Rejected, {timing}"),
+        (Outcome::Rejected, None, _) => "Rejected".to_owned(),
+        (Outcome::Deduplicated, ..) => "Skipped as a repeat".to_owned(),
+    };
+    let mut sender = info.name(write.client).to_owned();
+    if let Some(token) = write.token.filter(|_| info.sees_tokens(write.resource)) {
+        let noun = if info.group.is_some() { "term" } else { "token" };
+        sender += &format!(", {noun} {token}");
+    }
+    if info.resources().count() > 1 {
+        sender += &format!(", to {}", info.name(write.resource));
+    }
+    let message = run.report.history.message(write.sent_record?)?.name;
+    Some(WriteEntry { message, sign: Some(sign), outcome, sender, at: write.decided_at })
+}
+
+/// Describes a write that a Raft group confirmed.
+fn committed(run: &Run, request: &Message) -> Option<WriteEntry> {
+    let mut operations = run.report.history.group.as_ref()?.operations.iter();
+    let write = operations.find(|op| op.sent_record == request.record)?;
+    let harm = run.report.harm(write.sent_record);
+    Some(WriteEntry {
+        message: request.name,
+        sign: Some(if harm.is_some() { Sign::Harmful } else { Sign::Accepted }),
+        outcome: harm.map_or("Accepted".to_owned(), |harm| format!("Accepted: {}", harm.cost)),
+        sender: run.plan.run_info.name(write.client).to_owned(),
+        at: write.completed_at?,
+    })
+}
+
+/// Describes a write that was lost, is still in flight, or never got a response.
+fn undecided(run: &Run, request: &Message) -> Option<WriteEntry> {
+    let outcome = match request.arrival {
+        None => "Still in flight",
+        Some(arrival) if arrival.loss.is_some() => "Lost",
+        // A client of a Raft group retries until a replica answers, which makes one write.
+        Some(_) if request.name.attempt > 1 => return None,
+        Some(_) => "No response",
+    };
+    let sender = run.plan.run_info.name(request.from).to_owned();
+    Some(WriteEntry {
+        message: request.name,
+        sign: None,
+        outcome: outcome.to_owned(),
+        sender,
+        at: request.sent_at,
+    })
+}

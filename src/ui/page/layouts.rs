@@ -1,0 +1,156 @@
+//! The layouts around a place, an embedded timeline and a presentation.
+
+use crate::app::{App, Card, Command, OpenLesson, Ui};
+use crate::ui::control::{
+    HeaderProps, dialog, embed_card, export_card, header, help, play_button, playback_controls,
+    share_card, standalone_card, student_link_card, system_card, system_comparison, view_switch,
+};
+use crate::ui::page::PageContext;
+use crate::ui::page::files::open_selected_file;
+use crate::ui::panel::{click, logo, notice_bar, verdict};
+use crate::ui::playground::{cut_off_notice, editor, fencing_control, has_own_error, warnings};
+use crate::ui::teacher::grade_card;
+use crate::web;
+use leaseline_draw::part::part;
+use leaseline_draw::render::{legend, summary};
+use yew::prelude::*;
+
+/// Renders the content of a place below the header.
+pub(super) fn full_page(app: &App, context: &PageContext, content: Html) -> Html {
+    let header_props = HeaderProps {
+        app: context.settled.clone(),
+        phone: context.phone,
+        dispatch: context.dispatch.clone(),
+    };
+    html! {
+        <div class="app place" data-place={app.place().keyword()}>
+            { part(header_props, header) }
+            { content }
+            { notice(app, context) }
+            { dialogs(app, context) }
+        </div>
+    }
+}
+
+/// Renders the latest notice, unless it is an error that is explained where it arose.
+fn notice(app: &App, context: &PageContext) -> Html {
+    let Some(notice) = app.panels.notice.as_ref().filter(|_| !has_own_error(app)) else {
+        return Html::default();
+    };
+    notice_bar(notice, context.dispatch.reform(|_| Command::DismissNotice))
+}
+
+/// Renders the verdict, with a notice if the run ended too early.
+fn verdict_row(app: &App, context: &PageContext) -> Html {
+    html! {
+        <div class="verdict-row">
+            if app.viewport.playback.playing {
+                <p class="verdict" data-testid="verdict-later">{ "The outcome appears when playback ends." }</p>
+            } else {
+                { part(app.shown().run().clone(), verdict) }
+                { cut_off_notice(&context.settled, &context.dispatch) }
+            }
+        </div>
+    }
+}
+
+/// Renders the embedded layout: timeline, verdict, fencing switch and play button.
+pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
+    if app.settings.ui == Ui::Bare {
+        return html! { <main class="app frame bare">{ editor(app, context) }</main> };
+    }
+    html! {
+        <main class="app frame">
+            <header>
+                <h1>{ &app.scenario().title }</h1>
+                <span class="grow" />
+                { view_switch(app.settings.view, &context.dispatch) }
+                { fencing_control(app, &context.dispatch) }
+            </header>
+            { notice(app, context) }
+            { editor(app, context) }
+            { warnings(app) }
+            <footer>
+                { verdict_row(app, context) }
+                { play_button(app.viewport.playback.playing, &context.dispatch) }
+                <a class="open" href={full_page_url(app, context)} target="_blank" data-testid="open">
+                    { logo() }{ "Open in Leaseline" }
+                </a>
+            </footer>
+        </main>
+    }
+}
+
+/// Renders the presentation layout, with an enlarged timeline.
+pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
+    let leave = app.panels.layout.update(|panels| panels.presenting = false);
+    html! {
+        <main class="app presenting" data-testid="presentation">
+            <header>
+                <h1>{ &app.scenario().title }</h1>
+                <span class="grow" />
+                { fencing_control(app, &context.dispatch) }
+                <button type="button" class="button" data-testid="leave"
+                    onclick={click(&context.dispatch, leave)}>{ "Exit" }</button>
+            </header>
+            { notice(app, context) }
+            { verdict_row(app, context) }
+            <div class="data-row">
+                { summary(app.shown().run(), app.viewport.visible_playhead(), true) }
+                { view_switch(app.settings.view, &context.dispatch) }
+            </div>
+            { editor(app, context) }
+            { playback_controls(app.viewport.playback.playing, &context.dispatch) }
+            { warnings(app) }
+            { dialogs(app, context) }
+        </main>
+    }
+}
+
+/// Returns the URL that opens the current lesson or edited scenario in the full app.
+pub(super) fn full_page_url(app: &App, context: &PageContext) -> String {
+    let base_url = context.base_url.to_string();
+    // The playground would give away the answer to a teacher's exercise.
+    let is_exercise = app.lesson().is_some_and(OpenLesson::is_exercise);
+    let edited =
+        (app.document.is_edited() && !is_exercise).then(|| app.document.version().link_target());
+    let mut query = app.settings.shared_query();
+    query.extend(is_exercise.then(|| "workbench=0".to_owned()));
+    match edited.unwrap_or_else(|| app.link_target()) {
+        Ok(target) => target.url(&base_url, &query),
+        Err(_) => base_url,
+    }
+}
+
+/// Renders the open dialogs, if any.
+pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
+    let (panels, dispatch) = (&app.panels.layout, &context.dispatch);
+    let card = match panels.card {
+        Some(Card::Share) => share_card(app, &context.base_url, dispatch),
+        Some(Card::Standalone) => standalone_card(app, dispatch),
+        // Snippets and student links need a hosted site, so a single file offers another file.
+        Some(Card::Embed | Card::StudentLink) if web::is_standalone() => {
+            standalone_card(app, dispatch)
+        }
+        Some(Card::Embed) => embed_card(app, &context.base_url, dispatch),
+        Some(Card::Export) => {
+            let answer = context.explorer.design.as_ref().and_then(|design| design.answer);
+            export_card(app, answer, &context.file, dispatch)
+        }
+        Some(Card::StudentLink) => student_link_card(app, &context.base_url, dispatch),
+        Some(Card::Grade) => {
+            let file_dispatch = dispatch.clone();
+            let onpick = Callback::from(move |event| open_selected_file(&event, &file_dispatch));
+            grade_card(app, onpick, dispatch)
+        }
+        Some(Card::Legend) => {
+            let close = panels.update(|panels| panels.card = None);
+            let marks = legend(&app.shown().plan().run_info, app.settings.view, "ll");
+            dialog("Legend", "legend", dispatch, close, marks)
+        }
+        Some(Card::SystemInfo) => system_card(app, dispatch),
+        Some(Card::Systems) => system_comparison(app, &context.system_runs, dispatch),
+        None => Html::default(),
+    };
+    html! { <>if panels.help { { help(panels, dispatch) } }{ card }</> }
+}

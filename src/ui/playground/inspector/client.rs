@@ -1,0 +1,121 @@
+//! The settings of a client: its name, its steps and the way it keeps its lease.
+
+use super::{Fields, moment, name_field};
+use crate::app::edit::Moment;
+use crate::app::edit::program::{UnrolledStep, json_path, step_at, unroll};
+use crate::app::{
+    App, Command, Edit, Path, Selection, ShownScenario, ValueEdit, control, describe, form,
+};
+use crate::ui::control::{TimeField, option_switch, time_field};
+use crate::ui::panel::{Icon, click, icon_button};
+use leaseline::scenario::{Action, parse_duration, print};
+use leaseline::setting::Value;
+use leaseline::time::Duration;
+use yew::prelude::*;
+
+/// The shortest interval at which something can repeat.
+const MIN_INTERVAL: Duration = Duration::from_millis(1);
+
+pub(super) fn fields(app: &App, dispatch: &Callback<Command>, client: usize) -> Fields {
+    let shown = app.shown();
+    let json = print(&shown.scenario);
+    let lease = Selection::Process(client).path(&shown.scenario).key("lease");
+    let lease_field = |key: &'static str, label, testid, min| {
+        let path = lease.key(key);
+        let text = path.get(&json).and_then(|value| value.as_str());
+        let duration = text.and_then(|text| parse_duration(text).ok());
+        let field = TimeField {
+            placeholder: text
+                .filter(|_| duration.is_none())
+                .map_or_else(|| default_text(shown, key), str::to_owned),
+            min,
+            on_clear: text.map(|_| Edit::Value(path.clone(), ValueEdit::Remove)),
+            ..TimeField::new(label, testid, duration)
+        };
+        time_field(field, put_duration(dispatch, path), dispatch)
+    };
+    let has_lease = shown.scenario.group.is_none();
+    let first_grant = shown.run().report.history.grants.first();
+    let can_take_over = first_grant.is_some_and(|grant| grant.client.index() != client);
+    let usual = html! {
+        <>
+            { name_field(app, dispatch, Selection::Process(client), &shown.scenario.clients[client].name) }
+            { moment::field(shown, dispatch, ("Starts at", "client-starts"), Moment::ClientStart(client)) }
+            { steps(shown, dispatch, client, &json) }
+            if has_lease { { lease_field("renew_every", "Renews every", "client-renews", MIN_INTERVAL) } }
+        </>
+    };
+    let more = html! {
+        if has_lease {
+            if can_take_over {
+                { moment::field(shown, dispatch, ("Takes over at", "client-takeover"), Moment::Takeover(client)) }
+            }
+            { lease_field("retry_every", "Retries every", "client-retries", MIN_INTERVAL) }
+            { lease_field("safety_margin", "Safety margin", "client-margin", Duration::ZERO) }
+            { for control::client_switches(shown, client).iter().map(|switch| option_switch(switch, dispatch)) }
+        }
+    };
+    Fields { usual, more }
+}
+
+/// Returns the placeholder of a lease setting that is not set.
+fn default_text(shown: &ShownScenario, key: &str) -> String {
+    let Some(text) = form::default_text("lease", key, &shown.scenario.service) else {
+        return String::new();
+    };
+    parse_duration(&text)
+        .map_or(text, |duration| describe::default_value(Value::Duration(duration)))
+}
+
+/// Returns a callback that previews a duration at `path`.
+pub(super) fn put_duration(dispatch: &Callback<Command>, path: Path) -> Callback<Duration> {
+    dispatch.reform(move |duration: Duration| {
+        Command::Preview(Edit::Value(path.clone(), ValueEdit::Put(duration.to_string().into())))
+    })
+}
+
+/// Renders a client's steps as they are written, with the steps of a loop listed once.
+fn steps(
+    shown: &ShownScenario,
+    dispatch: &Callback<Command>,
+    client: usize,
+    json: &serde_json::Value,
+) -> Html {
+    let scenario = &shown.scenario;
+    let program = &scenario.clients[client];
+    let mut steps = unroll(program);
+    steps.sort_by(|one, other| one.path.cmp(&other.path));
+    steps.dedup_by(|later, first| later.path == first.path);
+    let row = |(index, step): (usize, &UnrolledStep)| {
+        let path = json_path(scenario, client, step.id)?;
+        let duration_field = |label, key, duration| {
+            let field = TimeField {
+                testid: format!("step-{}-length", index + 1).into(),
+                ..TimeField::new(label, "", Some(duration))
+            };
+            time_field(field, put_duration(dispatch, path.key(key)), dispatch)
+        };
+        let content = match step_at(program, &step.path)?.action {
+            Action::Work(duration) => duration_field("Work", "work", duration),
+            Action::Wait(duration) => duration_field("Wait", "wait", duration),
+            _ => {
+                html! { <span class="grow">{ describe::typeset(&form::item_title("Step", index, path.get(json)?)) }</span> }
+            }
+        };
+        let repeats = step.path.split_last().and_then(|(_, parents)| {
+            match step_at(program, parents)?.action {
+                Action::Repeat { times, .. } => Some(times),
+                _ => None,
+            }
+        });
+        let remove = Command::Edit(Edit::RemoveStep { client, step: step.id });
+        Some(html! {
+            <li>
+                { content }
+                if let Some(times) = repeats { <span class="label">{ format!("×{times}") }</span> }
+                { icon_button("step-remove", "Remove this step", "Remove this step", Icon::TRASH, click(dispatch, remove)) }
+            </li>
+        })
+    };
+    html! { <ol class="steps" aria-label="Steps" data-testid="steps">{ for steps.iter().enumerate().filter_map(row) }</ol> }
+}

@@ -1,0 +1,54 @@
+//! The settings of a fault, a leader transfer and a clock jump.
+
+use super::{Fields, moment, text_field};
+use crate::app::edit::{Moment, Period, fault_time};
+use crate::app::{App, Command, Edit, FaultEdit, Path, ShownScenario};
+use crate::ui::control::{TimeField, time_field};
+use leaseline::scenario::print;
+use yew::prelude::*;
+
+pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index: usize) -> Fields {
+    let fault = shown.scenario.faults.get(index);
+    let Some((_, duration)) = fault.and_then(fault_time) else { return Fields::default() };
+    let period = Period::Fault(index);
+    let start =
+        |label| moment::field(shown, dispatch, (label, "fault-start"), Moment::Start(period));
+    let info = shown.plan().run_info.faults.iter().rfind(|info| info.index == index);
+    if info.is_some_and(|info| info.is_instantaneous) {
+        return Fields { usual: start("at"), ..Fields::default() };
+    }
+    let set_duration = move |duration| Edit::Fault(index, FaultEdit::Duration(duration));
+    let preview = dispatch.reform(move |duration| Command::Preview(set_duration(Some(duration))));
+    let duration = TimeField {
+        placeholder: "ever".to_owned(),
+        on_clear: duration.map(|_| set_duration(None)),
+        ..TimeField::new("for", "fault-length", duration)
+    };
+    Fields {
+        usual: html! { <>{ start("from") }{ time_field(duration, preview, dispatch) }</> },
+        more: moment::field(shown, dispatch, ("Ends at", "fault-end"), Moment::End(period)),
+    }
+}
+
+pub(super) fn transfer_fields(
+    shown: &ShownScenario,
+    dispatch: &Callback<Command>,
+    index: usize,
+) -> Fields {
+    let usual = moment::field(shown, dispatch, ("at", "transfer-at"), Moment::Transfer(index));
+    Fields { usual, ..Fields::default() }
+}
+
+/// Returns the fields of the clock step at `path`.
+pub(super) fn clock_jump_fields(app: &App, dispatch: &Callback<Command>, path: &Path) -> Fields {
+    let scenario = print(app.scenario());
+    let field = |key: &'static str, testid| {
+        let path = path.key(key);
+        let value = path.get(&scenario).and_then(|value| value.as_str()).unwrap_or_default();
+        text_field(app, dispatch, (key, testid), path.clone(), value)
+    };
+    Fields {
+        usual: html! { <>{ field("at", "jump-at") }{ field("by", "jump-by") }</> },
+        ..Fields::default()
+    }
+}

@@ -1,0 +1,67 @@
+//! The settings of a write, a read or another message.
+
+use super::{Fields, amount_field, moment, text_field, toggle};
+use crate::app::edit::program::{json_path, step_at};
+use crate::app::edit::{Moment, message_faults};
+use crate::app::{App, Command, Edit, MessageEdit, sending_step};
+use crate::ui::control::{TimeField, time_field};
+use crate::ui::panel::click;
+use leaseline::protocol::MessageName;
+use leaseline::scenario::{Action, step_path};
+use leaseline::time::Duration;
+use yew::prelude::*;
+
+/// The delay between a message and its duplicate.
+const DUPLICATE_DELAY: Duration = Duration::from_seconds(1);
+
+pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageName) -> Fields {
+    let shown = app.shown();
+    if !message.is_addressable() {
+        return Fields::default();
+    }
+    let faults = message_faults(&shown.scenario, message);
+    let edit = |edit| click(dispatch, Command::Edit(Edit::Message(message, edit)));
+    let preview = dispatch
+        .reform(move |delay| Command::Preview(Edit::Message(message, MessageEdit::Delay(delay))));
+    let delay = TimeField::new("delayed by", "message-delay", Some(faults.delay));
+    let is_duplicated = faults.duplicate_after.is_some();
+    let duplicate = MessageEdit::Duplicate((!is_duplicated).then_some(DUPLICATE_DELAY));
+    let usual = html! {
+        <>
+            { value_field(app, dispatch, message) }
+            { time_field(delay, preview, dispatch) }
+            <span class="line-break" />
+            { toggle("Lose it", "message-lost", faults.lost, edit(MessageEdit::Lost(!faults.lost))) }
+            { toggle("Duplicate it", "message-again", is_duplicated, edit(duplicate)) }
+        </>
+    };
+    let more = html! {
+        <>
+            if let Some(sending) = Moment::sending(message, shown.run()) {
+                { moment::field(shown, dispatch, ("Sent at", "message-sent"), sending) }
+            }
+            if !faults.lost {
+                { moment::field(shown, dispatch, ("Arrives at", "message-arrives"), Moment::Arrival(message)) }
+            }
+        </>
+    };
+    Fields { usual, more }
+}
+
+/// Renders the input for what a write stores, or adds to a number.
+fn value_field(app: &App, dispatch: &Callback<Command>, message: MessageName) -> Option<Html> {
+    let scenario = app.scenario();
+    let index = message.client.index();
+    let client = scenario.clients.get(index)?;
+    let step = sending_step(scenario, message)?;
+    let Action::Write(write) = &step_at(client, &step_path(client, step)?)?.action else {
+        return None;
+    };
+    let path = json_path(scenario, index, step)?.key("write");
+    Some(match write.add {
+        Some(_) => amount_field("adds", "step-add", (path.key("add"), write.add), dispatch),
+        None => {
+            text_field(app, dispatch, ("writes", "message-value"), path.key("value"), &write.value)
+        }
+    })
+}

@@ -1,0 +1,72 @@
+//! The input for the time of an event.
+
+use crate::app::edit::{Moment, TypedTime};
+use crate::app::{Command, Edit, ShownScenario, describe};
+use crate::ui::control::{focused_text, restore_on_blur};
+use leaseline::time::{Duration, Instant};
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+const HINT: &str = "Seconds, or a time like 03:00:07.25";
+
+/// Renders an input that accepts seconds, a time of day or a line of a log.
+///
+/// Half of a timestamp means nothing, so the text is checked only when the user confirms it.
+pub(super) fn field(
+    shown: &ShownScenario,
+    dispatch: &Callback<Command>,
+    (label, testid): (&'static str, &'static str),
+    moment: Moment,
+) -> Html {
+    let start = shown.plan().run_info.time.start;
+    let format_time = move |at: Instant| match start {
+        Some(start) => describe::time_of_day(start + at.since(Instant::ZERO)),
+        None => describe::format_seconds(at.since(Instant::ZERO)),
+    };
+    let value = moment.time(&shown.scenario, shown.run());
+    let step = Duration::from_millis(if matches!(moment, Moment::Transfer(_)) { 10 } else { 100 });
+    let emit = dispatch.clone();
+    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+        let new = match (event.key().as_str(), value) {
+            ("ArrowUp", Some(old)) => old + step,
+            ("ArrowDown", Some(old)) => old - step,
+            _ => return,
+        };
+        event.prevent_default();
+        event.target_unchecked_into::<HtmlInputElement>().set_value(&format_time(new));
+        emit.emit(Command::Edit(Edit::Moment(moment, TypedTime::Elapsed(new))));
+    });
+    let oninput = dispatch.reform(move |event: InputEvent| {
+        let input = event.target_unchecked_into::<HtmlInputElement>();
+        let _ = input.remove_attribute("aria-invalid");
+        match TypedTime::parse(&input.value()) {
+            Some(time @ TypedTime::Elapsed(_)) if start.is_none() && moment.is_input() => {
+                Command::Preview(Edit::Moment(moment, time))
+            }
+            _ => Command::Cancel,
+        }
+    });
+    let emit = dispatch.clone();
+    let onchange = Callback::from(move |event: Event| {
+        let input = event.target_unchecked_into::<HtmlInputElement>();
+        match TypedTime::parse(&input.value()) {
+            Some(time) => emit.emit(Command::Edit(Edit::Moment(moment, time))),
+            None => drop(input.set_attribute("aria-invalid", "true")),
+        }
+    });
+    let formatted = value.map(format_time).unwrap_or_default();
+    let onblur = restore_on_blur(formatted.clone());
+    html! {
+        <label class="field">
+            <span class="label">{ label }</span>
+            <span class={classes!("number-box", "moment", start.map(|_| "clock"))}>
+                <input type="text" autocomplete="off" spellcheck="false" data-testid={testid}
+                    value={focused_text(testid).unwrap_or(formatted)} aria-description={HINT}
+                    placeholder={if value.is_some() { "" } else { "never" }}
+                    {oninput} {onchange} {onblur} {onkeydown} />
+                if start.is_none() { <span class="unit" aria-hidden="true">{ "s" }</span> }
+                <span class="allowed" aria-hidden="true">{ HINT }</span>
+            </span>
+        </label>
+    }
+}

@@ -1,0 +1,194 @@
+//! Fields for the lock service: system, TTL and system-specific settings.
+
+use super::client::put_duration;
+use super::{Fields, leave_for};
+use crate::app::{App, Card, Command, Edit, Path, ShownScenario, ValueEdit, describe};
+use crate::ui::control::{Choice, TimeField, keyword_menu, menu, time_field};
+use leaseline::lease::System;
+use leaseline::protocol::Ttl;
+use leaseline::scenario::{Scenario, Service};
+use leaseline::setting::{Kind, SettingType as _, Value};
+use leaseline::time::Duration;
+use std::rc::Rc;
+use yew::prelude::*;
+
+pub(super) fn fields(app: &App, dispatch: &Callback<Command>) -> Fields {
+    let shown = app.shown();
+    let service = &shown.scenario.service;
+    let about = app.panels.layout.update(|panels| panels.card = Some(Card::SystemInfo));
+    let usual = html! {
+        <>
+            { system_menu(shown, "lock-system", dispatch) }
+            { ttl_field(shown, "lock-ttl", dispatch) }
+            if service.preset_value("renew_every").is_none() { { renewal_field(shown, dispatch) } }
+            if !app.settings.is_embedded() {
+                <button type="button" class="button" data-testid="about-system"
+                    onclick={leave_for(dispatch, about)}>{ "About this lock service" }</button>
+            }
+        </>
+    };
+    let more =
+        library_fields(service, dispatch).into_iter().chain(system_fields(service, dispatch));
+    Fields { usual, more: more.collect() }
+}
+
+/// Renders the menu of lock services.
+pub(crate) fn system_menu(
+    shown: &ShownScenario,
+    testid: &'static str,
+    dispatch: &Callback<Command>,
+) -> Html {
+    let choose = dispatch.reform(|system| Command::Edit(Edit::System(system)));
+    keyword_menu("System", testid, shown.scenario.service.system, system_label, choose)
+}
+
+/// Returns a name that says what the menu is about even while the default system is selected.
+fn system_label(system: System) -> String {
+    if system == Service::default().system {
+        format!("{} lock", system.name)
+    } else {
+        system.name.to_owned()
+    }
+}
+
+/// Returns the label, path, explicit value and default of the setting that determines the TTL.
+fn ttl_setting(service: &Service) -> (&'static str, Path, Option<Value>, Value) {
+    let path = Path::default().key("service");
+    if let (None, Some(library), Some(name)) =
+        (service.ttl, &service.preset, service.setting_name("ttl"))
+        && let Some(setting) = library.preset.settings.iter().find(|setting| setting.name == name)
+    {
+        return (name, path.key("preset").key(name), library.get(name), setting.default_value());
+    }
+    (
+        "Expires after",
+        path.key("ttl"),
+        service.ttl.map(Ttl::to_value),
+        service.default_ttl().to_value(),
+    )
+}
+
+/// Renders the input for the TTL, or for the library setting that determines it.
+pub(crate) fn ttl_field(
+    shown: &ShownScenario,
+    testid: &'static str,
+    dispatch: &Callback<Command>,
+) -> Html {
+    let (label, path, configured, default) = ttl_setting(&shown.scenario.service);
+    let value = Duration::from_value(configured.unwrap_or(default));
+    let field = TimeField {
+        placeholder: if value.is_some() {
+            describe::default_value(default)
+        } else {
+            "never".to_owned()
+        },
+        min: Duration::from_millis(1),
+        step: Duration::from_millis(500),
+        // Clearing the field restores the default.
+        on_clear: configured.map(|_| Edit::Value(path, ValueEdit::Remove)),
+        ..TimeField::new(label, testid, value)
+    };
+    time_field(field, dispatch.reform(|ttl| Command::Preview(Edit::Ttl(Ttl::After(ttl)))), dispatch)
+}
+
+/// Renders the field that sets the renewal interval of all clients.
+fn renewal_field(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
+    let scenario = shown.scenario.clone();
+    let default_interval = scenario.service.default_client(shown.ttl()).renew_every.to_value();
+    let mut intervals = scenario.clients.iter().map(|client| client.lease.renew_every);
+    let first = intervals.next().flatten();
+    let all_equal = intervals.all(|other| other == first);
+    let field = TimeField {
+        placeholder: if all_equal {
+            describe::default_value(default_interval)
+        } else {
+            "various".to_owned()
+        },
+        min: Duration::from_millis(1),
+        ..TimeField::new("Clients renew every", "all-renew", first.flatten().filter(|_| all_equal))
+    };
+    let preview = dispatch.reform(move |interval: Duration| {
+        let mut scenario = Scenario::clone(&scenario);
+        scenario
+            .clients
+            .iter_mut()
+            .for_each(|client| client.lease.renew_every = Some(Some(interval)));
+        let description = format!("The clients renew every {}", describe::duration(interval));
+        Command::Preview(Edit::Replace(Rc::new(scenario), description))
+    });
+    time_field(field, preview, dispatch)
+}
+
+/// Renders the preset's settings, except for the setting that the TTL field shows.
+fn library_fields(service: &Service, dispatch: &Callback<Command>) -> Vec<Html> {
+    let Some(library) = &service.preset else { return Vec::new() };
+    let settings = library.preset.settings.iter();
+    let others = settings.filter(|setting| service.setting_name("ttl") != Some(&setting.name));
+    let fields = others.map(|setting| SettingField {
+        key: &setting.name,
+        label: setting.name.clone(),
+        path: Path::default().key("service").key("preset").key(&setting.name),
+        keywords: setting.choices.iter().map(String::as_str).collect(),
+        configured: library.get(&setting.name),
+        default: setting.default_value(),
+    });
+    fields.map(|field| field.render(dispatch)).collect()
+}
+
+/// Renders the system-specific settings, except for those that the preset determines.
+fn system_fields(service: &Service, dispatch: &Callback<Command>) -> Vec<Html> {
+    let fields = service.system.settings.iter().map(|(setting, default)| SettingField {
+        key: setting.key,
+        label: describe::capitalized(&setting.key.replace('_', " ")),
+        path: Path::default().key("service").key(setting.key),
+        keywords: if let Kind::Keyword(keywords) = setting.kind { keywords() } else { Vec::new() },
+        configured: service.settings.iter().find(|set| set.0 == setting.key).map(|set| set.1),
+        default: *default,
+    });
+    fields
+        .filter(|field| field.configured.is_some() || service.preset_value(field.key).is_none())
+        .map(|field| field.render(dispatch))
+        .collect()
+}
+
+/// The input for a setting of a system or a preset.
+struct SettingField {
+    key: &'static str,
+    label: String,
+    path: Path,
+    keywords: Vec<&'static str>,
+    configured: Option<Value>,
+    default: Value,
+}
+
+impl SettingField {
+    fn render(self, dispatch: &Callback<Command>) -> Html {
+        let Self { key, label, path, keywords, configured, default } = self;
+        let current = configured.unwrap_or(default).to_string();
+        match default {
+            Value::Keyword(default) => {
+                let choices = keywords.into_iter().map(|keyword| {
+                    let note = if keyword == default { " (default)" } else { "" };
+                    Choice::new(keyword, format!("{}{note}", keyword.replace('-', " ")))
+                });
+                let choose = dispatch.reform(move |keyword: String| {
+                    Command::Edit(Edit::Value(path.clone(), ValueEdit::Put(keyword.into())))
+                });
+                menu(label, key, &current, choices.collect(), choose)
+            }
+            Value::Duration(_) | Value::Never => {
+                let duration = configured.and_then(Duration::from_value);
+                let field = TimeField {
+                    label: label.into(),
+                    placeholder: describe::default_value(default),
+                    on_clear: duration.map(|_| Edit::Value(path.clone(), ValueEdit::Remove)),
+                    ..TimeField::new("", key, duration)
+                };
+                time_field(field, put_duration(dispatch, path), dispatch)
+            }
+            Value::Number(_) => {
+                html! { <span>{ label }{ " " }<span class="default">{ current }</span></span> }
+            }
+        }
+    }
+}

@@ -1,0 +1,112 @@
+//! The scenario's title, the headline of its run, and the link to the report.
+
+use super::compare_menu;
+use crate::app::describe::typeset;
+use crate::app::{App, Command, Place, Version};
+use crate::ui::control::{Choice, HeaderProps, compact_menu, follow};
+use crate::ui::lesson::lesson_link;
+use crate::ui::page::PageContext;
+use crate::ui::panel::{click, headline};
+use crate::ui::report::{answer_icon, current_answer};
+use leaseline::Answer;
+use leaseline_draw::part::part;
+use yew::prelude::*;
+
+/// The variant menu's value for the base scenario. Variant names are never empty.
+const BASE: &str = "";
+/// The variant menu's value for an edited scenario.
+const EDITED: &str = " edited";
+
+/// Renders everything above the timeline. Its height is fixed, so that the timeline never moves.
+pub(super) fn intro(app: &App, context: &PageContext) -> Html {
+    let props = HeaderProps {
+        app: context.settled.clone(),
+        phone: context.phone,
+        dispatch: context.dispatch.clone(),
+    };
+    let run = app.shown().run();
+    html! {
+        <header class="intro">
+            <div class="title-row">{ part(props, title_row) }</div>
+            <div class={classes!("headline", size_class(run.report.headline.to_string().chars().count()))}>
+                if app.viewport.playback.playing {
+                    <p class="verdict" data-testid="verdict-later">{ "The outcome appears when playback ends." }</p>
+                } else {
+                    { part(run.clone(), headline) }
+                }
+            </div>
+            { answer_chip(app, context) }
+        </header>
+    }
+}
+
+/// Returns the class that shrinks a headline of this many characters to fit its box.
+const fn size_class(length: usize) -> Option<&'static str> {
+    match length {
+        ..=68 => None,
+        69..=104 => Some("is-long"),
+        _ => Some("is-very-long"),
+    }
+}
+
+fn title_row(HeaderProps { app, phone, dispatch }: &HeaderProps) -> Html {
+    let title = match app.scenario().title.as_str() {
+        "" => "Untitled scenario",
+        title => title,
+    };
+    html! {
+        <>
+            <h1 id="title" title={title.to_owned()}>{ typeset(title) }</h1>
+            { variant_menu(app.document.version(), dispatch) }
+            if !phone { { compare_menu(app, dispatch) } }
+            if !phone && app.document.is_edited() {
+                <button type="button" class="quiet-button" data-testid="reset" title="Discard all edits"
+                    onclick={click(dispatch, Command::Reset)}>{ "Reset" }</button>
+            }
+            { lesson_link(app, dispatch) }
+        </>
+    }
+}
+
+fn variant_menu(version: &Version, dispatch: &Callback<Command>) -> Html {
+    let variants = &version.source.document.variants;
+    if variants.is_empty() {
+        return Html::default();
+    }
+    let mut choices = Vec::from_iter(version.edited.then(|| Choice::new(EDITED, "Edited")));
+    choices.push(Choice::new(BASE, "Original"));
+    choices.extend(variants.iter().map(|variant| {
+        Choice::new(variant.name.clone(), variant.title.as_ref().unwrap_or(&variant.name).clone())
+    }));
+    let current = if version.edited { EDITED } else { version.variant.as_deref().unwrap_or(BASE) };
+    let choose = dispatch.reform(|value: String| {
+        Command::SelectVariant((value != BASE && value != EDITED).then_some(value))
+    });
+    compact_menu("Variant", "variant", current, choices, choose)
+}
+
+/// Renders the answer about the design as a link to the report.
+fn answer_chip(app: &App, context: &PageContext) -> Html {
+    // A worst case has no data, and its trivial Protected would read as an answer about the design.
+    if app.is_bare_worst_case() || app.viewport.playback.playing {
+        return Html::default();
+    }
+    let answer = current_answer(&context.settled, &context.explorer);
+    let qualifier = match answer {
+        Some(Answer::Protected) => " by design",
+        Some(Answer::Lucky) => ", not protected",
+        Some(Answer::Unsafe) => ": see what fixes it",
+        Some(Answer::Blocked | Answer::NotKnown) => ": see why",
+        None => "Checking the design…",
+    };
+    let keyword = answer.map_or("", Answer::keyword);
+    html! {
+        <a class={classes!("answer-chip", keyword, app.document.is_previewing().then_some("is-outdated"))}
+            href="?page=check" data-testid="answer" data-answer={keyword}
+            onclick={follow(&context.dispatch, Command::GoTo(Place::Check))}>
+            { answer_icon(answer, 16) }
+            <span><b>{ answer.map(Answer::title) }</b>{ qualifier }</span>
+            <span aria-hidden="true">{ "→" }</span>
+        </a>
+    }
+}

@@ -1,0 +1,134 @@
+//! The playground: one run, edited on its timeline.
+//!
+//! Only the headline, the drawing and the list of writes follow a drag. Everything else renders
+//! from the state before the drag, and catches up when it ends.
+
+mod compare;
+mod inspector;
+mod intro;
+mod popover;
+mod settings;
+mod story;
+mod toolbar;
+mod tools;
+mod writes;
+
+use crate::app::describe::typeset;
+use crate::app::{App, Command, Selection, pause_limit};
+use crate::ui::page::{PageContext, Stage};
+use crate::ui::panel::click;
+use crate::ui::report::worst_case_bar;
+use crate::ui::teacher::exercise_bar;
+use leaseline_draw::Shared;
+use leaseline_draw::part::part;
+use popover::Popover;
+use story::Story;
+use yew::prelude::*;
+
+pub(super) use compare::compare_menu;
+pub(super) use toolbar::fencing_control;
+
+/// Properties of a part of the playground that rerenders whenever `app` is another state.
+#[derive(Clone, PartialEq, Properties)]
+struct AppProps {
+    app: Shared<App>,
+    dispatch: Callback<Command>,
+}
+
+/// Renders the playground.
+pub(super) fn playground(app: &Shared<App>, context: &PageContext) -> Html {
+    let PageContext { settled, dispatch, .. } = context;
+    let props = |app: &Shared<App>| AppProps { app: app.clone(), dispatch: dispatch.clone() };
+    // Dragging the end of a lease changes the TTL in the toolbar.
+    let is_same_lock = app.scenario().service == settled.scenario().service;
+    let toolbar_app = if is_same_lock { settled } else { app };
+    html! {
+        <main class={classes!("playground", settings::is_open(app).then_some("has-settings"))}>
+            { exercise_bar(settled, dispatch) }
+            { worst_case_bar(settled, dispatch) }
+            { intro::intro(app, context) }
+            <section class="card timeline-card" id="timeline" aria-label="This run">
+                <div class="toolbar">{ part(props(toolbar_app), toolbar::toolbar) }</div>
+                { editor(app, context) }
+                <div class="tools">{ part(props(settled), tools::tools) }</div>
+            </section>
+            <div class="below">
+                { writes::writes(app, dispatch) }
+                if let Some(text) = settled.document.side_effect() {
+                    <p class="changed" role="status" data-testid="changed">{ typeset(&text) }</p>
+                }
+                { cut_off_notice(settled, dispatch) }
+                { warnings(settled) }
+                { incident(settled) }
+                <Story ..props(settled) />
+            </div>
+            if settings::is_open(app) { <settings::AllSettings ..props(settled) /> }
+        </main>
+    }
+}
+
+/// Renders the timeline and the popover of the selected item.
+pub(super) fn editor(app: &App, context: &PageContext) -> Html {
+    let PageContext { settled, dispatch, .. } = context;
+    let viewport = &app.viewport;
+    let design = context.explorer.design.as_ref().filter(|_| !app.document.is_previewing());
+    let limit = design.and_then(|design| pause_limit(design, app.scenario()));
+    let limit =
+        limit.and_then(|(pause, duration)| Some((Selection::Pause(pause).item()?, duration)));
+    let help = app.panels.layout.update(|panels| panels.help = true);
+    html! {
+        <div class="editor">
+            <Stage shown={app.shown().clone()} playhead={viewport.visible_playhead()} selection={app.selection()}
+                tool={viewport.tool} {limit} compared={context.compared.clone()} highlighted={viewport.highlighted}
+                window={viewport.window()} collapse={viewport.collapses_gaps} folding={viewport.folding}
+                playing={viewport.playback.playing} previewing={app.document.is_previewing()}
+                edit={app.settings.edit} shortcuts={app.panels.layout.shortcuts}
+                magnified={app.panels.layout.presenting} embedded={app.settings.is_embedded()} view={app.settings.view} {dispatch}
+                onhelp={dispatch.reform(move |()| help.clone())} />
+            <Popover app={settled.clone()} is_hidden={app.document.is_dragging()} {dispatch} />
+        </div>
+    }
+}
+
+/// Renders the account and the source of a scenario that reproduces a real incident.
+fn incident(app: &App) -> Html {
+    let Some(source) = &app.scenario().source else { return Html::default() };
+    let url = source.url.clone().filter(|url| url.starts_with("http"));
+    html! {
+        <p class="incident" data-testid="incident">
+            { typeset(&app.scenario().summary) }{ " Source: " }
+            <a href={url} target="_blank" rel="noopener">{ &source.label }</a>
+        </p>
+    }
+}
+
+/// Returns whether the latest notice is an error that the popover or the toolbar explains.
+pub(super) fn has_own_error(app: &App) -> bool {
+    app.selection().is_some() || toolbar::ttl_error(app).is_some()
+}
+
+/// Renders the scenario's warnings. They go below the timeline, which must not move.
+pub(super) fn warnings(app: &App) -> Html {
+    let warnings = &app.shown().run().warnings;
+    html! {
+        if !warnings.is_empty() {
+            // A file's author needs the paths in these messages. After an edit, they can wait.
+            <details class="warnings" data-testid="warnings" open={!app.document.is_edited()}>
+                <summary>{ format!("Notes on the settings ({})", warnings.len()) }</summary>
+                { for warnings.iter().map(|warning| html! { <p>{ warning }</p> }) }
+            </details>
+        }
+    }
+}
+
+/// Renders a notice about unfinished writes, with a button that extends the run.
+pub(super) fn cut_off_notice(app: &App, dispatch: &Callback<Command>) -> Html {
+    let Some(cut_off) = app.shown().cut_off() else { return Html::default() };
+    html! {
+        <p class="cut-off" data-testid="cut-off">
+            <span>{ &cut_off.sentence }</span>
+            <button type="button" class="button" data-testid="run-on"
+                onclick={click(dispatch, Command::Edit(cut_off.edit.clone()))}>{ "Run to the end" }</button>
+        </p>
+    }
+}

@@ -1,0 +1,168 @@
+//! The popover that shows the settings of the selected item next to that item.
+
+use super::inspector::{inspector, title};
+use crate::app::{App, Command, Selection};
+use crate::ui::page::{matches_media, use_window_event};
+use crate::ui::panel::{Icon, click, icon_button};
+use crate::web;
+
+use leaseline_draw::Shared;
+use wasm_bindgen::JsCast as _;
+use web_sys::{DomRect, Element, HtmlElement, HtmlInputElement};
+use yew::prelude::*;
+
+/// The CSS selector for the outline of the selected item.
+const ANCHOR: &str = ".stage :is(.selected, .is-selected)";
+/// The space between the popover and its item or the edge of the window, in pixels.
+const GAP: f64 = 8.0;
+
+#[derive(PartialEq, Properties)]
+pub(super) struct PopoverProps {
+    pub app: Shared<App>,
+
+    /// Whether a drag is in progress, which the popover must not cover.
+    pub is_hidden: bool,
+    pub dispatch: Callback<Command>,
+}
+
+/// The popover, if something is selected. On phones, the style sheet turns it into a bottom sheet.
+///
+/// The component stays mounted, because Yew runs the effects of a first render early, before the
+/// timeline has outlined the item.
+#[component]
+pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) -> Html {
+    let selection = app.selection().filter(|_| app.settings.edit);
+    let node = use_node_ref();
+    use_dismissal(&node, dispatch);
+    // The popover stays put while its own fields move the item.
+    let popover = node.clone();
+    use_effect_with((selection, *is_hidden, app.settings.view), move |(selection, ..)| {
+        if let Some((popover, selection)) = popover.cast().zip(*selection) {
+            place(&popover, selection);
+        }
+    });
+    use_focus(&node, selection);
+    let Some(selection) = selection else { return Html::default() };
+    html! {
+        <div ref={node} class={classes!("card", "popover", selection.pause().map(|_| "is-compact"), is_hidden.then_some("is-hidden"))} role="dialog"
+            aria-labelledby="popover-title" data-testid="selected">
+            <div class="card-head">
+                <h2 id="popover-title">{ title(app.shown(), selection) }</h2>
+                { icon_button("close-popover", "Close", None, Icon::CLOSE, click(dispatch, Command::Select(None))) }
+            </div>
+            { inspector(app, selection, dispatch) }
+            </div>
+    }
+}
+
+/// Closes the popover on Escape, and on a press anywhere else. The timeline decides for itself.
+#[hook]
+fn use_dismissal(node: &NodeRef, dispatch: &Callback<Command>) {
+    let (node, dispatch) = (node.clone(), dispatch.clone());
+    let close = Callback::from(move |()| {
+        if node.get().is_some_and(|popover| popover.is_connected()) {
+            web::leave_field();
+            dispatch.emit(Command::Select(None));
+        }
+    });
+    let close_on_press = close.clone();
+    use_window_event("pointerdown", move |event: &PointerEvent| {
+        let target = event.target_dyn_into::<Element>();
+        let is_outside = |target: Element| {
+            matches!(target.closest(".popover, .stage"), Ok(None)) && target.is_connected()
+        };
+        if target.is_some_and(is_outside) {
+            close_on_press.emit(());
+        }
+    });
+    use_window_event("keydown", move |event: &KeyboardEvent| {
+        if event.key() == "Escape" && !event.default_prevented() {
+            close.emit(());
+        }
+    });
+}
+
+/// Moves the focus into the popover if the user is about to type, and back out when it closes.
+#[hook]
+fn use_focus(node: &NodeRef, selection: Option<Selection>) {
+    let node = node.clone();
+    use_effect_with(selection, move |selection| {
+        let opener = web::document().and_then(|document| document.active_element());
+        let by_keyboard = web::find(":root[data-input=keyboard]").is_some();
+        let has_name = matches!(selection, Some(Selection::Process(_) | Selection::Resource(_)));
+        // On a touch screen, the on-screen keyboard would cover the popover.
+        let wants_focus = by_keyboard || has_name && matches_media("(pointer: fine)");
+        let field = node.cast::<Element>().and_then(|popover| {
+            popover.query_selector(".fields :is(input, select, button)").ok()?
+        });
+        if let Some(field) = field.filter(|_| wants_focus) {
+            web::focus_closest(&field);
+            field.dyn_ref().map(HtmlInputElement::select);
+        }
+        let was_open = selection.is_some();
+        move || {
+            if was_open {
+                restore_focus(opener);
+            }
+        }
+    });
+}
+
+/// Gives the focus back to `opener` or else to the timeline, unless the user has moved it elsewhere.
+fn restore_focus(opener: Option<Element>) {
+    let is_outside = |element: &Element| {
+        element.is_connected() && element.matches("body, .popover *") == Ok(false)
+    };
+    if web::document()
+        .and_then(|document| document.active_element())
+        .is_some_and(|active| is_outside(&active))
+    {
+        return;
+    }
+    if let Some(target) = opener.filter(is_outside).or_else(|| web::find(".editor > .stage")) {
+        web::focus_closest(&target);
+    }
+}
+
+/// Positions the popover next to its item. The content security policy forbids `style` attributes,
+/// but allows setting properties.
+fn place(popover: &HtmlElement, selection: Selection) -> Option<()> {
+    let editor = popover.parent_element()?.get_bounding_client_rect();
+    let size = popover.get_bounding_client_rect();
+    let item = web::find(ANCHOR).map(|anchor| anchor.get_bounding_client_rect());
+    let (left, top) = match &item {
+        Some(item) => preferred_corner(selection, item, &size, &editor),
+        // The item is not drawn, like a write that was never sent.
+        None => {
+            (editor.left() + (editor.width() - size.width()) / 2.0, editor.bottom() - size.height())
+        }
+    };
+    let window_height = web_sys::window()?.inner_height().ok()?.as_f64()?;
+    let left = left.min(editor.right() - size.width() - GAP).max(editor.left() + GAP);
+    let top = top.min(window_height - size.height() - GAP).max(GAP);
+    let style = popover.style();
+    style.set_property("--left", &format!("{}px", (left - editor.left()) as i32)).ok()?;
+    style.set_property("--top", &format!("{}px", (top - editor.top()) as i32)).ok()
+}
+
+/// Returns the position of the popover's top left corner. What an item causes is drawn after it, so
+/// the popover keeps to the left of the item's end.
+fn preferred_corner(
+    selection: Selection,
+    item: &DomRect,
+    size: &DomRect,
+    editor: &DomRect,
+) -> (f64, f64) {
+    let before = item.left() - size.width() - GAP;
+    let after = item.right() + GAP;
+
+    match selection {
+        Selection::Message(_) => {
+            (if before > editor.left() { before } else { after }, item.top() - size.height() / 2.0)
+        }
+        Selection::Process(_) | Selection::Service | Selection::Resource(_) => {
+            (after, item.top() - GAP)
+        }
+        _ => (item.left().min(item.right() - size.width() - 3.0 * GAP), item.bottom() + GAP / 2.0),
+    }
+}

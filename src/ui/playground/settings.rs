@@ -1,0 +1,77 @@
+//! "All settings": the setup form and the text editor, in a sheet beside the timeline.
+
+use super::AppProps;
+use crate::app::{App, Command, Path};
+use crate::ui::control::text_editor;
+use crate::ui::panel::{Icon, icon_button};
+use crate::ui::setup::{SetupProps, setup};
+use crate::web;
+use leaseline_draw::part::part;
+use yew::prelude::*;
+
+pub(super) fn is_open(app: &App) -> bool {
+    app.panels.text.is_some() || app.settings.edit && app.panels.layout.settings.is_some()
+}
+
+/// The sheet.
+#[component]
+pub(super) fn AllSettings(AppProps { app, dispatch }: &AppProps) -> Html {
+    let opened = app.panels.layout.settings.clone();
+    use_effect_with(opened.clone(), |opened| {
+        let section = opened
+            .as_ref()
+            .and_then(|path| web::find(&format!("[data-testid='fold-{path}'] > summary")));
+        if let Some(target) = section.or_else(|| web::find(".setup-form summary")) {
+            web::focus(&target);
+        }
+    });
+
+    // Leaves the text editor, and shows the form at a path or closes the sheet.
+    let show_form = {
+        let (panels, has_text, dispatch) =
+            (app.panels.layout.clone(), app.panels.text.is_some(), dispatch.clone());
+        Callback::from(move |path: Option<Path>| {
+            if has_text {
+                dispatch.emit(Command::CloseText);
+            }
+            dispatch.emit(panels.update(|panels| panels.settings = path));
+        })
+    };
+    let close = show_form.clone();
+    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+        if event.key() == "Escape" {
+            close.emit(None);
+        }
+    });
+    let is_text = app.panels.text.is_some();
+    let content = match &app.panels.text {
+        Some(text) => part((text.clone(), dispatch.clone()), text_editor),
+        None => part(setup_props(app, opened.unwrap_or_default(), dispatch), setup),
+    };
+    html! {
+        <aside class="all-settings" aria-labelledby="settings-title" data-testid="all-settings" {onkeydown}>
+            <div class="card-head">
+                <h2 id="settings-title" class="grow">{ "All settings" }</h2>
+                <div class="segments" role="group" aria-label="Edit as">
+                    <button type="button" class="button" data-testid="as-form" aria-pressed={(!is_text).to_string()}
+                        onclick={show_form.reform(|_| Some(Path::default()))}>{ "Form" }</button>
+                    <button type="button" class="button" data-testid="as-text" aria-pressed={is_text.to_string()}
+                        onclick={(!is_text).then(|| dispatch.reform(|_| Command::OpenText))}>{ "Text" }</button>
+                </div>
+                { icon_button("close-settings", "Close", None, Icon::CLOSE, show_form.reform(|_| None)) }
+            </div>
+            { content }
+        </aside>
+    }
+}
+
+fn setup_props(app: &App, opened: Path, dispatch: &Callback<Command>) -> SetupProps {
+    let version = app.document.version();
+    SetupProps {
+        scenario: version.scenario.clone(),
+        lesson: version.lesson_value(),
+        opened,
+        rejection: app.panels.field_error.clone(),
+        dispatch: dispatch.clone(),
+    }
+}

@@ -1,0 +1,135 @@
+//! "What happened, step by step": the causal chain, and the details of one instant.
+
+use super::AppProps;
+use crate::app::describe::typeset;
+use crate::app::{App, Detail};
+use crate::ui::control::{CurrentEventProps, current_event, event_filter, step_buttons};
+use crate::ui::panel::{
+    CausalChainProps, EventTableProps, StateCardProps, causal_chain, click, code_cards,
+    event_table, findings, on_toggle, state_card,
+};
+use leaseline_draw::part::part;
+use leaseline_draw::render;
+
+use yew::prelude::*;
+
+/// The story, which is closed at first.
+#[component]
+pub(super) fn Story(props: &AppProps) -> Html {
+    let AppProps { app, dispatch } = props;
+    let is_open = app.panels.layout.story;
+    // While it is closed, the story does not follow playback or typing.
+    let rendered = use_mut_ref(|| props.clone());
+    if is_open || !(app.viewport.playback.playing || app.document.is_previewing()) {
+        rendered.replace(props.clone());
+    }
+    let ontoggle = on_toggle(&app.panels.layout, dispatch, |panels| &mut panels.story);
+    let content = part(rendered.borrow().clone(), content);
+    html! {
+        <details class="story" data-testid="story" open={is_open} {ontoggle}>
+            <summary data-testid="open-story">{ "What happened, step by step" }</summary>
+            { content }
+        </details>
+    }
+}
+
+fn content(props: &AppProps) -> Html {
+    html! { <div class="story-columns">{ why(props) }{ details(props) }</div> }
+}
+
+/// Returns the scenario's summary, unless an edit or a variant may have made it outdated.
+fn summary(app: &App) -> Option<&str> {
+    let summary = &app.scenario().summary;
+    let version = app.document.version();
+    let is_changed = version.edited || version.variant.is_some();
+    let is_outdated = is_changed && version.source.document.scenario.summary == *summary;
+    Some(summary.as_str()).filter(|text| !text.is_empty() && !is_outdated)
+}
+
+fn why(AppProps { app, dispatch }: &AppProps) -> Html {
+    let run = app.shown().run();
+    let playhead = app.viewport.visible_playhead();
+    let reached_count = run.report.chain.iter().filter(|link| Some(link.at) <= playhead).count();
+    let chain = CausalChainProps {
+        shown: app.shown().clone(),
+        current: reached_count.checked_sub(1),
+        playing: app.viewport.playback.playing,
+        dispatch: dispatch.clone(),
+    };
+    html! {
+        <section class="card why" aria-label="Why">
+            if let Some(summary) = summary(app).filter(|_| app.scenario().source.is_none()) { <p class="summary">{ typeset(summary) }</p> }
+            { render::summary(run, playhead, true) }
+            { part(chain, causal_chain) }
+            </section>
+    }
+}
+
+/// Renders the event at the playhead and the detail tabs.
+fn details(props: &AppProps) -> Html {
+    let AppProps { app, dispatch } = props;
+    // A group has no lock service, so it has no Code or State tab.
+    let is_group = app.scenario().group.is_some();
+    let is_available =
+        |detail: &Detail| !is_group || matches!(detail, Detail::Events | Detail::Findings);
+    let active = Some(app.panels.layout.detail).filter(is_available).unwrap_or(Detail::Findings);
+    let tabs = Detail::ALL.into_iter().filter(is_available).map(|detail| {
+        let label = detail.keyword();
+        let onclick = click(dispatch, app.panels.layout.update(|panels| panels.detail = detail));
+        html! {
+            <button key={label} type="button" role="tab" class="plain" {onclick} aria-controls={format!("detail-{label}")}
+                aria-selected={(detail == active).to_string()}
+                data-testid={format!("open-{}", label.to_ascii_lowercase())}>{ label }</button>
+        }
+    });
+    let panels = Detail::ALL.into_iter().filter(is_available).map(|detail| {
+        let label = detail.keyword();
+        html! {
+            <div key={label} id={format!("detail-{label}")} role="tabpanel" aria-label={label} hidden={detail != active}>
+                { tab_content(props, detail, detail == active) }
+            </div>
+        }
+    });
+    let event = CurrentEventProps {
+        run: app.shown().run().clone(),
+        playhead: app.viewport.playhead,
+        highlighted: app.viewport.highlighted,
+    };
+    html! {
+        <section class="card details" aria-label="Details">
+            <div class="row">{ step_buttons(dispatch) }{ part(event, current_event) }</div>
+            <div class="tabs" role="tablist" aria-label="Details">{ for tabs }</div>
+            { for panels }
+        </section>
+    }
+}
+
+/// Renders a tab. Events and Findings stay in the DOM while hidden, so that they can be looked up by id.
+fn tab_content(AppProps { app, dispatch }: &AppProps, detail: Detail, is_active: bool) -> Html {
+    let run = app.shown().run().clone();
+    let at = app.viewport.playhead;
+    let playing = app.viewport.playback.playing;
+    let panels = app.panels.layout.clone();
+    let dispatch = dispatch.clone();
+    match detail {
+        Detail::Code if is_active => part((run, at), code_cards),
+        Detail::State if is_active => {
+            part(StateCardProps { run, at, panels, dispatch }, state_card)
+        }
+        Detail::Findings if !playing => part((run, dispatch), findings),
+        Detail::Events => {
+            let unfolded = app.viewport.is_unfolded();
+            let reached_count = run.visible_events(unfolded).steps_until(at);
+            part(
+                EventTableProps { run, unfolded, reached_count, playing, panels, dispatch },
+                |props| {
+                    event_table(
+                        props,
+                        event_filter(&props.run.plan.run_info, &props.panels, &props.dispatch),
+                    )
+                },
+            )
+        }
+        _ => Html::default(),
+    }
+}

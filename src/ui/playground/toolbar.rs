@@ -1,0 +1,68 @@
+//! The bar above the timeline: the lock, the fencing switch and the view.
+
+use super::AppProps;
+use super::inspector::{group, service};
+use crate::app::describe::typeset;
+use crate::app::edit::fencing::{Refusal, is_fenced};
+use crate::app::{App, Command, Edit, FieldError};
+use crate::ui::control::{fencing_switch, view_switch};
+use crate::ui::panel::{Icon, click, icon_button};
+use yew::prelude::*;
+
+pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {
+    let shown = app.shown();
+    html! {
+        <>
+            if app.settings.edit && shown.scenario.group.is_some() {
+                <span class="lock-fields" data-testid="group-settings">{ group::main_fields(shown, dispatch) }</span>
+            } else if app.settings.edit {
+                <span class="lock-fields">
+                    <span class="wide-only">{ service::system_menu(shown, "service", dispatch) }</span>
+                    { service::ttl_field(shown, "ttl", dispatch) }
+                    if let Some(error) = ttl_error(app) {
+                        <span class="card bubble error" role="alert" data-testid="error">{ &error.message }</span>
+                    }
+                </span>
+            }
+            { fencing_control(app, dispatch) }
+            <span class="grow" />
+            { view_switch(app.settings.view, dispatch) }
+        </>
+    }
+}
+
+/// Returns the error of a value that was typed into the toolbar's TTL field.
+pub(super) fn ttl_error(app: &App) -> Option<&FieldError> {
+    let has_toolbar =
+        !app.settings.is_embedded() && !app.panels.layout.presenting && app.selection().is_none();
+    app.panels.field_error.as_ref().filter(|error| {
+        has_toolbar && error.path.last_key() == "ttl" && app.panels.layout.settings.is_none()
+    })
+}
+
+/// Renders the fencing switch, and the reason if it has just refused to turn on.
+pub(crate) fn fencing_control(app: &App, dispatch: &Callback<Command>) -> Html {
+    html! {
+        <span class="fencing">
+            { fencing_switch(is_fenced(app.scenario()), dispatch) }
+            { app.panels.fencing_refusal.as_ref().map(|refusal| explanation(refusal, dispatch)).unwrap_or_default() }
+        </span>
+    }
+}
+
+fn explanation(refusal: &Refusal, dispatch: &Callback<Command>) -> Html {
+    let alternative = refusal.alternative.as_ref().map(|alternative| {
+        let edit = Edit::Replace(alternative.scenario.clone(), alternative.label.to_owned());
+        html! {
+            <button type="button" class="button primary" data-testid="fencing-alternative"
+                onclick={click(dispatch, Command::Edit(edit))}>{ alternative.label }</button>
+        }
+    });
+    html! {
+        <span class="card bubble" role="alert" data-testid="no-fencing">
+            <span>{ typeset(&refusal.reason) }</span>
+            { icon_button("close-no-fencing", "Close", None, Icon::CLOSE, click(dispatch, Command::DismissNotice)) }
+            { alternative }
+        </span>
+    }
+}

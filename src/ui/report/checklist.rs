@@ -1,0 +1,41 @@
+//! The checklist of good practices.
+
+use super::answer_icon;
+use crate::app::{Advice, Command, Place, ShownScenario, describe};
+use crate::ui::panel::show_record;
+use leaseline::Answer;
+use leaseline_draw::Shared;
+use leaseline_draw::part::part;
+use yew::prelude::*;
+
+/// Renders the checklist, with links to the events in the playground that support it.
+pub(super) fn checklist(shown: &Shared<ShownScenario>, dispatch: &Callback<Command>) -> Html {
+    html! { <details data-testid="checklist">{ part((shown.clone(), dispatch.clone()), items) }</details> }
+}
+
+fn items((shown, dispatch): &(Shared<ShownScenario>, Callback<Command>)) -> Html {
+    let items = shown.checklist();
+    let followed_count = items.iter().filter(|entry| entry.followed).count();
+    let item = |entry: &Advice| {
+        let onclick = entry.event.map(|(at, record)| {
+            let dispatch = dispatch.clone();
+            show_record(&dispatch, at, Some(record)).reform(move |event| {
+                dispatch.emit(Command::GoTo(Place::Playground));
+                event
+            })
+        });
+        html! {
+            <li key={entry.advice}>
+                { answer_icon(entry.followed.then_some(Answer::Protected), 16) }
+                <div><b>{ entry.advice }</b><span>{ describe::typeset(&entry.evidence) }</span></div>
+                if onclick.is_some() { <button type="button" class="button" {onclick}>{ "Show" }</button> }
+            </li>
+        }
+    };
+    html! {
+        <>
+            <summary>{ format!("Checklist: {followed_count} of {}", items.len()) }</summary>
+            <ul class="card rows">{ for items.iter().map(item) }</ul>
+        </>
+    }
+}

@@ -1,0 +1,247 @@
+//! The left column of the report: the three questions, or a summary of a design that they cannot
+//! describe.
+
+use crate::app::{App, Command, DesignForm, Lock, Place, describe};
+use crate::ui::control::{Choice, compact_menu, menu, preset_notes, select_on_focus};
+use crate::ui::panel::click;
+use crate::ui::request::{Reply, use_reply};
+use leaseline::Scenario;
+use leaseline::questionnaire::{Guard, Work};
+use leaseline::scenario::PresetSetting;
+use leaseline::setting::Keyword as _;
+use leaseline_draw::Shared;
+use leaseline_worker::{WorkerRequest, WorkerResponse};
+use std::rc::Rc;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+#[derive(PartialEq, Properties)]
+pub(super) struct DesignColumnProps {
+    pub app: Shared<App>,
+    pub dispatch: Callback<Command>,
+}
+
+/// The left column.
+#[component]
+pub(super) fn DesignColumn(DesignColumnProps { app, dispatch }: &DesignColumnProps) -> Html {
+    let version = app.document.version();
+    let described = use_memo(version.scenario.clone(), |_| app.design_form());
+    let form = app.typed_design_form().or((*described).clone()).filter(|_| app.settings.edit);
+    let content = match form {
+        Some(form) => questions(app, form, dispatch),
+        None => design_summary(app, dispatch),
+    };
+    html! { <div class="design-form" data-testid="questionnaire">{ content }</div> }
+}
+
+fn questions(app: &App, form: Rc<DesignForm>, dispatch: &Callback<Command>) -> Html {
+    let error = form.design().err();
+    let fields = Fields {
+        form,
+        invalid: error.as_ref().and_then(|error| error.field),
+        onchange: dispatch.reform(|form| Command::Answer(Rc::new(form))),
+    };
+    let message = error.map(|error| html! {
+        <p class="error" role="alert" data-testid="design-error">{ error.message }<br />{ "The report shows the last valid design." }</p>
+    });
+    let is_about_work = fields.invalid == Some(DesignForm::DURATION);
+    html! {
+        <div class="questions">
+            { fields.lock() }
+            <div>{ for message.clone().filter(|_| !is_about_work) }</div>
+            { fields.work() }
+            <div>{ for message.filter(|_| is_about_work) }</div>
+            { fields.guard() }
+            <OpenButton design={app.document.version().scenario.clone()} is_calm={app.is_calm()} {dispatch} />
+        </div>
+    }
+}
+
+/// Renders the facts of a design, and a way to start over with the questions.
+fn design_summary(app: &App, dispatch: &Callback<Command>) -> Html {
+    let facts = app.shown().design_facts().into_iter();
+    html! {
+        <>
+            <h2>{ describe::typeset(&app.scenario().title) }</h2>
+            <dl class="facts">
+                { for facts.map(|fact| html! { <><dt>{ fact.topic }</dt><dd>{ describe::typeset(&fact.text) }</dd></> }) }
+            </dl>
+            <button type="button" class="button" data-testid="show-design"
+                onclick={click(dispatch, Command::GoTo(Place::Playground))}>{ "Edit it in the playground" }</button>
+            if app.settings.edit {
+                <h2>{ "Or check your own design" }</h2>
+                <button type="button" class="button primary" data-testid="new-design"
+                    onclick={click(dispatch, Command::Answer(Rc::default()))}>{ "Answer three questions" }</button>
+                <p class="none">{ "This replaces the scenario in the playground. Undo brings it back." }</p>
+            }
+        </>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct OpenButtonProps {
+    design: Rc<Scenario>,
+    is_calm: bool,
+    dispatch: Callback<Command>,
+}
+
+/// The button that opens the design in the playground. A design without pauses or faults gets a
+/// schedule that puts it to the test.
+#[component]
+fn OpenButton(OpenButtonProps { design, is_calm, dispatch }: &OpenButtonProps) -> Html {
+    let requested = use_state(|| None::<Rc<Scenario>>);
+    let reply = use_reply((*requested).clone(), WorkerRequest::Schedule);
+    let is_opening = requested.as_ref() == Some(design);
+    let command = match &*reply {
+        _ if !is_opening => None,
+        Reply::Waiting => None,
+        Reply::Ready(WorkerResponse::Schedule(_, scenario)) => Some(Command::ShowSchedule(
+            scenario.clone(),
+            "A schedule that tests the design".to_owned(),
+        )),
+        // The worker has failed, which the playground reports.
+        _ => Some(Command::GoTo(Place::Playground)),
+    };
+    let on_ready = dispatch.clone();
+    use_effect_with(command, move |command| {
+        command.iter().for_each(|command| on_ready.emit(command.clone()))
+    });
+
+    let design = design.clone();
+    let onclick = if *is_calm {
+        Callback::from(move |_| requested.set(Some(design.clone())))
+    } else {
+        click(dispatch, Command::GoTo(Place::Playground))
+    };
+    html! {
+        <button type="button" class="button" data-testid="show-design" {onclick}>
+            { if is_opening { "Simulating…" } else { "Show the timeline" } }
+        </button>
+    }
+}
+
+/// Renders the fields of a form.
+struct Fields {
+    form: Rc<DesignForm>,
+    /// The label of the field to mark as invalid.
+    invalid: Option<&'static str>,
+    onchange: Callback<DesignForm>,
+}
+
+impl Fields {
+    /// Returns a callback that applies a field's new value to the form.
+    fn on_value(&self, apply: impl Fn(&mut DesignForm, String) + 'static) -> Callback<String> {
+        let form = self.form.clone();
+        self.onchange.reform(move |value| {
+            let mut form = DesignForm::clone(&form);
+            apply(&mut form, value);
+            form
+        })
+    }
+
+    fn lock(&self) -> Html {
+        let choices = Lock::all().map(|lock| match lock {
+            Lock::Library(preset) => {
+                Choice::new(lock.key(), preset.title.as_str()).in_group("Libraries")
+            }
+            Lock::Service(system) => {
+                Choice::new(lock.key(), system.name).in_group("Your own client")
+            }
+        });
+        let choose = self.on_value(|form, key| {
+            form.choose(Lock::all().find(|lock| lock.key() == key).unwrap_or(form.lock));
+        });
+        let lock = self.form.lock;
+        html! {
+            <fieldset>
+                <legend>{ "What do you lock with?" }</legend>
+                { compact_menu("Library or lock service", "design-lock", &lock.key(), choices.collect(), choose) }
+                if let Lock::Library(preset) = lock {
+                    <div class="settings">
+                        { for preset.settings.iter().enumerate().map(|(index, setting)| self.setting(index, setting)) }
+                    </div>
+                    <details><summary>{ "About these settings" }</summary>{ preset_notes(preset) }</details>
+                } else {
+                    <div class="settings">
+                        { self.text(DesignForm::TTL, &self.form.settings[0], None, self.on_value(|form, text| form.settings[0] = text)) }
+                    </div>
+                }
+            </fieldset>
+        }
+    }
+
+    fn setting(&self, index: usize, setting: &'static PresetSetting) -> Html {
+        let value = &self.form.settings[index];
+        let onchange = self.on_value(move |form, text| form.settings[index] = text);
+        if setting.choices.is_empty() {
+            return self.text(&setting.name, value, setting.unit.as_deref(), onchange);
+        }
+        let choices =
+            setting.choices.iter().map(|choice| Choice::new(choice.as_str(), choice.as_str()));
+        menu(setting.name.as_str(), "design-choice", value, choices.collect(), onchange)
+    }
+
+    /// Renders a text field. `unit` appears next to a value that has no unit of its own.
+    fn text(
+        &self,
+        label: &'static str,
+        value: &str,
+        unit: Option<&str>,
+        onchange: Callback<String>,
+    ) -> Html {
+        let oninput = onchange
+            .reform(|event: InputEvent| event.target_unchecked_into::<HtmlInputElement>().value());
+        let unit = unit.filter(|_| value.ends_with(|last: char| last.is_ascii_digit()));
+        html! {
+            <label class="field">
+                <span class="label">{ label }</span>
+                <span class="number-box">
+                    <input type="text" autocomplete="off" autocapitalize="off" spellcheck="false" placeholder="default"
+                        value={value.to_owned()} aria-invalid={(self.invalid == Some(label)).then_some("true")}
+                        {oninput} onfocus={select_on_focus()} />
+                    <span class="unit">{ unit.unwrap_or_default() }</span>
+                </span>
+            </label>
+        }
+    }
+
+    fn work(&self) -> Html {
+        let option = |work: Work| {
+            let onchange =
+                self.on_value(move |form, _| form.work = work).reform(|_: Event| String::new());
+            html! {
+                <label class="check">
+                    <input type="radio" name="work" checked={work == self.form.work} {onchange}
+                        data-testid={format!("design-{}", work.keyword())} />
+                    { describe::capitalized(work.label()) }
+                </label>
+            }
+        };
+        html! {
+            <fieldset>
+                <legend>{ "What does the holder do?" }</legend>
+                <div class="work">
+                    <div>{ for Work::ALL.into_iter().map(option) }</div>
+                    { self.text(DesignForm::DURATION, &self.form.duration, Some("s"), self.on_value(|form, text| form.duration = text)) }
+                </div>
+            </fieldset>
+        }
+    }
+
+    fn guard(&self) -> Html {
+        let system = self.form.lock.system();
+        let guards = self.form.guards().into_iter();
+        let choices = guards
+            .map(|guard| Choice::new(guard.keyword(), describe::capitalized(&guard.label(system))));
+        let choose = self.on_value(|form, keyword| {
+            form.chosen_guard = Guard::from_keyword(&keyword).unwrap_or(Guard::None);
+        });
+        html! {
+            <fieldset>
+                <legend>{ "What does the target check?" }</legend>
+                { compact_menu("Check", "design-guard", self.form.guard().keyword(), choices.collect(), choose) }
+                <small>{ "The target is the storage or API that the holder writes to." }</small>
+            </fieldset>
+        }
+    }
+}
