@@ -1,10 +1,10 @@
-// The workbench's handles and switches for settings. The lessons' tests cover the same controls in
+// The playground's handles and switches for settings. The lessons' tests cover the same controls in
 // tasks, and src/app/control/tests.rs covers the values that each handle produces.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, useBrowser } from "./support/browser.mjs";
 import { swipe } from "./support/input.mjs";
-import { center, drag, edit, pixelsPerSecond, press } from "./support/leaseline.mjs";
+import { center, drag, period, pixelsPerSecond, press, select } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 
@@ -14,8 +14,8 @@ for (const view of ["detailed", "simple"]) {
     await press(page, `view-${view}`);
     const knob = page.getByTestId("control-service-ttl");
     const ttl = () => knob.getAttribute("data-value");
-    const seconds = async (edge) => Number(await page.getByTestId(`pause-A-1-${edge}`).getAttribute("aria-valuenow"));
-    const scale = await pixelsPerSecond(page, "pause-A-1", (await seconds("end")) - (await seconds("start")));
+    const [start, end] = await period(page, "pause-A-1");
+    const scale = await pixelsPerSecond(page, "pause-A-1", end - start);
     const earlier = { x: -2 * scale.x, y: 0 };
 
     await drag(page, knob, earlier, async () => {
@@ -27,7 +27,6 @@ for (const view of ["detailed", "simple"]) {
     await press(page, "undo");
     assert.equal(await ttl(), "10s", "a drag is one undo step");
 
-    await knob.tap();
     await swipe(page, await center(knob), earlier);
     assert.equal(await ttl(), "8s", "by touch");
 
@@ -41,7 +40,8 @@ for (const view of ["detailed", "simple"]) {
 
 test("a client's switch changes its setting", async (t) => {
   const page = await open(t, { query: "?scenario=two-holders" });
-  await edit(page, "Client A");
+  await select(page, "name-A");
+  await press(page, "more-settings");
   const options = page.getByRole("group", { name: "after a loss" });
   await options.getByRole("button", { name: "start over" }).click();
   await idle(page);

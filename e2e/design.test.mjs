@@ -1,12 +1,25 @@
-// The design panel: search results, remedies and the safety map.
+// The report: search results, remedies and the safety map.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DESKTOP, PHONE, idle, ready, useBrowser } from "./support/browser.mjs";
-import { drag, edit, outcome, press, verdict } from "./support/leaseline.mjs";
+import { mouse } from "./support/input.mjs";
+import { center, choose, drag, press, seconds, setPauseLength, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser({ searches: true });
 const waitForAnswer = (page, answer) => page.locator(`[data-testid=answer][data-answer=${answer}]`).waitFor();
 const waitForRemedies = (page) => page.locator("[data-testid=results][aria-busy=false]").waitFor();
+const FENCED = "?scenario=paused-holder&page=check";
+const UNFENCED = `${FENCED}&variant=fencing%20off`;
+
+/** Runs `action` in the playground and returns to the report. */
+async function inPlayground(page, action) {
+  await press(page, "playground");
+  const result = await action();
+  await press(page, "check-design");
+  return result;
+}
+
+const runVerdict = (page) => inPlayground(page, () => verdict(page));
 
 test("with a fence the design is protected; without it a remedy is applied in one step", async (t) => {
   const page = await open(t);
@@ -14,71 +27,57 @@ test("with a fence the design is protected; without it a remedy is applied in on
   await press(page, "fencing");
   assert.equal(await verdict(page), "violated");
   await waitForAnswer(page, "unsafe");
+  await press(page, "answer");
   const remedy = page.locator("[data-testid^=remedy-][data-answer=protected]").first();
   await remedy.waitFor();
   await remedy.getByRole("button").click();
   await idle(page);
-  assert.equal(await verdict(page), "safe");
+  assert.equal(await runVerdict(page), "safe");
   await waitForAnswer(page, "protected");
   await press(page, "undo");
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await runVerdict(page), "violated");
 });
 
 test("a lucky run is flagged, with a link to a nearby violation", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
-  await page.getByTestId("pause-length").fill("3");
-  await page.getByTestId("pause-length").press("Enter");
-  await idle(page);
+  await setPauseLength(page, "3");
   assert.equal(await verdict(page), "safe");
   await waitForAnswer(page, "lucky");
   assert.match(await page.getByTestId("limit").textContent(), /longer does harm/);
+  await press(page, "answer");
   await press(page, "show-harm");
   assert.equal(await verdict(page), "violated");
   await press(page, "undo");
   assert.equal(await verdict(page), "safe");
 });
 
-test("causes, remedies and both answers fit a laptop screen without scrolling", async (t) => {
+test("both answers fit a laptop screen without scrolling", async (t) => {
   const viewport = { width: 1366, height: 650 };
-  const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off", viewport });
-  await waitForAnswer(page, "unsafe");
+  const page = await open(t, { query: UNFENCED, viewport });
   await waitForRemedies(page);
-  const parts = [".why .chain li:last-child", ".design-answer", "[data-testid=no-remedy] summary", ".availability"];
-  for (const part of parts) {
-    const { y, height } = await page.locator(part).first().boundingBox();
-    assert.ok(y > 0 && y + height <= viewport.height, `${part} ends at ${y + height}`);
-  }
+  const { y, height } = await page.locator(".summaries").boundingBox();
+  assert.ok(y > 0 && y + height <= viewport.height, `they end at ${y + height}`);
 });
 
 test("a protected design offers a CI check", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
+  const page = await open(t, { query: UNFENCED });
   await waitForAnswer(page, "unsafe");
   assert.equal(await page.getByTestId("to-ci").count(), 0, "a check that expects harm would pass on an unsafe design");
-  await press(page, "fencing");
+  await inPlayground(page, () => press(page, "fencing"));
   await waitForAnswer(page, "protected");
   await press(page, "to-ci");
   assert.match(await page.getByTestId("about-check").innerText(), /leaseline check paused-holder\S*-check.json/);
 });
 
-test("adds a client, with or without a replica group", async (t) => {
-  for (const [query, name] of [["?scenario=paused-holder", "C"], ["?scenario=leader-paused", "D"]]) {
-    const page = await open(t, { query });
-    await page.getByTestId("add").selectOption("client");
-    await idle(page);
-    await page.getByTestId(`lane-${name}`).waitFor();
-  }
-});
-
 test("the pause is not blamed for harm that also occurs without it", async (t) => {
-  const page = await open(t, { query: "?scenario=billing-twice" });
+  const page = await open(t, { query: "?scenario=billing-twice&variant=never%20asks&page=check" });
   await waitForAnswer(page, "unsafe");
   await page.getByTestId("answer").getByText("The pause is not the cause").waitFor();
-  assert.equal(await page.getByTestId("fencing").count(), 0, "an outside API cannot be fenced");
   await page.getByTestId("remedy-idempotency-key").waitFor();
 });
 
 test("a search that fails to start or crashes is reported and can be retried", async (t) => {
-  const page = await open(t, { expectErrors: true });
+  const page = await open(t, { query: FENCED, expectErrors: true });
   const retry = page.getByTestId("search-again");
   const workerUrl = `**/${await page.locator("meta[name=explorer]").getAttribute("content")}`;
   await page.route(workerUrl, (route) => route.abort());
@@ -91,22 +90,23 @@ test("a search that fails to start or crashes is reported and can be retried", a
   assert.equal(await retry.count(), 0);
   await page.workers()[0].evaluate(() => void setTimeout(() => { throw new Error("a crash"); }));
   await retry.click();
-  await press(page, "fencing");
+  await inPlayground(page, () => press(page, "fencing"));
   await waitForAnswer(page, "unsafe");
   assert.equal(await retry.count(), 0);
 });
 
 test("dragging in the map moves the pause, and the marker follows", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
+  const page = await open(t, { query: UNFENCED });
   await waitForRemedies(page);
+  await press(page, "open-map");
   const map = page.getByTestId("map");
   const markerPosition = () => map.locator(".plot circle").evaluate((element) => [element.cx.baseVal.value, element.cy.baseVal.value]);
   const [x, y] = await markerPosition();
   await drag(page, map.locator(".plot circle"), { x: 0, y: 40 }, async () => {
-    assert.equal(await verdict(page), "safe", "a shorter pause, while dragging");
+    assert.match(await map.innerText(), /this run is harmless/, "a shorter pause, while dragging");
   });
   assert.ok((await markerPosition())[1] > y);
-  assert.equal(await outcome(page, "A"), "accepted");
+  assert.equal(await runVerdict(page), "safe");
   await press(page, "undo");
   assert.deepEqual(await markerPosition(), [x, y], "one undo reverts the whole drag");
   await map.locator(".plot").focus();
@@ -116,15 +116,14 @@ test("dragging in the map moves the pause, and the marker follows", async (t) =>
 });
 
 test("the TTL map changes TTL and pause duration in one undo step", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
+  const page = await open(t, { query: UNFENCED });
   await waitForRemedies(page);
-  const map = page.getByTestId("map");
-  const duration = await page.getByTestId("pause-length").inputValue();
-  await page.getByTestId("map-axes").selectOption({ label: "TTL × length" });
-  await drag(page, map.locator(".plot circle"), { x: 80, y: 40 });
+  await press(page, "open-map");
+  await choose(page, "map-axes", { label: "TTL × length" });
+  await drag(page, page.getByTestId("map").locator(".plot circle"), { x: 80, y: 40 });
+  await press(page, "playground");
   assert.equal(await verdict(page), "safe", "a longer TTL and a shorter pause");
-  assert.ok(Number(await page.getByTestId("pause-length").inputValue()) < Number(duration));
-  await edit(page, "Lock service");
+  assert.ok((await seconds(page, "pause-A-1-end")) < 15.2);
   assert.ok(Number(await page.getByTestId("ttl").inputValue()) > 10);
   await press(page, "undo");
   assert.equal(await page.getByTestId("ttl").inputValue(), "10");
@@ -132,18 +131,28 @@ test("the TTL map changes TTL and pause duration in one undo step", async (t) =>
 });
 
 test("a pointer that was pressed outside the map does not drag its marker", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder", searches: false });
-  const duration = await page.getByTestId("pause-length").inputValue();
-  await drag(page, page.locator("#map-title"), { x: 0, y: 100 });
-  assert.equal(await page.getByTestId("pause-length").inputValue(), duration);
+  const page = await open(t, { query: FENCED });
+  await press(page, "open-map");
+  const map = page.getByTestId("map");
+  const to = await center(map.locator(".plot"));
+  await mouse.stroke(page, await center(map.locator(".here")), to);
+  assert.ok(await page.getByTestId("undo").isDisabled());
+});
+
+test("the checklist links to the events that support it", async (t) => {
+  const page = await open(t, { query: UNFENCED });
+  const checklist = page.getByTestId("checklist");
+  await checklist.locator("summary").click();
+  await mouse.press(page, checklist.getByRole("button", { name: "Show" }).first());
+  assert.ok(await page.getByTestId("playhead").isVisible());
 });
 
 test("an assumption is one click away from the run that breaks it", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder" });
-  await page.getByTestId("answer").getByText(/Cross-checked against [\d,]+ schedules/).waitFor();
+  const page = await open(t, { query: FENCED });
+  await page.getByTestId("tried").getByText(/Cross-checked against [\d,]+ schedules/).waitFor({ state: "attached" });
   await page.getByTestId("assumption-durable-fence").getByRole("button").click();
   await waitForAnswer(page, "unsafe");
-  assert.match(await page.getByTestId("timeline").textContent(), /restart/);
+  assert.match(await page.getByTestId("timeline").textContent(), /restart/i);
   await press(page, "undo");
   await waitForAnswer(page, "protected");
 });
@@ -171,11 +180,13 @@ function trackControls() {
 
 for (const viewport of [DESKTOP, PHONE]) {
   test(`no control moves while results arrive: ${viewport.width} px`, async (t) => {
-    const page = await open(t, { query: "?scenario=paused-holder", viewport });
+    const page = await open(t, { query: FENCED, viewport });
     await page.addInitScript(trackControls);
     await page.reload();
     await waitForRemedies(page);
+    await press(page, "playground");
     await press(page, "fencing");
+    await press(page, "check-design");
     await waitForRemedies(page);
     assert.ok(await page.evaluate(() => window.appeared), "the tracker saw results being rendered");
     assert.deepEqual(await page.evaluate(() => window.moved), []);

@@ -3,24 +3,15 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { currentUrl, idle, ready, useBrowser } from "./support/browser.mjs";
-import { edit, center, outcome, press, verdict } from "./support/leaseline.mjs";
+import { center, choose, drag, fill, openExample, outcome, period, press, seconds, select, setPauseLength, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
-
-const choose = async (page, testId, value) => {
-  await page.getByTestId(testId).selectOption(value);
-  await idle(page);
-};
-const fill = async (page, testId, value) => {
-  await page.getByTestId(testId).fill(value);
-  await page.getByTestId(testId).press("Enter");
-  await idle(page);
-};
 const status = (page) => page.getByTestId("status").innerText();
 const sliderValue = async (locator) => Number(await locator.getAttribute("aria-valuenow"));
 
 test("number fields edit the pause, one undo step each", async (t) => {
   const page = await open(t);
+  await select(page, "pause-A-1-body");
   await fill(page, "pause-length", "3");
   assert.equal(await outcome(page, "A"), "accepted");
   assert.equal(await sliderValue(page.getByTestId("pause-A-1-end")), 7.2);
@@ -35,24 +26,26 @@ test("number fields edit the pause, one undo step each", async (t) => {
 
 test("an invalid number is flagged and ignored", async (t) => {
   const page = await open(t);
+  await select(page, "pause-A-1-body");
   const length = page.getByTestId("pause-length");
   await length.fill("0");
   await idle(page);
   assert.equal(await length.getAttribute("aria-invalid"), "true");
+  assert.ok(await page.getByTestId("selected").locator(".allowed:visible").isVisible(), "the allowed range");
   assert.equal(await outcome(page, "A"), "rejected");
   await length.blur();
   await idle(page);
   assert.equal(await length.inputValue(), "11");
 });
 
-test("the TTL is a number field and a slider", async (t) => {
+test("the TTL is a field in the toolbar and in the lock service's popover", async (t) => {
   const page = await open(t);
-  await edit(page, "Lock service");
   await fill(page, "ttl", "20");
   assert.equal(await outcome(page, "A"), "accepted", "the lease outlives the pause");
-  await page.getByRole("slider", { name: "TTL" }).press("Home");
-  await idle(page);
-  assert.equal(await page.getByTestId("ttl").inputValue(), "0.5");
+  await select(page, "name-service");
+  assert.equal(await page.getByTestId("lock-ttl").inputValue(), "20");
+  await fill(page, "lock-ttl", "5");
+  assert.equal(await page.getByTestId("ttl").inputValue(), "5");
   await press(page, "undo");
   await press(page, "undo");
   assert.equal(await page.getByTestId("ttl").inputValue(), "10");
@@ -60,8 +53,8 @@ test("the TTL is a number field and a slider", async (t) => {
 
 test("the fencing switch and the resource's check stay in sync", async (t) => {
   const page = await open(t);
-  await edit(page, "Storage");
   await press(page, "fencing");
+  await select(page, "name-storage");
   assert.equal(await page.getByTestId("resource-check").inputValue(), "none");
   await choose(page, "resource-check", "token");
   assert.equal(await page.getByTestId("fencing").getAttribute("aria-checked"), "true");
@@ -72,37 +65,17 @@ test("the fencing switch and the resource's check stay in sync", async (t) => {
 
 test("a cause that stops the clock is chosen from the menu", async (t) => {
   const page = await open(t);
+  await select(page, "pause-A-1-body");
   await choose(page, "pause-cause", "vm-migration");
   assert.match(await page.getByTestId("timeline").innerHTML(), /VM migration/);
-});
-
-test("adds and removes pauses by mouse, keyboard and menu", async (t) => {
-  const page = await open(t);
-  const lane = await page.getByTestId("lane-B").boundingBox();
-  const { x } = await center(page.getByTestId("pause-A-1-end"));
-  await page.mouse.dblclick(x + 100, lane.y + lane.height / 3);
-  await idle(page);
-  assert.equal(await page.getByTestId("pause-B-1").count(), 1);
-  await page.getByTestId("pause-B-1-body").focus();
-  await page.keyboard.press("Delete");
-  await idle(page);
-  assert.equal(await page.getByTestId("pause-B-1").count(), 0);
-  await choose(page, "add", "pause B");
-  assert.equal(await page.getByTestId("pause-B-1").count(), 1);
-  await press(page, "pause-remove");
-  assert.equal(await page.getByTestId("pause-B-1").count(), 0, "the newest pause is the selected one");
-  await page.getByTestId("playhead").focus();
-  await page.keyboard.press("p");
-  await idle(page);
-  assert.equal(await page.locator("[data-grip=body]").count(), 2);
 });
 
 test("announces one status message per commit and none during a drag", async (t) => {
   const page = await open(t);
   await page.evaluate(() => {
     window.announcements = [];
-    const observer = new MutationObserver(() => window.announcements.push(document.querySelector("[role=status]").textContent));
-    observer.observe(document.querySelector("[role=status]"), { characterData: true, childList: true, subtree: true });
+    const observer = new MutationObserver(() => window.announcements.push(document.querySelector("[data-testid=status]").textContent));
+    observer.observe(document.querySelector("[data-testid=status]"), { characterData: true, childList: true, subtree: true });
   });
   const from = await center(page.getByTestId("pause-A-1-end"));
   await page.mouse.move(from.x, from.y);
@@ -117,41 +90,40 @@ test("announces one status message per commit and none during a drag", async (t)
   assert.match(announcements[0], /^A['’]s pause lasts \S+\ss\. ./);
 });
 
-test("the playhead is dragged, clicked and stepped, and the panels follow", async (t) => {
+test("the playhead appears on the time axis, is dragged and stepped, and the story follows", async (t) => {
   const page = await open(t);
-  await press(page, "open-state");
   const playhead = page.getByTestId("playhead");
-  const initial = await sliderValue(playhead);
+  assert.equal(await playhead.count(), 0, "at rest");
+  await drag(page, page.getByTestId("time-axis"), { x: 100, y: 0 });
+  const dragged = await sliderValue(playhead);
+  assert.ok(dragged > 12 && dragged < 15, `${dragged}`);
+  await press(page, "open-state");
   await press(page, "previous-event");
-  assert.ok((await sliderValue(playhead)) < initial);
-  await page.getByTestId("verdict").waitFor();
+  assert.ok((await sliderValue(playhead)) < dragged);
   await page.locator(".chain button").first().click();
   await idle(page);
   assert.equal(await sliderValue(playhead), 0.5);
   assert.match(await page.getByTestId("state").innerText(), /State at 0\.5/);
-  const at = await center(playhead);
-  await page.mouse.move(at.x, at.y);
-  await page.mouse.down();
-  await page.mouse.move(at.x + 200, at.y, { steps: 5 });
-  await page.mouse.up();
-  await idle(page);
-  assert.ok((await sliderValue(playhead)) > 4);
   await playhead.focus();
   await page.keyboard.press("Home");
   await page.keyboard.press(".");
   await idle(page);
   assert.equal(await sliderValue(playhead), 0.4);
+  await page.keyboard.press("Escape");
+  await idle(page);
+  assert.equal(await playhead.count(), 0, "Escape puts it away");
+  assert.ok(await page.getByTestId("undo").isDisabled(), "nothing was edited");
 });
 
 test("an edit survives a reload, and Reset restores the original", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
-  await fill(page, "pause-length", "3");
+  await setPauseLength(page, "3");
   assert.equal((await currentUrl(page)).search, "", "the URL no longer names the gallery scenario");
   await page.reload();
   await page.waitForFunction(() => document.documentElement.dataset.leaseline === "ready");
-  assert.equal(await page.getByTestId("pause-length").inputValue(), "3");
+  assert.deepEqual(await period(page, "pause-A-1"), [4.2, 7.2]);
   await press(page, "reset");
-  assert.equal(await page.getByTestId("pause-length").inputValue(), "11");
+  assert.deepEqual(await period(page, "pause-A-1"), [4.2, 15.2]);
   assert.equal(await verdict(page), "violated", "the variant that was edited");
 });
 
@@ -167,7 +139,7 @@ test("a scenario too large for a link survives a reload despite edits in another
   const other = await page.context().newPage();
   await other.goto((await currentUrl(page)).origin + (await currentUrl(page)).pathname + "?scenario=any-ttl");
   await ready(other);
-  await fill(other, "pause-length", "3");
+  await setPauseLength(other, "3");
   await other.close();
   await page.reload();
   await ready(page);
@@ -178,12 +150,12 @@ test("F6 cycles through regions, and closing a dialog restores focus", async (t)
   const page = await open(t);
   const within = (selector) => page.evaluate((css) => Boolean(document.activeElement.closest(css)), selector);
   await page.getByTestId("undo").evaluate(() => document.activeElement.blur());
-  for (const part of [".top", ".stage", ".strip", ".why"]) {
+  for (const part of [".top", ".intro", ".toolbar", ".stage", ".tools", ".story"]) {
     await page.keyboard.press("F6");
     assert.ok(await within(part), part);
   }
   await page.keyboard.press("Shift+F6");
-  assert.ok(await within(".strip"));
+  assert.ok(await within(".tools"));
   await page.getByTestId("share").focus();
   await page.keyboard.press("Enter");
   await idle(page);
@@ -195,19 +167,20 @@ test("F6 cycles through regions, and closing a dialog restores focus", async (t)
 
 test("Back works after pasting a link into the address bar", async (t) => {
   const page = await open(t, { query: "?scenario=any-ttl" });
-  await fill(page, "pause-length", "3");
+  await setPauseLength(page, "3");
   const { hash } = await currentUrl(page);
-  await choose(page, "gallery", "two-holders-fenced");
+  await openExample(page, "tokens-33-34");
   await page.evaluate((link) => (location.hash = link), hash);
-  await page.waitForFunction(() => document.getElementById("title").textContent === "No TTL is long enough");
+  await page.waitForFunction(() => document.getElementById("title")?.textContent === "No TTL is long enough");
   await idle(page);
   await page.goBack();
   await idle(page);
+  assert.equal((await currentUrl(page)).search, "?scenario=tokens-33-34");
   assert.notEqual(await page.locator("#title").textContent(), "No TTL is long enough");
 });
 
 test("shortcuts are scoped to the timeline and can be listed and disabled", async (t) => {
-  const page = await open(t);
+  const page = await open(t, { query: "?scenario=paused-holder&t=15.3s" });
   const playhead = page.getByTestId("playhead");
   const initial = await sliderValue(playhead);
   await page.getByTestId("undo").evaluate(() => document.activeElement.blur());
@@ -250,7 +223,7 @@ test("undo and redo use the standard shortcuts", async (t) => {
 });
 
 test("the event table matches the drawing", async (t) => {
-  const page = await open(t);
+  const page = await open(t, { query: "?scenario=paused-holder&view=detailed" });
   await press(page, "open-events");
   const rows = await page.getByTestId("event-table").locator("tbody tr").allInnerTexts();
   const grants = rows.filter((row) => row.includes("granted"));
@@ -260,15 +233,29 @@ test("the event table matches the drawing", async (t) => {
   assert.equal(rows.filter((row) => /\tdenied$/.test(row.trimEnd())).length, denials);
 });
 
-test("clicking a lane's name shows its settings below the timeline", async (t) => {
+test("clicking a lane's name shows its settings in a popover", async (t) => {
   const page = await open(t);
-  await page.getByTestId("lane-service").locator("text").first().click();
-  await idle(page);
-  assert.equal(await page.getByTestId("ttl").inputValue(), "10");
-  await page.getByTestId("lane-A").locator("text").first().click();
-  await idle(page);
+  await press(page, "name-service");
+  assert.equal(await page.getByTestId("lock-ttl").inputValue(), "10");
+  await press(page, "name-A");
   await fill(page, "client-starts", "1");
-  assert.equal(await page.getByTestId("ttl").count(), 0);
+  assert.equal(await page.getByTestId("lock-ttl").count(), 0);
+  assert.equal(await seconds(page, "hold-A-1"), 1);
   await press(page, "undo");
-  assert.equal(await page.getByTestId("client-starts").inputValue(), "0.4");
+  assert.equal(await seconds(page, "hold-A-1"), 0.4);
+});
+
+test("All settings opens at the selected item and leaves the timeline visible", async (t) => {
+  const page = await open(t);
+  await select(page, "pause-A-1-body");
+  await press(page, "item-settings");
+  const length = page.locator('[data-place="clients[0].pauses[0].for"]');
+  await length.fill("3");
+  await length.press("Enter");
+  await idle(page);
+  assert.equal(await outcome(page, "A"), "accepted");
+  const [drawing, sheet] = await Promise.all(["timeline", "all-settings"].map((id) => page.getByTestId(id).boundingBox()));
+  assert.ok(drawing.x + drawing.width <= sheet.x, "the sheet covers the timeline");
+  await press(page, "close-settings");
+  assert.equal(await page.getByTestId("all-settings").count(), 0);
 });

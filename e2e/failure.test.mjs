@@ -2,13 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { useBrowser } from "./support/browser.mjs";
+import { period, press, setPauseLength } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 
 test("an internal error preserves the scenario and offers a reload", async (t) => {
   const page = await open(t, { expectErrors: true });
-  await page.getByTestId("pause-length").fill("3");
-  await page.getByTestId("pause-length").press("Enter");
+  await press(page, "fencing");
+  await setPauseLength(page, "3");
   // Make a DOM call fail once.
   await page.evaluate(() => {
     const set = Element.prototype.setAttribute;
@@ -18,7 +19,6 @@ test("an internal error preserves the scenario and offers a reload", async (t) =
       throw new Error("refused");
     };
   });
-  await page.getByTestId("fencing").click();
   await page.getByTestId("pause-length").fill("11");
   const card = page.locator(".failure");
   await card.waitFor();
@@ -28,5 +28,5 @@ test("an internal error preserves the scenario and offers a reload", async (t) =
   assert.equal(saved.clients[0].pauses[0].for, "3s");
   await card.getByRole("link", { name: "Reload the page" }).click();
   await page.waitForFunction(() => document.documentElement.dataset.leaseline === "ready");
-  assert.equal(await page.getByTestId("pause-length").inputValue(), "3", "the draft is there");
+  assert.deepEqual(await period(page, "pause-A-1"), [4.2, 7.2], "the draft is there");
 });

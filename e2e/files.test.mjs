@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { idle, useBrowser } from "./support/browser.mjs";
-import { press, reveal, verdict } from "./support/leaseline.mjs";
+import { keyboard, touch } from "./support/input.mjs";
+import { fill, outcome, press, reveal, select, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const TOKENS = readFileSync("scenarios/tokens-33-34.json", "utf8");
@@ -79,19 +80,15 @@ test("a scenario with a start timestamp uses wall-clock times", async (t) => {
 
 test("times from a log can be typed in", async (t) => {
   const page = await open(t, { query: "?scenario=kubernetes-split-brain" });
-  const enter = async (testId, text) => {
-    await page.getByTestId(testId).fill(text);
-    await page.keyboard.press("Enter");
-    await idle(page);
-  };
-  await enter("pause-start", "E1201 23:59:50.300000 1 leaderelection.go:330] error");
-  await enter("pause-end", "00:00:20.3");
+  await select(page, "pause-controller-1-1-body");
+  await fill(page, "pause-start", "E1201 23:59:50.300000 1 leaderelection.go:330] error");
+  await fill(page, "pause-end", "00:00:20.3");
   assert.equal(await page.getByTestId("pause-length").inputValue(), "30");
-  await page.getByTestId("lane-controller-2").locator("text").first().click();
-  await enter("client-takeover", "00:00:07");
-  assert.match(await page.getByTestId("side-effect").innerText(), /take over at 00:00:07,/);
-  await page.getByTestId("write-controller-1-1").click({ force: true });
-  await enter("message-sent", "00:00:20.5");
+  await select(page, "name-controller-2");
+  await fill(page, "client-takeover", "00:00:07");
+  assert.match(await page.getByTestId("changed").innerText(), /take over at 00:00:07,/);
+  await select(page, "head-controller-1.write#1");
+  await fill(page, "message-sent", "00:00:20.5");
   assert.equal(await page.getByTestId("message-arrives").inputValue(), "00:00:20.505");
 });
 
@@ -146,7 +143,7 @@ test("a form edit is one undo step, and invalid input stays next to its error", 
   await idle(page);
   assert.equal(await renew.inputValue(), "soon", "nothing is lost");
   assert.equal(await renew.getAttribute("aria-invalid"), "true");
-  assert.match(await setup.locator(".error").innerText(), /renew_every/);
+  assert.match(await setup.locator(".error").innerText(), /^Renew every must be a duration/);
   assert.ok(await page.getByTestId("undo").isDisabled(), "and nothing changed");
 });
 
@@ -170,92 +167,33 @@ test("clients, steps and resources are added, copied, moved and removed", async 
   assert.ok(await page.getByTestId("undo").isDisabled());
 });
 
-test("builds the flagship violation from an empty document by keyboard", async (t) => {
-  const page = await open(t);
-  // Activates a control with the keyboard.
-  const activate = async (name, role = "button") => {
-    await page.getByRole(role, { name, exact: true }).first().focus();
-    await page.keyboard.press("Enter");
+for (const [method, input, options] of [["keyboard", keyboard, {}], ["touch", touch, { hasTouch: true }]]) {
+  test(`builds the flagship violation in the form by ${method}`, async (t) => {
+    const page = await open(t, options);
+    // Tabbing through the whole form would only be slow.
+    const activate = async (locator) => {
+      if (input === keyboard) await locator.focus();
+      await input.press(page, locator);
+    };
+    const unfold = (path) => activate(page.getByTestId(`fold-${path}`).locator("> summary"));
+    const field = (path) => page.getByTestId("setup").locator(`[data-place="${path}"]`);
+    for (const id of ["more", "new", "more", "open-setup"]) await activate(page.getByTestId(id));
+    for (const path of ["clients", "clients[0]", "clients[0].steps"]) await unfold(path);
+    await activate(page.getByTestId("add-clients[0].steps"));
+    await unfold("clients[0].steps[4]");
+    await field("clients[0].steps[4]").selectOption("write");
     await idle(page);
-  };
-  await activate("More");
-  await activate("New scenario");
-  const type = async (locator, text) => {
-    await locator.focus();
-    await page.keyboard.press("Control+a");
-    await page.keyboard.type(text);
-    await page.keyboard.press("Enter");
-    await idle(page);
-  };
-  const pick = async (locator, word) => {
-    await locator.focus();
-    await page.keyboard.type(word);
-    await page.keyboard.press("Enter");
-    await idle(page);
-  };
-  await activate("Setup: all scenario settings");
-  const setup = page.getByTestId("setup");
-  const unfold = async (path) => {
-    await setup.getByTestId(`fold-${path}`).locator("> summary").focus();
-    await page.keyboard.press("Enter");
-  };
-  const add = async (path) => {
-    await setup.getByTestId(`add-${path}`).focus();
-    await page.keyboard.press("Enter");
-    await idle(page);
-  };
-  await unfold("clients");
-  await unfold("clients[0]");
-  await unfold("clients[0].steps");
-  await add("clients[0].steps");
-  await unfold("clients[0].steps[1]");
-  await type(setup.locator('[data-place="clients[0].steps[1].work"]'), "4");
-  await add("clients[0].steps");
-  await unfold("clients[0].steps[2]");
-  await pick(setup.locator('[data-place="clients[0].steps[2]"]'), "write");
-  await unfold("clients[0].pauses");
-  await add("clients[0].pauses");
-  await unfold("clients[0].pauses[0]");
-  await type(setup.locator('[data-place="clients[0].pauses[0].for"]'), "14");
-  await add("clients");
-  await page.getByRole("switch", { name: /Fencing/ }).focus();
-  await page.keyboard.press("Space");
-  await idle(page);
-  assert.equal(await verdict(page), "violated");
-});
+    assert.notEqual(await outcome(page, "A", 2), null, "the new step is a write");
 
-test("builds the flagship violation from an empty document by touch", async (t) => {
-  const page = await open(t, { hasTouch: true });
-  const tap = async (testId) => {
-    await page.getByTestId(testId).tap();
-    await idle(page);
-  };
-  await tap("more");
-  await tap("new");
-  await tap("open-setup");
-  const setup = page.getByTestId("setup");
-  const unfold = (path) => setup.getByTestId(`fold-${path}`).locator("> summary").tap();
-  await unfold("clients");
-  await unfold("clients[0]");
-  await unfold("clients[0].steps");
-  await tap("add-clients[0].steps");
-  await unfold("clients[0].steps[1]");
-  const work = setup.locator('[data-place="clients[0].steps[1].work"]');
-  await work.fill("4");
-  await work.blur();
-  await idle(page);
-  await tap("add-clients[0].steps");
-  await unfold("clients[0].steps[2]");
-  await setup.locator('[data-place="clients[0].steps[2]"]').selectOption("write");
-  await idle(page);
-  await tap("add-clients");
-  await page.locator(".chain button").first().tap().catch(() => {});
-  await page.getByTestId("add").selectOption("pause A");
-  await idle(page);
-  await page.getByTestId("pause-start").fill("1");
-  await page.getByTestId("pause-length").fill("14");
-  await page.getByTestId("pause-length").blur();
-  await idle(page);
-  await tap("fencing");
-  assert.equal(await verdict(page), "violated");
-});
+    await unfold("clients[0].pauses");
+    await activate(page.getByTestId("add-clients[0].pauses"));
+    await unfold("clients[0].pauses[0]");
+    for (const [key, value] of [["at", "2"], ["for", "14"]]) {
+      await field(`clients[0].pauses[0].${key}`).fill(value);
+      await page.keyboard.press("Enter");
+      await idle(page);
+    }
+    await activate(page.getByTestId("fencing"));
+    assert.equal(await verdict(page), "violated");
+  });
+}

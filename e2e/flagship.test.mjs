@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, PHONE, useBrowser } from "./support/browser.mjs";
 import { swipe } from "./support/input.mjs";
-import { drag, center, outcome, press, pixelsPerSecond, verdict } from "./support/leaseline.mjs";
+import { center, drag, outcome, pixelsPerSecond, press, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 
@@ -49,7 +49,7 @@ test("without fencing the same pause is unsafe, and a shorter one is safe", asyn
   const page = await open(t);
   await press(page, "fencing");
   assert.equal(await verdict(page), "violated");
-  assert.match(await page.getByTestId("verdict").innerText(), /^A was paused.*storage accepted A’s stale write/);
+  assert.match(await page.getByTestId("verdict").innerText(), /^A’s stale write landed/);
   assert.equal(await outcome(page, "A"), "accepted");
   await drag(page, page.getByTestId(`${PAUSE}-end`), await shorteningOffset(page), async () => {
     assert.equal(await verdict(page), "safe", "before the button is released");
@@ -103,23 +103,4 @@ test("on a phone the pause is dragged by touch", async (t) => {
 test("the URL selects a gallery variant", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
   assert.equal(await verdict(page), "violated");
-});
-
-test("on a phone, a swipe only drags an item that was tapped first", async (t) => {
-  const page = await open(t, { viewport: PHONE, hasTouch: true, isMobile: true });
-  const body = page.getByTestId(`${PAUSE}-body`);
-  const state = async () => [
-    await page.getByTestId("playhead").getAttribute("aria-valuenow"),
-    await body.getAttribute("aria-valuenow"),
-    await page.getByTestId("undo").isDisabled(),
-  ];
-  const before = await state();
-  for (const part of [body, page.getByTestId("lane-storage"), page.getByTestId("lane-service")]) {
-    await swipe(page, await center(part), { x: 0, y: -90 });
-    assert.deepEqual(await state(), before);
-  }
-  await body.tap();
-  await idle(page);
-  await swipe(page, await center(body), { x: 0, y: 40 });
-  assert.ok(Number((await state())[1]) > Number(before[1]));
 });

@@ -1,7 +1,7 @@
 // The page in an iframe: it needs no host script or storage and never changes its URL.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ready, useBrowser } from "./support/browser.mjs";
+import { useBrowser } from "./support/browser.mjs";
 import { drag, press, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
@@ -78,6 +78,7 @@ test("the search falls back to the main thread when workers are blocked", async 
   const page = await open(t, { searches: true });
   const frame = await mountFrame(page, "?scenario=paused-holder&variant=fencing%20off", { sandbox: "allow-scripts", width: "1200" });
   await frame.locator("[data-testid=answer][data-answer=unsafe]").waitFor();
+  await press(frame, "answer");
   await frame.locator("[data-testid^=remedy-][data-answer=protected]").first().waitFor();
   assert.equal(page.workers().length, 1, "only the host page has a worker");
 });
@@ -184,9 +185,9 @@ test("the loading placeholder shows the scenario named in the URL or nothing", a
   page.home = page.url().split(/[?#]/)[0];
   const pictureOf = (file) => `${page.home}pictures/${file}`;
   const flagship = { title: ["Paused holder, late write"], drawing: 2, picture: null };
-  assert.deepEqual(await loadingPlaceholder(page, "?ui=min"), flagship);
-  assert.deepEqual(await loadingPlaceholder(page, "?ui=min&scenario=paused-holder"), flagship);
-  const off = await loadingPlaceholder(page, "?ui=min&scenario=paused-holder&variant=fencing%20off");
+  assert.deepEqual(await loadingPlaceholder(page, "?ui=min"), { ...flagship, title: [] });
+  assert.deepEqual(await loadingPlaceholder(page, "?scenario=paused-holder"), flagship);
+  const off = await loadingPlaceholder(page, "?scenario=paused-holder&variant=fencing%20off");
   assert.deepEqual(off, { ...flagship, drawing: 0, picture: pictureOf("paused-holder.fencing-off.svg") });
   const other = await loadingPlaceholder(page, "?ui=none&scenario=write-in-flight");
   assert.deepEqual(other, { title: [], drawing: 0, picture: pictureOf("write-in-flight.svg") });

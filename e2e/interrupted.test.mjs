@@ -2,28 +2,25 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, useBrowser } from "./support/browser.mjs";
-import { drag, center, press, pixelsPerSecond } from "./support/leaseline.mjs";
+import { center, drag, openExample, place, press, seconds, select, setPauseLength } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const focused = (page) => page.evaluate(() => document.activeElement?.dataset.testid);
-const choose = async (page, testId, value) => {
-  await page.getByTestId(testId).selectOption(value);
-  await idle(page);
-};
 
 test("switching scenarios works regardless of the selection", async (t) => {
   const page = await open(t, { query: "?scenario=one-identity-two-processes" });
-  await choose(page, "gallery", "release-without-owner-check");
-  await choose(page, "gallery", "one-identity-two-processes");
-  await choose(page, "gallery", "release-without-owner-check");
-  assert.match(await page.locator("h1, h2").first().innerText(), /./);
+  await openExample(page, "paused-holder");
+  await select(page, "pause-A-1-body");
+  await page.evaluate(() => history.go(-2));
+  await page.waitForFunction(() => location.search.includes("one-identity"));
+  await idle(page);
   assert.ok(await page.getByTestId("timeline").isVisible());
+  assert.equal(await page.getByTestId("selected").count(), 0);
 });
 
 test("Escape cancels dragging an unselected pause, which keeps keyboard focus", async (t) => {
   const page = await open(t);
-  await page.getByTestId("head-B.write#1").click({ force: true });
-  await idle(page);
+  await select(page, "head-B.write#1");
   const body = page.getByTestId("pause-A-1-body");
   const initial = await body.getAttribute("aria-valuenow");
   await drag(page, body, { x: 60, y: 0 }, async () => {
@@ -39,7 +36,7 @@ test("Escape cancels dragging an unselected pause, which keeps keyboard focus", 
 });
 
 test("a layout change cancels a drag", async (t) => {
-  const page = await open(t);
+  const page = await open(t, { query: "?scenario=paused-holder&view=detailed" });
   const end = page.getByTestId("pause-A-1-end");
   const at = await center(end);
   await page.mouse.move(at.x, at.y);
@@ -58,13 +55,13 @@ test("navigating back to another scenario cancels a drag", async (t) => {
   const page = await open(t, { query: "?scenario=billing-twice" });
   const length = () => page.getByTestId("pause-cron-1-1-end").getAttribute("aria-valuenow");
   const original = await length();
-  await choose(page, "gallery", "paused-holder");
+  await openExample(page, "paused-holder");
   const at = await center(page.getByTestId("pause-A-1-end"));
   await page.mouse.move(at.x, at.y);
   await page.mouse.down();
   await page.mouse.move(at.x - 60, at.y);
   await idle(page);
-  await page.evaluate(() => history.back());
+  await page.evaluate(() => history.go(-2));
   await page.getByTestId("lane-cron-1").waitFor();
   await page.mouse.move(at.x - 120, at.y);
   await page.mouse.up();
@@ -74,10 +71,7 @@ test("navigating back to another scenario cancels a drag", async (t) => {
 
 test("Delete removes a newly added pause", async (t) => {
   const page = await open(t);
-  const scale = await pixelsPerSecond(page, "pause-A-1", 11);
-  const lane = await center(page.getByTestId("pause-A-1-end"));
-  await page.mouse.dblclick(lane.x + 3 * scale.x, lane.y);
-  await idle(page);
+  await place(page, "pause", "A", 18);
   assert.equal(await page.getByTestId("pause-A-2").count(), 1);
   await page.keyboard.press("Delete");
   await idle(page);
@@ -102,7 +96,7 @@ test("focus moves to the drawing when zooming hides the focused item", async (t)
 });
 
 test("the current event's time and number match the event table", async (t) => {
-  const page = await open(t);
+  const page = await open(t, { query: "?scenario=paused-holder&t=15.3s" });
   const line = async () => (await page.locator(".now").innerText()).replace(/\s+/g, " ");
   await press(page, "open-events");
   const rows = await page.getByTestId("event-table").locator("tbody tr").allInnerTexts();
@@ -117,33 +111,38 @@ test("the current event's time and number match the event table", async (t) => {
   await page.mouse.move(5, 5);
   await idle(page);
   await assertConsistent();
-  await page.getByTestId("head-A.acquire#1").hover({ force: true });
+  await page.locator(".chain button").first().click();
   await idle(page);
   await assertConsistent();
 });
 
 test("a fault added at the playhead starts at a rounded time", async (t) => {
   const page = await open(t);
-  const axis = await center(page.getByTestId("playhead"));
+  await press(page, "tool-crash");
+  const axis = await center(page.getByTestId("time-axis"));
   await page.mouse.click(axis.x - 73, axis.y);
   await idle(page);
-  await choose(page, "add", "crash");
+  const playhead = await seconds(page, "playhead");
+  await page.getByTestId("line-B").press("Enter");
+  await idle(page);
   const shown = await page.getByTestId("fault-start").inputValue();
   assert.match(shown, /^\d+(\.\d)?$/);
+  assert.ok(Math.abs(shown - playhead) <= 0.05, shown);
 });
 
 test("Escape closes the shortcut list", async (t) => {
   const page = await open(t);
-  await page.getByTestId("playhead").focus();
+  await page.getByTestId("time-axis").focus();
   await page.keyboard.press("?");
   await idle(page);
+  assert.ok(await page.getByTestId("help").isVisible());
   await page.keyboard.press("Escape");
   await idle(page);
   assert.equal(await page.getByTestId("help").count(), 0);
 });
 
 test("delaying one message does not change the lane's latency label", async (t) => {
-  const page = await open(t);
+  const page = await open(t, { query: "?scenario=paused-holder&view=detailed" });
   const latencyLabel = async () => (await page.getByTestId("lane-B").textContent()).match(/[\d.]+\s\w+ one way/)?.[0];
   const before = await latencyLabel();
   assert.ok(before);
@@ -153,12 +152,13 @@ test("delaying one message does not change the lane's latency label", async (t) 
 
 test("an out-of-range number shows the range and reverts partial input", async (t) => {
   const page = await open(t);
+  await select(page, "pause-A-1-body");
   const field = page.getByTestId("pause-length");
   await field.focus();
   await field.fill("");
   await field.pressSequentially("2592001");
   await idle(page);
-  assert.match(await page.locator(".allowed:visible").innerText(), /^[\d.]+ to 2592000 s$/);
+  assert.match(await page.locator(".allowed:visible").innerText(), /from [\d.]+ up to 30 days/);
   await field.press("Enter");
   await field.blur();
   await idle(page);
@@ -169,10 +169,7 @@ test("an out-of-range number shows the range and reverts partial input", async (
 
 test("a pause that outlasts the run is labeled with its full duration", async (t) => {
   const page = await open(t);
-  const field = page.getByTestId("pause-length");
-  await field.fill("40");
-  await field.press("Enter");
-  await idle(page);
-  assert.match(await page.getByTestId("timeline").textContent(), /GC pause, 40\.0\ss/);
+  await setPauseLength(page, "40");
+  assert.match(await page.getByTestId("timeline").textContent(), /\b40(\.0)?\ss/);
   assert.match(await page.getByTestId("pause-A-1-body").getAttribute("aria-valuetext"), /lasts 40/);
 });

@@ -59,25 +59,25 @@ async function findDefects() {
 
 for (const [size, viewport] of Object.entries(SIZES)) {
   test(`no label overlaps or is clipped on a ${size}`, async (t) => {
-    const page = await open(t, { query: `?scenario=${COURSE[0].name}`, viewport, reducedMotion: "reduce" });
+    const page = await open(t, { query: "?page=examples", viewport, reducedMotion: "reduce" });
     const defects = [];
     const check = async (name) => defects.push(...(await page.evaluate(findDefects)).map((defect) => `${name}: ${defect}`));
     // Other tests cover real input. A scripted click saves the waits for scrolling and hit testing.
     const click = (selector) => page.evaluate((selector) => document.querySelector(selector).click(), selector);
 
-    const gallery = page.getByTestId("gallery");
-    const values = await gallery.locator("option").evaluateAll((options) => options.map(({ value }) => value));
-    // The other entries of the menu lead to variants, lessons and incidents.
-    const scenarios = values.filter((value) => /^[\w-]+$/.test(value));
+    const links = await page.locator("[data-testid^=example-]").evaluateAll((cards) => cards.map(({ search }) => search));
+    // The incidents' links have a fragment instead.
+    const scenarios = links.filter(Boolean).map((search) => new URLSearchParams(search).get("scenario"));
     assert.ok(scenarios.includes("leader-paused"));
     for (const scenario of scenarios) {
-      // The page starts with the first scenario, because that menu entry opens a lesson instead.
-      if (scenario !== COURSE[0].name) await gallery.selectOption(scenario, { force: true });
+      await click("[data-testid=gallery]");
+      await click(`[data-testid=example-${scenario}]`);
       await check(scenario);
       await click(".view-switch [aria-pressed=false]");
       await check(scenario);
     }
 
+    await click("[data-testid=learn]");
     for (const [lesson, { steps }] of COURSE.entries()) {
       await click(`#lesson-list li:nth-child(${lesson + 1}) button`);
       await idle(page);

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { currentUrl, idle, useBrowser, PHONE } from "./support/browser.mjs";
 import { COURSE, handle, solve, taskState } from "./support/course.mjs";
 import { touch, keyboard, mouse } from "./support/input.mjs";
-import { edit, press, verdict } from "./support/leaseline.mjs";
+import { press, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const step = (page) => page.getByTestId("lesson").getAttribute("data-step").then(Number);
@@ -28,7 +28,7 @@ for (const [method, input, screen] of INPUT_METHODS) {
         await input.press(page, page.getByTestId("lesson-next"));
       }
     }
-    assert.equal(await page.getByTestId("lesson").count(), 0, "the last step leads to the workbench");
+    assert.equal(await page.getByTestId("lesson").count(), 0, "the last step leads to the playground");
   });
 }
 
@@ -59,11 +59,10 @@ test("an answer can be given on the time axis", async (t) => {
   assert.equal(await taskState(page), "solved");
 });
 
-test("leaving a lesson opens the edited scenario in the workbench", async (t) => {
+test("leaving a lesson opens the edited scenario in the playground", async (t) => {
   const page = await open(t, lesson("crashed-holder", 2));
   await keyboard.slide(page, handle(page, "/service/ttl"), 6);
   await press(page, "leave-lesson");
-  await edit(page, "Lock service");
   assert.equal(await page.getByTestId("ttl").inputValue(), "6");
   await press(page, "open-lesson");
   assert.deepEqual([await step(page), await taskState(page)], [2, "solved"]);
@@ -71,6 +70,7 @@ test("leaving a lesson opens the edited scenario in the workbench", async (t) =>
 
 test("the list of lessons opens a lesson", async (t) => {
   const page = await open(t);
+  await press(page, "learn");
   await press(page, "lessons");
   await mouse.press(page, page.getByRole("button", { name: COURSE[8].title }));
   assert.match((await currentUrl(page)).search, /lesson=old-leader&step=1$/);

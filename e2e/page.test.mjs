@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { axeViolationsInBothThemes } from "./support/axe.mjs";
-import { DESKTOP, PHONE, useBrowser } from "./support/browser.mjs";
-import { edit, press, verdict } from "./support/leaseline.mjs";
+import { DESKTOP, PHONE, idle, useBrowser } from "./support/browser.mjs";
+import { place, press, select, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 /** Grows the viewport to fit the page, because axe flags targets covered by the bottom bar. */
@@ -15,22 +15,27 @@ async function fitViewport(page) {
 
 // Others rely on these names, so they must not change; docs/decisions.md lists them.
 const TEST_IDS = `timeline lane-A lane-service lane-storage pause-A-1 pause-A-1-start pause-A-1-end step-A-3
-  message-A.write#1 message-A.acquire#1.reply grant-1 grant-2 write-A-1 verdict findings fencing gallery
-  variant playhead event-table storage-data reset undo redo share embed export`;
-const TEST_IDS_BY_LANE = { "Lock service": ["service", "ttl"], Storage: ["resource-check"] };
+  message-A.write#1 grant-1 grant-2 write-A-1 control-service-ttl verdict answer findings fencing service ttl gallery
+  check-design variant playhead event-table storage-data reset undo redo share embed export`;
 
 test("each public test id appears exactly once", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder" });
-  // "Reset" appears after an edit.
+  const page = await open(t, { query: "?scenario=paused-holder", searches: true });
+  const assertUnique = async (names) => {
+    for (const name of names.split(/\s+/)) assert.equal(await page.getByTestId(name).count(), 1, name);
+  };
+  // "Reset" appears after an edit, and the playhead after a click on the axis.
   await press(page, "fencing");
-  for (const name of TEST_IDS.split(/\s+/)) assert.equal(await page.getByTestId(name).count(), 1, name);
-  for (const [row, names] of Object.entries(TEST_IDS_BY_LANE)) {
-    await edit(page, row);
-    for (const name of names) assert.equal(await page.getByTestId(name).count(), 1, name);
-  }
+  await press(page, "time-axis");
+  await assertUnique(TEST_IDS);
+  await press(page, "view-detailed");
+  await select(page, "name-storage");
+  await assertUnique(`${TEST_IDS} message-A.acquire#1.reply resource-check`);
   assert.equal(await page.getByTestId("grant-2").getAttribute("data-token"), "34");
   assert.equal(await page.getByTestId("write-A-1").getAttribute("data-outcome"), "accepted");
   assert.equal(await page.getByTestId("verdict").getAttribute("data-verdict"), "violated");
+  await press(page, "check-design");
+  await page.getByTestId("availability").waitFor();
+  await assertUnique("answer availability figure-failover questionnaire show-design");
 });
 
 for (const [device, viewport] of [["desktop", DESKTOP], ["phone", PHONE]]) {
@@ -44,6 +49,11 @@ for (const [device, viewport] of [["desktop", DESKTOP], ["phone", PHONE]]) {
     await press(page, "fencing");
     assert.equal(await verdict(page), "violated");
     assert.deepEqual(await violations(), [], "when unsafe");
+    await press(page, "check-design");
+    await page.locator("[data-testid=results][aria-busy=false]").waitFor();
+    await page.locator("details").evaluateAll((folds) => folds.forEach((fold) => (fold.open = true)));
+    await idle(page);
+    assert.deepEqual(await violations(), [], "the report");
   });
 }
 
@@ -53,19 +63,20 @@ test("axe reports no violations in any panel", async (t) => {
   await press(page, "open-setup");
   await page.locator("details.fold").evaluateAll((folds) => folds.forEach((fold) => (fold.open = true)));
   await assertAccessible("setup");
-  await press(page, "open-setup");
+  await press(page, "close-settings");
   await press(page, "more");
   await assertAccessible("more");
   await press(page, "open-text");
   await page.getByTestId("text").getByRole("textbox").fill("{");
   await assertAccessible("text");
-  await page.getByTestId("text").getByRole("button", { name: "Close" }).click();
-  await page.getByTestId("add").selectOption("slow");
+  await press(page, "close-settings");
+  await place(page, "slow", "B", 6);
   await assertAccessible("a fault is selected");
-  await page.getByTestId("hold-B-3").click({ force: true });
-  await assertAccessible("a step is selected");
-  await page.getByTestId("head-B.write#1").click({ force: true });
-  await assertAccessible("a message is selected");
+  for (const item of ["pause-A-1-body", "name-B", "head-B.write#1"]) {
+    await select(page, item);
+    await press(page, "more-settings");
+    await assertAccessible(`${item} is selected`);
+  }
   for (const card of ["share", "embed"]) {
     await press(page, card);
     await assertAccessible(card);
@@ -80,6 +91,7 @@ test("axe reports no violations in any panel", async (t) => {
 
 test("axe reports no violations in any tab on a phone", async (t) => {
   const page = await open(t, { viewport: PHONE });
+  await press(page, "open-story");
   for (const tab of ["Code", "State", "Events", "Findings"]) {
     await page.getByRole("tab", { name: tab }).click();
     await fitViewport(page);
@@ -101,6 +113,7 @@ for (const width of [1440, 1024, 390, 320]) {
     await assertFits("as opened");
     assert.ok(await page.getByTestId("timeline").isVisible());
     assert.ok(await page.getByTestId("verdict").isVisible());
+    await press(page, "open-story");
     const tabs = page.locator(".tabs button");
     for (const tab of await tabs.all()) {
       await tab.click();
@@ -109,6 +122,10 @@ for (const width of [1440, 1024, 390, 320]) {
     await press(page, "open-setup");
     await page.locator("details.fold").evaluateAll((folds) => folds.forEach((fold) => (fold.open = true)));
     await assertFits("the whole setup");
+    await press(page, "close-settings");
+    await press(page, "check-design");
+    await page.locator("[data-testid=results][aria-busy=false]").waitFor();
+    await assertFits("the report");
   });
 }
 

@@ -3,10 +3,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { currentUrl, idle, ready, useBrowser } from "./support/browser.mjs";
+import { openExample, period } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const GALLERY = { query: "?scenario=paused-holder" };
 const field = (page) => page.getByTestId("pause-length");
+const pauseLength = (page) => period(page, "pause-A-1").then(([start, end]) => String(+(end - start).toFixed(3)));
 const title = (page, text) => page.locator("#title", { hasText: text }).waitFor({ state: "attached" });
 
 /** Holds back timers until `releaseTimers()`. Zero delays still run, because Yew renders with them. */
@@ -31,8 +33,12 @@ async function holdTimers(page) {
   });
 }
 
+/** Opens the pause's popover without waiting until the page is idle, which held timers prevent. */
+const openPopover = (page) => page.getByTestId("pause-A-1-body").click();
+
 /** Sets the pause to each length in turn. With timers held, at most the first reaches the URL. */
 async function edit(page, ...lengths) {
+  await openPopover(page);
   for (const length of lengths) {
     await field(page).fill(length);
     await field(page).press("Enter");
@@ -42,7 +48,7 @@ async function edit(page, ...lengths) {
 async function lengthAfterReload(page) {
   await page.reload();
   await ready(page);
-  return field(page).inputValue();
+  return pauseLength(page);
 }
 
 async function newTab(page, url) {
@@ -71,7 +77,7 @@ test("edits to a shared link survive a reload and do not affect the link", async
   await holdTimers(page);
   await edit(page, "3", "4");
   assert.equal(await lengthAfterReload(page), "4");
-  assert.equal(await field(await newTab(page, link.href)).inputValue(), "7");
+  assert.equal(await pauseLength(await newTab(page, link.href)), "7");
 });
 
 test("each tab keeps its own edits", async (t) => {
@@ -88,9 +94,10 @@ test("a typed value survives closing the tab before Enter is pressed", async (t)
   const page = await open(t);
   const home = page.url();
   await holdTimers(page);
+  await openPopover(page);
   await field(page).fill("4");
   await page.close();
-  assert.equal(await field(await newTab(page, home)).inputValue(), "4");
+  assert.equal(await pauseLength(await newTab(page, home)), "4");
 });
 
 test("an arrow-key edit survives a reload", async (t) => {
@@ -102,19 +109,18 @@ test("an arrow-key edit survives a reload", async (t) => {
 
 test("edits survive Back and Forward", async (t) => {
   const page = await open(t, { query: "?scenario=any-ttl" });
-  await page.getByTestId("gallery").selectOption("paused-holder");
-  await idle(page);
+  await openExample(page, "paused-holder");
   const entries = await page.evaluate(() => history.length);
   await holdTimers(page);
   await edit(page, "3", "4");
-  await page.goBack();
+  await page.evaluate(() => history.go(-2)); // past the Examples page
   await title(page, "No TTL");
   await page.evaluate(() => releaseTimers());
   await idle(page);
   assert.equal((await currentUrl(page)).search, "?scenario=any-ttl");
-  await page.goForward();
+  await page.evaluate(() => history.go(2));
   await title(page, "Paused holder");
-  assert.equal(await field(page).inputValue(), "4");
+  assert.equal(await pauseLength(page), "4");
   assert.equal(await page.evaluate(() => history.length), entries);
 });
 

@@ -11,29 +11,45 @@ test("a new visitor gets both answers for their own settings, and the schedule b
   await press(page, "check-design");
   await page.getByTestId("design-lock").selectOption("controller-runtime");
   await page.getByLabel("RenewDeadline").fill("107");
-  await page.keyboard.press("Enter");
   await page.getByTestId("design-error").getByText("leaseDuration must be greater than renewDeadline").waitFor();
   await page.getByLabel("LeaseDuration").fill("137s");
   await page.getByLabel("RetryPeriod").fill("26 s");
   await page.getByTestId("design-guard").selectOption("version");
-  await press(page, "show-design");
 
   await page.locator("[data-testid=answer][data-answer=protected]").waitFor();
   const show = page.getByTestId("figure-failover").getByRole("button");
   await show.waitFor();
   const figures = page.getByTestId("availability").locator("ul");
-  const [before, title] = [await figures.textContent(), await page.locator("#title").textContent()];
+  const before = await figures.textContent();
   assert.match(await page.getByTestId("figure-failover").innerText(), /up to \d/);
 
   await show.click();
   await idle(page);
   await page.getByTestId("worst-case").waitFor();
   assert.match(await page.getByTestId("timeline").textContent(), /crash/);
-  assert.equal(await figures.textContent(), before);
   await press(page, "close-worst-case");
-  assert.equal(await page.locator("#title").textContent(), title);
+  await press(page, "check-design");
+  await show.click();
+  // The report is about the user's design again, even without "Back to my scenario".
+  await press(page, "check-design");
+  await show.and(page.locator(":enabled")).waitFor();
+  assert.equal(await figures.textContent(), before);
+  assert.match(await page.getByLabel("LeaseDuration").inputValue(), /^137/);
 
   await press(page, "compare-ttls");
   const current = page.getByTestId("ttl-chart").locator("[aria-current] td").first();
   assert.ok(before.includes(await current.textContent()), "the chart agrees with the figure");
+
+  await press(page, "show-design");
+  await page.locator("[data-testid=timeline] .pause").first().waitFor();
+});
+
+test("a design that the questions cannot describe is summarized, and the questions can replace it", async (t) => {
+  const page = await open(t, { query: "?scenario=leader-paused&page=check", searches: false });
+  assert.equal(await page.getByTestId("design-lock").count(), 0);
+  await press(page, "new-design");
+  assert.ok(await page.getByTestId("design-lock").isVisible());
+  await press(page, "undo");
+  await press(page, "show-design");
+  assert.ok(await page.getByTestId("group-settings").isVisible());
 });

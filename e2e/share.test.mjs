@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { currentUrl, idle, ready, useBrowser } from "./support/browser.mjs";
-import { outcome, press, verdict } from "./support/leaseline.mjs";
+import { openExample, outcome, press, verdict } from "./support/leaseline.mjs";
 import { runExample } from "./support/programs.mjs";
 
 const open = useBrowser();
@@ -90,13 +90,14 @@ test("Back returns to the previous scenario with its edits", async (t) => {
   const page = await open(t);
   const title = () => page.locator("h1#title").innerText();
   const first = await title();
-  await page.getByTestId("gallery").selectOption("tokens-33-34");
-  await idle(page);
+  await openExample(page, "tokens-33-34");
   const second = await title();
   await press(page, "fencing");
-  await page.getByTestId("gallery").selectOption("external-api");
-  await idle(page);
+  await openExample(page, "external-api");
+  const third = await title();
   const navigate = async (method) => {
+    await page[method]();
+    await page.getByTestId("examples").waitFor();
     await page[method]();
     await idle(page);
     return title();
@@ -105,5 +106,5 @@ test("Back returns to the previous scenario with its edits", async (t) => {
   assert.ok(await page.getByTestId("reset").isVisible(), "it was edited");
   assert.equal(await navigate("goBack"), first);
   assert.equal(await navigate("goForward"), second);
-  assert.equal(await navigate("goForward"), "A payment is charged twice at a third-party API");
+  assert.equal(await navigate("goForward"), third);
 });

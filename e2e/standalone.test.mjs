@@ -53,7 +53,7 @@ test("a downloaded scenario works offline, and its exercise works in a sandbox",
   const input = { mouse: page.mouse, evaluate: (script) => frame.evaluate(script) };
   await drag(input, frame.locator('[data-control="/clients/0/pauses/0/for"]'), { x: 250, y: 0 });
   assert.equal(await taskState(frame), "solved");
-  assert.equal(await frame.getByText(/workbench/i).count(), 0);
+  assert.equal(await frame.getByText(/playground/i).count(), 0);
   await press(frame, "copy-solution");
   assert.match(await frame.getByTestId("solution-link").inputValue(), /^lesson\.html#1\./);
 });

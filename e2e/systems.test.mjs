@@ -3,24 +3,24 @@ import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { test } from "node:test";
 import { idle, PHONE, useBrowser } from "./support/browser.mjs";
-import { edit, outcome, press, verdict } from "./support/leaseline.mjs";
+import { choose, outcome, period, press, select, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const cards = readdirSync("www/cards").map((file) => file.replace(".json", ""));
 
-async function choose(page, system) {
-  await edit(page, "Lock service");
-  await page.getByTestId("service").selectOption(system);
-  await idle(page);
+/** Chooses a lock service in its popover, and opens its card. */
+async function openCard(page, system) {
+  await select(page, "name-service");
+  await choose(page, "lock-system", system);
+  await press(page, "about-system");
 }
 
 test("switching lock service keeps clients and pauses and lists other changes", async (t) => {
   const page = await open(t);
-  const duration = await page.getByTestId("pause-length").inputValue();
-  await choose(page, "dynamodb");
+  const pause = await period(page, "pause-A-1");
+  await choose(page, "service", "dynamodb");
   assert.match(await page.getByTestId("changed").innerText(), /DynamoDB issues no tokens, so storage has nothing to check\./);
-  await edit(page, "Pause of A");
-  assert.equal(await page.getByTestId("pause-length").inputValue(), duration);
+  assert.deepEqual(await period(page, "pause-A-1"), pause);
   await press(page, "undo");
   assert.equal(await page.getByTestId("changed").count(), 0);
   assert.equal(await outcome(page, "A"), "rejected");
@@ -29,31 +29,32 @@ test("switching lock service keeps clients and pauses and lists other changes", 
 test("an unset field shows its default", async (t) => {
   const page = await open(t);
   await press(page, "new");
-  await choose(page, "kubernetes");
+  await choose(page, "service", "kubernetes");
   assert.equal(await page.getByTestId("ttl").getAttribute("placeholder"), "default 15 s");
-  const more = page.getByTestId("more-settings").locator("summary");
-  await more.click();
+  await select(page, "name-service");
   assert.equal(await page.getByTestId("all-renew").getAttribute("placeholder"), "default 2 s");
   await page.getByTestId("all-renew").press("Escape");
   assert.equal(await page.getByTestId("all-renew").isVisible(), false);
-  assert.ok(await more.evaluate((item) => item === document.activeElement), "focus returns to the summary");
+  assert.equal(await page.evaluate(() => document.activeElement.dataset.testid), "name-service", "focus returns to the lane's name");
 });
 
 test("the card describes the token and marks untested code", async (t) => {
   const page = await open(t);
-  await choose(page, "kubernetes");
-  await press(page, "about-system");
+  await openCard(page, "kubernetes");
   const card = page.getByTestId("system");
+  const close = () => card.getByRole("button", { name: "Close" }).click().then(() => idle(page));
   await card.getByText("leaseTransitions of the Lease").waitFor();
   await card.getByRole("heading", { name: /^Checked against kube-apiserver \d/ }).waitFor();
-  await page.getByTestId("service").selectOption("raft-term");
+  await close();
+  await openCard(page, "raft-term");
   await card.getByText(/^Not run/).first().waitFor();
   await card.getByRole("tab", { name: "Python" }).click();
   await card.getByText("Not written in Python yet. In Go:").first().waitFor();
-  await page.getByTestId("service").selectOption("redis");
+  await close();
+  await openCard(page, "redis");
   await card.getByRole("heading", { name: /^Checked against Redis .* with redis-py/ }).waitFor();
   assert.equal(await card.getByText("leaseTransitions").count(), 0);
-  await press(page, "close-system");
+  await close();
   assert.equal(await card.count(), 0);
 });
 
@@ -61,14 +62,13 @@ test("every lock service has a card that can be loaded", async (t) => {
   const page = await open(t);
   const tokens = await page.evaluate(async (cards) => Promise.all(cards.map(async (item) => (await (await fetch(`cards/${item}.json`)).json()).token)), cards);
   assert.ok(tokens.every((text) => text.length > 3), tokens);
-  await edit(page, "Lock service");
   const offered = await page.getByTestId("service").locator("option").evaluateAll((all) => all.map((item) => item.value));
   assert.deepEqual([...offered].sort(), [...cards].sort());
 });
 
 test("the run is shown with every lock service, and one of them can be opened", async (t) => {
   const page = await open(t);
-  await edit(page, "Lock service");
+  await select(page, "name-service");
   await press(page, "about-system");
   await press(page, "every-system");
   await page.locator("[data-testid=replays][data-left='0']").waitFor();
@@ -84,10 +84,9 @@ test("the run is shown with every lock service, and one of them can be opened", 
   assert.equal(await page.getByTestId("service").inputValue(), "generic");
 });
 
-test("on a phone the card appears below the timeline", async (t) => {
+test("the card fits a phone", async (t) => {
   const page = await open(t, { viewport: PHONE, hasTouch: true });
-  await choose(page, "redis");
-  await press(page, "about-system");
+  await openCard(page, "redis");
   const card = page.getByTestId("system");
   await card.getByRole("heading", { name: /^Checked against/ }).first().waitFor();
   const box = await card.boundingBox();

@@ -1,43 +1,21 @@
 // Explanations of a run: causes and effects, suggestions, comparisons, code and events.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { idle, PHONE, useBrowser } from "./support/browser.mjs";
-import { drag, edit, center, outcome, press, reveal } from "./support/leaseline.mjs";
+import { idle, useBrowser } from "./support/browser.mjs";
+import { choose, fill, outcome, press, seconds, select, setPauseLength } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const highlighted = (page, role) => page.locator(`.stage [data-light="${role}"]`);
 
-test("hovering over a mark describes it and highlights its causes and effects", async (t) => {
+test("hovering over a mark fades nothing", async (t) => {
   const page = await open(t);
-  const { x, y } = await center(page.getByTestId("head-A.write#1"));
-  await page.mouse.move(x, y);
-  await idle(page);
-  assert.ok((await highlighted(page, "self").count()) > 0);
-  assert.ok((await highlighted(page, "cause").count()) > 0);
-  assert.equal(await page.getByTestId("step-A-5").getAttribute("data-light"), "cause", "the write step");
-  assert.equal(await page.getByTestId("write-B-1").getAttribute("data-light"), null, "B's write is unrelated");
-  assert.match(await page.getByTestId("current-event").innerText(), /write/i);
-  await page.mouse.move(5, 5);
+  await page.getByTestId("head-A.write#1").hover();
   await idle(page);
   assert.equal(await page.locator("[data-light]").count(), 0);
 });
 
-test("after a drag, highlighting is suppressed until the pointer leaves the handle", async (t) => {
-  const page = await open(t);
-  const handle = page.getByTestId("pause-A-1-end");
-  await drag(page, handle, { x: -40, y: 0 });
-  const { x, y } = await center(handle);
-  await page.mouse.move(x + 1, y);
-  await idle(page);
-  assert.equal(await highlighted(page, "self").count(), 0);
-  await page.mouse.move(5, 5);
-  await page.mouse.move(x, y);
-  await idle(page);
-  assert.ok((await highlighted(page, "self").count()) > 0);
-});
-
 test("a click expands grouped requests, and Escape collapses them", async (t) => {
-  const page = await open(t, { query: "?scenario=stop-before-expiry" });
+  const page = await open(t, { query: "?scenario=stop-before-expiry&view=detailed" });
   const shown = async () => {
     const names = await page.locator(".fold").evaluateAll((folds) => folds.map((element) => element.dataset.testid));
     return names.sort().join(" ");
@@ -51,16 +29,22 @@ test("a click expands grouped requests, and Escape collapses them", async (t) =>
   assert.equal(await shown(), "fold-A fold-B fold-storage");
 });
 
-test("clicking a sentence in the causal chain highlights its marks", async (t) => {
+test("clicking a sentence of the story describes its event and highlights its causes", async (t) => {
   const page = await open(t);
+  await press(page, "open-story");
   await page.locator(".chain button").last().click();
   await idle(page);
+  assert.match(await page.getByTestId("current-event").innerText(), /rejects A’s write/);
   assert.ok((await highlighted(page, "self").count()) > 0);
+  const light = (testId) => page.getByTestId(testId).first().getAttribute("data-light");
+  assert.equal(await light("pause-A-1"), "cause");
+  assert.equal(await light("grant-1"), "cause", "the write carries its token");
+  assert.equal(await light("write-B-1"), null, "B's write is unrelated");
 });
 
 test("marks can be navigated chronologically and edited by keyboard", async (t) => {
   const page = await open(t);
-  await page.getByTestId("playhead").focus();
+  await page.getByTestId("time-axis").focus();
   await page.keyboard.press("m");
   await idle(page);
   const first = await page.evaluate(() => document.activeElement.dataset.testid);
@@ -74,28 +58,33 @@ test("marks can be navigated chronologically and edited by keyboard", async (t) 
   await page.getByTestId("hold-B-3").focus();
   await page.keyboard.press("]");
   await idle(page);
-  assert.equal(await page.getByTestId("step-work-before").inputValue(), "0.5");
+  assert.equal(await seconds(page, "hold-B-3"), 11.8);
   await press(page, "undo");
-  assert.equal(await page.getByTestId("step-work-before").inputValue(), "0.4");
+  assert.equal(await seconds(page, "hold-B-3"), 11.7);
+});
+
+test("an edit extends the run as far as it needs", async (t) => {
+  const page = await open(t);
+  await fill(page, "ttl", "60");
+  await setPauseLength(page, "90");
+  assert.equal(await page.getByTestId("cut-off").count(), 0);
+  assert.equal(await outcome(page, "A"), "rejected");
 });
 
 test("a truncated run is flagged and can be extended", async (t) => {
   const page = await open(t);
-  assert.equal(await page.getByTestId("cut-off").count(), 0);
-  for (const [row, field, seconds] of [["Lock service", "ttl", "60"], ["Pause of A", "pause-length", "90"]]) {
-    await edit(page, row);
-    await page.getByTestId(field).fill(seconds);
-    await page.getByTestId(field).press("Enter");
-    await idle(page);
-  }
-  assert.match(await page.getByTestId("cut-off").innerText(), /cut off at 22(\.0)?\ss, before A and B/);
+  await press(page, "open-text");
+  const editor = page.locator("#source-text");
+  await editor.fill((await editor.inputValue()).replace('"22s"', '"11s"'));
+  await press(page, "text-show");
+  assert.match(await page.getByTestId("cut-off").innerText(), /cut off at 11(\.0)?\ss, before A and B/);
   await press(page, "run-on");
   assert.equal(await page.getByTestId("cut-off").count(), 0);
   assert.equal(await outcome(page, "A"), "rejected");
 });
 
 test("the code of each process shows the executing line with its values", async (t) => {
-  const page = await open(t);
+  const page = await open(t, { query: "?scenario=paused-holder&t=15.3s" });
   await press(page, "open-code");
   const lines = await page.locator(".code .lit").allInnerTexts();
   assert.ok(lines.some((line) => /token < highest/.test(line) && /33 < 34/.test(line)), lines.join("\n"));
@@ -146,13 +135,7 @@ test("compared runs share an axis, and their differences are marked", async (t) 
   assert.equal(await page.locator(".differs").count(), 2, "A's write, in both");
   const left = await timelines.evaluateAll((all) => all.map((element) => element.querySelector(".axis").getBoundingClientRect().left));
   assert.equal(left[0], left[1]);
-  const { x, y } = await center(beside.getByTestId("write-B-1"));
-  await page.mouse.move(x, y);
-  await idle(page);
-  assert.equal(await page.locator("[data-light]").count(), 0, "its records are those of another run");
-  await page.getByTestId("pause-length").fill("3");
-  await page.getByTestId("pause-length").press("Enter");
-  await idle(page);
+  await setPauseLength(page, "3");
   await compare(/previous/);
   assert.match(await beside.innerText(), /The previous run/);
   await compare(/original/);
@@ -162,28 +145,8 @@ test("compared runs share an axis, and their differences are marked", async (t) 
   const now = await page.getByTestId("pause-A-1-body").first().boundingBox();
   assert.ok(previous.width > 3 * now.width);
   assert.ok((await outlines.locator("circle").count()) > 0, "and A's rejected write");
-  await compare("Compare with…");
+  await compare(/^Compare$/);
   assert.equal(await beside.count() + (await outlines.count()), 0);
-});
-
-test("a drag outlines the original position", async (t) => {
-  const page = await open(t);
-  await drag(page, page.getByTestId("pause-A-1-end"), { x: -200, y: 0 }, async () => {
-    assert.equal(await page.getByTestId("as-written").locator("rect").count(), 1);
-  });
-  assert.equal(await page.getByTestId("as-written").count(), 0);
-});
-
-test("tapping the late write describes it and highlights the pause as a cause", async (t) => {
-  const page = await open(t, { viewport: PHONE, hasTouch: true, isMobile: true });
-  const write = await center(page.getByTestId("write-A-1"));
-  await page.touchscreen.tap(write.x, write.y);
-  await idle(page);
-  assert.match(await page.getByTestId("current-event").innerText(), /rejects A’s write/);
-  const lights = await page.getByTestId("pause-A-1").evaluate((element) => element.dataset.light);
-  assert.equal(lights, "cause");
-  assert.equal(await page.getByTestId("grant-1").first().getAttribute("data-light"), "cause", "it carries its token");
-  assert.equal(await page.getByTestId("grant-2").first().getAttribute("data-light"), null);
 });
 
 test("shows each process's clocks at the playhead", async (t) => {
@@ -193,8 +156,10 @@ test("shows each process's clocks at the playhead", async (t) => {
   await press(page, "open-clocks");
   const clockText = (name) => page.getByTestId(`clock-${name}`).innerText();
   assert.match(await clockText("A"), /10\.0\ss\s+10\.0\ss$/);
-  await reveal(page, "pause-clock");
-  await page.getByTestId("pause-clock").selectOption("stops");
+  await select(page, "pause-A-1-body");
+  await choose(page, "pause-clock", "stops");
+  // An edit puts the playhead away.
+  for (const key of ["Home", ...Array(10).fill("PageUp")]) await page.getByTestId("time-axis").press(key);
   await idle(page);
   assert.match(await clockText("A"), /4\.2\ss\s*5\.8\ss behind\s+10\.0\ss$/, "the monotonic clock stands still");
   assert.match(await clockText("B"), /10\.0\ss\s+10\.0\ss$/);

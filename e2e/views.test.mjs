@@ -1,4 +1,4 @@
-// The Simple and Detailed views, and the summary of the data above both.
+// The Simple and Detailed views, and the summary of the data.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PHONE, currentUrl, ready, useBrowser } from "./support/browser.mjs";
@@ -9,29 +9,30 @@ const isSimple = (scope) => scope.getByTestId("timeline").first().evaluate((svg)
 
 test("the view survives a reload and carries over to links, images and embeds", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder" });
-  assert.equal(await isSimple(page), false);
-  await press(page, "view-simple");
+  assert.equal(await isSimple(page), true, "the default");
+  await press(page, "view-detailed");
   await page.reload();
   await ready(page);
-  assert.equal(await isSimple(page), true);
+  assert.equal(await isSimple(page), false);
 
   await press(page, "share");
-  assert.match(await page.getByTestId("share-link").inputValue(), /\?view=simple#1\./);
+  assert.match(await page.getByTestId("share-link").inputValue(), /\?view=detailed#1\./);
   await page.keyboard.press("Escape");
   await press(page, "export");
-  assert.equal(await isSimple(page.locator("[data-export]")), true);
+  assert.equal(await isSimple(page.locator("[data-export]")), false);
   assert.match(await page.getByTestId("picture-summary").textContent(), /was rejected/);
   await page.keyboard.press("Escape");
   await press(page, "embed");
-  assert.equal(await isSimple(page.getByTestId("embed-preview").contentFrame().locator("#app")), true);
+  assert.equal(await isSimple(page.getByTestId("embed-preview").contentFrame().locator("#app")), false);
   await page.keyboard.press("Escape");
 
-  await press(page, "view-detailed");
+  await press(page, "view-simple");
   assert.equal((await currentUrl(page)).search, "?scenario=paused-holder");
 });
 
 test("the summary follows an edit", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder" });
+  await press(page, "open-story");
   assert.match(await page.getByTestId("data-summary").textContent(), /A’s write was rejected/);
   await press(page, "fencing");
   assert.equal(await page.getByTestId("data-cost").count(), 1);
@@ -39,7 +40,7 @@ test("the summary follows an edit", async (t) => {
 
 test("an embed switches views, and its link to the full page follows", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&ui=min", viewport: PHONE });
-  await press(page, "view-simple");
-  assert.equal(await isSimple(page), true);
-  assert.match(await page.getByTestId("open").getAttribute("href"), /view=simple/);
+  await press(page, "view-detailed");
+  assert.equal(await isSimple(page), false);
+  assert.match(await page.getByTestId("open").getAttribute("href"), /view=detailed/);
 });

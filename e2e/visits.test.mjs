@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, ready, useBrowser } from "./support/browser.mjs";
+import { press } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const heading = (page) => page.locator(".lesson-head").innerText();
@@ -20,11 +21,11 @@ test("the first visit opens lesson 1, and later visits resume where the user lef
   await idle(page);
   await revisit();
   assert.equal(await step(), "2");
-  await page.getByTestId("leave-lesson").click();
-  await idle(page);
+  await press(page, "leave-lesson");
+  const title = await page.locator("#title").innerText();
   await revisit();
   assert.equal(await page.getByTestId("lesson").count(), 0);
-  assert.equal(await page.getByTestId("gallery").inputValue(), "course/two-holders");
+  assert.equal(await page.locator("#title").innerText(), title);
 });
 
 test("the first lesson step is prerendered without a layout shift", async (t) => {
@@ -35,14 +36,4 @@ test("the first lesson step is prerendered without a layout shift", async (t) =>
   await page.route(/\.wasm/, () => {}); // never responds
   await page.reload({ waitUntil: "domcontentloaded" });
   assert.deepEqual(await snapshot(), drawn);
-});
-
-test("the gallery's menu begins with the lessons", async (t) => {
-  const page = await open(t);
-  const start = page.getByTestId("gallery").locator("optgroup").first();
-  assert.equal(await start.getAttribute("label"), "Start here");
-  await page.getByTestId("gallery").selectOption({ label: "All 10 lessons" });
-  await page.getByRole("button", { name: "How long should a lease last?" }).click();
-  await idle(page);
-  assert.equal(await page.getByTestId("lesson").getAttribute("data-step"), "1");
 });

@@ -7,10 +7,19 @@ import { serve } from "../e2e/support/server.mjs";
 
 const RUNS = 7;
 
-/** Optionally toggles fencing, then returns the milliseconds until `selector` matches. */
+/** Optionally toggles fencing and opens the report, then returns the milliseconds until `selector` matches. */
 async function timeUntil([selector, clicks]) {
+  const click = (testId) => document.querySelector(`[data-testid=${testId}]`).click();
+  if (clicks) {
+    click("playground");
+    await window.leaseline.idle();
+  }
   const start = performance.now();
-  if (clicks) document.querySelector("[data-testid=fencing]").click();
+  if (clicks) {
+    click("fencing");
+    click("check-design");
+    await Promise.resolve(); // Yew renders in a microtask.
+  }
   while (!document.querySelector(selector)) {
     await new Promise((resolve) => {
       const observer = new MutationObserver(() => {
@@ -33,17 +42,18 @@ const server = await serve();
 const browser = await launch();
 try {
   const page = await browser.newPage({ viewport: DESKTOP });
-  await page.goto(`${server.url}?scenario=paused-holder`);
+  await page.goto(`${server.url}?scenario=paused-holder&page=check`);
   await ready(page);
   const answerSelector = (answer) => `[data-testid=answer][data-answer=${answer}]`;
+  const searchedSelector = (answer) => `[data-testid=results]:has(${answerSelector(answer)}) [data-testid=tried]`;
   report("after loading, including worker startup", [await page.evaluate(timeUntil, [answerSelector("protected"), false])]);
   const [unsafe, cause, remedies, exhaustive] = [[], [], [], []];
   for (let n = 0; n < RUNS; n++) {
     unsafe.push(await page.evaluate(timeUntil, [answerSelector("unsafe"), true]));
     // The schedule count appears when the search finishes.
-    cause.push(unsafe.at(-1) + (await page.evaluate(timeUntil, [`${answerSelector("unsafe")} details.tried`, false])));
+    cause.push(unsafe.at(-1) + (await page.evaluate(timeUntil, [searchedSelector("unsafe"), false])));
     remedies.push(cause.at(-1) + (await page.evaluate(timeUntil, ["[data-testid=results][aria-busy=false]", false])));
-    exhaustive.push(await page.evaluate(timeUntil, [`${answerSelector("protected")} details.tried`, true]));
+    exhaustive.push(await page.evaluate(timeUntil, [searchedSelector("protected"), true]));
   }
   report("fence off: harm is found", unsafe);
   report("fence off: its cause is known", cause);

@@ -1,5 +1,6 @@
-// Loads, drags, searches, shares and exports in Firefox and WebKit, on the site and in the single
-// file. Saves a screenshot after each check in target/browsers/. `./dev browsers` installs the tools.
+// Loads, draws, drags, searches, shares and exports in Firefox and WebKit, on the site and in the
+// single file. Saves a screenshot after each check in target/browsers/. `./dev browsers` installs
+// the tools.
 //
 //   xvfb-run -a node scripts/browsers.mjs [firefox] [webkit]
 //
@@ -52,11 +53,11 @@ const measure = (driver, element) =>
     return { x: Math.round(x + width / 2), y: Math.round(y + height / 2), width, height };
   }, element);
 
-/** Drags an element horizontally by `distance` pixels. */
-async function drag(driver, css, distance) {
+/** Drags horizontally by `distance` pixels, starting `offset` pixels from an element's center. */
+async function drag(driver, css, distance, offset = 0) {
   const step = { origin: "pointer", x: Math.round(distance / 2), y: 0 };
   const { x, y } = await measure(driver, find(driver, css));
-  await driver.actions().move({ x, y }).press().move(step).move(step).release().perform();
+  await driver.actions().move({ x: x + offset, y }).press().move(step).move(step).release().perform();
   await idle(driver);
 }
 
@@ -83,10 +84,15 @@ async function download(driver, css) {
 }
 
 /** Returns the checks, in order, for a URL that shows `paused-holder` without fencing. */
-const workbenchChecks = (driver, url) => ({
+const playgroundChecks = (driver, url) => ({
   async load() {
     await open(driver, url);
     assert.equal(await verdict(driver), "violated");
+  },
+  async draw() {
+    await drag(driver, testId("line-B"), -150, -100);
+    await find(driver, testId("pause-B-1"));
+    await press(driver, testId("remove"));
   },
   async drag() {
     const { width } = await measure(driver, find(driver, testId("pause-A-1-body")));
@@ -95,7 +101,9 @@ const workbenchChecks = (driver, url) => ({
   },
   async search() {
     await find(driver, `${testId("answer")}[data-answer=lucky]`);
+    await press(driver, testId("answer"));
     await find(driver, "[data-testid^=remedy-][data-answer=protected]");
+    await press(driver, testId("playground"));
   },
   async share() {
     const pauseEnd = () => find(driver, testId("pause-A-1-end")).getAttribute("aria-valuenow");
@@ -120,8 +128,6 @@ const layoutChecks = (driver, home) => ({
     await open(driver, `${home}?scenario=renewal-thread-lives-on&t=10s`);
     const { width } = await find(driver, testId("variant")).getRect();
     assert.ok(width < 160, `a menu with a short choice is ${width} px wide`);
-    const setting = find(driver, "[data-testid^=lane-] .t-faint");
-    assert.equal(await setting.getCssValue("text-decoration-line"), "underline");
   },
   async lesson() {
     await open(driver, `${home}?lesson=two-holders`);
@@ -163,7 +169,7 @@ async function testEngine(name, home) {
     await driver.manage().setTimeouts({ script: TIMEOUT_MS });
     await driver.manage().window().setRect({ width: 1440, height: 1000 });
     const url = `${home}?scenario=paused-holder&variant=fencing%20off`;
-    await runChecks(driver, `${name}-site`, workbenchChecks(driver, url));
+    await runChecks(driver, `${name}-site`, playgroundChecks(driver, url));
     await runChecks(driver, `${name}-layout`, layoutChecks(driver, home));
     const file = path.join(OUTPUT, `${name}.html`);
     await runChecks(driver, `${name}-file`, {
@@ -172,7 +178,7 @@ async function testEngine(name, home) {
         await press(driver, testId("export"));
         writeFileSync(file, await download(driver, testId("export-html")));
       },
-      ...workbenchChecks(driver, pathToFileURL(file).href),
+      ...playgroundChecks(driver, pathToFileURL(file).href),
     });
   } finally {
     await driver?.quit();

@@ -1,10 +1,13 @@
 // Measures frame times in Chromium while 200 pointer moves drag the end of the first pause. Prints
 // the timings without asserting on them. Build the page first.
 //
-//   node scripts/frames.mjs [QUERY OR FRAGMENT]…      e.g. "?scenario=paused-holder"
+//   node scripts/frames.mjs [--baseline DIST] [QUERY OR FRAGMENT]…      e.g. "?scenario=paused-holder"
 //
 // By default it measures the opening scenario, 4 clients with about 200 records and 16 clients
 // with about 2,000.
+//
+// With a baseline, it compares the two builds on the opening scenario or the given queries, each
+// build in its own default view. Drags alternate between them, so both see the same machine load.
 //
 // script:      from the pointer event until the DOM is updated
 // work:        from the pointer event until the frame ends, including style, layout and paint
@@ -14,10 +17,14 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import path from "node:path";
+import { parseArgs } from "node:util";
 import { launch, ready, DESKTOP } from "../e2e/support/browser.mjs";
 import { serve } from "../e2e/support/server.mjs";
 
 const MOVES = 200;
+const ROUNDS = 5;
+/** Names the scenario, because the bare URL opens a lesson on the first visit. */
+const OPENING = "?scenario=paused-holder";
 
 /** Records the timings and handle position for each move. Runs in the page. */
 function watchFrames(handle) {
@@ -59,10 +66,13 @@ function mainThreadTimes(trace) {
   return frames.filter(hasMove).map((frame) => frame.tdur / 1000);
 }
 
-function line(name, values) {
-  const sorted = [...values].sort((a, b) => a - b);
-  const at = (quantile) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * quantile))].toFixed(2);
-  return `  ${name}: median ${at(0.5)} ms, 95th percentile ${at(0.95)} ms, max ${at(1)} ms`;
+const quantile = (values, part) => values.toSorted((a, b) => a - b)[Math.min(values.length - 1, Math.floor(values.length * part))];
+
+function report(timings) {
+  for (const [name, values] of Object.entries(timings)) {
+    const at = (part) => quantile(values, part).toFixed(2);
+    console.log(`  ${name}: median ${at(0.5)} ms, 95th percentile ${at(0.95)} ms, max ${at(1)} ms (${values.length} frames)`);
+  }
 }
 
 /** Returns a scenario in which clients contend for one lease and the first one pauses. */
@@ -113,6 +123,7 @@ async function sweep(page, x, y) {
   }
 }
 
+/** Drags the pause, and returns the frames' times in milliseconds for each kind of timing. */
 async function measure(browser, url, scenario) {
   const context = await browser.newContext({ viewport: DESKTOP });
   const page = await context.newPage();
@@ -134,34 +145,45 @@ async function measure(browser, url, scenario) {
   const cpuTimes = mainThreadTimes((await browser.stopTracing()).toString());
   await page.mouse.up();
   await context.close();
-  console.log(`${times.length} frames for ${MOVES} moves, ${positions} positions of the handle`);
-  console.log(line("script", times.map((time) => time.script)));
-  console.log(line("work", times.map((time) => time.work)));
-  console.log(line("from input", times.map((time) => time.fromInput)));
-  console.log(line("main thread", cpuTimes));
   if (positions < MOVES / 10) throw new Error("the handle hardly moved, so these times mean nothing");
+  const pick = (key) => times.map((time) => time[key]);
+  return { script: pick("script"), work: pick("work"), "from input": pick("fromInput"), "main thread": cpuTimes };
 }
 
+/** Measures two URLs in turn, and prints the ratio of their median times. */
+async function compare(browser, url, baselineUrl) {
+  const [ours, theirs] = [[], []];
+  const builds = [[url, ours], [baselineUrl, theirs]];
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const [address, results] of builds) results.push(await measure(browser, address));
+    builds.reverse();
+  }
+  for (const name of Object.keys(ours[0])) {
+    const median = (...results) => quantile(results.flatMap((timings) => timings[name]), 0.5);
+    const [time, baseline] = [median(...ours), median(...theirs)];
+    const ratios = ours.map((timings, round) => median(timings) / median(theirs[round]));
+    const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)} in ${ROUNDS} rounds`;
+    console.log(`  ${name}: median ${time.toFixed(2)} ms, ${(time / baseline).toFixed(2)} of the baseline's ${baseline.toFixed(2)} ms (${range})`);
+  }
+}
+
+const { values: options, positionals: queries } = parseArgs({ options: { baseline: { type: "string" } }, allowPositionals: true });
 const server = await serve();
-// Name the scenario, because the bare URL opens a lesson on the first visit.
-const defaultUrl = `${server.url}?scenario=paused-holder`;
+const baseline = options.baseline && (await serve(path.resolve(options.baseline)));
 const browser = await launch();
 try {
   console.log(`Chromium ${browser.version()} on ${cpus().length} x ${cpus()[0].model.trim()}`);
-  const urls = process.argv.slice(2);
-  for (const url of urls) {
-    console.log(url);
-    await measure(browser, server.url + url);
+  for (const query of queries.length > 0 ? queries : [OPENING]) {
+    console.log(query);
+    if (baseline) await compare(browser, server.url + query, baseline.url + query);
+    else report(await measure(browser, server.url + query));
   }
-  if (urls.length === 0) {
-    console.log("the opening scenario");
-    await measure(browser, defaultUrl);
+  if (queries.length === 0 && !baseline) {
     for (const [clients, rounds] of [[4, 2], [16, 4]]) {
       console.log(`${clients} clients`);
-      await measure(browser, defaultUrl, contendedScenario(clients, rounds));
+      report(await measure(browser, server.url + OPENING, contendedScenario(clients, rounds)));
     }
   }
 } finally {
-  await browser.close();
-  await server.close();
+  await Promise.all([browser.close(), server.close(), baseline?.close()]);
 }

@@ -8,7 +8,7 @@ import { serve } from "./server.mjs";
 export const DESKTOP = { width: 1440, height: 1000 };
 export const PHONE = { width: 390, height: 844 };
 
-/** The stored draft of a returning visitor, which opens the workbench instead of a lesson. */
+/** The stored draft of a returning visitor, which opens the playground instead of a lesson. */
 const SAVED_DRAFT = { name: "leaseline.draft.1", value: '{"draft":1,"of":"paused-holder"}' };
 
 const ARGUMENTS = [

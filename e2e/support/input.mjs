@@ -1,8 +1,8 @@
 // Mouse, keyboard and touch input behind one interface: press a button, slide a handle until it
-// reaches a value, and drop a piece on a target.
+// reaches a value, and drop a piece on a target. Pointers also draw on lanes.
 import assert from "node:assert/strict";
 import { idle } from "./browser.mjs";
-import { center } from "./leaseline.mjs";
+import { center, pointAt } from "./leaseline.mjs";
 
 /** Calls `nudge` with 1 (right) or -1 (left) until a slider reaches or passes `target`. The second
     argument of `nudge` estimates how many more of the previous nudge it takes to get there. */
@@ -38,6 +38,30 @@ const gestures = (hold) => ({
       return pointer.move(at);
     });
     await pointer.release();
+    await idle(page);
+  },
+  /** Drags between two points; `during` runs before the release. */
+  async stroke(page, from, to, during = async () => {}) {
+    const pointer = await hold(page, from);
+    for (const part of [0.2, 0.5, 1]) await pointer.move({ x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part });
+    await idle(page);
+    await during();
+    await pointer.release();
+    await idle(page);
+  },
+  /** Drags along a lane from one time to another. */
+  async draw(page, lane, from, to, during) {
+    await this.stroke(page, await pointAt(page, lane, from), await pointAt(page, lane, to), during);
+  },
+  /** Drags a handle along the time axis by some seconds. */
+  async shift(page, handle, seconds) {
+    const [zero, offset] = [await pointAt(page, "A", 0), await pointAt(page, "A", seconds)];
+    const from = await center(handle);
+    await this.stroke(page, from, { x: from.x + offset.x - zero.x, y: from.y + offset.y - zero.y });
+  },
+  /** Clicks or taps a point. */
+  async pressAt(page, at) {
+    await (await hold(page, at)).release();
     await idle(page);
   },
   async drop(page, piece, target) {
@@ -94,7 +118,8 @@ export const keyboard = {
   drop: (page, _piece, target) => keyboard.press(page, target),
 };
 
-async function holdFinger(page, from) {
+/** Puts a finger on the screen and returns `{ move, release }`. */
+export async function holdFinger(page, from) {
   const session = await page.context().newCDPSession(page);
   const send = (type, at) => session.send("Input.dispatchTouchEvent", { type, touchPoints: at ? [at] : [] });
   await send("touchStart", from);
@@ -117,8 +142,5 @@ export const touch = {
   async press(page, locator) {
     await locator.tap();
     await idle(page);
-  },
-  async drag(page, handle, seconds, scale) {
-    await swipe(page, await center(handle), { x: seconds * scale.x, y: seconds * scale.y });
   },
 };

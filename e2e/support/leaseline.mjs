@@ -42,20 +42,31 @@ export async function drag(page, locator, by, during = async () => {}) {
   await idle(page);
 }
 
-/** Opens the menu or `<details>` that contains the element. */
-export async function reveal(page, testId) {
-  const opener = await page.getByTestId(testId).first().evaluate((element) => {
-    const menu = element.closest("[popover]:not(:popover-open)");
-    const fold = element.closest("details:not([open])");
-    if (menu) return `[popovertarget=${menu.id}]`;
-    return fold && `[data-testid="${fold.dataset.testid}"] > summary`;
-  });
-  if (opener) await page.locator(opener).first().click();
+/** Returns the value of a handle in the drawing, in seconds. */
+export const seconds = async (page, testId) => Number(await page.getByTestId(testId).first().getAttribute("aria-valuenow"));
+
+/** Returns the times at which a pause starts and ends. */
+export const period = (page, pause) => Promise.all(["start", "end"].map((edge) => seconds(page, `${pause}-${edge}`)));
+
+/** Returns the point on a lane's line at a time. The time axis must show the whole run. */
+export async function pointAt(page, lane, time) {
+  const line = page.getByTestId(`line-${lane}`);
+  await line.scrollIntoViewIfNeeded();
+  const { x, y, width, height } = await line.boundingBox();
+  const part = time / Number(await page.getByTestId("time-axis").getAttribute("aria-valuemax"));
+  return width > height ? { x: x + part * width, y: y + height / 2 } : { x: x + width / 2, y: y + part * height };
 }
 
-/** Selects an item to edit in the bar below the timeline, such as "Storage" or "Client A". */
-export async function edit(page, label) {
-  await page.getByTestId("selected").selectOption({ label });
+/** Opens the menu or `<details>` that contains the element. */
+export async function reveal(page, testId) {
+  const opener = await page.getByTestId(testId).first().evaluateHandle((element) => {
+    const menu = element.closest("[popover]:not(:popover-open)");
+    if (menu) return document.querySelector(`[popovertarget=${menu.id}]`);
+    const fold = (element.closest("summary")?.parentElement ?? element).parentElement.closest("details:not([open])");
+    return fold?.querySelector("summary");
+  });
+  if (!opener.asElement()) return;
+  await opener.click();
   await idle(page);
 }
 
@@ -64,4 +75,54 @@ export async function press(page, testId) {
   await reveal(page, testId);
   await page.getByTestId(testId).click();
   await idle(page);
+}
+
+/** Types a value into a field and confirms it. */
+export async function fill(page, testId, value) {
+  await reveal(page, testId);
+  await page.getByTestId(testId).fill(value);
+  await page.getByTestId(testId).press("Enter");
+  await idle(page);
+}
+
+/** Chooses an option of a `<select>`. */
+export async function choose(page, testId, option) {
+  await reveal(page, testId);
+  await page.getByTestId(testId).selectOption(option);
+  await idle(page);
+}
+
+/** Closes the popover, if there is one. It may cover a part of the drawing. */
+export async function deselect(page) {
+  if ((await page.getByTestId("selected").count()) === 0) return;
+  await page.keyboard.press("Escape");
+  await idle(page);
+}
+
+/** Opens the popover of an item or a lane, such as `pause-A-1-body` or `name-storage`. */
+export async function select(page, testId) {
+  await deselect(page);
+  await page.getByTestId(testId).first().click();
+  await idle(page);
+}
+
+/** Sets the length of A's first pause in its popover, which stays open. */
+export async function setPauseLength(page, length) {
+  await select(page, "pause-A-1-body");
+  await fill(page, "pause-length", length);
+}
+
+/** Chooses a tool and clicks a lane with it at a time. */
+export async function place(page, tool, lane, time) {
+  await deselect(page);
+  await press(page, `tool-${tool}`);
+  const { x, y } = await pointAt(page, lane, time);
+  await page.mouse.click(x, y);
+  await idle(page);
+}
+
+/** Opens a gallery scenario from the Examples page. */
+export async function openExample(page, name) {
+  await press(page, "gallery");
+  await press(page, `example-${name}`);
 }

@@ -39,7 +39,7 @@ async function visit(url, use) {
   assert.deepEqual(errors, []);
 }
 
-/** Plays the first lesson, then waits for the workbench's search to find a remedy. */
+/** Plays the first lesson, then waits for the report's search to find a remedy. */
 async function learnAndSearch(url) {
   await visit(url, async (page) => {
     await ready(page);
@@ -48,7 +48,7 @@ async function learnAndSearch(url) {
       await mouse.press(page, page.getByTestId("lesson-next"));
     }
   });
-  await visit(`${url}?scenario=paused-holder&variant=fencing%20off`, (page) =>
+  await visit(`${url}?scenario=paused-holder&variant=fencing%20off&page=check`, (page) =>
     page.locator("[data-testid^=remedy-][data-answer=protected]").first().waitFor());
 }
 
