@@ -1,7 +1,9 @@
 //! Renames a process and all references to it.
 
+use crate::app::edit::client::replace_name;
+use crate::app::edit::operation::for_each_write;
 use crate::app::form::{Field, FieldKind};
-use leaseline::scenario::{Scenario, print};
+use leaseline::scenario::{Scenario, message_client, print};
 use serde_json::Value;
 
 /// Serializes the scenario with a process renamed. The JSON Schema determines which strings refer
@@ -15,6 +17,12 @@ pub(super) fn rename(scenario: &Scenario, old: &str, new: &str) -> Value {
         identities
             .filter(|identity| *identity == old)
             .for_each(|identity| new.clone_into(identity));
+    }
+    // A value such as "A's data" should go on naming its writer.
+    for client in scenario.clients.iter_mut().filter(|client| client.name == old) {
+        for_each_write(&mut client.steps, &mut |write| {
+            replace_name(&mut write.value, old, new);
+        });
     }
     let mut value = print(&scenario);
     replace(&mut value, Field::root(), old, new);
@@ -34,7 +42,7 @@ fn replace(value: &mut Value, field: Field, old: &str, new: &str) {
         Value::String(text) => {
             let field = field.short_form().unwrap_or(field);
             let has_name = field.type_name() == "ProcessName" || field.kind() == FieldKind::Message;
-            if has_name && text.split('.').next() == Some(old) {
+            if has_name && message_client(text).unwrap_or(text) == old {
                 text.replace_range(..old.len(), new);
             }
         }
@@ -54,7 +62,7 @@ mod tests {
         "clients": [
             { "name": "A", "steps": [
                 { "acquire": {} },
-                { "repeat": { "times": 2, "steps": [{ "write": { "value": "A", "to": "storage" } }] } },
+                { "repeat": { "times": 2, "steps": [{ "write": { "value": "plan A", "to": "storage" } }] } },
                 { "read": { "from": "storage" } }
             ] },
             { "name": "B", "identity": "A", "steps": [
@@ -83,13 +91,23 @@ mod tests {
     fn updates_every_reference_in_one_undo_step() {
         let (mut app, text) = renamed("clients", "worker");
         assert_eq!(app.panels.notice, None);
-        // The remaining "A" is a written value, not a reference.
-        assert_eq!(text.matches("\"A\"").count(), 1, "{text}");
+        assert!(!text.contains("\"A\""), "{text}");
+        assert!(text.contains("plan A"), "a value is not a reference: {text}");
         assert!(text.contains("worker.write#1"), "{text}");
         app.apply(Command::Undo);
         assert!(!app.document.is_edited());
         let (_, text) = renamed("resources", "disk");
         assert!(!text.contains("storage"), "{text}");
+    }
+
+    #[test]
+    fn names_may_contain_spaces_and_dots() {
+        let (mut app, _) = renamed("clients", "storage.eu 1");
+        let path = |list| Path::default().key(list).item(0).key("name");
+        app.apply(Command::Edit(Edit::Value(path("resources"), ValueEdit::Put("disk".into()))));
+        app.apply(Command::Edit(Edit::Value(path("clients"), ValueEdit::Put("注文 1".into()))));
+        let text = print(app.scenario()).to_string();
+        assert!(text.contains("注文 1.write#1") && !text.contains("storage"), "{text}");
     }
 
     #[test]

@@ -12,56 +12,23 @@ pub(crate) fn verdict(run: &Shared<Run>) -> Html {
     sentence(run, Some(verdict_glyph(run.report.verdict, 28)))
 }
 
-/// Renders the verdict sentence and the longest period of unavailability.
-pub(crate) fn outcome(run: &Shared<Run>) -> Html {
-    let downtime = run.report.metrics.longest_unavailable;
-    // Do not say that a group could not work: a leader without a majority may still serve reads
-    // under its lease.
-    let subject = match run.report.history.group {
-        Some(_) => "No leader heard from a majority",
-        None => "No client could work",
-    };
-    // Every grant takes a round trip. Mention a gap only if it is visible on the timeline.
-    let is_notable = downtime.times(200) > run.plan.until().since(Instant::ZERO);
-    html! {
-        <>
-            { sentence(run, None) }
-            if is_notable {
-                <p class="idle">{ format!("{subject} for {}", describe::duration(downtime)) }</p>
-            }
-        </>
-    }
+/// Renders the verdict sentence on its own.
+pub(crate) fn headline(run: &Shared<Run>) -> Html {
+    sentence(run, None)
 }
 
 fn sentence(run: &Shared<Run>, glyph: Option<Html>) -> Html {
     let report = &run.report;
-    let text = describe::capitalized(&describe::typeset(&report.sentence));
-    // The causes come first, if any. The next clause states the outcome, and the rest explains it.
-    let lead = report.cause_clause.as_ref().map(|lead| describe::typeset(lead) + ", so ");
-    let (lead, text) =
-        text.split_at_checked(lead.map_or(0, |lead| lead.len())).unwrap_or(("", &text));
-    let (headline, rest) = text.split_at(first_clause_end(text));
+    let outcome = describe::typeset(&report.headline.outcome);
+    let reason =
+        report.headline.reason.as_ref().map(|text| format!(" {}", describe::typeset(text)));
     html! {
         <h2 class={classes!("verdict", report.verdict.keyword())} data-testid="verdict"
             data-verdict={report.verdict.keyword()}>
             { for glyph }
-            <span>{ lead }<b>{ headline }</b>{ rest }</span>
+            <span><b>{ outcome }</b>{ for reason }</span>
         </h2>
     }
-}
-
-/// Returns the byte offset at which the first clause ends, ignoring commas inside quotes.
-fn first_clause_end(text: &str) -> usize {
-    let mut in_quotes = false;
-    for (index, character) in text.char_indices() {
-        match character {
-            '“' => in_quotes = true,
-            '”' => in_quotes = false,
-            ',' if !in_quotes && text[index..].starts_with(", ") => return index + 1,
-            _ => {}
-        }
-    }
-    text.len()
 }
 
 /// Properties of [`causal_chain`].
@@ -77,20 +44,18 @@ pub(crate) struct CausalChainProps {
 
 /// Renders the causal chain. Clicking a sentence moves the playhead to its event.
 pub(crate) fn causal_chain(props: &CausalChainProps) -> Html {
-    let (shown, run) = (&props.shown, props.shown.run());
+    let run = props.shown.run();
     let visible_count =
         if props.playing { props.current.map_or(0, |index| index + 1) } else { usize::MAX };
     let links = run.report.chain.iter().enumerate().take(visible_count).map(|(index, link)| {
         let onclick = show_record(&props.dispatch, link.at, Some(link.record));
         let current = props.current == Some(index);
-        let (time, sentence) =
-            describe::split_time(&link.sentence, link.at, run.plan.run_info.time);
         html! {
             <li key={index} class={classes!(current.then_some("current"))}>
                 <button type="button" {onclick} aria-current={current.then_some("step")}>
                     <span class="number">{ index + 1 }</span>
-                    <span class="time">{ time }</span>
-                    <span>{ sentence }</span>
+                    <span class="time">{ &link.time }</span>
+                    <span>{ describe::typeset(&link.text) }</span>
                 </button>
             </li>
         }
@@ -101,11 +66,9 @@ pub(crate) fn causal_chain(props: &CausalChainProps) -> Html {
     html! {
         <>
             <ol class="chain">{ for links }</ol>
+            { for run.report.notes.iter().map(|note| html! { <p>{ describe::typeset(note) }</p> }) }
             <dl class="data">{ for resource_contents(run) }</dl>
-            if let Some(reason) = shown.no_fencing_reason() {
-                <p class="other-run" data-testid="no-fencing"><span>{ reason }</span></p>
-            }
-        </>
+            </>
     }
 }
 
@@ -117,7 +80,7 @@ fn resource_contents(run: &Run) -> impl Iterator<Item = Html> + '_ {
         let data = describe::contents(run, resource, Instant::MAX);
         html! {
             <div key={name}>
-                <dt>{ format!("{} at the end", describe::capitalized(name)) }</dt>
+                <dt>{ format!("{} at the end", describe::leading_name(name)) }</dt>
                 <dd><code data-testid={format!("{name}-data")}>{ data }</code></dd>
             </div>
         }

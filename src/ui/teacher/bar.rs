@@ -1,4 +1,4 @@
-//! The bar that checks the exercise in the workbench and offers ways to hand it out.
+//! The bar that checks the exercise in the playground and offers ways to hand it out.
 
 use crate::app::{App, Card, Command, ExerciseCommand, Problem, Version};
 use crate::ui::control::problem_item;
@@ -42,7 +42,7 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
     };
     let problems = problems.iter().map(|message| match text {
         Some(text) => problem_item(&Problem::locate(text, message)),
-        None => html! { <li>{ message }</li> },
+        None => html! { <li>{ message.to_string() }</li> },
     });
     let button = |testid: &'static str, label: &str, command| {
         html! {

@@ -119,6 +119,7 @@ fn json_has_exactly_the_documented_keys() {
         "sentence",
         "causes",
         "chain",
+        "notes",
         "grants",
         "writes",
         "reads",
@@ -138,13 +139,35 @@ fn json_has_exactly_the_documented_keys() {
 #[test]
 fn run_prints_report_timeline_and_trace() {
     let report = stdout(&leaseline(&["run", "paused-holder"]), 0);
-    assert!(report.contains("No harm: storage rejected A's late write"), "{report}");
+    assert!(report.contains("No harm: Storage rejected A's late write"), "{report}");
     let unfenced = stdout(&leaseline(&["run", "paused-holder", "--variant", "fencing off"]), 0);
     assert!(unfenced.contains("\nUnsafe: "), "{unfenced}");
     let timeline = stdout(&leaseline(&["run", "paused-holder", "--ascii"]), 0);
     assert!(timeline.contains("[33 A="), "{timeline}");
     let records = stdout(&leaseline(&["run", "paused-holder", "--trace"]), 0);
     assert!(records.starts_with(" 1  "), "{records}");
+}
+
+#[test]
+fn names_with_spaces_and_markup_work_in_arguments_and_pictures() {
+    let name = "注文 <1> & \"x=y\"";
+    let scenario = serde_json::json!({ "leaseline": 1, "resources": [{ "name": "order service" }],
+        "clients": [{ "name": name, "steps": [{ "acquire": {} }, { "write": "a" }],
+            "pauses": [{ "at": "0s", "for": "2s" }] }] });
+    let run =
+        |arguments: &[&str]| stdout(&with_input(arguments, scenario.to_string().as_bytes()), 0);
+    assert!(run(&["sweep", "-", "--over", &format!("pause:{name}=1s..3s")]).contains(name));
+    for view in ["simple", "detailed"] {
+        let picture = run(&["svg", "-", "--view", view]);
+        let picture = roxmltree::Document::parse(&picture).expect("well-formed XML");
+        let attributes = picture.descendants().flat_map(|node| node.attributes());
+        for attribute in attributes.filter(|attribute| attribute.value().contains("注文")) {
+            assert!(
+                !["id", "class", "fill", "clip-path"].contains(&attribute.name()),
+                "{attribute:?}"
+            );
+        }
+    }
 }
 
 #[test]
@@ -280,7 +303,7 @@ fn svg_labels_the_lock_delay() {
         "clients": [ { "name": "A", "steps": [ { "acquire": {} }, { "exit": {} } ] },
                      { "name": "B", "starts": "1s", "steps": [ { "acquire": {} } ] } ] }"#;
     let picture = stdout(&leaseline(&["svg", &file("lock-delay.json", scenario)]), 0);
-    assert!(picture.contains("(lock-delay)") && !picture.contains("free for"), "{picture}");
+    assert!(picture.contains(">lock-delay: nobody") && !picture.contains("free for"), "{picture}");
 }
 
 #[test]
@@ -577,7 +600,7 @@ fn began_switches_output_to_times_of_day() {
     let text = stdout(&leaseline(&["run", &scenario]), 0);
     assert!(text.contains("03:00:0"), "{text}");
     let svg = stdout(&leaseline(&["svg", &scenario]), 0);
-    assert!(svg.contains(">03:00:05<"), "{svg}");
+    assert!(svg.contains(">03:00:04<"), "{svg}");
     assert_bad_input(
         &with_input(&["run", "-"], br#"{ "leaseline": 1, "until": "03:00:00", "clients": [] }"#),
         &["until: must be an elapsed time", "`began`"],

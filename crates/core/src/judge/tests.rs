@@ -20,10 +20,11 @@ fn lesson(steps: impl std::fmt::Display) -> Result<Document, Errors> {
 }
 
 fn problems(steps: impl std::fmt::Display) -> Vec<String> {
-    match lesson(steps) {
+    let errors = match lesson(steps) {
         Ok(document) => verify_lesson_with_budget(&document, Budget::QUICK.divided_by(50)),
-        Err(errors) => errors.0.iter().map(ToString::to_string).collect(),
-    }
+        Err(errors) => errors.0,
+    };
+    errors.iter().map(ToString::to_string).collect()
 }
 
 fn step(mut keys: Value) -> LessonStep {
@@ -304,7 +305,7 @@ fn a_claim_of_safe_is_not_corrected_to_unsafe() {
 #[test]
 fn steps_do_not_repeat_the_errors_of_the_base_scenario() {
     let file = json!({
-        "leaseline": 1, "clients": [{ "name": "night batch" }],
+        "leaseline": 1, "clients": [{ "name": "batch #1" }],
         "lesson": { "steps": [{ "say": "", "set": { "/until": "5s" } }] },
     });
     assert_eq!(Document::from_value(file).unwrap_err().0.len(), 1);

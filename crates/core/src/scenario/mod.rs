@@ -38,7 +38,7 @@ pub use compile::{Compiled, compile, unmatched_faults};
 pub use coordinator::Coordinator;
 pub use document::{Document, Variant};
 pub use duration::duration as parse_duration;
-pub use error::{Error, Errors};
+pub use error::{Error, ErrorKind, Errors};
 pub use format::{print, schema};
 pub use gallery::{
     DEFAULT_SCENARIO, Entry, LESSONS, course, course_lesson, gallery, gallery_entry, picture_name,
@@ -52,8 +52,8 @@ pub use model::{
     Group, GroupStart, Link, Network, Node, Pause, PauseCause, PauseStart, Resource, Scenario,
     ServedBy, Service, Source, Step, Transfer, Write,
 };
-pub use names::ProcessName;
 pub(crate) use names::{Names, SERVICE};
+pub use names::{ProcessName, message_client};
 pub use outcome::write_outcome;
 pub use patch::{Op, Operation};
 pub use plan::Plan;

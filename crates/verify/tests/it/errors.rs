@@ -64,6 +64,20 @@ fn assert_errors(cases: &[(&str, Value, &str)]) {
 }
 
 #[test]
+fn errors_have_a_kind() {
+    use leaseline::scenario::ErrorKind;
+    for (text, kind) in [
+        ("{", ErrorKind::Syntax),
+        (r#"{ "leaseline": 1, "clients": [], "untill": "1s" }"#, ErrorKind::UnknownKey),
+        (r#"{ "leaseline": 1, "clients": [], "until": "soon" }"#, ErrorKind::Malformed),
+        (r#"{ "leaseline": 1, "clients": [{ "name": "", "steps": [] }] }"#, ErrorKind::Invalid),
+    ] {
+        let errors = leaseline::Document::parse(text).expect_err(text);
+        assert_eq!(errors.0[0].kind, kind, "{errors}");
+    }
+}
+
+#[test]
 fn valid_file_compiles_without_warnings() {
     let document = Document::from_value(valid_file()).unwrap();
     assert_eq!(compile(&document.scenario).unwrap().warnings, [""; 0]);
@@ -189,8 +203,8 @@ fn names_are_unique_legal_and_known() {
     assert_errors(&[
         (
             "/clients/0/name",
-            json!("a b"),
-            "clients[0].name: must consist of letters, digits, \"-\" and \"_\" (found \"a b\")\nnetwork.links[0].between[0]: must be the name of a process: \"a b\", \"B\", \"service\", \"storage\" or \"mail\" (found \"A\")\nfaults[0].drop.message: must start with the name of a client: \"a b\" or \"B\" (found \"A.write#1\")\nfaults[1].partition.between[0]: must be the name of a process: \"a b\", \"B\", \"service\", \"storage\" or \"mail\" (found \"A\")",
+            json!("a#b"),
+            "clients[0].name: may contain any text except control characters and \"#\", which numbers messages as in \"A.write#1\" (found \"a#b\")\nnetwork.links[0].between[0]: must be the name of a process: \"a#b\", \"B\", \"service\", \"storage\" or \"mail\" (found \"A\")\nfaults[0].drop.message: must start with the name of a client: \"a#b\" or \"B\" (found \"A.write#1\")\nfaults[1].partition.between[0]: must be the name of a process: \"a#b\", \"B\", \"service\", \"storage\" or \"mail\" (found \"A\")",
         ),
         (
             "/clients/1/name",
@@ -202,11 +216,7 @@ fn names_are_unique_legal_and_known() {
             json!("storage"),
             "resources[0].name: duplicate name \"storage\", already used by clients[1]",
         ),
-        (
-            "/clients/1/name",
-            json!(""),
-            "clients[1].name: must consist of letters, digits, \"-\" and \"_\" (found \"\")",
-        ),
+        ("/clients/1/name", json!(""), "clients[1].name: must not be empty"),
         (
             "/clients/1/name",
             json!("x".repeat(41)),
