@@ -122,8 +122,8 @@ fn describe_repeat(run: &Run) -> Option<String> {
     let finding = findings.find(|finding| finding.id == FindingId::DuplicateEffect)?;
     let history = &run.report.history;
     let write = history.writes.iter().find(|write| {
-        write.decided_at == finding.at && history.tally(write.resource, &write.value) > 1
+        write.decided_at == finding.at && history.tally(write.resource, &write.effect) > 1
     })?;
-    let (effect, client) = (quoted(&write.value), run.plan.run_info.name(write.client));
+    let (effect, client) = (quoted(&write.effect), run.plan.run_info.name(write.client));
     Some(format!("{effect} had already gone through, and {client} sent it again."))
 }

@@ -76,6 +76,7 @@ impl TraceBuilder {
         };
         let slices = Some((Duration::from_millis(10), Duration::from_millis(90)));
         let run_info = RunInfo {
+            aliases: Default::default(),
             checks_membership: false,
             leases: Vec::new(),
             outages: Vec::new(),

@@ -1,11 +1,13 @@
 //! The records of a run, the metadata needed to interpret them, and text renderings.
 
+mod aliases;
 mod ascii;
 pub mod describe;
 mod hash;
 pub mod history;
 mod listing;
 
+pub(crate) use aliases::{Alias, Aliases};
 pub use ascii::ascii;
 pub use listing::listing;
 
@@ -37,6 +39,8 @@ pub struct RunInfo {
     pub(crate) values: Vec<String>,
     /// The idempotency keys, by [`KeyId`].
     pub(crate) keys: Vec<String>,
+    /// The values that stand for the same operation, because they share an idempotency key.
+    pub(crate) aliases: Aliases,
     /// All pauses. Records refer to them by index.
     pub pauses: Vec<PauseInfo>,
     /// All timed faults. Records refer to them by index.
@@ -291,6 +295,16 @@ impl RunInfo {
     /// Looks up a written value.
     pub fn value(&self, value: ValueId) -> &str {
         &self.values[value.0 as usize]
+    }
+
+    /// Returns the name of the effect that a write to `resource` has: its value, or its idempotency
+    /// key if other clients send that key with other values.
+    pub fn effect_name(&self, resource: ProcessId, value: ValueId) -> &str {
+        let resource = ResourceId(self.resource_index(resource) as u8);
+        match self.aliases.shared_key(resource, value) {
+            Some(key) => self.key(key),
+            None => self.value(value),
+        }
     }
 
     /// Looks up an idempotency key.

@@ -175,6 +175,11 @@ impl<'a> Facts<'a> {
         describe::list(&reasons)
     }
 
+    /// Formats the amount that a write adds, or returns `None` if it is not an addition.
+    pub(crate) fn added_amount(&self, write: &Operation) -> Option<String> {
+        Some(self.run_info.numeric(write.resource)?.format(write.addition?.amount))
+    }
+
     /// Explains why an operation passed one of its resource's checks.
     fn passing_reason(&self, check: Check, operation: &Operation) -> String {
         let noun = self.token_noun();

@@ -197,7 +197,15 @@ impl FindingFormatter<'_> {
 
     fn duplicate_effect(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
-        let effect = describe::quoted(&write.value);
+        if let Some(amount) = facts.added_amount(write) {
+            return format!(
+                "{} applied {}'s addition of {amount} again{}, to a number that already included it",
+                facts.name(write.resource),
+                facts.name(write.client),
+                self.at(write.decided_at),
+            );
+        }
+        let effect = describe::quoted(&write.effect);
         let client_and_time =
             |op: &Operation| format!("{}{}", facts.name(op.client), self.at(op.decided_at));
         let first = first.map_or("another client".to_owned(), client_and_time);

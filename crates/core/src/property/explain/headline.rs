@@ -97,6 +97,11 @@ impl Facts<'_> {
                 None => Draft::new(format!("{client} overwrote its own update"))
                     .because("the write was based on an older value"),
             },
+            FindingId::DuplicateEffect if let Some(amount) = self.added_amount(operation) => {
+                Draft::new(format!("{client}'s addition of {amount} was applied twice"))
+                    .because(format!("{client} repeated a write that had succeeded"))
+                    .ranked_as(Topic::Flaw)
+            }
             FindingId::DuplicateEffect => Draft::new(self.duplicates(operation)).because(
                 rival.map_or(format!("{client} sent the same write again"), |rival| {
                     format!("{client} redid {}'s work", self.name(rival))
@@ -155,12 +160,12 @@ impl Facts<'_> {
         for finding in findings.filter(|finding| finding.id == FindingId::DuplicateEffect) {
             let repeat = self.operation(finding.records[1]);
             if let Some(repeat) = repeat.filter(|repeat| repeat.resource == write.resource) {
-                *repeats.entry(&repeat.value).or_default() += 1;
+                *repeats.entry(&repeat.effect).or_default() += 1;
             }
         }
         let is_twice = repeats.values().all(|count| *count == 1);
         let times = if is_twice { "twice" } else { "more than once" };
-        let effect = quoted_value(&write.value);
+        let effect = quoted_value(&write.effect);
         match repeats.len() {
             ..=1 => format!("{effect} happened {times}"),
             2 => format!("{effect} and 1 other happened {times}"),

@@ -5,7 +5,7 @@ use crate::id::{KeyId, RecordId, ResourceId, ValueId};
 use crate::property::{ClientSet, FindingId};
 use crate::protocol::{Decision, Outcome};
 use crate::resource::{Check, Kind};
-use crate::trace::RunInfo;
+use crate::trace::{Aliases, RunInfo};
 
 #[derive(Debug, Default)]
 pub(crate) struct Effects {
@@ -13,6 +13,7 @@ pub(crate) struct Effects {
     value_count: usize,
     client_count: usize,
     resources: Vec<Target>,
+    aliases: Aliases,
     /// The last accepted write, indexed by resource and idempotency key.
     by_key: Vec<Option<KeyedWrite>>,
     /// The last accepted write and all writers, indexed by resource and value.
@@ -28,6 +29,7 @@ clone_in_place!(Effects {
     value_count,
     client_count,
     resources,
+    aliases,
     by_key,
     by_value,
     by_step,
@@ -43,6 +45,7 @@ struct Target {
 #[derive(Clone, Copy, Debug)]
 struct KeyedWrite {
     record: RecordId,
+    /// The canonical value.
     value: ValueId,
 }
 
@@ -57,6 +60,7 @@ impl Effects {
             kind: *kind,
             is_external: run_info.has_check(resource, Check::External),
         }));
+        self.aliases.clone_from(&run_info.aliases);
         self.by_key.clear();
         self.by_key.resize(self.resources.len() * self.key_count, None);
         self.by_value.clear();
@@ -73,8 +77,9 @@ impl Effects {
         decision: &Decision,
     ) -> Option<(FindingId, RecordId)> {
         let same_key = decision.key.and_then(|key| self.by_key[self.key_index(resource, key)]);
+        let canonical = self.aliases.canonical(resource, decision.value);
         if decision.outcome == Outcome::Deduplicated {
-            let other = same_key.filter(|first| first.value != decision.value)?;
+            let other = same_key.filter(|first| first.value != canonical)?;
             return Some((FindingId::WriteSwallowed, other.record));
         }
         if decision.outcome != Outcome::Accepted {
@@ -86,7 +91,7 @@ impl Effects {
             Kind::Register => None,
             Kind::Effects => self.by_value[self.value_index(resource, decision.value)].0,
             Kind::Log => {
-                let same_entry = same_key.filter(|first| first.value == decision.value);
+                let same_entry = same_key.filter(|first| first.value == canonical);
                 same_entry.map(|first| first.record).or(self.same_effect(resource, decision))
             }
         };
@@ -111,7 +116,8 @@ impl Effects {
     fn record_write(&mut self, record: RecordId, resource: ResourceId, decision: &Decision) {
         if let Some(key) = decision.key {
             let index = self.key_index(resource, key);
-            self.by_key[index] = Some(KeyedWrite { record, value: decision.value });
+            let value = self.aliases.canonical(resource, decision.value);
+            self.by_key[index] = Some(KeyedWrite { record, value });
         }
         let index = self.value_index(resource, decision.value);
         let (last, writers) = &mut self.by_value[index];
@@ -130,7 +136,13 @@ impl Effects {
         resource.index() * self.key_count + usize::from(key.0)
     }
 
+    /// Returns the index in `by_value`. The aliases of an effect share an entry. Those of a log entry
+    /// do not, because a log may hold one value under several keys.
     fn value_index(&self, resource: ResourceId, value: ValueId) -> usize {
+        let value = match self.resources[resource.index()].kind {
+            Kind::Effects => self.aliases.canonical(resource, value),
+            Kind::Log | Kind::Register => value,
+        };
         resource.index() * self.value_count + usize::from(value.0)
     }
 }

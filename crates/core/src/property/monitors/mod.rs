@@ -1,6 +1,7 @@
 //! Monitors observe a run and collect findings. They reuse their buffers, so the explorer can check
 //! thousands of runs without allocating or storing a trace.
 
+mod additions;
 mod availability;
 mod beliefs;
 mod client_set;

@@ -1,8 +1,9 @@
-//! Detects stale and late writes, writes without the lock, lost updates, stale reads of a local
-//! copy, and rejected writes by the current holder.
+//! Detects stale and late writes, writes without the lock, lost updates, duplicates, stale reads of
+//! a local copy, and rejected writes by the current holder.
 
 use crate::copy::clone_in_place;
 use crate::id::{ProcessId, RecordId, ResourceId};
+use crate::property::monitors::additions::{Additions, Application};
 use crate::property::monitors::confirmed::ConfirmedWrites;
 use crate::property::monitors::coordinator::{CoordinatorMonitor, Epoch};
 use crate::property::monitors::effects::Effects;
@@ -22,6 +23,8 @@ pub(crate) struct Classification {
     pub(crate) stale: bool,
     /// Whether the operation was handled after its epoch ended.
     pub(crate) late: bool,
+    /// Whether the operation is an addition that had been applied before.
+    pub(crate) repeats_addition: bool,
 }
 
 /// The monitor of all resources, used with both lock services and Raft groups.
@@ -31,8 +34,7 @@ pub(crate) struct Resources {
     writes: Vec<EpochWrite>,
     confirmed: ConfirmedWrites,
     effects: Effects,
-    /// The client and number of each write with `add`, sorted.
-    additions: Vec<(ProcessId, u16)>,
+    additions: Additions,
     /// The most recently sent of the accepted writes, indexed by resource and client.
     newest: Vec<Option<SentWrite>>,
     client_count: usize,
@@ -101,8 +103,7 @@ impl Resources {
             ..ResourceState::default()
         }));
         self.writes.clear();
-        self.additions.clear();
-        self.additions.extend(run_info.additions.keys());
+        self.additions.reset(run_info);
         self.confirmed.reset(run_info.client_count, resource_count);
         self.effects.reset(run_info);
         (self.client_count, self.node_count) = (run_info.client_count, run_info.node_count);
@@ -131,7 +132,8 @@ impl Resources {
             }
             _ if client.index() >= self.client_count => {}
             RecordKind::Sent { label, payload: Payload::Write(_), .. } => {
-                self.confirmed.on_sent(label)
+                self.confirmed.on_sent(label);
+                self.additions.on_sent(MessageName::from_label(label));
             }
             RecordKind::Delivered { label, .. } => self.confirmed.on_delivered(client, label),
             RecordKind::Crashed => self.forget_client(client),
@@ -147,6 +149,7 @@ impl Resources {
                         record: record.number,
                         stale,
                         late: false,
+                        repeats_addition: false,
                     });
                     findings.extend(stale.then(|| RawFinding {
                         records: [missed, Some(record.number)],
@@ -191,6 +194,7 @@ impl Resources {
                 *mark = epoch.zip(Some(record));
             }
         };
+        let mut application = Application::NotAnAddition;
         match outcome {
             Outcome::Accepted if is_write => {
                 report(FindingId::StaleWriteAccepted, superseded_by);
@@ -198,7 +202,11 @@ impl Resources {
                 raise(&mut state.fence_epoch);
                 let accepted_write = AcceptedWrite { record, version };
                 let update = Update { client, n: request.n, base: decision.computed_from };
-                let is_addition = self.additions.binary_search(&(client, request.n)).is_ok();
+                application = self.additions.on_accepted(resource, decision, accepted_write);
+                if let Application::CountedTwice(first) = application {
+                    report(FindingId::DuplicateEffect, Some(first));
+                }
+                let is_addition = application != Application::NotAnAddition;
                 let lost = state.updates.apply(update, is_addition, accepted_write);
                 report(FindingId::LostUpdate, lost);
                 let version = state.updates.version();
@@ -222,7 +230,9 @@ impl Resources {
         }
         let (index, stale) = (self.classifications.len(), superseded_by.is_some());
         self.pending.push(PendingDecision { at, decision: *decision, index, needs_lock });
-        self.classifications.push(Classification { record, stale, late: false });
+        let repeats_addition =
+            matches!(application, Application::Repeated | Application::CountedTwice(_));
+        self.classifications.push(Classification { record, stale, late: false, repeats_addition });
     }
 
     /// Tracks `write`. Returns an already accepted write that the same client sent after `write`
@@ -241,6 +251,7 @@ impl Resources {
     /// Forgets the writes of a client that crashed, exited or restarted its program.
     fn forget_client(&mut self, client: ProcessId) {
         self.confirmed.abandon(client);
+        self.additions.on_restart(client);
         for by_client in self.newest.chunks_mut(self.client_count) {
             by_client[client.index()] = None;
         }

@@ -39,7 +39,7 @@ pub(super) fn harms(run_info: &RunInfo, history: &History, monitors: &Monitors) 
         let id = findings.entry(record).or_insert(finding.id);
         *id = finding.id.max(*id);
     }
-    let mut losses = losses(run_info, history);
+    let mut errors = balance_errors(run_info, history);
     let harm = |(record, finding)| {
         let label = match finding {
             FindingId::LostUpdate => "update lost",
@@ -51,7 +51,7 @@ pub(super) fn harms(run_info: &RunInfo, history: &History, monitors: &Monitors) 
                 _ => "out of order",
             },
         };
-        Harm { record, finding, cost: losses.remove(&record).unwrap_or_else(|| label.to_owned()) }
+        Harm { record, finding, cost: errors.remove(&record).unwrap_or_else(|| label.to_owned()) }
     };
     findings.into_iter().map(harm).collect()
 }
@@ -63,19 +63,28 @@ fn first_request(history: &History, name: MessageName) -> Option<RecordId> {
     operations.find(|op| (op.client, op.n, op.is_write) == key).map(|op| op.sent_record)
 }
 
-/// Labels each write that left a balance further below what it should be.
-fn losses(run_info: &RunInfo, history: &History) -> BTreeMap<RecordId, String> {
+/// Labels each write that lost an amount, or that added an amount a second time.
+fn balance_errors(run_info: &RunInfo, history: &History) -> BTreeMap<RecordId, String> {
     let shortfall = |balance: Balance| balance.expected - balance.actual;
-    let mut losses = BTreeMap::new();
+    let mut labels = BTreeMap::new();
     for (resource, numeric) in &run_info.numeric {
         for pair in history.balances(*resource).windows(2) {
+            let Some(write) = pair[1].write else { continue };
             let loss = shortfall(pair[1]) - shortfall(pair[0]);
-            if let Some(write) = pair[1].write.filter(|_| loss > 0) {
-                losses.insert(write, format!("{} lost", numeric.format(loss)));
+            let addition = history.operation(write).and_then(|operation| operation.addition);
+            match addition {
+                Some(addition) if addition.is_repeat && loss == -addition.amount => {
+                    labels
+                        .insert(write, format!("{} added twice", numeric.format(addition.amount)));
+                }
+                _ if loss > 0 => {
+                    labels.insert(write, format!("{} lost", numeric.format(loss)));
+                }
+                _ => {}
             }
         }
     }
-    losses
+    labels
 }
 
 /// Returns "The balance is $150. It should be $170." for each register that ends up wrong.

@@ -52,13 +52,13 @@ keyword_enums! {
         WrittenWithoutLock = "written-without-lock",
         /// A write based on an outdated read overwrote another client's update.
         LostUpdate = "lost-update",
-        /// The same side effect happened twice.
+        /// The same side effect happened twice, or the same addition was counted twice.
         DuplicateEffect = "duplicate-effect",
         /// A read missed a confirmed write.
         StaleRead = "stale-read",
         /// A resource accepted what may be the same write twice.
         RepeatedWrite = "repeated-write",
-        /// A write was dropped because its idempotency key had been used for another value.
+        /// A write was dropped because its idempotency key had been used for another operation.
         WriteSwallowed = "write-swallowed",
         /// A client's writes were applied out of order.
         OwnWritesReordered = "own-writes-reordered",
@@ -336,7 +336,13 @@ impl Report {
         let monitors = &Monitors::replay(run_info, config, trace);
         let mut history = History::new(run_info, config, trace);
         for operation in monitors.classifications() {
-            history.classify(operation.record, operation.stale, operation.late);
+            if let Some(classified) = history.operation_mut(operation.record) {
+                classified.stale = operation.stale;
+                classified.late = operation.late;
+                if let Some(addition) = &mut classified.addition {
+                    addition.is_repeat = operation.repeats_addition;
+                }
+            }
         }
         let counterexample = &Default::default();
         let facts = Facts { run_info, config, trace, history: &history, monitors, counterexample };

@@ -1,5 +1,6 @@
 //! Compiles a scenario into a plan: resolves names, unrolls repeats and fills in defaults.
 
+mod aliases;
 mod client;
 pub(super) mod defaults;
 mod fault;
@@ -126,6 +127,7 @@ impl<'a> Compiler<'a> {
         self.compile_outages(&clients);
         self.mark_forwarded_writes(&clients);
         let resources = self.compile_resources();
+        self.run_info.aliases = aliases::find(&clients, &self.run_info.kinds);
         self.warn_about_numeric_writes(&clients);
         let group = self.scenario.group.as_ref().map(|group| self.compile_group(group));
         if group.is_some() {

@@ -393,8 +393,11 @@ impl Builder<'_> {
         let (at, resource) = (record.at, record.process);
         let n = decision.request.n;
         let amount = self.run_info.addition(decision.client, n);
-        let addition =
-            decision.computed_from.zip(amount).map(|(base, amount)| Addition { n, base, amount });
+        let addition = decision.computed_from.zip(amount).map(|(base, amount)| Addition {
+            base,
+            amount,
+            is_repeat: false,
+        });
         let operation = Operation {
             is_write: decision.is_write,
             client: decision.client,
@@ -402,6 +405,10 @@ impl Builder<'_> {
             resource,
             value: match decision.is_write {
                 true => self.run_info.value(decision.value).to_owned(),
+                false => String::new(),
+            },
+            effect: match decision.is_write {
+                true => self.run_info.effect_name(resource, decision.value).to_owned(),
                 false => String::new(),
             },
             addition,
@@ -445,6 +452,7 @@ fn cache_read(record: &Record, resource: ProcessId) -> Operation {
         sender: record.process,
         resource,
         value: String::new(),
+        effect: String::new(),
         addition: None,
         key: None,
         grant: None,

@@ -1,6 +1,6 @@
 //! The contents of resources over time: values, balances and tallies of effects.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use crate::id::{ProcessId, RecordId};
 use crate::protocol::Outcome;
@@ -17,28 +17,29 @@ pub struct Balance {
     /// The number that the register holds.
     pub actual: i64,
     /// The number that the register should hold: the initial number, or the last number set by a
-    /// write that was not stale, plus each addition accepted since then. Retries count once.
+    /// write that was not stale, plus each addition accepted since then. An addition counts
+    /// once, however often it is applied.
     pub expected: i64,
 }
 
 /// The number of times that one effect has happened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tally<'a> {
-    /// The value that identifies the effect.
+    /// The name of the effect.
     pub effect: &'a str,
-    /// The number of accepted writes of that value.
+    /// The number of accepted writes with that effect.
     pub count: u32,
 }
 
 /// The computation behind a write with `add`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Addition {
-    /// The sequence number of the write in its client's program.
-    pub(super) n: u16,
     /// The version of the register that the sum is based on.
     pub base: u32,
     /// The amount that the client added.
     pub amount: i64,
+    /// Whether the same addition had been applied before. Set by the monitors.
+    pub is_repeat: bool,
 }
 
 impl History {
@@ -65,10 +66,10 @@ impl History {
         let mut expected = numeric.initial;
         let mut balances =
             vec![Balance { since: Instant::ZERO, write: None, actual: expected, expected }];
-        let mut counted = BTreeSet::new();
+
         for write in self.accepted_writes(resource) {
             let actual = if let Some(addition) = write.addition {
-                if counted.insert((write.client, addition)) {
+                if !addition.is_repeat {
                     expected += addition.amount;
                 }
                 balances[addition.base as usize].actual + addition.amount
@@ -90,13 +91,13 @@ impl History {
         last_at(&self.balances(resource), at, |balance| balance.since).copied()
     }
 
-    /// Returns how often each effect has happened by `at`. The list has an entry for every value
+    /// Returns how often each effect has happened by `at`. The list has an entry for every effect
     /// that reaches the resource in the whole run, in order of first arrival.
     pub fn tallies_at(&self, resource: ProcessId, at: Instant) -> Vec<Tally<'_>> {
         let (mut tallies, mut indices) = (Vec::new(), BTreeMap::new());
         for write in self.writes.iter().filter(|write| write.resource == resource) {
-            let index = *indices.entry(&write.value).or_insert_with(|| {
-                tallies.push(Tally { effect: &write.value, count: 0 });
+            let index = *indices.entry(&write.effect).or_insert_with(|| {
+                tallies.push(Tally { effect: &write.effect, count: 0 });
                 tallies.len() - 1
             });
             let has_happened = write.outcome == Outcome::Accepted && write.decided_at <= at;
@@ -105,9 +106,11 @@ impl History {
         tallies
     }
 
-    /// Returns how often one effect happens in the whole run.
-    pub(crate) fn tally(&self, resource: ProcessId, effect: &str) -> u64 {
-        self.accepted_writes(resource).filter(|write| write.value == effect).count() as u64
+    /// Returns how often one effect happens in the whole run, given its name or one of its values.
+    pub(crate) fn tally(&self, resource: ProcessId, name: &str) -> u64 {
+        let mut writes = self.writes.iter().filter(|write| write.resource == resource);
+        let effect = writes.find(|write| write.value == name).map_or(name, |write| &write.effect);
+        self.accepted_writes(resource).filter(|write| write.effect == effect).count() as u64
     }
 
     fn accepted_writes(&self, resource: ProcessId) -> impl Iterator<Item = &Operation> {

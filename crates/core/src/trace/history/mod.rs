@@ -243,13 +243,12 @@ impl History {
         })
     }
 
-    /// Stores the monitors' classification of an operation.
-    pub(crate) fn classify(&mut self, record: RecordId, stale: bool, late: bool) {
-        for operations in [&mut self.writes, &mut self.reads] {
-            if let Ok(index) = operations.binary_search_by_key(&record, |op| op.record) {
-                (operations[index].stale, operations[index].late) = (stale, late);
-            }
-        }
+    /// Returns the read or write with this record, so that the monitors can classify it.
+    pub(crate) fn operation_mut(&mut self, record: RecordId) -> Option<&mut Operation> {
+        [&mut self.writes, &mut self.reads].into_iter().find_map(|operations| {
+            let index = operations.binary_search_by_key(&record, |op| op.record).ok()?;
+            operations.get_mut(index)
+        })
     }
 
     /// Returns the message for a `Sent` record.

@@ -163,6 +163,8 @@ pub struct Operation {
     pub resource: ProcessId,
     /// The value written; empty for a read.
     pub value: String,
+    /// The name of the write's effect; see [`RunInfo::effect_name`](crate::trace::RunInfo::effect_name).
+    pub effect: String,
     /// The computation behind the value, if this is a write with `add`.
     pub addition: Option<Addition>,
     /// The idempotency key in the request.

@@ -20,7 +20,7 @@ use crate::view::{
 
 /// An action that should happen once.
 pub(in crate::view) struct Effect {
-    /// The written value that identifies the action.
+    /// The value or idempotency key that identifies the action.
     pub name: String,
     /// The number of times that the action has happened.
     pub count: u32,
@@ -38,7 +38,7 @@ impl Effect {
             if let OpKind::Write(write) = &op.kind
                 && write.store.index() == info.resource_index(resource)
             {
-                let name = info.value(write.value);
+                let name = info.effect_name(resource, write.value);
                 indices.entry(name).or_insert_with(|| {
                     effects.push(Self { name: name.to_owned(), count: 0, is_skipped: false });
                     effects.len() - 1
@@ -46,7 +46,7 @@ impl Effect {
             }
         }
         for write in writes(&run.report.history, resource).take_while(|op| op.decided_at <= now) {
-            if let Some(&index) = indices.get(write.value.as_str()) {
+            if let Some(&index) = indices.get(write.effect.as_str()) {
                 effects[index].count += u32::from(write.outcome == Outcome::Accepted);
                 effects[index].is_skipped |= write.outcome == Outcome::Deduplicated;
             }
@@ -81,7 +81,7 @@ impl Rows {
 
     /// Returns the line of a write's row, or the edge of the band for a read.
     pub(super) fn across(&self, band: Span, op: &Operation) -> Px {
-        let row = self.effects[..self.len].iter().position(|effect| effect.name == op.value);
+        let row = self.effects[..self.len].iter().position(|effect| effect.name == op.effect);
         if op.is_write { self.line(band, row.unwrap_or(self.len - 1)) } else { band.0 }
     }
 

@@ -101,7 +101,9 @@ impl ResourceTrack {
             texts
         };
         match (sign, canvas.run.report.harm(op.record)) {
-            (Sign::Harmful, Some(harm)) if harm.finding == FindingId::DuplicateEffect => {
+            (Sign::Harmful, Some(harm))
+                if harm.finding == FindingId::DuplicateEffect && op.addition.is_none() =>
+            {
                 texts!["{verb} again", "again"]
             }
             (Sign::Harmful, Some(_))

@@ -158,7 +158,7 @@ fn tallies_count_effects_rather_than_keys() {
     };
     assert_eq!(tallies([("invoice 1", "k"), ("invoice 1", "k")], "safe"), [1]);
     assert_eq!(tallies([("invoice 1", "a"), ("invoice 1", "b")], "violated"), [2]);
-    assert_eq!(tallies([("invoice 2", "k"), ("invoice 1", "k")], "degraded"), [1, 0]);
+    assert_eq!(tallies([("sent by A", "k"), ("sent by B", "k")], "safe"), [1]);
 }
 
 /// Parses a scenario with one resource, to which two clients write once each.
@@ -223,4 +223,72 @@ fn consensus_does_not_prevent_a_lost_update() {
     assert_eq!(report.chain.len(), 3, "{:?}", report.chain);
     let write = report.history.group.as_ref().and_then(|group| group.operations.last());
     assert!(write.is_some_and(|write| report.harm(write.sent_record).is_some()));
+}
+
+#[test]
+fn writes_with_the_same_key_are_the_same_operation() {
+    let writes = [("reminder sent by A", "reminder 7"), ("reminder sent by B", "reminder 7")];
+    for kind in ["effects", "log"] {
+        let run = |check: &str, expect: Value| {
+            let resource = json!({ "name": "mail", "kind": kind, "check": check });
+            assert_scenario(overtaken(resource, writes, expect))
+        };
+        let report = run("external", json!({ "verdict": "violated", "duplicate_effects": 1 }));
+        assert_eq!(costs(&report), ["", "done twice"]);
+        let sentences: Vec<_> = report.findings.iter().map(|finding| &finding.sentence).collect();
+        assert!(
+            sentences.iter().any(|text| text.contains("“reminder 7” happened twice")),
+            "{sentences:?}"
+        );
+        run("idempotency-key", json!({ "verdict": "safe" }));
+    }
+}
+
+#[test]
+fn a_key_that_one_program_uses_for_two_values_does_not_name_an_operation() {
+    let write = |value| json!({ "write": { "value": value, "idempotency_key": "bakery" } });
+    for kind in ["effects", "log"] {
+        for (check, verdict) in [("none", "safe"), ("idempotency-key", "degraded")] {
+            assert_scenario(json!({
+                "resources": [ { "name": "payments", "kind": kind, "check": check } ],
+                "clients": [ { "name": "A", "steps": [ write("invoice 1"), write("invoice 3") ] } ],
+                "expect": { "verdict": verdict }
+            }));
+        }
+    }
+}
+
+/// Returns a scenario in which A deposits 50 with a compare-and-set, and the response is lost.
+fn unconfirmed_deposit(expect: Value) -> Value {
+    json!({
+        "resources": [ { "name": "storage", "check": "version", "initial": 100 } ],
+        "clients": [ { "name": "A", "lease": { "retries": 1 },
+            "steps": [ {"acquire": {}}, {"read": {}}, {"write": {"add": 50, "else": "again"}} ] } ],
+        "faults": [ { "drop": { "message": "A.write#1.reply" } } ],
+        "expect": expect
+    })
+}
+
+#[test]
+fn an_addition_that_runs_again_after_it_succeeded_is_counted_twice() {
+    let report = assert_scenario(unconfirmed_deposit(ends_with("violated", "200")));
+    assert_eq!(balances(&report), [(100, 100), (150, 150), (200, 150)]);
+    assert_eq!(costs(&report), ["", "", "50 added twice"]);
+    assert_eq!(
+        report.headline.to_string(),
+        "A's addition of 50 was applied twice. A repeated a write that had succeeded."
+    );
+}
+
+#[test]
+fn a_restart_or_the_next_round_of_a_loop_is_a_new_addition() {
+    let mut restarted = unconfirmed_deposit(ends_with("safe", "200"));
+    restarted["faults"] =
+        json!([ { "at": "2s", "crash": { "process": "A", "restart_after": "1s" } } ]);
+    assert_eq!(balances(&assert_scenario(restarted))[2], (200, 200));
+    let mut repeated = unconfirmed_deposit(ends_with("safe", "200"));
+    let round = repeated["clients"][0]["steps"].take();
+    repeated["clients"][0]["steps"] = json!([ { "repeat": { "times": 2, "steps": round } } ]);
+    repeated["faults"] = json!([]);
+    assert_eq!(balances(&assert_scenario(repeated))[2], (200, 200));
 }

@@ -21,6 +21,9 @@ impl Chain<'_> {
             Some(LostUpdate) => {
                 (facts.last_read(operation), "its later write is based on this read")
             }
+            Some(DuplicateEffect) if operation.addition.is_some() => {
+                (facts.last_read(operation), "the number already included its addition")
+            }
             _ => (None, ""),
         };
         if let Some(source) = source {
@@ -141,6 +144,9 @@ impl Chain<'_> {
             }
             (_, Some(LostUpdate)) => {
                 format!("{accepted}, because {reason}; the update in between was lost")
+            }
+            (_, Some(DuplicateEffect)) if operation.addition.is_some() => {
+                format!("{accepted} too, because {reason}; the amount was added a second time")
             }
             (_, Some(DuplicateEffect)) => {
                 // Only an idempotency key can stop a duplicate, so other checks go unmentioned.

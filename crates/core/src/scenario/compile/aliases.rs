@@ -1,0 +1,78 @@
+//! Finds the written values that stand for the same operation.
+//!
+//! Two workers that send the same mail may word it differently, but they give it the same
+//! idempotency key. On effects and logs, a shared key therefore makes two values aliases. The
+//! exception is a key that one client's program uses for several values: that key is too coarse to
+//! name an operation, so the values tell the operations apart.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::client::{self, OpKind};
+use crate::id::{KeyId, ResourceId, ValueId};
+use crate::resource::Kind;
+use crate::trace::{Alias, Aliases};
+
+/// Finds the aliases in the clients' programs, given the kind of each resource.
+pub(super) fn find(clients: &[client::Settings], kinds: &[Kind]) -> Aliases {
+    let mut entries = Vec::new();
+    for (index, kind) in kinds.iter().enumerate() {
+        if *kind != Kind::Register {
+            entries.extend(resource_aliases(clients, ResourceId(index as u8)));
+        }
+    }
+    Aliases::new(entries)
+}
+
+/// Returns the aliases at one resource, sorted by value.
+fn resource_aliases(clients: &[client::Settings], resource: ResourceId) -> Vec<Alias> {
+    // A disjoint-set forest in which each value points to a lower one, or to itself.
+    let mut forest: BTreeMap<ValueId, Alias> = BTreeMap::new();
+    for (key, values) in values_by_key(clients, resource) {
+        if values.len() < 2 {
+            continue;
+        }
+        let mut roots = BTreeSet::new();
+        for value in values {
+            forest.entry(value).or_insert(Alias { resource, value, canonical: value, key });
+            roots.insert(root(&forest, value));
+        }
+        let Some(lowest) = roots.pop_first() else { continue };
+        for value in roots {
+            forest.entry(value).and_modify(|alias| alias.canonical = lowest);
+        }
+    }
+    forest.values().map(|alias| Alias { canonical: root(&forest, alias.value), ..*alias }).collect()
+}
+
+fn root(forest: &BTreeMap<ValueId, Alias>, mut value: ValueId) -> ValueId {
+    while forest[&value].canonical != value {
+        value = forest[&value].canonical;
+    }
+    value
+}
+
+/// Returns the values that are sent with each key, except for keys that one program uses for
+/// several values.
+fn values_by_key(
+    clients: &[client::Settings],
+    resource: ResourceId,
+) -> BTreeMap<KeyId, BTreeSet<ValueId>> {
+    let mut values: BTreeMap<KeyId, BTreeSet<ValueId>> = BTreeMap::new();
+    let mut coarse_keys = BTreeSet::new();
+    for client in clients {
+        let mut own_values = BTreeMap::new();
+        for op in &client.program {
+            if let OpKind::Write(write) = &op.kind
+                && write.store == resource
+                && let Some(key) = write.key
+            {
+                values.entry(key).or_default().insert(write.value);
+                if *own_values.entry(key).or_insert(write.value) != write.value {
+                    coarse_keys.insert(key);
+                }
+            }
+        }
+    }
+    values.retain(|key, _| !coarse_keys.contains(key));
+    values
+}
