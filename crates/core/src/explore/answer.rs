@@ -47,6 +47,7 @@ impl Search {
             races: self.stats.races,
             races_cut_short: self.stats.races_cut_short,
             pairs: self.stats.pairs,
+            samples: self.stats.samples,
             is_raft: self.original().scenario.group.is_some(),
         }
     }

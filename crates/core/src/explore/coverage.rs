@@ -1,5 +1,6 @@
 //! Describes the extent of a search.
 
+use crate::explore::sampler::MAX_MOVES;
 use crate::explore::{Bounds, Clocks};
 use crate::trace::describe;
 
@@ -22,6 +23,8 @@ pub struct Coverage {
     pub(super) races_cut_short: bool,
     /// The number of schedules with two moves, not counting races.
     pub(super) pairs: u64,
+    /// The number of random schedules with several moves.
+    pub(super) samples: u64,
     pub(super) is_raft: bool,
 }
 
@@ -54,6 +57,12 @@ impl Coverage {
                 "Races between a late request and a rival, which may change start times, add an \
                  instance and combine faults: {}{limit}",
                 format_count(self.races)
+            ));
+        }
+        if self.samples > 0 {
+            lines.push(format!(
+                "Random combinations of up to {MAX_MOVES} of these and partitions: {}",
+                format_count(self.samples)
             ));
         }
         if self.truncated > 0 {

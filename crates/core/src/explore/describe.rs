@@ -161,7 +161,7 @@ impl<'a> Describer<'a> {
                 format!("{} crashes at {}{restart}", self.name(process), at(start))
             }
             Move::Cut { between, at: start, .. } => {
-                let [a, b] = between.map(|replica| self.name(replica));
+                let [a, b] = between.map(|process| self.name(process));
                 format!("the link between {a} and {b} is cut for {duration} at {}", at(start))
             }
             Move::SlowLink { between, .. } => {

@@ -2,6 +2,7 @@
 
 use crate::explore::race::Races;
 use crate::explore::remedy::Trial;
+use crate::explore::sampler::Sampler;
 use crate::explore::search::Search;
 use crate::explore::{Answer, Conclusion, Options, Remedy};
 use crate::scenario::{Errors, Scenario};
@@ -28,6 +29,8 @@ pub struct Explorer {
     phase: Phase,
     search: Search,
     shards: Vec<Search>,
+    /// The random search, which runs if the other searches leave the answer open.
+    sampler: Option<Sampler>,
     /// The search for a counterexample to each assumption of a protected design.
     assumption_races: Vec<Races>,
     trials: Vec<Trial>,
@@ -66,8 +69,15 @@ impl Explorer {
     /// Returns the validation errors of an invalid scenario.
     pub fn new(scenario: &Scenario, options: Options) -> Result<Self, Errors> {
         let search = Search::new(scenario, options.bounds(scenario)?, options.budget)?;
-        let (shards, assumption_races, trials) = Default::default();
-        Ok(Self { options, phase: Phase::Search, search, shards, assumption_races, trials })
+        Ok(Self {
+            options,
+            phase: Phase::Search,
+            search,
+            shards: Vec::new(),
+            sampler: None,
+            assumption_races: Vec::new(),
+            trials: Vec::new(),
+        })
     }
 
     /// Simulates about `records` more records on this thread. Returns whether work remains.
@@ -95,7 +105,8 @@ impl Explorer {
 
     /// Returns the number of the scenario's schedules checked so far, not counting remedies.
     pub fn schedules(&self) -> u64 {
-        self.search.schedules() + self.shards.iter().map(Task::schedules).sum::<u64>()
+        let pairs: u64 = self.shards.iter().map(Task::schedules).sum();
+        self.search.schedules() + pairs + self.sampler.as_ref().map_or(0, Task::schedules)
     }
 
     /// Returns the answer so far, without the cost of explaining it.
@@ -120,6 +131,7 @@ impl Explorer {
         let trials = self.trials.iter_mut().map(|trial| trial as &mut dyn Task);
         searches
             .map(|search| search as &mut dyn Task)
+            .chain(self.sampler.iter_mut().map(|sampler| sampler as &mut dyn Task))
             .chain(self.assumption_races.iter_mut().map(|races| races as &mut dyn Task))
             .chain(trials)
             .filter(|task| !task.is_done())
@@ -131,12 +143,19 @@ impl Explorer {
         let search = &mut self.search;
         let wants_pairs = moves > 1 && search.stats.depth == 1 && search.stats.harmful == 0;
         match self.phase {
-            Phase::Search if wants_pairs && self.shards.is_empty() => {
+            Phase::Search if wants_pairs && self.shards.is_empty() && self.sampler.is_none() => {
                 self.shards = search.shards(budget);
             }
             Phase::Search => {
                 if !self.shards.is_empty() {
                     search.merge(std::mem::take(&mut self.shards));
+                }
+                match self.sampler.take() {
+                    Some(sampler) => search.merge_samples(sampler),
+                    None => self.sampler = search.sampler(budget),
+                }
+                if self.sampler.is_some() {
+                    return;
                 }
                 if search.answer() == Answer::Protected {
                     let assumptions = search.guarantee.assumptions.iter();

@@ -28,6 +28,7 @@ mod race;
 mod raft;
 mod remedy;
 mod runner;
+mod sampler;
 mod search;
 mod staging;
 mod strategy;

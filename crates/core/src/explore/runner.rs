@@ -4,7 +4,7 @@ use crate::copy::clone_in_place;
 use crate::explore::harness::Harness;
 use crate::explore::moves::Move;
 use crate::explore::order::EventOrder;
-use crate::guarantee::{Breach, Guarantee};
+use crate::guarantee::{Breach, Guarantee, duplicates_lock_request};
 use crate::id::ProcessId;
 use crate::kernel::Observer;
 use crate::property::{ClientSet, FindingId, Monitors, RawFinding};
@@ -49,7 +49,7 @@ pub(super) struct Runner {
     /// A finding that counts as harm although its severity is lower.
     extra_harm: Option<FindingId>,
     /// Whether the design assumes one grant per owner ID. If so, harm does not count in a run
-    /// that grants the lock to one client twice.
+    /// in which the network delivers a lock request twice.
     assumes_one_grant: bool,
     /// The total number of records simulated.
     pub(super) record_count: u64,
@@ -81,9 +81,6 @@ struct Progress {
     writers: ClientSet,
     /// Clients that chose not to wait for the lock.
     gave_up: ClientSet,
-    /// Clients that the lock service granted the lock to, whether or not they found out.
-    grantees: ClientSet,
-    has_second_grant: bool,
 }
 
 impl Runner {
@@ -160,7 +157,7 @@ impl Runner {
             signature: order.signature(),
             outcome: order.outcome(),
             harm: first_harm(monitors, self.extra_harm)
-                .filter(|_| !(self.assumes_one_grant && progress.has_second_grant)),
+                .filter(|_| !(self.assumes_one_grant && duplicates_lock_request(plan))),
             starved: progress.starved(harness, monitors),
             is_truncated: monitors
                 .findings()
@@ -216,10 +213,6 @@ impl Observer<Payload, Note> for Observers {
         self.order.observe(record);
         let RecordKind::Note { note, .. } = &record.kind else { return };
         match note {
-            Note::Granted { client, .. } => {
-                self.progress.has_second_grant |= self.progress.grantees.contains(*client);
-                self.progress.grantees.insert(*client);
-            }
             Note::BeliefStarted { .. } => self.progress.holders.insert(record.process),
             Note::Decided(decision)
                 if decision.is_write && decision.outcome != Outcome::Rejected =>
@@ -260,7 +253,7 @@ impl PendingGoals {
 
 /// Returns a run's first harm. If one write does several kinds of harm, returns the most specific:
 /// for example, a lost update rather than a stale write.
-fn first_harm(monitors: &Monitors, extra_harm: Option<FindingId>) -> Option<RawFinding> {
+pub(super) fn first_harm(monitors: &Monitors, extra_harm: Option<FindingId>) -> Option<RawFinding> {
     let harms = || {
         monitors
             .harms()

@@ -11,9 +11,10 @@ use crate::explore::moves::Move;
 use crate::explore::progress::{self, Blocked};
 use crate::explore::race::Races;
 use crate::explore::runner::{RunSummary, Runner};
+use crate::explore::sampler::Sampler;
 use crate::explore::staging::without_faults;
 use crate::explore::sweep::Sweep;
-use crate::explore::{Bounds, Budget, Task};
+use crate::explore::{Answer, Bounds, Budget, Task};
 use crate::guarantee::Guarantee;
 use crate::id::ProcessId;
 use crate::kernel::splitmix64;
@@ -67,6 +68,8 @@ pub(super) struct SearchStats {
     pub(super) races_cut_short: bool,
     /// The number of schedules with two moves, not counting races.
     pub(super) pairs: u64,
+    /// The number of random schedules with several moves.
+    pub(super) samples: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -227,6 +230,23 @@ impl Search {
                 total.nearest = Some(nearest);
             }
         }
+    }
+
+    /// Returns a random search, if the design has a lock service and its answer is still open.
+    pub(super) fn sampler(&self, budget: Budget) -> Option<Sampler> {
+        let fault_free = self.harness(Baseline::FaultFree);
+        let (access, _) = self.guarantee.gaps().next()?;
+        let is_open =
+            self.answer() == Answer::NotKnown && fault_free.plan.coordinator.lock().is_some();
+        is_open.then(|| Sampler::new(fault_free, access.client, self.bounds, budget.race_records()))
+    }
+
+    /// Merges the results of [`Search::sampler`].
+    pub(super) fn merge_samples(&mut self, sampler: Sampler) {
+        self.stats.samples = sampler.schedules();
+        self.stats.schedules += sampler.schedules();
+        self.stats.harmful += u64::from(sampler.counterexample.is_some());
+        self.stats.nearest = sampler.counterexample;
     }
 
     /// Returns the shortest harmful duration of the scenario's only pause, provided that a shorter

@@ -31,7 +31,8 @@ pub enum Breach {
     KeysExpire(ResourceId),
     /// A write reaches the resource after a later write by the same holder.
     OwnWritesReordered(ResourceId),
-    /// One owner ID is granted the lock twice, for example because a lock request arrives twice.
+    /// One owner ID is granted the lock twice, because the network delivers a lock request twice or
+    /// another process uses the same ID. A client's own retries are a gap instead.
     IdentityReused,
     /// One replica's clock outruns another's by more than the allowance.
     ClockDrift {
@@ -122,6 +123,18 @@ impl Breach {
         !matches!(self, Self::Unmet(Precondition { violation: None, .. }))
     }
 
+    /// Returns whether the event is a matter of timing, rather than a failure or a mistake.
+    pub(super) const fn is_about_timing(self) -> bool {
+        match self {
+            Self::OwnWritesReordered(_) | Self::ClockDrift { .. } | Self::ClockStops => true,
+            Self::ServiceFault(_)
+            | Self::ResourceRestart(_)
+            | Self::KeysExpire(_)
+            | Self::IdentityReused
+            | Self::Unmet(_) => false,
+        }
+    }
+
     /// Returns the gap that the event opens.
     pub(super) const fn gap(self) -> Gap {
         match self {
@@ -152,11 +165,7 @@ impl Breach {
             Self::OwnWritesReordered(_) => false,
             // A setting that violates a precondition weakens the service's promises instead.
             Self::Unmet(_) => false,
-            Self::IdentityReused => plan.kernel.message_faults.iter().any(|(label, fault)| {
-                let name = MessageName::from_label(*label);
-                let is_request = name.kind == RequestKind::Acquire && name != name.response();
-                is_request && matches!(fault, MessageFault::Duplicate(_))
-            }),
+            Self::IdentityReused => duplicates_lock_request(plan),
             Self::ClockDrift { allowance_ppm } => {
                 const MILLION: i64 = 1_000_000;
                 let speeds = || {
@@ -174,4 +183,13 @@ impl Breach {
             }),
         }
     }
+}
+
+/// Returns whether the network delivers a lock request twice.
+pub(crate) fn duplicates_lock_request(plan: &Plan) -> bool {
+    plan.kernel.message_faults.iter().any(|(label, fault)| {
+        let name = MessageName::from_label(*label);
+        let is_request = name.kind == RequestKind::Acquire && !name.reply;
+        is_request && matches!(fault, MessageFault::Duplicate(_))
+    })
 }

@@ -2,16 +2,19 @@
 //!
 //! The analysis runs no simulation. It assumes that any number of instances of each client start
 //! at any time, that processes pause, crash and restart, that a lease can end at any moment, and
-//! that messages are lost, delayed or delivered twice. It is conservative: a pattern that it does
-//! not recognize is not covered. The scenario's own faults matter only if they contradict an
-//! [`Assumption`].
+//! that messages are lost, delayed or delivered twice. An access is covered only if
+//! the argument in `rules` applies to it on every path through its program (`program`), given
+//! everything that the client's library may do (`settings`). The scenario's own faults matter only
+//! if they contradict an [`Assumption`].
 
 mod assumption;
 mod group;
 mod program;
 mod reason;
 mod rules;
+mod settings;
 
+pub(crate) use assumption::duplicates_lock_request;
 pub use assumption::{Assumption, Breach, assumption_ids};
 pub(crate) use reason::store_caveat;
 
@@ -138,6 +141,8 @@ pub enum Gap {
     FenceForgotten,
     /// A late or repeated write can undo another write made under the same grant.
     OwnWritesUnordered,
+    /// `else: again` can repeat an addition that has already been applied.
+    CountedTwice,
     /// The client reads its own copy.
     CachedRead,
     /// A replica serves the read without knowing that it is the leader.
@@ -166,11 +171,12 @@ impl Scenario {
 impl Guarantee {
     /// Analyzes `scenario`, from which `plan` must have been compiled.
     pub fn new(scenario: &Scenario, plan: &Plan) -> Self {
-        let sites = program::sites(plan);
-        let analysis = Analysis::new(scenario, plan, &sites);
-        let (mut accesses, mut assumed, mut broken) = (Vec::new(), Vec::new(), Vec::new());
-        for site in &sites {
-            let cover = analysis.best_claim(site).and_then(|claim| {
+        let analysis = Analysis::new(scenario, plan);
+        let mut accesses = Vec::new();
+        let mut assumed = Vec::new();
+        let mut broken = Vec::new();
+        for (site, claim) in analysis.sites().zip(analysis.claims()) {
+            let cover = claim.and_then(|claim| {
                 if let Some(breach) = analysis.contradiction(&claim) {
                     add_distinct(&mut broken, [breach]);
                     return Err(breach.gap());
@@ -189,7 +195,7 @@ impl Guarantee {
         }
         let describe = |breach| Assumption::new(scenario, breach);
         Self {
-            reason: reason::sentence(scenario, plan, &accesses),
+            reason: reason::sentence(scenario, plan, &accesses, &assumed),
             assumptions: assumed.into_iter().map(describe).collect(),
             broken: broken.into_iter().map(describe).collect(),
             accesses,
@@ -199,6 +205,12 @@ impl Guarantee {
     /// Returns whether no access has a gap. A design without accesses is covered.
     pub fn is_covered(&self) -> bool {
         self.gaps().next().is_none()
+    }
+
+    /// Returns whether an assumption restricts the order of messages or the behavior of clocks, so
+    /// that the guarantee does not hold for every pause and delay.
+    pub fn depends_on_timing(&self) -> bool {
+        self.assumptions.iter().any(|assumption| assumption.breach.is_about_timing())
     }
 
     /// Returns whether any client reads or writes.

@@ -1,12 +1,18 @@
-//! Puts the result of the analysis into one sentence.
+//! Puts the result of the analysis into words.
 
-use crate::guarantee::{Access, Gap, Guard, Pattern, add_distinct};
+use crate::guarantee::{Access, Breach, Gap, Guard, Pattern, add_distinct};
 use crate::id::ResourceId;
 use crate::scenario::{Keyword as _, Plan, Scenario};
 use crate::trace::describe::{capitalized, duration, list, percent};
 
-/// Describes the first gap, or all guards if there is no gap.
-pub(super) fn sentence(scenario: &Scenario, plan: &Plan, accesses: &[Access]) -> String {
+/// Describes the first gap, or all guards if there is no gap. `assumed` lists the breaches that the
+/// guards depend on not happening.
+pub(super) fn sentence(
+    scenario: &Scenario,
+    plan: &Plan,
+    accesses: &[Access],
+    assumed: &[Breach],
+) -> String {
     if accesses.is_empty() {
         return "No client reads or writes, so there is nothing to protect.".to_owned();
     }
@@ -31,7 +37,20 @@ pub(super) fn sentence(scenario: &Scenario, plan: &Plan, accesses: &[Access]) ->
         _ => "do harm",
     };
     let limit = store_caveat(plan, accesses);
-    format!("{}, so no pause or delay can {harm}{limit}.", capitalized(&mechanisms.join(", and ")))
+    let mechanism = capitalized(&mechanisms.join(", and "));
+    let timing: Vec<_> = assumed.iter().filter(|breach| breach.is_about_timing()).collect();
+    if timing.is_empty() {
+        return format!("{mechanism}, so no pause or delay can {harm}{limit}.");
+    }
+    let mut conditions = Vec::new();
+    add_distinct(
+        &mut conditions,
+        timing.into_iter().map(|breach| match breach {
+            Breach::OwnWritesReordered(_) => "each holder's own writes arrive in order",
+            _ => "the clocks stay within their limits",
+        }),
+    );
+    format!("{mechanism}{limit}. The data is safe as long as {}.", conditions.join(" and "))
 }
 
 /// Returns a closing clause if the data lives in a lock service's own store that has a caveat.
@@ -123,6 +142,7 @@ fn describe_gap(scenario: &Scenario, plan: &Plan, access: &Access, gap: Gap) -> 
         }
         Gap::FenceForgotten => format!("{check} works only until a restart erases the fence."),
         Gap::OwnWritesUnordered => format!("{check} does not order one holder's own writes."),
+        Gap::CountedTwice => format!("{write} can run again after it has succeeded."),
         Gap::CachedRead => format!("{client}'s own copy of {resource} can be out of date."),
         Gap::UnconfirmedRead => {
             format!("{client}'s read can be served by a replica that is not the current leader.")

@@ -1,8 +1,11 @@
 //! The rules of the guarantee analysis, and the promises of the lock services behind them.
 
+use std::collections::BTreeSet;
+
 use leaseline::guarantee::{Gap, Guarantee, assumption_ids};
 use leaseline::protocol::SafetyRule;
 use leaseline::{Document, Options, Scenario, Verdict};
+use leaseline_verify::files;
 use serde_json::{Value, json};
 
 fn parse(mut file: Value) -> Scenario {
@@ -35,6 +38,11 @@ fn steps(program: &str) -> Value {
         "write" => json!({ "write": "value" }),
         "update" => json!({ "write": { "value": "value", "depends_on_read": true } }),
         "add" => json!({ "write": { "add": 1 } }),
+        "add-again" => json!({ "write": { "add": 1, "else": "again" } }),
+        "update-again" => {
+            json!({ "write": { "value": "value", "depends_on_read": true, "else": "again" } })
+        }
+        "try-or-exit" => json!({ "try_acquire": {} }),
         "none" | "reread" => json!({ "write": { "value": "value", "token": word } }),
         duration => json!({ "work": duration }),
     };
@@ -143,7 +151,10 @@ fn an_effect_needs_one_key_that_is_never_forgotten() {
         file
     };
     assert_eq!(cover(&with_second("a", "2")), Err(Gap::KeysDiffer));
-    assert_eq!(cover(&with_second("b", "1")), Err(Gap::KeyReused));
+    assert_eq!(cover(&with_second("b", "1")), Ok(vec!["keys-kept"]));
+    let mut file = with_second("b", "1");
+    file["clients"][1]["steps"][0] = file["clients"][0]["steps"][1].clone();
+    assert_eq!(cover(&file), Err(Gap::KeyReused));
     let mut file = with_second("a", "1");
     file["clients"][0]["steps"][1]["write"]["depends_on_read"] = json!(true);
     assert_eq!(cover(&file), Ok(vec!["keys-kept"]));
@@ -194,7 +205,8 @@ fn lease_reads_need_every_rule_and_bounded_relative_drift() {
 
 #[test]
 fn azure_accepts_a_write_from_an_earlier_lease_with_the_same_id() {
-    let mut file = design("azure-blob", "lock-key", "acquire write release");
+    let mut file = design("azure-blob", "lock-key", "try-or-exit write release");
+    file["clients"][1]["starts"] = json!("6s");
     file["faults"] = json!([{ "delay": { "message": "A.write#1", "by": "20s" } }]);
     assert_eq!((cover(&file), does_harm(&file)), (Ok(vec!["fresh-identity"]), false));
     file["clients"][0]["steps"] = steps("acquire write release 5s acquire");
@@ -281,4 +293,145 @@ fn a_persistent_redis_counter_is_lost_in_a_failover_but_not_in_a_restart() {
     let options = Options { remedies: false, ..Options::default() };
     let sentence = parse(file).explore(options).expect("a valid scenario").sentence;
     assert!(sentence.starts_with("If") && sentence.contains("failover"), "{sentence}");
+}
+
+#[test]
+fn a_client_that_may_be_granted_the_lock_twice_cannot_rely_on_its_owner_id() {
+    let gap = Err(Gap::ComparesIdentity);
+    for (program, lease, expected) in [
+        ("try-or-exit write", json!({}), Ok(vec!["fresh-identity"])),
+        ("try-or-exit write", json!({ "retries": 1 }), gap.clone()),
+        ("try-or-exit write", json!({ "unknown_acquire": "adopt" }), gap.clone()),
+        ("acquire write", json!({}), gap.clone()),
+        ("acquire write", json!({ "on_unanswered_acquire": "fail" }), Ok(vec!["fresh-identity"])),
+        ("acquire write", json!({ "request_timeout": "never" }), Ok(vec!["fresh-identity"])),
+    ] {
+        let mut file = design("azure-blob", "lock-key", program);
+        file["clients"][0]["lease"] = lease.clone();
+        file["clients"][1]["lease"] = lease;
+        assert_eq!(cover(&file), expected, "{file}");
+    }
+}
+
+#[test]
+fn jumps_and_restarts_are_paths_like_any_other() {
+    let gap = |program, lease: Value| {
+        let mut file = design("generic", "token", program);
+        file["resources"][0]["fence_on"] = json!("reads-and-writes");
+        file["clients"][0]["lease"] = lease;
+        cover(&file).err()
+    };
+    assert_eq!(gap("acquire read update-again", json!({})), None);
+    assert_eq!(gap("try write", json!({ "on_loss": "restart" })), Some(Gap::NoLock));
+    assert_eq!(gap("try write", json!({ "after_restart": "believe" })), Some(Gap::NoLock));
+    assert_eq!(gap("acquire read update", json!({ "on_loss": "restart" })), None);
+    // Only the jump leads from the denial to the first write.
+    let mut file = design("generic", "token", "acquire read write release try update-again");
+    let gaps: Vec<_> =
+        analyze(&file).gaps().map(|(access, gap)| (access.step.index(), gap)).collect();
+    assert!(gaps.contains(&(2, Gap::NoLock)), "{gaps:?}");
+    file["clients"][0]["steps"] = steps("acquire read write release try update");
+    file["clients"][1]["steps"] = steps("acquire write");
+    assert!(analyze(&file).gaps().all(|(access, _)| access.step.index() == 5));
+}
+
+#[test]
+fn else_again_must_not_repeat_an_addition_that_succeeded() {
+    let gap = Some(Gap::CountedTwice);
+    for (system, checks, program, retries, expected) in [
+        ("generic", json!("version"), "read add-again", 0, None),
+        ("generic", json!("version"), "read add-again", 1, gap),
+        ("generic", json!("version"), "read add add-again", 0, gap),
+        ("generic", json!("token"), "acquire read add-again", 1, None),
+        ("etcd", json!("lock-key"), "acquire read add-again", 1, None),
+        ("database", json!("lock-key"), "acquire read add-again", 0, gap),
+        ("database", json!(["token", "lock-key"]), "acquire read add-again", 0, gap),
+    ] {
+        let mut file = design(system, "none", program);
+        file["resources"][0] = json!({ "name": "storage", "check": checks, "initial": 0, "fence_on": "reads-and-writes" });
+        file["clients"][0]["lease"] = json!({ "retries": retries });
+        assert_eq!(cover(&file).err(), expected, "{file}");
+    }
+}
+
+#[test]
+fn a_log_with_one_operation_needs_only_its_key() {
+    let mut file = design("generic", "idempotency-key", "acquire write");
+    file["resources"][0]["kind"] = json!("log");
+    for (client, value) in ["mail from A", "mail from B"].into_iter().enumerate() {
+        file["clients"][client]["steps"][1]["write"] =
+            json!({ "value": value, "idempotency_key": "mail" });
+    }
+    assert_eq!(cover(&file), Ok(vec!["keys-kept"]));
+    file["clients"][1]["steps"][1]["write"]["idempotency_key"] = json!("another mail");
+    assert_eq!(cover(&file), Err(Gap::Unchecked));
+}
+
+#[test]
+fn a_guarantee_that_depends_on_timing_does_not_claim_to_survive_every_delay() {
+    assert_eq!(
+        analyze(&design("etcd", "token", "acquire write")).reason,
+        "The fence at storage rejects writes with an old token, so no pause or delay can let a \
+         stale write through."
+    );
+    assert_eq!(
+        analyze(&design("etcd", "token", "acquire write write")).reason,
+        "The fence at storage rejects writes with an old token. The data is safe as long as each \
+         holder's own writes arrive in order."
+    );
+    let lease_reads = json!({
+        "group": { "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }], "reads": "lease" },
+        "clients": [{ "name": "client", "steps": steps("write read") }],
+    });
+    assert!(
+        analyze(&lease_reads).reason.ends_with("as long as the clocks stay within their limits.")
+    );
+}
+
+/// The compiler checks the settings that are fields of a struct. This test also sees the settings
+/// and faults that a lock service declares in a table, and every new keyword.
+#[test]
+fn every_key_and_keyword_of_a_scenario_has_been_considered() {
+    const LIST: &str = "crates/verify/tests/it/analysis.txt";
+    let text = files::read(LIST);
+    let lines = text.lines().filter(|line| !line.starts_with('#'));
+    let considered: BTreeSet<_> =
+        lines.flat_map(str::split_whitespace).map(str::to_owned).collect();
+    let schema = leaseline::scenario::schema();
+    let mut terms = BTreeSet::new();
+    collect_terms(&schema, &schema, "Scenario", &mut terms);
+    let new: Vec<_> = terms.difference(&considered).collect();
+    assert!(
+        new.is_empty(),
+        "decide what {new:?} means for the guarantee analysis, and say so in {LIST}"
+    );
+    let removed: Vec<_> = considered.difference(&terms).collect();
+    assert!(removed.is_empty(), "remove {removed:?} from {LIST}");
+}
+
+/// Adds `Type.key` for each key in `schema`, and `Type.key=keyword` for each keyword.
+fn collect_terms(root: &Value, schema: &Value, path: &str, terms: &mut BTreeSet<String>) {
+    // These describe runs instead of changing them. A preset only sets other keys.
+    const NOT_PART_OF_A_DESIGN: [&str; 4] =
+        ["Scenario.expect", "Scenario.lesson", "Scenario.variants", "Service.preset"];
+    if NOT_PART_OF_A_DESIGN.contains(&path) {
+        return;
+    }
+    // A repeat refers back to the type of its own step.
+    let referenced = schema["$ref"].as_str().and_then(|target| target.strip_prefix("#/$defs/"));
+    if let Some(name) = referenced.filter(|name| !path.starts_with(&format!("{name}."))) {
+        collect_terms(root, &root["$defs"][name], name, terms);
+    }
+    for (key, value) in schema["properties"].as_object().into_iter().flatten() {
+        let path = format!("{path}.{key}");
+        collect_terms(root, value, &path, terms);
+        terms.insert(path);
+    }
+    let keywords = schema["enum"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    terms.extend(keywords.map(|keyword| format!("{path}={keyword}")));
+    let alternatives =
+        ["anyOf", "oneOf"].into_iter().filter_map(|key| schema[key].as_array()).flatten();
+    for inner in alternatives.chain(schema.get("items")) {
+        collect_terms(root, inner, path, terms);
+    }
 }

@@ -144,3 +144,38 @@ fn the_answer_says_why_a_check_fails() {
         assert!(leaseline::trace::describe::plain(&sentence).ends_with(reason), "{sentence}");
     }
 }
+
+/// The analysis once covered each of these designs, or the search once missed its harm.
+#[test]
+fn unusual_programs_and_retries_are_lucky() {
+    for name in [
+        "addition-reruns-under-a-revived-lease",
+        "blind-effect-with-a-borrowed-token",
+        "jump-back-after-a-denial",
+        "paused-and-cut-off",
+        "retried-lock-request",
+        "two-additions-in-one-session",
+    ] {
+        let design = design(name);
+        let known_harm = self::design(&format!("{name}.harm"));
+        assert_eq!(known_harm.run().unwrap().report.verdict, Verdict::Violated, "{name}");
+        assert!(!design.guarantee().unwrap().is_covered(), "{name}");
+
+        let options = Options { moves: 1, remedies: false, ..Options::default() };
+        let mut explorer = Explorer::new(&design, options).unwrap();
+        while explorer.conclusion().answer == Answer::NotKnown && explorer.step(50_000) {}
+        let Conclusion { answer, sentence, counterexample, .. } = explorer.conclusion();
+        assert_eq!(answer, Answer::Lucky, "{name}: {sentence}");
+        assert_eq!(
+            replay(&counterexample.unwrap()).verdict,
+            Verdict::Violated,
+            "{name}: {sentence}"
+        );
+    }
+}
+
+#[test]
+fn two_delays_are_enough_to_defeat_a_check_of_the_owner_id() {
+    let faults = explore(&design("retried-lock-request")).counterexample.unwrap().faults;
+    assert!(matches!(faults[..], [Fault::Delay { .. }, Fault::Delay { .. }]), "{faults:?}");
+}

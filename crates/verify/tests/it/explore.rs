@@ -188,7 +188,8 @@ fn only_the_analysis_decides_whether_a_design_is_protected() {
         [Options { budget, ..single_moves() }, Options { max_duration, ..single_moves() }]
     {
         let answer = |check| two_clients(10, check).explore(options).unwrap().answer;
-        assert_eq!((answer("token"), answer("none")), (Answer::Protected, Answer::NotKnown));
+        assert_eq!(answer("token"), Answer::Protected);
+        assert!(matches!(answer("none"), Answer::NotKnown | Answer::Lucky));
     }
 }
 

@@ -10,7 +10,7 @@ use crate::id::{ProcessId, StepId};
 use crate::lease::{ComparedValue, FaultEffect, Precondition, TokenReset};
 use crate::protocol::{MessageName, Note, RequestKind};
 use crate::scenario::{Scenario, step_names};
-use crate::time::{Duration, Instant};
+use crate::time::{Duration, Instant, Offset};
 use crate::trace::{Record, RecordKind};
 
 /// The maximum number of conflicting events after which a delayed access is timed to arrive. The
@@ -40,7 +40,17 @@ impl Races {
             return None;
         }
         let design = self.base_scenario();
-        let Some(rival) = *rival else { return self.hold_back(design, access, access.client, &[]) };
+        let Some(rival) = *rival else {
+            return match access.cover {
+                Err(Gap::CountedTwice) => self.try_lost_response(design, access),
+                // Leave this gap to the races with a rival, which need nothing but delays.
+                Err(Gap::ComparesIdentity) => None,
+                _ => self.hold_back(design, access, access.client, &[]),
+            };
+        };
+        if access.cover == Err(Gap::ComparesIdentity) {
+            self.try_late_lock_request(&design, access, rival);
+        }
         let (holder, holder_id) = ((access.client.index(), Instant::ZERO), ProcessId(0));
         let mut solo_harness = self.stage(with_lineup(&design, &[holder]))?;
         let Target { sent_at, granted_at, .. } =
@@ -66,6 +76,7 @@ impl Races {
                 &[],
             );
         }
+
         // A reset counter issues a lower token only if the holder's token was not the first, so
         // another instance takes the first token and crashes.
         self.token_resets(access).first()?;
@@ -178,7 +189,9 @@ impl Races {
                 self.try_arrival_times(&mut harness, &target, &faults, hold);
             }
         }
-        if self.breaches.contains(&Breach::OwnWritesReordered(access.resource)) {
+        if access.cover == Err(Gap::OwnWritesUnordered)
+            || self.breaches.contains(&Breach::OwnWritesReordered(access.resource))
+        {
             // A session whose release is lost keeps its grant for the next round of writes.
             let release = Move::Drop { message: MessageName::new(client, RequestKind::Release, 1) };
             let delay = Move::Delay { message: target.message?, by: hold_duration };
@@ -190,6 +203,81 @@ impl Races {
         );
         if compares_identity {
             self.try_reacquiring(&mut harness, &target, last_start, hold_duration);
+        }
+        Some(())
+    }
+
+    /// Loses the response to a write, and then has its retry rejected, so that `else: again` repeats
+    /// a write that succeeded.
+    fn try_lost_response(&mut self, design: Scenario, access: &Access) -> Option<()> {
+        let mut harness = self.stage(design)?;
+        let target = self.locate_access(&mut harness, access, access.client, &[])?;
+        let lost_response = Move::Drop { message: target.message?.response() };
+        self.try_schedule(&mut harness, &[lost_response]);
+        // A lease that expires on a wall clock comes back if that clock is set back.
+        let mut faults = harness.scenario.service.system.faults();
+        let fault = faults.find(|fault| fault.effect == FaultEffect::StepClock)?.keyword;
+        let node = harness.plan.run_info.service();
+        let clock_step = |at, micros| Move::Service {
+            fault,
+            node,
+            at,
+            duration: None,
+            by: Some(Offset::from_micros(micros)),
+        };
+        let one_way = harness.one_way(target.client, target.resource);
+        let applied_at = target.sent_at + one_way + FAULT_OFFSET;
+        let retry = harness.plan.clients[target.client.index()].lease.retry;
+        let rejected_at = applied_at + retry.timeout_for(RequestKind::Write)? + retry.backoff;
+        let size = self.bounds.max_duration.micros() as i64;
+        let forward = clock_step(applied_at, size);
+        let back = clock_step(rejected_at, -size);
+        self.try_schedule(&mut harness, &[lost_response, forward, back]);
+        self.hold_back(harness.scenario, access, access.client, &[])
+    }
+
+    /// Delays a lock request until the client has retried it and the rival is done. The late request
+    /// then gives the client's owner ID a second grant, under which its old write is accepted.
+    fn try_late_lock_request(
+        &mut self,
+        design: &Scenario,
+        access: &Access,
+        rival: usize,
+    ) -> Option<()> {
+        let client = ProcessId(0);
+        let holder = (access.client.index(), Instant::ZERO);
+        let expiry = idle_timeout(&self.original.plan);
+        let mut solo_harness = self.stage(with_lineup(design, &[holder]))?;
+        // A client that reads the lock record first takes the lock with its second request.
+        for attempt in 1..=2 {
+            let message =
+                MessageName { attempt, ..MessageName::new(client, RequestKind::Acquire, 1) };
+            let unanswered = Move::Delay { message, by: expiry.times(100) };
+            let Some(target) = self.locate_access(&mut solo_harness, access, client, &[unanswered])
+            else {
+                continue;
+            };
+            let starts = next_second(target.sent_at + expiry);
+            let mut harness = self.stage(with_lineup(design, &[holder, (rival, starts)]))?;
+            let completion = harness.plan.until();
+            let by = self.cap_duration(completion.since(Instant::ZERO));
+            let late_request = Move::Delay { message, by };
+            let target =
+                Target { resource: harness.plan.run_info.resource(access.resource), ..target };
+            let hold = Move::Delay { message: target.message?, by: self.cap_duration(by.times(2)) };
+            // A client that never releases the lock must crash to give it up.
+            let crashes = [
+                Move::Crash {
+                    process: client,
+                    at: target.sent_at + FAULT_OFFSET,
+                    restart_after: None,
+                },
+                Move::Crash { process: ProcessId(1), at: completion - expiry, restart_after: None },
+            ];
+            for count in 0..=crashes.len() {
+                let faults = [&[late_request], &crashes[..count]].concat();
+                self.try_arrival_times(&mut harness, &target, &faults, hold);
+            }
         }
         Some(())
     }
@@ -327,6 +415,15 @@ fn ways_to_hold_back(
         holds.extend(harness.plan.ttl.is_none().then_some((revoke, delay)));
         let early_pause = read.filter(|_| target.is_blind).and_then(pause_before);
         holds.extend(early_pause.map(|(_, pause)| (revoke, pause)));
+    }
+    // A paused client that is also cut off does not hear of its loss when it wakes up.
+    if let Some(granted_at) = target.granted_at
+        && let Some((_, pause)) = read.filter(|_| target.is_blind).and_then(pause_before)
+    {
+        let between = [process, harness.plan.clients[process.index()].node];
+        let at = granted_at + harness.one_way(between[1], process) + FAULT_OFFSET;
+        let cut = Move::Cut { between, at, duration: hold_duration };
+        holds.push((Some(cut), pause));
     }
     holds
 }

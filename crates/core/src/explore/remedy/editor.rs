@@ -1,5 +1,8 @@
 //! The scenario under repair, and helpers for editing its programs.
 
+use std::collections::BTreeMap;
+
+use crate::guarantee::Gap;
 use crate::lease::Vocabulary;
 use crate::resource::{Check, Checks, Kind};
 use crate::scenario::{Action, Client, ProcessName, Resource, Scenario, Step, Write};
@@ -55,6 +58,28 @@ impl Editor<'_> {
 
     pub(super) fn checks_tokens(&self) -> bool {
         self.scenario.resources.get(self.resource).is_some_and(checks_tokens)
+    }
+
+    /// Returns whether an access to the resource has this gap.
+    pub(super) fn has_gap(&self, gap: Gap) -> bool {
+        self.scenario.guarantee().is_ok_and(|guarantee| {
+            guarantee
+                .gaps()
+                .any(|(access, other)| access.resource.index() == self.resource && other == gap)
+        })
+    }
+
+    /// Returns whether one client sends the resource different values under the same key.
+    pub(super) fn has_coarse_key(&mut self) -> bool {
+        let Some(target) = self.target() else { return false };
+        self.scenario.clients.iter_mut().any(|client| {
+            let steps = flatten(&mut client.steps).into_iter();
+            let mut values = BTreeMap::new();
+            steps.filter(|step| target.is_written_by(step)).filter_map(as_write).any(|write| {
+                let Some(key) = &write.idempotency_key else { return false };
+                *values.entry(key.clone()).or_insert_with(|| write.value.clone()) != write.value
+            })
+        })
     }
 
     /// Returns every client's writes to the resource.

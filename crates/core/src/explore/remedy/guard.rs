@@ -7,6 +7,7 @@ use crate::explore::remedy::editor::{
     Editor, all_steps, any_step, as_write, checks, flatten, holders, is_acquire, is_blind,
     remove_checks, uses_lock,
 };
+use crate::guarantee::Gap;
 use crate::lease::Vocabulary;
 use crate::resource::{Check, Kind};
 use crate::scenario::{Action, FenceOn, Resource, ServedBy, Step};
@@ -112,6 +113,10 @@ pub(super) fn keep_in_lock_store(editor: &mut Editor<'_>) -> Option<String> {
 pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
     let kind = editor.kind()?;
     let checks_keys = checks(editor.resource()?).contains(&Check::IdempotencyKey);
+    if kind == Kind::Register && editor.has_gap(Gap::CountedTwice) {
+        return key_additions(editor);
+    }
+    let has_coarse_key = editor.has_coarse_key();
     let mut writes = editor.writes();
     let pairs: BTreeSet<_> =
         writes.iter().map(|write| (&write.value, write.idempotency_key.as_ref())).collect();
@@ -120,7 +125,12 @@ pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
     if !(checks_keys || kind == Kind::Effects || kind == Kind::Log && !keys.is_empty()) {
         return None;
     }
-    if keys.len() == pairs.len() && values.len() == pairs.len() {
+    // On effects and logs, clients may send different values for the work that a key names.
+    let names_work = match kind {
+        Kind::Register => keys.len() == pairs.len(),
+        Kind::Effects | Kind::Log => !has_coarse_key && pairs.iter().all(|(_, key)| key.is_some()),
+    };
+    if names_work && values.len() == pairs.len() {
         return add_check(editor, Check::IdempotencyKey);
     }
     for write in &mut writes {
@@ -128,6 +138,28 @@ pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
     }
     add_check(editor, Check::IdempotencyKey);
     Some(format!("Send {} an idempotency key that names the work", editor.resource()?.name))
+}
+
+/// Gives each addition a key of its own. A step in a loop would need a new key in every round,
+/// which a scenario cannot express.
+fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
+    let target = editor.target().filter(|_| editor.can_add_checks())?;
+    for client in &mut editor.scenario.clients {
+        let is_loop_with_write = |step: &Step| match &step.action {
+            Action::Repeat { steps, .. } => any_step(steps, &|step| target.is_written_by(step)),
+            _ => false,
+        };
+        if client.steps.iter().any(is_loop_with_write) {
+            return None;
+        }
+        let steps = client.steps.iter_mut().filter(|step| target.is_written_by(step));
+        let additions = steps.filter_map(as_write).filter(|write| write.add.is_some());
+        for (index, write) in additions.enumerate() {
+            write.idempotency_key = Some(format!("{} {}", client.name, index + 1));
+        }
+    }
+    add_check(editor, Check::IdempotencyKey);
+    Some(format!("Send {} an idempotency key with each addition", editor.resource()?.name))
 }
 
 pub(super) fn keep_keys(editor: &mut Editor<'_>) -> Option<String> {

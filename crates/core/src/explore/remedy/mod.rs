@@ -327,7 +327,11 @@ impl Trial {
                 };
                 let Search { guarantee, .. } = &self.search;
                 let limit = store_caveat(&self.search.original().plan, &guarantee.accesses);
-                format!("Protects against any pause or delay{assumptions}{limit}.{caveat}{cost}")
+                let scope = match guarantee.depends_on_timing() {
+                    true => "the data",
+                    false => "against any pause or delay",
+                };
+                format!("Protects {scope}{assumptions}{limit}.{caveat}{cost}")
             }
             Answer::Blocked => format!("Leaves a client blocked: {sentence}"),
             Answer::NotKnown => sentence,

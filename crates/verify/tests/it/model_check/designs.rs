@@ -4,7 +4,7 @@
 use leaseline::{Document, Scenario};
 use serde_json::{Value, json};
 
-use super::model::Lock;
+use super::model::{Fault, Lock};
 
 const CLIENTS: [&str; 3] = ["A", "B", "C"];
 
@@ -29,6 +29,8 @@ pub(super) struct Row {
     pub(super) lock: Lock,
     /// The usage that is safe although the analysis does not cover it.
     pub(super) unrecognized: Option<Usage>,
+    /// The model's counterpart of something that the design itself does.
+    pub(super) own_fault: Option<Fault>,
     system: &'static str,
     resources: Vec<Value>,
     edit: Edit,
@@ -41,6 +43,7 @@ impl Row {
             title,
             lock: Lock::Strict,
             unrecognized: None,
+            own_fault: None,
             system: "generic",
             resources,
             edit: |_, _| {},
@@ -120,8 +123,9 @@ pub(super) fn guards() -> Vec<Row> {
         Row::new("`token-equal`", "token-equal"),
         Row::new("`version`", "version"),
         Row::new("`lock-key` that compares the grant", "lock-key"),
-        Row::new("`lock-key` that compares the owner ID", "lock-key")
-            .on("dynamodb", Lock::ComparesIdentity),
+        Row::new("`lock-key` that compares the owner ID; no lock request is retried", "lock-key")
+            .on("dynamodb", Lock::ComparesIdentity)
+            .edit(|client, _| client["lease"] = json!({ "request_timeout": "never" })),
         Row::new("`lock-key` that compares group membership", "lock-key")
             .on("kafka-group", Lock::ComparesMembership),
         Row::new("`idempotency-key`", "idempotency-key"),
@@ -134,7 +138,12 @@ pub(super) fn guards() -> Vec<Row> {
 pub(super) fn variations() -> Vec<Row> {
     let read_first: Edit = |client, _| steps(client).swap(0, 1);
     let share_identity: Edit = |client, _| client["identity"] = json!("shared");
-    let start_over: Edit = |client, _| client["lease"] = json!({ "on_loss": "restart" });
+    let share_identity_without_retries: Edit = |client, _| {
+        client["identity"] = json!("shared");
+        client["lease"] = json!({ "request_timeout": "never" });
+    };
+    let start_over: Edit =
+        |client, _| client["lease"] = json!({ "on_loss": "restart", "request_timeout": "never" });
     let owner_check = |title| Row::new(title, "lock-key").on("dynamodb", Lock::ComparesIdentity);
     let mut run_record = Row::new("No check; a run record is claimed first", "none");
     run_record.resources.push(json!({ "name": "runs", "kind": "register", "check": "version" }));
@@ -158,12 +167,20 @@ pub(super) fn variations() -> Vec<Row> {
             ..Row::new("`version`; the read precedes the acquire", "version").edit(read_first)
         },
         Row::new("`lock-key`; the read precedes the acquire", "lock-key").edit(read_first),
-        owner_check("`lock-key` on the owner ID; shared owner ID").edit(share_identity),
+        owner_check("`lock-key` on the owner ID; shared owner ID")
+            .edit(share_identity_without_retries),
         owner_check("`lock-key` on the owner ID; a client acquires again").edit(start_over),
+        Row {
+            own_fault: Some(Fault::ReuseIdentity),
+            ..owner_check("`lock-key` on the owner ID; a lock request is retried")
+        },
         Row::new("`idempotency-key`; each client has its own key", "idempotency-key")
             .edit(|client, index| write(client)["idempotency_key"] = json!(CLIENTS[index])),
-        Row::new("`idempotency-key`; finite `retention`", "idempotency-key")
-            .set("retention", "24h"),
+        Row {
+            own_fault: Some(Fault::ExpireKeys),
+            ..Row::new("`idempotency-key`; finite `retention`", "idempotency-key")
+                .set("retention", "24h")
+        },
         Row::new("No check; the client asks the lock service first", "none")
             .edit(|client, _| steps(client).insert(2, json!({ "check": "service" }))),
         Row::new("No check; `fence_out` of one other client", "none").edit(|client, index| {

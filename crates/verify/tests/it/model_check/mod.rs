@@ -46,8 +46,8 @@ fn checked_table(heading: &str, rows: &[Row]) -> String {
 fn checked_cell(row: &Row, usage: Usage) -> String {
     let design = row.design(usage);
     let guarantee = design.guarantee().expect("a valid design");
-    let own_fault = design.resources[0].retention.map(|_| Fault::ExpireKeys);
-    let (finding, state_count) = explore(&design, row.lock, own_fault);
+
+    let (finding, state_count) = explore(&design, row.lock, row.own_fault);
     let context = format!("{}, {usage:?}: {}", row.title, guarantee.reason);
     if row.unrecognized == Some(usage) {
         assert_eq!((guarantee.is_covered(), finding), (false, Finding::Safe), "{context}");
