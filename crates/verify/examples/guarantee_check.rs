@@ -1,32 +1,62 @@
 //! Checks the answer "Protected" on random designs, and prints a scenario file for each failure.
 //!
-//! Usage: `./dev guarantee-check [DESIGNS [SCHEDULES [FIRST_SEED]]]` (defaults: 2000 1000 0).
+//! Usage: `./dev guarantee-check [DESIGNS [SCHEDULES [FIRST_SEED [CHECK...]]]]` (defaults: 2000 1000
+//! 0, and every check but `thorough`).
 
 use std::num::ParseIntError;
 use std::process::ExitCode;
 
 use leaseline_verify::guarantees::{
-    check_soundness, check_stable_analysis, check_stable_answer, harms_uncovered_design,
+    check_monitors, check_soundness, check_stable_analysis, check_stable_answer,
+    check_thorough_answer, harms_uncovered_design,
 };
+
+const DEFAULT_CHECKS: [&str; 5] = ["analysis", "soundness", "answer", "monitors", "control"];
 
 fn main() -> Result<ExitCode, ParseIntError> {
     let argument = |index, default| std::env::args().nth(index).map_or(Ok(default), |n| n.parse());
-    let (designs, schedules, first): (u64, u64, u64) =
-        (argument(1, 2000)?, argument(2, 1000)?, argument(3, 0)?);
+    let designs: u64 = argument(1, 2000)?;
+    let schedules = argument(2, 1000)? as usize;
+    let first = argument(3, 0)?;
+    let mut checks: Vec<_> = std::env::args().skip(4).collect();
+    if checks.is_empty() {
+        checks = DEFAULT_CHECKS.map(str::to_owned).into();
+    }
     let run = |title: &str, check: &dyn Fn(u64) -> Result<(), String>| {
         let failures = (first..first + designs).filter_map(|seed| check(seed).err());
         let count = failures.inspect(|failure| println!("{failure}\n")).count();
         println!("{title}: {count} of {designs} designs failed");
         count
     };
-    let title = format!("No harm in {schedules} schedules");
-    let failure_count = run("Stable analysis", &check_stable_analysis)
-        + run(&title, &|seed| check_soundness(seed, schedules as usize))
-        + run("Stable answer", &check_stable_answer);
-    let seeds = first..first + designs / 4;
-    let controls: Vec<_> =
-        seeds.filter_map(|seed| harms_uncovered_design(seed, schedules as usize)).collect();
-    let harmed = controls.iter().filter(|is_harmed| **is_harmed).count();
-    println!("For comparison, {harmed} of {} uncovered designs were harmed", controls.len());
+    let mut failure_count = 0;
+    for check in checks {
+        failure_count += match check.as_str() {
+            "analysis" => run("Stable analysis", &check_stable_analysis),
+            "soundness" => {
+                let title = format!("No harm in {schedules} schedules");
+                run(&title, &|seed| check_soundness(seed, schedules))
+            }
+            "answer" => run("Stable answer", &check_stable_answer),
+            "monitors" => run("Monitors agree with the oracle", &|seed| {
+                check_monitors(seed, schedules / 4).map(drop)
+            }),
+            "thorough" => run("Same with --thorough", &check_thorough_answer),
+            "control" => {
+                let seeds = first..first + designs / 4;
+                let results: Vec<_> =
+                    seeds.filter_map(|seed| harms_uncovered_design(seed, schedules)).collect();
+                let harmed = results.iter().filter(|is_harmed| **is_harmed).count();
+                println!(
+                    "For comparison, {harmed} of {} uncovered designs were harmed",
+                    results.len()
+                );
+                0
+            }
+            other => {
+                eprintln!("Unknown check {other:?}. Use thorough, {}.", DEFAULT_CHECKS.join(", "));
+                1
+            }
+        };
+    }
     Ok(ExitCode::from(u8::from(failure_count > 0)))
 }

@@ -1,12 +1,15 @@
-//! Generates designs that are correct or nearly correct.
+//! Generates designs at the edge of what the analysis covers.
 //!
-//! An arbitrary program is almost never covered, so it cannot expose an unsound rule. This generator
-//! starts from a standard use of each guard and adds a few mistakes and unusual settings.
+//! An arbitrary program is almost never covered, so it cannot expose an unsound rule, and a
+//! textbook program has no surprises. This generator starts from a textbook design and takes a
+//! random walk. It keeps every edit after which the design is still covered, so it ends up wherever
+//! the analysis is too generous.
 
 use fastrand::Rng;
 use leaseline::client::{Else, TokenChoice, WriteElse};
 use leaseline::lease::System;
-use leaseline::protocol::{LeaseOverrides, ReadMode, SafetyRule};
+use leaseline::protocol::{LeaseOverrides, Outcome, ReadMode, SafetyRule};
+use leaseline::scenario::FenceOn;
 use leaseline::setting::{Keyword, Kind, Setting};
 use leaseline::{Check, Document, Scenario};
 use serde_json::{Value, json};
@@ -17,6 +20,10 @@ use crate::random::remove_nulls;
 const CLIENTS: [&str; 3] = ["A", "B", "C"];
 const REPLICAS: [&str; 5] = ["R1", "R2", "R3", "R4", "R5"];
 const RESOURCES: [&str; 2] = ["first", "second"];
+/// The maximum number of edits that a walk tries.
+const MAX_EDITS: usize = 60;
+/// The number of top-level steps beyond which a program does not grow.
+const MAX_STEPS: usize = 12;
 
 /// The way the clients use a resource.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -25,261 +32,403 @@ enum Usage {
     Update,
     Deposit,
     Effect,
+    /// An effect that is computed from a read.
+    DependentEffect,
 }
 
-/// Returns a valid design without faults. A `system` of `None` stands for a Raft group.
+/// Returns a design without faults that is covered and has a write accepted. A `system` of `None`
+/// stands for a Raft group.
+///
+/// # Panics
+///
+/// Panics if the analysis covers no design for `system`.
+pub(super) fn covered_design(rng: &mut Rng, system: Option<System>) -> Scenario {
+    Generator::walk(rng, system).design
+}
+
+/// Returns a valid design without faults, which is a few edits away from a covered one.
 pub(super) fn design(rng: &mut Rng, system: Option<System>) -> Scenario {
-    let mut last_error = String::new();
-    // Lock services reject some combinations of settings.
-    for _ in 0..1000 {
-        let mut file = Generator::new(rng, system).file();
-        remove_nulls(&mut file);
-        match Document::from_value(file) {
-            Ok(document) => return document.scenario,
-            Err(errors) => last_error = errors.to_string(),
-        }
+    let mut generator = Generator::walk(rng, system);
+    for _ in 0..generator.rng.usize(2..12) {
+        generator.try_edit(|_| true);
     }
-    panic!("no valid design for {system:?}: {last_error}");
+    generator.design
 }
 
-struct Generator<'a> {
-    rng: &'a mut Rng,
+fn parse(file: &Value) -> Option<Scenario> {
+    let mut file = file.clone();
+    remove_nulls(&mut file);
+    Some(Document::from_value(file).ok()?.scenario)
+}
+
+fn is_covered(design: &Scenario) -> bool {
+    design.guarantee().is_ok_and(|guarantee| guarantee.has_accesses() && guarantee.is_covered())
+}
+
+/// Returns whether the design does anything that a fault could spoil.
+fn gets_write_accepted(design: &Scenario) -> bool {
+    design.group.is_some()
+        || design.run().is_ok_and(|run| {
+            run.report.history.writes.iter().any(|write| write.outcome == Outcome::Accepted)
+        })
+}
+
+struct Generator {
+    rng: Rng,
     system: Option<System>,
     /// The usage of each resource. In a Raft group, the first entry is for the group's writes.
     usages: Vec<Usage>,
     /// The approximate TTL or election timeout, in milliseconds.
     scale: u64,
+    /// The design so far. A `null` stands for an omitted key.
+    file: Value,
+    /// The result of parsing `file`.
+    design: Scenario,
 }
 
-impl<'a> Generator<'a> {
-    fn new(rng: &'a mut Rng, system: Option<System>) -> Self {
-        let all = [Usage::Overwrite, Usage::Update, Usage::Deposit, Usage::Effect];
-        let count = 1 + usize::from(one_in(rng, 5));
-        let usages = (0..count).map(|_| pick(rng, &all)).collect();
+impl Generator {
+    fn walk(rng: &mut Rng, system: Option<System>) -> Self {
+        for _ in 0..10_000 {
+            let mut generator = Self::textbook(rng.fork(), system);
+            let Some(design) = parse(&generator.file).filter(is_covered) else { continue };
+            generator.design = design;
+            for _ in 0..generator.rng.usize(..MAX_EDITS) {
+                generator.try_edit(is_covered);
+            }
+            if gets_write_accepted(&generator.design) {
+                return generator;
+            }
+        }
+        panic!("no covered design for {system:?}");
+    }
+
+    /// Makes a random edit, and undoes it unless the design is valid and `is_wanted`.
+    fn try_edit(&mut self, is_wanted: impl Fn(&Scenario) -> bool) {
+        let before = self.file.clone();
+        self.edit();
+        match parse(&self.file).filter(is_wanted) {
+            Some(design) => self.design = design,
+            None => self.file = before,
+        }
+    }
+
+    /// Starts with two clients that use one or two resources in a standard way.
+    fn textbook(mut rng: Rng, system: Option<System>) -> Self {
+        use Usage::{DependentEffect, Deposit, Effect, Overwrite, Update};
+        let all = [
+            Overwrite,
+            Overwrite,
+            Update,
+            Update,
+            Deposit,
+            Deposit,
+            Deposit,
+            Effect,
+            DependentEffect,
+        ];
+        let count = 1 + usize::from(one_in(&mut rng, 3));
+        let usages = (0..count).map(|_| pick(&mut rng, &all)).collect();
         let ttl = |system: System| system.ttl.duration().map_or(10_000, |ttl| ttl.micros() / 1000);
-        Self { rng, system, usages, scale: system.map_or(1000, ttl) }
+        let scale = system.map_or(1000, ttl);
+        let mut generator =
+            Self { rng, system, usages, scale, file: Value::Null, design: Scenario::default() };
+        generator.file = generator.textbook_file();
+        generator
     }
 
-    /// Returns `value` once in `n` calls on average.
-    fn rarely<T>(&mut self, n: usize, value: T) -> Option<T> {
-        one_in(self.rng, n).then_some(value)
-    }
-
-    fn keyword<T: Keyword>(&mut self, n: usize) -> Option<&'static str> {
-        one_in(self.rng, n).then(|| pick(self.rng, T::VALUES).as_keyword())
-    }
-
-    fn duration(&mut self) -> String {
-        format!("{}ms", self.scale * pick(self.rng, &[5, 10, 20, 35, 60, 120]) / 100)
-    }
-
-    fn file(&mut self) -> Value {
+    fn textbook_file(&mut self) -> Value {
         let resources: Value = (0..self.usages.len()).map(|index| self.resource(index)).collect();
+        let clients: Value = CLIENTS[..2].iter().map(|name| self.client(name)).collect();
         json!({
             "leaseline": 1,
             "until": format!("{}ms", 8 * self.scale),
             "service": self.system.map(|system| self.service(system)),
             "group": self.system.is_none().then(|| self.group()),
-            "network": { "one_way": format!("{}us", self.scale * pick(self.rng, &[2, 5, 10])) },
+            "network": { "one_way": format!("{}us", self.scale * pick(&mut self.rng, &[2, 5, 10])) },
             "resources": resources,
-            "clients": self.clients(),
+            "clients": clients,
         })
     }
 
     fn service(&mut self, system: System) -> Value {
-        let mut service = self.settings(system.settings.iter().map(|(setting, _)| setting), 2);
-        let node_count = self.rng.usize(1..=system.nodes.1.min(5));
-        service["system"] = json!(system.keyword);
-        service["nodes"] = json!(self.rarely(2, node_count));
-        service["first_token"] = json!(pick(self.rng, &[None, None, None, Some(0), Some(33)]));
+        let mut service = json!({ "system": system.keyword });
+        for (setting, _) in system.settings {
+            if one_in(&mut self.rng, 3) {
+                service[setting.key] = self.setting_value(setting);
+            }
+        }
         service
     }
 
     fn group(&mut self) -> Value {
-        let replicas = &REPLICAS[..pick(self.rng, &[3, 3, 3, 4, 5])];
+        let replicas = &REPLICAS[..pick(&mut self.rng, &[3, 3, 3, 4, 5])];
         json!({
             "replicas": replicas.iter().map(|name| json!({ "name": name })).collect::<Value>(),
-            "reads": self.keyword::<ReadMode>(1),
-            "drift_allowance_ppm": pick(self.rng, &[0, 100_000, 300_000]),
+            "reads": self.keyword::<ReadMode>(),
+            "drift_allowance_ppm": pick(&mut self.rng, &[0, 100_000, 300_000]),
             "answers_in": self.rarely(3, "50ms"),
-            "without": self.keyword::<SafetyRule>(3).map(|rule| [rule]),
+            "without": one_in(&mut self.rng, 3).then(|| [self.keyword::<SafetyRule>()]),
             "writes_to": self.rarely(3, RESOURCES[0]),
-            "start": { "leader": (!one_in(self.rng, 5)).then_some(REPLICAS[0]) },
+            "start": { "leader": (!one_in(&mut self.rng, 5)).then_some(REPLICAS[0]) },
         })
-    }
-
-    /// Sets about one in `n` keyword settings. Durations matter less, so they are set less often.
-    fn settings(&mut self, table: impl IntoIterator<Item = &'static Setting>, n: usize) -> Value {
-        let entry = |setting: &Setting| {
-            let (n, value) = match setting.kind {
-                Kind::Keyword(keywords) => (n, json!(pick(self.rng, &keywords()))),
-                Kind::Number(_) => (n, json!(self.rng.u8(..3))),
-                Kind::Duration { allow_never: true, .. } if one_in(self.rng, 4) => {
-                    (3 * n, json!("never"))
-                }
-                Kind::Duration { .. } => (3 * n, json!(self.duration())),
-            };
-            (setting.key, self.rarely(n, value))
-        };
-        table.into_iter().map(entry).collect()
     }
 
     fn resource(&mut self, index: usize) -> Value {
         let usage = self.usages[index];
-        let guards: &[Check] = match usage {
-            Usage::Overwrite => &[Check::Token, Check::TokenOneWriter, Check::LockKey],
-            Usage::Update | Usage::Deposit => {
-                &[Check::Token, Check::Token, Check::TokenOneWriter, Check::LockKey, Check::Version]
-            }
-            Usage::Effect => &[Check::IdempotencyKey, Check::Token],
+        let ordering_check = match usage {
+            Usage::Overwrite => pick(&mut self.rng, &["token", "lock-key"]),
+            _ => pick(&mut self.rng, &["token", "lock-key", "version"]),
         };
-        let mut checks = vec![pick(self.rng, guards).keyword()];
-        checks.extend(self.keyword::<Check>(3));
-        self.rng.shuffle(&mut checks);
-        checks.truncate(self.rng.usize(1..=3));
-        let kind = if usage == Usage::Effect { "effects" } else { "register" };
-        let retention = self.duration();
+        let (kind, checks) = match usage {
+            Usage::Effect => ("effects", vec!["idempotency-key"]),
+            Usage::DependentEffect => ("effects", vec!["idempotency-key", ordering_check]),
+            _ => ("register", vec![ordering_check]),
+        };
         json!({
             "name": RESOURCES[index],
             "check": checks,
-            "kind": (!one_in(self.rng, 4)).then_some(kind),
+            "kind": kind,
             "initial": (usage == Usage::Deposit).then_some(100),
-            "fence_on": (!one_in(self.rng, 4)).then_some("reads-and-writes"),
-            "retention": self.rarely(10, retention),
+            "fence_on": "reads-and-writes",
         })
     }
 
-    fn clients(&mut self) -> Value {
-        let shares_identity = one_in(self.rng, 6);
-        let common_seed = self.rng.u64(..);
-        let names = &CLIENTS[..pick(self.rng, &[1, 2, 2, 2, 3])];
-        let client = |name: &&str| {
-            // Clients with the same seed have the same program and settings.
-            let seed = if one_in(self.rng, 4) { self.rng.u64(..) } else { common_seed };
-            let (rng, usages) = (&mut Rng::with_seed(seed), self.usages.clone());
-            let mut twin = Generator { rng, usages, system: self.system, scale: self.scale };
-            json!({
-                "name": name,
-                "identity": if shares_identity { Some("shared") } else { twin.rarely(8, *name) },
-                "connects_to": self.node(),
-                "starts": self.duration(),
-                "lease": twin.lease(),
-                "steps": twin.program(name),
-            })
-        };
-        names.iter().map(client).collect()
-    }
-
-    fn node(&mut self) -> Option<&'static str> {
-        match self.system {
-            Some(system) => self.rarely(6, "node-2").filter(|_| system.nodes.1 > 1),
-            None => Some(pick(self.rng, &REPLICAS[..3])),
-        }
-    }
-
-    fn lease(&mut self) -> Value {
-        if self.system.is_none() {
-            return json!({ "request_timeout": self.duration(), "retries": self.rng.u8(..3) });
-        }
-        let n = pick(self.rng, &[2, 4, 20]);
-        let mut lease = self.settings(LeaseOverrides::SETTINGS, n);
-        if one_in(self.rng, 3) {
-            lease["renew_every"] = json!(format!("{}ms", self.scale / 3));
-        }
-        if one_in(self.rng, 3) {
-            lease["on_loss"] = json!("ignore");
-        }
-        lease
-    }
-
-    fn program(&mut self, client: &str) -> Vec<Value> {
-        let mut steps = Vec::new();
-        for (index, usage) in self.usages.clone().into_iter().enumerate() {
-            if matches!(usage, Usage::Update | Usage::Deposit) || self.rng.bool() {
-                steps.push(self.read(index));
-            }
-            steps.extend([json!({ "work": self.duration() }), self.write(client, index)]);
-        }
+    fn client(&mut self, name: &str) -> Value {
+        let resources = 0..self.usages.len();
+        let mut steps: Vec<_> = resources.clone().map(|index| self.read(index)).collect();
+        steps.push(json!({ "work": self.duration() }));
+        let mut writes: Vec<_> = resources.map(|index| self.write(name, index)).collect();
+        self.rng.shuffle(&mut writes);
+        steps.extend(writes);
         if self.system.is_some() {
-            steps = self.maybe_repeat(steps);
-            steps.insert(0, self.acquire());
-            steps.extend((!one_in(self.rng, 4)).then(|| json!({ "release": {} })));
+            let acquire = pick(&mut self.rng, &["acquire", "acquire", "try_acquire"]);
+            steps.insert(0, json!({ acquire: {} }));
+            steps.push(json!({ "release": {} }));
         } else {
             let round = json!([{ "wait": format!("{}ms", self.rng.u64(20..300)) }, self.read(0)]);
             steps.push(json!({ "repeat": { "times": 8, "steps": round } }));
         }
-        while one_in(self.rng, 3) && steps.len() > 1 {
-            let [a, b] = [(); 2].map(|()| self.rng.usize(..steps.len()));
-            match self.rng.u8(..5) {
-                0 => steps.swap(a, b),
-                1 => drop(steps.remove(a)),
-                _ => steps.insert(a, self.any_step(client)),
+        json!({
+            "name": name,
+            "connects_to": self.system.is_none().then(|| pick(&mut self.rng, &REPLICAS[..3])),
+            "starts": self.duration(),
+            "lease": { "request_timeout": self.system.is_none().then(|| self.duration()) },
+            "steps": steps,
+        })
+    }
+
+    fn edit(&mut self) {
+        let client_count = self.clients().len();
+        let client = self.rng.usize(..client_count);
+        match self.rng.u8(..20) {
+            0..=5 => self.edit_program(client),
+            6..=10 => self.edit_write(client),
+            11..=14 => self.edit_lease(client),
+            15..=17 => self.edit_resource(),
+            18 => self.edit_client(client),
+            _ => self.edit_service(),
+        }
+    }
+
+    fn clients(&mut self) -> &mut Vec<Value> {
+        self.file["clients"].as_array_mut().expect("a list of clients")
+    }
+
+    fn edit_program(&mut self, client: usize) {
+        let mut program = self.file["clients"][client]["steps"].take();
+        let steps = program.as_array_mut().expect("a list of steps");
+        let index = self.rng.usize(..steps.len());
+        let other = self.rng.usize(..steps.len());
+        match self.rng.u8(..8) {
+            0 => steps.swap(index, other),
+            1 if steps.len() > 1 => drop(steps.remove(index)),
+            2 => {
+                let range = index.min(other)..=index.max(other);
+                let every = one_in(&mut self.rng, 3).then(|| self.duration());
+                let round = &steps[range.clone()];
+                let repeat = json!({ "repeat": { "times": 2, "every": every, "steps": round } });
+                steps.splice(range, [repeat]);
             }
+            _ if steps.len() < MAX_STEPS => {
+                let position = self.rng.usize(..=steps.len());
+                steps.splice(position..position, self.new_steps(CLIENTS[client]));
+            }
+            _ => {}
         }
-        self.maybe_repeat(steps)
+        self.file["clients"][client]["steps"] = program;
     }
 
-    fn maybe_repeat(&mut self, steps: Vec<Value>) -> Vec<Value> {
-        if one_in(self.rng, 4) {
-            vec![json!({ "repeat": { "times": 2, "steps": steps } })]
-        } else {
-            steps
-        }
-    }
-
-    fn any_step(&mut self, client: &str) -> Value {
-        let index = self.rng.usize(..self.usages.len());
-        match self.rng.u8(..if self.system.is_some() { 7 } else { 3 }) {
-            0 => self.read(index),
-            1 | 2 => self.write(client, index),
-            3 => self.acquire(),
-            4 => json!({ "release": {} }),
-            5 => json!({ "fence_out": { "client": pick(self.rng, &CLIENTS[..2]) } }),
-            _ => json!({ "check": {
-                "how": pick(self.rng, &["local", "service"]),
-                "else": self.keyword::<Else>(2),
-            } }),
-        }
+    /// Returns a step of any kind, or two steps that make sense only together.
+    fn new_steps(&mut self, client: &str) -> Vec<Value> {
+        let resource = self.rng.usize(..self.usages.len());
+        let release = json!({ "release": {} });
+        let step = match self.rng.u8(..16) {
+            0 => self.read(resource),
+            1 => json!({ "read": { "from": self.target(resource), "served_by": "own-copy" } }),
+            2 | 3 => self.write(client, resource),
+            4 => return vec![self.read(resource), self.write(client, resource)],
+            5 | 6 => self.acquire(),
+            7..=9 => return vec![release, self.acquire()],
+            10 => release,
+            11 => {
+                let how = pick(&mut self.rng, &["local", "service"]);
+                json!({ "check": { "how": how, "else": self.keyword::<Else>() } })
+            }
+            12 => json!({ "work": self.duration() }),
+            13 => json!({ pick(&mut self.rng, &["wait", "wait_until"]): self.duration() }),
+            14 => {
+                let from = self.rarely(2, RESOURCES[resource]);
+                json!({ "fence_out": { "client": pick(&mut self.rng, &CLIENTS), "from": from } })
+            }
+            _ => json!({ "exit": {} }),
+        };
+        vec![step]
     }
 
     fn acquire(&mut self) -> Value {
-        if one_in(self.rng, 4) {
-            json!({ "try_acquire": { "else": self.keyword::<Else>(1) } })
-        } else {
-            json!({ "acquire": {} })
+        if self.rng.bool() {
+            let on_failure = pick(&mut self.rng, &["continue", "continue", "exit"]);
+            return json!({ "try_acquire": { "else": on_failure } });
+        }
+        let retry_every = one_in(&mut self.rng, 4).then(|| self.duration());
+        let give_up_after = one_in(&mut self.rng, 4).then(|| self.duration());
+        json!({ "acquire": { "retry_every": retry_every, "give_up_after": give_up_after } })
+    }
+
+    fn edit_write(&mut self, client: usize) {
+        let (key, value) = match self.rng.u8(..12) {
+            0..=3 => ("else", json!(WriteElse::Again.keyword())),
+            4 => ("else", json!(self.keyword::<WriteElse>())),
+            5 | 6 => ("token", json!(self.keyword::<TokenChoice>())),
+            7 | 8 => ("depends_on_read", json!(self.rng.bool())),
+            9 => ("add", json!(self.rarely(2, 20))),
+            10 => ("value", json!(self.name(CLIENTS[client]))),
+            _ => ("idempotency_key", json!(self.name(CLIENTS[client]))),
+        };
+        let mut writes = Vec::new();
+        collect_writes(&mut self.file["clients"][client]["steps"], &mut writes);
+        if let Some(write) = self.rng.choice(writes) {
+            write[key] = value;
+        }
+    }
+
+    fn edit_lease(&mut self, client: usize) {
+        // The settings that add paths or messages get half of the edits.
+        let (key, value) = match self.rng.u8(..12) {
+            0 | 1 => ("retries", json!(self.rng.u8(1..3))),
+            2 => ("on_loss", json!("restart")),
+            3 => ("on_loss", json!("ignore")),
+            4 => ("renew_every", json!(format!("{}ms", self.scale / 3))),
+            5 => ("request_timeout", json!(self.duration())),
+            _ => {
+                let setting =
+                    &LeaseOverrides::SETTINGS[self.rng.usize(..LeaseOverrides::SETTINGS.len())];
+                (setting.key, self.setting_value(setting))
+            }
+        };
+        self.file["clients"][client]["lease"][key] = value;
+    }
+
+    fn edit_resource(&mut self) {
+        let index = self.rng.usize(..self.usages.len());
+        let mut resource = self.file["resources"][index].take();
+        let checks = resource["check"].as_array_mut().expect("a list of checks");
+        match self.rng.u8(..10) {
+            0..=4 => checks.insert(self.rng.usize(..=checks.len()), json!(self.keyword::<Check>())),
+            5 => drop(checks.remove(self.rng.usize(..checks.len()))),
+            6 => resource["fence_on"] = json!(self.keyword::<FenceOn>()),
+            7 => resource["kind"] = json!(self.keyword::<leaseline::resource::Kind>()),
+            8 => resource["highest_token"] = json!(self.rng.u8(..3)),
+            _ => resource["retention"] = json!(self.duration()),
+        }
+        if resource["check"] == json!([]) {
+            resource["check"] = json!(["none"]);
+        }
+        self.file["resources"][index] = resource;
+    }
+
+    fn edit_client(&mut self, client: usize) {
+        let count = self.clients().len();
+        match self.rng.u8(..4) {
+            0 if count < CLIENTS.len() => {
+                let new_client = self.client(CLIENTS[count]);
+                self.clients().push(new_client);
+            }
+            0 => drop(self.clients().pop()),
+            1 => self.file["clients"][client]["connects_to"] = json!("node-2"),
+            _ => self.file["clients"][client]["identity"] = json!(pick(&mut self.rng, &CLIENTS)),
+        }
+    }
+
+    fn edit_service(&mut self) {
+        let Some(system) = self.system else { return };
+        let (key, value) = match self.rng.choice(system.settings) {
+            Some((setting, _)) if self.rng.bool() => (setting.key, self.setting_value(setting)),
+            _ if self.rng.bool() => ("nodes", json!(self.rng.usize(1..=system.nodes.1.min(5)))),
+            _ => ("first_token", json!(pick(&mut self.rng, &[0, 33]))),
+        };
+        self.file["service"][key] = value;
+    }
+
+    fn setting_value(&mut self, setting: &Setting) -> Value {
+        match setting.kind {
+            Kind::Keyword(keywords) => json!(pick(&mut self.rng, &keywords())),
+            Kind::Number(_) => json!(self.rng.u8(..3)),
+            Kind::Duration { allow_never: true, .. } if one_in(&mut self.rng, 4) => json!("never"),
+            Kind::Duration { .. } => json!(self.duration()),
         }
     }
 
     /// Returns the name of a resource, or `None` for the default resource or the Raft group.
     fn target(&mut self, index: usize) -> Option<&'static str> {
-        (index > 0 || one_in(self.rng, 5)).then_some(RESOURCES[index])
+        (index > 0 || one_in(&mut self.rng, 5)).then_some(RESOURCES[index])
     }
 
     fn read(&mut self, index: usize) -> Value {
-        json!({ "read": { "from": self.target(index), "served_by": self.rarely(20, "own-copy") } })
+        json!({ "read": { "from": self.target(index) } })
     }
 
     fn write(&mut self, client: &str, index: usize) -> Value {
-        let usage = match self.usages[index] {
-            _ if one_in(self.rng, 8) => pick(self.rng, &[Usage::Overwrite, Usage::Update]),
-            usage => usage,
-        };
-        let number = self.rng.u8(..2);
-        let (own, shared) = (format!("{client}-{number}"), format!("invoice-{number}"));
-        let value = if usage == Usage::Effect { &shared } else { &own };
-        let key = match self.rng.u8(..16) {
-            0 => Some(&own),
-            1 => Some(&shared),
-            _ => (usage == Usage::Effect).then_some(value),
-        };
+        let usage = self.usages[index];
+        let value = self.name(client);
+        let is_effect = matches!(usage, Usage::Effect | Usage::DependentEffect);
+        let is_dependent = matches!(usage, Usage::Update | Usage::DependentEffect);
         json!({ "write": {
             "value": value,
             "to": self.target(index),
             "add": (usage == Usage::Deposit).then_some(20),
-            "depends_on_read": (usage == Usage::Update).then_some(true),
-            "idempotency_key": key,
-            "token": self.keyword::<TokenChoice>(10),
-            "else": self.keyword::<WriteElse>(4),
+            "depends_on_read": is_dependent.then_some(true),
+            "idempotency_key": is_effect.then_some(&value),
         } })
+    }
+
+    /// Returns a value or key that is either the client's own or one that all clients use.
+    fn name(&mut self, client: &str) -> String {
+        let owner = pick(&mut self.rng, &[client, client, "invoice"]);
+        format!("{owner}-{}", self.rng.u8(..2))
+    }
+
+    /// Returns `value` once in `n` calls on average.
+    fn rarely<T>(&mut self, n: usize, value: T) -> Option<T> {
+        one_in(&mut self.rng, n).then_some(value)
+    }
+
+    fn keyword<T: Keyword>(&mut self) -> &'static str {
+        pick(&mut self.rng, T::VALUES).as_keyword()
+    }
+
+    fn duration(&mut self) -> String {
+        format!("{}ms", self.scale * pick(&mut self.rng, &[5, 10, 20, 35, 60, 120]) / 100)
+    }
+}
+
+fn collect_writes<'a>(steps: &'a mut Value, writes: &mut Vec<&'a mut Value>) {
+    let steps = steps.as_array_mut().into_iter().flatten();
+    for (action, value) in steps.filter_map(Value::as_object_mut).flatten() {
+        match action.as_str() {
+            "write" => writes.push(value),
+            "repeat" => collect_writes(&mut value["steps"], writes),
+            _ => {}
+        }
     }
 }

@@ -2,34 +2,31 @@
 //! runs thousands of designs. See `docs/guarantees.md`.
 
 mod design;
+mod oracle;
 mod schedule;
 
-pub use schedule::harmful_schedules;
+pub use oracle::Damage;
+pub use schedule::{Attack, harmful_schedules};
+
+use std::collections::BTreeSet;
 
 use fastrand::Rng;
 use leaseline::explore::Budget;
-use leaseline::guarantee::{Breach, Guarantee};
+use leaseline::guarantee::Guarantee;
+use leaseline::kernel::Observer as _;
 use leaseline::lease::System;
 use leaseline::scenario::{Action, Step};
 use leaseline::time::{Duration, Instant};
-use leaseline::{Answer, Document, Options, Scenario, Verdict};
+use leaseline::{Answer, Document, Options, Run, Scenario, Verdict};
 use serde_json::{Value, json};
 
-use design::design;
+use design::{covered_design, design};
+use oracle::Oracle;
 
 /// Returns the lock service for a seed, or `None` for a Raft group. Consecutive seeds cycle through
 /// all lock services and three groups.
 fn system(seed: u64) -> Option<System> {
     System::ALL.get(seed as usize % (System::ALL.len() + 3)).copied()
-}
-
-/// Returns a random design that has reads or writes, all of which are covered.
-fn covered_design(rng: &mut Rng, system: Option<System>) -> Scenario {
-    let is_wanted = |design: &Scenario| {
-        let guarantee = guarantee(design);
-        guarantee.has_accesses() && guarantee.is_covered()
-    };
-    (0..10_000).map(|_| design(rng, system)).find(is_wanted).expect("a covered design")
 }
 
 /// Checks that none of `count` schedules within its assumptions harms a covered design. Then runs a
@@ -39,14 +36,15 @@ fn covered_design(rng: &mut Rng, system: Option<System>) -> Scenario {
 pub fn check_soundness(seed: u64, count: usize) -> Result<(), String> {
     let rng = &mut Rng::with_seed(seed);
     let design = covered_design(rng, system(seed));
-    let mut excluded: Vec<_> =
+    let excluded: Vec<_> =
         guarantee(&design).assumptions.iter().map(|assumption| assumption.breach).collect();
     let within = harmful_schedules(rng, &design, &excluded, count).next();
-    // A list of faults does not show whether an owner ID is granted the lock twice.
-    excluded.retain(|breach| *breach == Breach::IdentityReused);
-    let beyond =
-        || harmful_schedules(rng, &design, &excluded, count / 10).find(is_covered_and_harmed);
-    let Some(scenario) = within.or_else(beyond) else { return Ok(()) };
+
+    let beyond = || {
+        let mut attacks = harmful_schedules(rng, &design, &[], count / 10);
+        attacks.find(|attack| guarantee(&attack.scenario).is_covered())
+    };
+    let Some(Attack { scenario, .. }) = within.or_else(beyond) else { return Ok(()) };
     let scenario = minimize(scenario, is_covered_and_harmed);
     let harm = scenario.run().expect("a valid scenario").report.headline;
     Err(format!("seed {seed}: a covered design is harmed. {harm}\n{}", json!(scenario)))
@@ -59,6 +57,52 @@ pub fn harms_uncovered_design(seed: u64, count: usize) -> Option<bool> {
     let design = design(rng, system(seed));
     let is_covered = guarantee(&design).is_covered();
     (!is_covered).then(|| harmful_schedules(rng, &design, &[], count).next().is_some())
+}
+
+/// Checks that the monitors report harm whenever the oracle sees damage in one of `count` schedules
+/// of a random design. Returns the kinds of damage seen.
+///
+/// The error contains a minimized scenario file.
+pub fn check_monitors(seed: u64, count: usize) -> Result<BTreeSet<Damage>, String> {
+    let rng = &mut Rng::with_seed(seed);
+    let design = design(rng, system(seed));
+    let mut seen = BTreeSet::new();
+    for Attack { scenario, is_violated, damage } in harmful_schedules(rng, &design, &[], count) {
+        if !is_violated {
+            let scenario = minimize(scenario, has_unreported_damage);
+            return Err(format!("seed {seed}: {damage:?} is not reported.\n{}", json!(scenario)));
+        }
+        seen.extend(damage);
+    }
+    Ok(seen)
+}
+
+/// Returns the damage that the oracle sees in a run.
+pub fn damage(run: &Run) -> BTreeSet<Damage> {
+    let mut oracle = Oracle::default();
+    run.trace.records.iter().for_each(|record| oracle.observe(record));
+    oracle.damage(&run.plan)
+}
+
+fn has_unreported_damage(scenario: &Scenario) -> bool {
+    scenario
+        .run()
+        .is_ok_and(|run| run.report.verdict != Verdict::Violated && !damage(&run).is_empty())
+}
+
+/// Checks that a covered design is Protected with the default budget if and only if it is Protected
+/// with `--thorough`. An uncovered design is never Protected.
+pub fn check_thorough_answer(seed: u64) -> Result<(), String> {
+    let rng = &mut Rng::with_seed(seed);
+    let design = covered_design(rng, system(seed));
+    let [quick, thorough] = [Budget::QUICK, Budget::THOROUGH].map(|budget| {
+        let options = Options { budget, remedies: false, ..Options::default() };
+        design.explore(options).expect("a valid design")
+    });
+    if (quick.answer == Answer::Protected) == (thorough.answer == Answer::Protected) {
+        return Ok(());
+    }
+    Err(format!("seed {seed}: {}\n{}", thorough.sentence, json!(design)))
 }
 
 /// Checks that the analysis of a design does not depend on its timing or on a copy of a client.

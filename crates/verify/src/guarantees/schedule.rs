@@ -1,57 +1,109 @@
-//! Attacks a design with random faults. Shares only the simulator and monitors with the explorer.
+//! Attacks a design with random faults that are aimed at its accesses. Shares only the simulator
+//! and monitors with the explorer.
+
+use std::collections::BTreeSet;
+use std::mem;
 
 use fastrand::Rng;
 use leaseline::guarantee::Breach;
-use leaseline::id::{ProcessId, ResourceId};
+use leaseline::id::{ProcessId, ResourceId, StepId};
 use leaseline::kernel::{Observer, Thread};
 use leaseline::lease::FaultEffect;
 use leaseline::property::Monitors;
-use leaseline::protocol::{MessageName, Note, Payload, RequestKind};
+use leaseline::protocol::{MessageName, Note, Outcome, Payload, RequestKind};
 use leaseline::scenario::{
     ClockStep, Cut, Fault, Pause, PauseStart, Plan, ProcessName, Simulator, Transfer, compile,
+    step_names,
 };
 use leaseline::time::{Duration, Instant, Offset};
 use leaseline::trace::{Record, RecordKind};
 use leaseline::{Scenario, Verdict};
 
+use crate::guarantees::oracle::{Damage, Oracle};
 use crate::guarantees::{add_copy, one_in, pick};
 
-/// The maximum number of faults in a schedule.
-const MAX_FAULTS: usize = 6;
+/// The number of faults that are added to a schedule before the attack starts over.
+const FAULTS_PER_VISIT: usize = 4;
+/// The number of faults, other than pauses, from which a schedule is not extended again.
+const MAX_INHERITED_FAULTS: usize = 5;
+/// The number of steps, and of accesses, that a fault can aim at.
+const MAX_EVENTS: usize = 40;
 
-/// Runs `count` random schedules that avoid the `excluded` faults, and yields the harmful ones.
+/// The result of one random schedule.
+#[derive(Debug)]
+pub struct Attack {
+    /// The design with the schedule's start times, pauses and faults.
+    pub scenario: Scenario,
+    /// Whether the monitors report harm.
+    pub is_violated: bool,
+    /// The damage that the oracle sees.
+    pub damage: BTreeSet<Damage>,
+}
+
+/// Runs `count` random schedules that avoid the `excluded` faults, and yields those that do harm
+/// according to the monitors or the oracle.
 ///
-/// Each schedule adds one fault to the previous schedule and aims that fault at an event of the
-/// previous run. After six faults, the sequence starts over with new start times and clients.
+/// Each schedule adds one fault to the previous schedule, and aims that fault at the events of the
+/// previous run. After a few faults, the sequence starts over, either with new start times and
+/// clients, or from an earlier schedule that put the accesses in a new order.
 pub fn harmful_schedules<'a>(
     rng: &'a mut Rng,
     design: &'a Scenario,
     excluded: &'a [Breach],
     count: usize,
-) -> impl Iterator<Item = Scenario> + 'a {
+) -> impl Iterator<Item = Attack> + 'a {
     let plan = compile(design).expect("a valid design").plan;
-    let scale = Duration::from_micros(plan.until().micros() / 8);
-    let (scenario, events) = (design.clone(), Events::default());
-    let mut attacker = Attacker { rng, excluded, scale, scenario, plan, events };
+    let mut attacker = Attacker {
+        rng,
+        excluded,
+        scale: Duration::from_micros(plan.until().micros() / 8),
+        scenario: design.clone(),
+        plan,
+        events: Events::default(),
+        corpus: Vec::new(),
+        seen: BTreeSet::new(),
+    };
     let mut simulator = Simulator::default();
     (0..count).filter_map(move |index| {
-        if index % (MAX_FAULTS + 1) == 0 {
+        if index % (FAULTS_PER_VISIT + 1) == 0 {
             attacker.start_over(design);
         } else {
             while attacker.add_fault().is_none() {}
         }
-        attacker.is_harmful(&mut simulator).then(|| attacker.scenario.clone())
+        attacker.run(&mut simulator)
     })
 }
 
-/// The monitors of a run, and the events at which the next fault can aim.
+/// The judges of a run, and the events at which the next fault can aim.
 #[derive(Default)]
 struct Events {
     monitors: Monitors,
+    oracle: Oracle,
     /// The messages that clients sent or received and their send times, by kind of request.
     messages: [Vec<(Instant, MessageName)>; KINDS.len()],
-    /// The client of each grant.
-    holders: Vec<ProcessId>,
+
+    steps: Vec<StepStart>,
+    /// The times of grants, reads and writes.
+    accesses: Vec<Instant>,
+    /// The order of the grants, reads and writes.
+    order: Vec<Access>,
+}
+
+#[derive(Clone, Copy)]
+struct StepStart {
+    at: Instant,
+    client: ProcessId,
+    step: StepId,
+}
+
+/// A grant, read or write, without its time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Access {
+    client: ProcessId,
+    kind: RequestKind,
+    /// The number of the read or write in its program, or 0 for a lock request.
+    n: u16,
+    succeeds: bool,
 }
 
 const KINDS: [RequestKind; 6] = {
@@ -62,13 +114,43 @@ const KINDS: [RequestKind; 6] = {
 impl Observer<Payload, Note> for Events {
     fn observe(&mut self, record: &Record) {
         self.monitors.observe(record);
-        if let RecordKind::Sent { label, .. } = record.kind {
-            let name = MessageName::from_label(label);
-            if let Some(kind) = KINDS.iter().position(|kind| *kind == name.kind) {
-                self.messages[kind].push((record.at, name));
+        self.oracle.observe(record);
+
+        let access = match record.kind {
+            RecordKind::Sent { label, .. } => {
+                let name = MessageName::from_label(label);
+                // Endless retries would crowd out the other messages.
+                if let Some(kind) = KINDS.iter().position(|kind| *kind == name.kind)
+                    && name.attempt <= 3
+                {
+                    self.messages[kind].push((record.at, name));
+                }
+                return;
             }
-        } else if let RecordKind::Note { note: Note::Granted { client, .. }, .. } = record.kind {
-            self.holders.push(client);
+            RecordKind::Note { note: Note::StepStarted { step, .. }, .. } => {
+                if self.steps.len() < MAX_EVENTS {
+                    self.steps.push(StepStart { at: record.at, client: record.process, step });
+                }
+                return;
+            }
+            RecordKind::Note { note: Note::Granted { client, .. }, .. } => {
+                Access { client, kind: RequestKind::Acquire, n: 0, succeeds: true }
+            }
+            RecordKind::Note { note: Note::Denied { client, .. }, .. } => {
+                Access { client, kind: RequestKind::Acquire, n: 0, succeeds: false }
+            }
+            RecordKind::Note { note: Note::Decided(decision), .. } => Access {
+                client: decision.client,
+                kind: decision.request.kind,
+                n: decision.request.n,
+                succeeds: decision.outcome == Outcome::Accepted,
+            },
+            _ => return,
+        };
+        let is_repeated_failure = !access.succeeds && self.order.last() == Some(&access);
+        if self.order.len() < MAX_EVENTS && !is_repeated_failure {
+            self.order.push(access);
+            self.accesses.push(record.at);
         }
     }
 }
@@ -81,25 +163,40 @@ struct Attacker<'a> {
     scenario: Scenario,
     plan: Plan,
     events: Events,
+    /// The schedules that produced a new pair of consecutive accesses.
+    corpus: Vec<Scenario>,
+    seen: BTreeSet<[Access; 2]>,
 }
 
 impl Attacker<'_> {
-    fn is_harmful(&mut self, simulator: &mut Simulator) -> bool {
+    fn run(&mut self, simulator: &mut Simulator) -> Option<Attack> {
         self.plan = compile(&self.scenario).expect("a valid schedule").plan;
-        self.events.messages.iter_mut().for_each(Vec::clear);
-        self.events.holders.clear();
+        self.events =
+            Events { monitors: mem::take(&mut self.events.monitors), ..Events::default() };
         self.events.monitors.reset(&self.plan.run_info, &self.plan.config());
         simulator.run(&self.plan, &mut self.events);
         self.events.monitors.finish();
-        // Many faults can lead to a second grant, so this assumption is checked after the run.
-        let holders = &self.events.holders;
-        let is_excluded = self.excluded.contains(&Breach::IdentityReused)
-            && (0..holders.len()).any(|index| holders[..index].contains(&holders[index]));
-        !is_excluded && self.events.monitors.verdict() == Verdict::Violated
+        let seen_count = self.seen.len();
+        self.seen.extend(self.events.order.windows(2).map(|pair| [pair[0], pair[1]]));
+        if self.seen.len() > seen_count && self.scenario.faults.len() < MAX_INHERITED_FAULTS {
+            self.corpus.push(self.scenario.clone());
+        }
+        let is_violated = self.events.monitors.verdict() == Verdict::Violated;
+        let damage = self.events.oracle.damage(&self.plan);
+        (is_violated || !damage.is_empty()).then(|| Attack {
+            scenario: self.scenario.clone(),
+            is_violated,
+            damage,
+        })
     }
 
-    /// Removes all faults and makes the choices that do not count as faults.
+    /// Returns to an earlier schedule, or removes all faults and makes the choices that do not count
+    /// as faults.
     fn start_over(&mut self, design: &Scenario) {
+        if !self.corpus.is_empty() && !one_in(self.rng, 3) {
+            self.scenario = pick(self.rng, &self.corpus);
+            return;
+        }
         self.scenario.clone_from(design);
         self.scenario.seed = Some(self.rng.u64(..1000));
         if design.clients.len() == 1 || one_in(self.rng, 4) {
@@ -118,6 +215,15 @@ impl Attacker<'_> {
     fn duration(&mut self) -> Duration {
         let max = self.scale.micros() * pick(self.rng, &[2, 30, 150, 300, 300]) / 100;
         Duration::from_micros(self.rng.u64(1..=max))
+    }
+
+    /// Returns a duration that, starting at `from`, usually ends right after a later access.
+    fn duration_from(&mut self, from: Instant) -> Duration {
+        let later = self.events.accesses.partition_point(|at| *at <= from);
+        match self.rng.choice(&self.events.accesses[later..]) {
+            Some(at) if !one_in(self.rng, 3) => at.since(from) + Duration::from_micros(1),
+            _ => self.duration(),
+        }
     }
 
     fn offset(&mut self) -> Offset {
@@ -143,29 +249,32 @@ impl Attacker<'_> {
 
     /// Adds a random fault, or returns `None` if the chosen fault does not apply to the design.
     fn add_fault(&mut self) -> Option<()> {
-        let (at, length) = (self.instant(), self.duration());
+        let at = self.instant();
+        let length = self.duration_from(at);
         let count = self.plan.run_info.names.len();
         let process = self.rng.usize(..count);
         let other = (process + self.rng.usize(1..count)) % count;
         let (from, to, duration) = (self.name(process), self.name(other), Some(length));
-        let fault = match self.rng.u8(..20) {
-            0..=4 => return self.add_pause(process, at, length),
-            5 => return self.change_clock(process, at),
-            6..=10 => self.message_fault(length)?,
-            11 | 12 => {
+        let fault = match self.rng.u8(..30) {
+            0 | 1 => return self.add_pause(process, at, length),
+            2..=7 => return self.pause_before_step(),
+            8..=10 => return self.retime_message(),
+            11 => return self.change_clock(process, at),
+            12..=20 => self.message_fault()?,
+            21 | 22 => {
                 let (all, both) =
                     (Cut::All(from.clone()), Cut::Between([from.clone(), to.clone()]));
                 let cut = pick(self.rng, &[all, both, Cut::OneWay { from, to }]);
                 Fault::Partition { cut, at, duration }
             }
-            13 => Fault::Slow { between: [from, to], one_way: self.duration(), at, duration },
-            14 | 15 => {
+            23 => Fault::Slow { between: [from, to], one_way: self.duration(), at, duration },
+            24 | 25 => {
                 let can_restart =
                     self.scenario.group.is_none() || process >= self.scenario.clients.len();
                 let restart_after = duration.filter(|_| can_restart && !one_in(self.rng, 5));
                 Fault::Crash { process: from, restart_after, at }
             }
-            16 => self.forget_fence(at)?,
+            26 => self.forget_fence(at)?,
             _ if self.scenario.group.is_some() => return self.add_transfer(at),
             _ => self.service_fault(at, length)?,
         };
@@ -173,14 +282,51 @@ impl Attacker<'_> {
         Some(())
     }
 
-    fn message_fault(&mut self, delay: Duration) -> Option<Fault> {
-        let (_, name) = self.message().filter(|(_, name)| name.n > 0)?;
+    fn message_fault(&mut self) -> Option<Fault> {
+        let (sent_at, name) = self.message().filter(|(_, name)| name.n > 0)?;
         let message = name.format(&self.scenario.clients.get(name.client.index())?.name);
-        Some(match self.rng.u8(..5) {
-            0 => Fault::Drop { message },
-            1 | 2 => Fault::Delay { message, by: delay },
-            _ => Fault::Duplicate { message, after: delay },
-        })
+        let delay = self.duration_from(sent_at);
+        let reuses_identity = name.kind == RequestKind::Acquire && !name.reply;
+        match self.rng.u8(..5) {
+            0 => Some(Fault::Drop { message }),
+            1..=3 => Some(Fault::Delay { message, by: delay }),
+            _ if reuses_identity && self.excluded.contains(&Breach::IdentityReused) => None,
+            _ => Some(Fault::Duplicate { message, after: delay }),
+        }
+    }
+
+    /// Aims a delayed or duplicated message at another access.
+    fn retime_message(&mut self) -> Option<()> {
+        let index = self.rng.choice(0..self.scenario.faults.len())?;
+        let (Fault::Delay { message, .. } | Fault::Duplicate { message, .. }) =
+            &self.scenario.faults[index]
+        else {
+            return None;
+        };
+        let mut sent = self.events.messages.iter().flatten();
+        let (sent_at, _) =
+            sent.find(|(_, name)| name.format(self.plan.run_info.name(name.client)) == *message)?;
+        let duration = self.duration_from(*sent_at);
+        if let Fault::Delay { by: old, .. } | Fault::Duplicate { after: old, .. } =
+            &mut self.scenario.faults[index]
+        {
+            *old = duration;
+        }
+        Some(())
+    }
+
+    /// Pauses a client between two steps, which a pause at an instant cannot always do.
+    fn pause_before_step(&mut self) -> Option<()> {
+        let StepStart { at, client, step } = self.rng.choice(&self.events.steps).copied()?;
+        let duration = self.duration_from(at);
+        let client = &mut self.scenario.clients[client.index()];
+        let previous = step_names(client).swap_remove(step.index().checked_sub(1)?)?;
+        client.pauses.push(Pause {
+            start: PauseStart::After(previous),
+            duration,
+            ..Pause::default()
+        });
+        Some(())
     }
 
     fn add_pause(&mut self, process: usize, at: Instant, duration: Duration) -> Option<()> {

@@ -1,11 +1,14 @@
 //! A sample of `./dev guarantee-check`, which attacks the answer "Protected" on random designs.
 
+use std::collections::BTreeSet;
+
 use fastrand::Rng;
 use leaseline::explore::Budget;
 use leaseline::scenario::FenceOn;
 use leaseline::{Answer, Document, Options};
 use leaseline_verify::guarantees::{
-    check_soundness, check_stable_analysis, check_stable_answer, harmful_schedules,
+    Damage, check_monitors, check_soundness, check_stable_analysis, check_stable_answer, damage,
+    harmful_schedules,
 };
 use serde_json::json;
 
@@ -15,17 +18,44 @@ fn assert_passes(count: u64, check: impl Fn(u64) -> Result<(), String>) {
 
 #[test]
 fn no_schedule_within_the_assumptions_harms_a_covered_design() {
-    assert_passes(60, |seed| check_soundness(seed, 42));
+    assert_passes(42, |seed| check_soundness(seed, 50));
 }
 
 #[test]
 fn the_analysis_ignores_timing_and_copies_of_clients() {
-    assert_passes(300, check_stable_analysis);
+    assert_passes(100, check_stable_analysis);
 }
 
 #[test]
 fn protected_does_not_depend_on_timing_copies_or_the_search() {
     assert_passes(20, check_stable_answer);
+}
+
+#[test]
+fn the_monitors_report_all_the_damage_that_the_oracle_sees() {
+    let mut seen = BTreeSet::new();
+    for seed in 0..60 {
+        seen.extend(check_monitors(seed, 30).unwrap_or_else(|failure| panic!("{failure}")));
+    }
+    // An oracle that sees nothing would agree with any monitor.
+    assert!(
+        seen.is_superset(&[Damage::OldData, Damage::LostUpdate, Damage::DoneTwice].into()),
+        "{seen:?}"
+    );
+}
+
+#[test]
+fn the_oracle_sees_a_deposit_that_is_added_twice() {
+    let file = json!({
+        "leaseline": 1,
+        "resources": [{ "name": "account", "check": "version", "initial": 100 }],
+        "clients": [{ "name": "A", "lease": { "retries": 1 }, "steps": [
+            { "read": {} }, { "write": { "add": 50, "else": "again" } },
+        ] }],
+        "faults": [{ "drop": { "message": "A.write#1.reply" } }],
+    });
+    let run = Document::from_value(file).unwrap().scenario.run().unwrap();
+    assert_eq!(damage(&run), [Damage::AddedTwice].into());
 }
 
 /// Random schedules that did no harm to broken designs would say nothing about covered designs.

@@ -1,0 +1,167 @@
+//! A second opinion on harm, which shares no code with the monitors.
+//!
+//! The oracle replays the writes that each resource applied. It knows nothing about checks, tokens,
+//! beliefs or time. It reports only data that is plainly wrong, so the monitors may report more.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use leaseline::client::OpKind;
+use leaseline::id::{KeyId, ProcessId};
+use leaseline::kernel::Observer;
+use leaseline::protocol::{Decision, MessageName, Note, Outcome, Payload};
+use leaseline::resource::Kind;
+use leaseline::scenario::Plan;
+use leaseline::trace::{Record, RecordKind};
+
+/// A way in which the data is wrong.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Damage {
+    /// A write under an earlier grant follows a write under a later one.
+    OldData,
+    /// A write ignores an update that was applied before it.
+    LostUpdate,
+    /// An effect or a log entry with a key was applied twice.
+    DoneTwice,
+    /// A number includes the same addition twice.
+    AddedTwice,
+}
+
+/// Collects the applied writes of one run.
+#[derive(Debug, Default)]
+pub(super) struct Oracle {
+    /// The number of times that each client has started over.
+    restarts: BTreeMap<ProcessId, u32>,
+    /// The value of `restarts` when each write was sent.
+    restarts_at_send: BTreeMap<MessageName, u32>,
+    applied: BTreeMap<ProcessId, Vec<Decision>>,
+}
+
+impl Observer<Payload, Note> for Oracle {
+    fn observe(&mut self, record: &Record) {
+        match record.kind {
+            RecordKind::Crashed | RecordKind::Note { note: Note::ProgramRestarted, .. } => {
+                *self.restarts.entry(record.process).or_default() += 1;
+            }
+            RecordKind::Sent { label, payload: Payload::Write(_), .. } => {
+                let restarts = self.restarts.get(&record.process).copied().unwrap_or(0);
+                self.restarts_at_send.entry(MessageName::from_label(label)).or_insert(restarts);
+            }
+            RecordKind::Note { note: Note::Decided(write), .. }
+                if write.is_write && write.outcome == Outcome::Accepted =>
+            {
+                self.applied.entry(record.process).or_default().push(write);
+            }
+            _ => {}
+        }
+    }
+}
+
+/// One write step that went into a register's number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Term {
+    client: ProcessId,
+    n: u16,
+    restarts: u32,
+}
+
+impl Oracle {
+    /// Returns the damage in the run of `plan` that was observed.
+    pub(super) fn damage(&self, plan: &Plan) -> BTreeSet<Damage> {
+        let mut damage = BTreeSet::new();
+        for (resource, writes) in &self.applied {
+            let index = plan.run_info.resource_index(*resource);
+            let kind = plan.resources[index].kind;
+            let coarse_keys = coarse_keys(plan, index);
+            for (position, write) in writes.iter().enumerate() {
+                let earlier = &writes[..position];
+                let is_blind = write.computed_from.is_none();
+                let is_old =
+                    write.grant.is_some() && earlier.iter().any(|other| other.grant > write.grant);
+                if kind != Kind::Effects && is_blind && is_old {
+                    damage.insert(Damage::OldData);
+                }
+                if misses_other_client(write, earlier) {
+                    damage.insert(Damage::LostUpdate);
+                }
+                if earlier.iter().any(|other| is_same_operation(kind, &coarse_keys, [write, other]))
+                {
+                    damage.insert(Damage::DoneTwice);
+                }
+            }
+            damage.extend(self.wrong_sum(plan, writes));
+        }
+        damage
+    }
+
+    /// Tracks which writes each version of a number is made of.
+    fn wrong_sum(&self, plan: &Plan, writes: &[Decision]) -> Option<Damage> {
+        let mut versions: Vec<Vec<Term>> = vec![Vec::new()];
+        for write in writes {
+            let restarts = self.restarts_at_send.get(&write.request).copied().unwrap_or(0);
+            let term = Term { client: write.client, n: write.request.n, restarts };
+            let is_addition = plan.run_info.addition(term.client, term.n).is_some();
+            let Some(base) = write.computed_from.filter(|_| is_addition) else {
+                versions.push(vec![term]);
+                continue;
+            };
+            let mut terms = versions[base as usize].clone();
+            if terms.contains(&term) {
+                return Some(Damage::AddedTwice);
+            }
+            terms.push(term);
+            // A restarted client may replace its own earlier attempt at the same step.
+            let current = &versions[versions.len() - 1];
+            let steps = |terms: &[Term]| -> Vec<_> {
+                terms.iter().map(|term| (term.client, term.n)).collect()
+            };
+            if !steps(&terms).starts_with(&steps(current)) {
+                return Some(Damage::LostUpdate);
+            }
+            versions.push(terms);
+        }
+        None
+    }
+}
+
+/// Returns whether `write` was computed before another client's write that it now replaces.
+fn misses_other_client(write: &Decision, earlier: &[Decision]) -> bool {
+    let Some(base) = write.computed_from else { return false };
+    let is_copy = |a: &Decision, b: &Decision| {
+        a.client == b.client && a.request.n == b.request.n && a.computed_from == b.computed_from
+    };
+    if earlier.last().is_some_and(|previous| is_copy(previous, write)) {
+        return false;
+    }
+    (base as usize..earlier.len()).any(|index| {
+        let changes_nothing = index > 0 && is_copy(&earlier[index - 1], &earlier[index]);
+        earlier[index].client != write.client && !changes_nothing
+    })
+}
+
+fn is_same_operation(kind: Kind, coarse_keys: &BTreeSet<KeyId>, [a, b]: [&Decision; 2]) -> bool {
+    let has_same_value = a.value == b.value;
+    let shared_key = a.key.filter(|_| a.key == b.key);
+    let is_same_job = shared_key.is_some_and(|key| has_same_value || !coarse_keys.contains(&key));
+    match kind {
+        Kind::Register => false,
+        Kind::Log => is_same_job,
+        Kind::Effects => is_same_job || has_same_value,
+    }
+}
+
+/// Returns the keys that one program sends to the resource with different values.
+fn coarse_keys(plan: &Plan, resource: usize) -> BTreeSet<KeyId> {
+    let mut keys = BTreeSet::new();
+    for client in &plan.clients {
+        let writes = client.program.iter().filter_map(|op| match &op.kind {
+            OpKind::Write(write) if write.store.index() == resource => Some(write),
+            _ => None,
+        });
+        for write in writes.clone() {
+            if writes.clone().any(|other| other.key == write.key && other.value != write.value) {
+                keys.extend(write.key);
+            }
+        }
+    }
+    keys
+}
