@@ -260,6 +260,7 @@ impl Suspects<'_> {
                 None
             }
             CountedFrom::Renewal => Some("its next renewal"),
+            CountedFrom::Timestamp => Some("the lease's timestamp"),
             CountedFrom::Request | CountedFrom::FirstRequest => None,
         };
         if let Some(start) = start {

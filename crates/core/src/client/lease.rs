@@ -400,6 +400,17 @@ fn read_payload(cx: &Context<'_>) -> Payload {
     Payload::Acquire { identity, ttl, watch: false, waits: false, adopts: false, wall }
 }
 
+/// Returns the time at which the client thinks that it made the request that `response` confirms.
+/// This is `sent_at`, unless the client trusts the response's timestamp.
+pub(super) fn presumed_start(cx: &Context<'_>, sent_at: Readings, response: Payload) -> Readings {
+    let trusts_timestamp = cx.lease().deadline.counted_from == CountedFrom::Timestamp;
+    let Some(wall) = response.stamped_at().filter(|_| trusts_timestamp) else { return sent_at };
+    // A monotonic deadline reads the wall clock only now. The age is negative if that clock is
+    // behind the one that stamped the lease.
+    let age = cx.now.wall.micros() - wall.micros();
+    Readings { wall, monotonic: LocalTime::from_micros(cx.now.monotonic.micros() - age) }
+}
+
 /// Returns the deadline of a lease that was requested at `sent_at` and is confirmed now.
 pub(super) fn deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent_at: Readings) -> Option<LocalTime> {
     let settings = &cx.lease().deadline;
@@ -419,7 +430,7 @@ fn ttl_deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent_at: Readings) -> Option
 fn lease_start(cx: &Context<'_>, sent_at: Readings) -> LocalTime {
     let settings = &cx.lease().deadline;
     settings.clock.read(match settings.counted_from {
-        CountedFrom::Request | CountedFrom::FirstRequest => sent_at,
+        CountedFrom::Request | CountedFrom::FirstRequest | CountedFrom::Timestamp => sent_at,
         CountedFrom::Reply | CountedFrom::Renewal => cx.now,
     })
 }

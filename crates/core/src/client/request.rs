@@ -123,10 +123,10 @@ impl Request {
         if let Some(grant) = votes.grant.filter(|_| votes.yes_count >= quorum) {
             return Some(match self.name.kind {
                 RequestKind::Acquire if cx.is_before(deadline(cx, None, self.sent_at)) => {
-                    Payload::Granted { grant, token: None }
+                    Payload::Granted { grant, token: None, stamped_at: None }
                 }
                 RequestKind::Acquire => Payload::Denied { reason: DenialReason::Expired },
-                RequestKind::Renew => Payload::Renewed { grant },
+                RequestKind::Renew => Payload::Renewed { grant, stamped_at: None },
                 RequestKind::Check => Payload::CheckResponse { holds: true },
                 _ => Payload::Released { grant },
             });

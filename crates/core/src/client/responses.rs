@@ -2,10 +2,11 @@
 
 use crate::client::acquisition::roll_back;
 use crate::client::context::{Context, slot};
-use crate::client::lease::record_read_payload;
+use crate::client::lease::{presumed_start, record_read_payload};
 use crate::client::request::Request;
 use crate::client::{Client, OpKind, WriteElse};
 use crate::id::{FencingToken, GrantId};
+use crate::kernel::Readings;
 use crate::protocol::{
     DenialReason, ExitCause, LossSignal, Membership, MessageName, Note, OnRejection, Outcome,
     Payload, Reason, RenewsUntil, RequestKind,
@@ -146,8 +147,10 @@ impl Client {
                 let payload = self.lease.record_write_payload(cx, None);
                 self.program.send(cx, cx.wiring.service, Request::new(cx, name), payload);
             }
-            Payload::Granted { grant, token } | Payload::StillHeld { grant, token } => {
-                self.handle_grant(cx, &request, grant, token)
+            Payload::Granted { grant, token, .. } | Payload::StillHeld { grant, token } => {
+                let start =
+                    presumed_start(cx, self.acquisition.requested_at(cx, &request), response);
+                self.handle_grant(cx, &request, start, grant, token)
             }
             Payload::CheckResponse { holds } => {
                 cx.note(Note::Checked { at_service: true, holds });
@@ -229,10 +232,12 @@ impl Client {
         }
     }
 
+    /// Adopts a grant whose deadline counts from `start`.
     fn handle_grant(
         &mut self,
         cx: &mut Context<'_>,
         request: &Request,
+        start: Readings,
         grant: GrantId,
         token: Option<FencingToken>,
     ) {
@@ -240,7 +245,7 @@ impl Client {
         self.acquisition.record_success();
         self.polling.membership = Membership::Original;
         self.lease.observe_write(cx, request);
-        self.lease.adopt(cx, self.acquisition.requested_at(cx, request), grant, token);
+        self.lease.adopt(cx, start, grant, token);
         self.renewal.start(cx, &self.program);
         self.program.complete_step(cx);
     }
@@ -322,7 +327,7 @@ impl Client {
         response: Payload,
     ) {
         match response {
-            Payload::Granted { grant, token } => {
+            Payload::Granted { grant, token, .. } => {
                 self.renewal.stop_reacquiring();
                 self.lease.adopt_from_renewal(cx, request.sent_at, grant, token);
                 self.renewal.start(cx, &self.program);
@@ -339,16 +344,17 @@ impl Client {
         request: Request,
         response: Payload,
     ) {
+        let start = presumed_start(cx, request.sent_at, response);
         match response {
             Payload::Renewed { .. } => {
                 self.lease.observe_write(cx, &request);
-                self.lease.extend(cx, request.sent_at);
+                self.lease.extend(cx, start);
             }
             // The renewal reacquired the lock.
-            Payload::Granted { grant, token } => {
+            Payload::Granted { grant, token, .. } => {
                 self.acquisition.record_success();
                 self.lease.observe_write(cx, &request);
-                self.lease.adopt_from_renewal(cx, request.sent_at, grant, token);
+                self.lease.adopt_from_renewal(cx, start, grant, token);
             }
             _ if !self.lease.uses_record() => {
                 self.lose_membership(cx);

@@ -239,7 +239,11 @@ impl AdvisoryLock {
                 if let Some(holder) = own.filter(|holder| holder.identity == identity) {
                     holder.hold_count += u32::from(!adopts);
                     requester.respond(
-                        Payload::Granted { grant: holder.grant, token: holder.token },
+                        Payload::Granted {
+                            grant: holder.grant,
+                            token: holder.token,
+                            stamped_at: None,
+                        },
                         out,
                     );
                 } else if self.holder.is_none() {
@@ -271,7 +275,7 @@ impl AdvisoryLock {
             Payload::Renew { grant, .. } => match own {
                 Some(_) => {
                     out.push(Effect::Note(Note::Renewed { grant }));
-                    requester.respond(Payload::Renewed { grant }, out);
+                    requester.respond(Payload::Renewed { grant, stamped_at: None }, out);
                 }
                 None => requester.deny(RequestKind::Renew, DenialReason::NotHolder, out),
             },
@@ -331,7 +335,7 @@ impl AdvisoryLock {
             watch,
         });
         out.push(Effect::Note(Note::Granted { grant, client, token }));
-        requester.respond(Payload::Granted { grant, token }, out);
+        requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
         self.check_idle_timeout(node, out);
     }
 

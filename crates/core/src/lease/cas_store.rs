@@ -211,7 +211,7 @@ impl CasStore {
         let takeovers = if self.row.is_none() && write.is_expired { 0 } else { previous.takeovers };
         let row = Row { version: requester.label, holder, ttl: write.ttl, takeovers };
         self.store(node, row, note, out);
-        requester.respond(Payload::Renewed { grant }, out);
+        requester.respond(Payload::Renewed { grant, stamped_at: None }, out);
     }
 
     fn acquire(
@@ -231,7 +231,7 @@ impl CasStore {
         let holder = Some(Holder { grant, identity: write.identity, client, token });
         let row = Row { version: requester.label, holder, ttl: write.ttl, takeovers };
         self.store(node, row, Note::Granted { grant, client, token }, out);
-        requester.respond(Payload::Granted { grant, token }, out);
+        requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
     }
 
     fn store(&mut self, node: &Node<'_>, row: Row, note: Note, out: &mut Effects) {

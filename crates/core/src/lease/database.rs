@@ -5,6 +5,7 @@
 
 use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, NotReentrant, Rules};
+use crate::lease::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
 use crate::lease::transactions::Transactions;
 use crate::lease::{CodeLine, CodeValue, Description, Owner, Settings, Vocabulary};
 use crate::protocol::{ClockKind, ErrorNames, LeaseSettings, Ttl};
@@ -56,49 +57,26 @@ pub(super) const DESCRIPTION: Description = Description {
         ),
     ],
     machine: || {
-        Transactions::machine(|settings| Rules {
-            clock: match settings.is_set_to("compared_by", "client") {
-                true => ClockKind::Monotonic,
-                false => ClockKind::Wall,
-            },
-            is_stamped_by_client: settings.is_set_to("stamped_by", "client"),
-            is_compared_by_client: settings.is_set_to("compared_by", "client"),
-            has_tokens: has_version(settings),
-            hooks: if settings.is_set_to("reentrant", "no") { &NotReentrant } else { &() },
-            has_replica: true,
-            is_shared: true,
-            ..Rules::DEFAULT
+        Transactions::machine(|settings| {
+            Rules {
+                clock: ClockKind::Wall,
+                has_tokens: has_version(settings),
+                hooks: if settings.is_set_to("reentrant", "no") { &NotReentrant } else { &() },
+                has_replica: true,
+                is_shared: true,
+                ..Rules::DEFAULT
+            }
+            .with_timestamp(settings)
         })
     },
     vocabulary: Vocabulary {
         own_store_advice: "Keep the data in the same database, and check the lease row's version \
             in each write",
         own_store_settings: &[("version_column", "yes")],
-        server_clock_settings: &[("stamped_by", "service"), ("compared_by", "service")],
+        server_clock_settings: SERVER_CLOCK_SETTINGS,
         ..Vocabulary::with_token("a version column in the lease row", &[("version_column", "yes")])
     },
 };
-
-const STAMPED_BY: (Setting, Value) = (
-    Setting {
-        key: "stamped_by",
-        kind: Kind::Keyword(|| vec!["service", "client"]),
-        description: "The wall clock used to compute the expiry: the database's (`service`) or the \
-            requesting client's (`client`)",
-    },
-    Value::Keyword("service"),
-);
-
-const COMPARED_BY: (Setting, Value) = (
-    Setting {
-        key: "compared_by",
-        kind: Kind::Keyword(|| vec!["service", "client"]),
-        description: "The wall clock that a lock request or renewal compares the expiry with: the \
-            database's (`service`) or the requesting client's (`client`). With `client`, the \
-            timeline shows the expiry one TTL after the request",
-    },
-    Value::Keyword("service"),
-);
 
 const VERSION_COLUMN: (Setting, Value) = (
     Setting {

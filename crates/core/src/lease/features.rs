@@ -30,6 +30,10 @@ pub(crate) struct Features {
     pub(crate) has_sessions: bool,
     /// Whether a lock request opens a transaction, which ends with a commit or a disconnect.
     pub(crate) has_transactions: bool,
+    /// Whether a holder is told the wall clock timestamp from which its expiry counts.
+    pub(crate) has_timestamp: bool,
+    /// Whether the stored expiry comes from the requesting client's wall clock.
+    pub(crate) stores_client_clocks: bool,
     /// Whether a lock request compares the stored expiry with the requesting client's wall clock.
     pub(crate) compares_client_clocks: bool,
     /// Whether all nodes use one record and one token counter.

@@ -4,6 +4,7 @@ use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, RESTART_WITHOUT_STATE, Record, Rules,
 };
+use crate::lease::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
 use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
 use crate::protocol::{ErrorNames, LeaseSettings, Transport, Ttl};
 use crate::time::Duration;
@@ -17,7 +18,7 @@ pub(super) const DESCRIPTION: Description = Description {
         the service's monotonic clock reaches that time, but nothing happens until the next \
         request. Each grant gets the next token. A holder that requests the lock again gets a new \
         grant with a new token. A renewal keeps the token, and is denied once the lease has \
-        expired.",
+        expired. If clients stamp or compare the expiry, it is a time of day on wall clocks instead.",
     ttl: Ttl::After(Duration::from_seconds(10)),
     first_token: 1,
     has_independent_nodes: false,
@@ -32,7 +33,7 @@ pub(super) const DESCRIPTION: Description = Description {
         lease
     },
     validate: |_| None,
-    settings: &[],
+    settings: &[STAMPED_BY, COMPARED_BY],
     faults: &[RESTART_WITHOUT_STATE, EVICT, ADMIN_RELEASE, DELETE_RECORD],
     nodes: (1, 1),
     acquire_code: &[
@@ -52,6 +53,6 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("    expires = now + ttl; return Renewed", Some(CodeValue::Expires)),
         CodeLine("}", None),
     ],
-    machine: || Record::machine(|_| Rules::DEFAULT),
-    vocabulary: Vocabulary::DEFAULT,
+    machine: || Record::machine(|settings| Rules::DEFAULT.with_timestamp(settings)),
+    vocabulary: Vocabulary { server_clock_settings: SERVER_CLOCK_SETTINGS, ..Vocabulary::DEFAULT },
 };

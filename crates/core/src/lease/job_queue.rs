@@ -174,7 +174,7 @@ impl Job {
                 let (grant, client) = (node.next_grant(), requester.client);
                 let delivery = Delivery { grant, received_at: node.now.monotonic, hidden_until };
                 self.hide(delivery, Note::Granted { grant, client, token: None }, out);
-                requester.respond(Payload::Granted { grant, token: None }, out);
+                requester.respond(Payload::Granted { grant, token: None, stamped_at: None }, out);
             }
         }
     }
@@ -197,7 +197,7 @@ impl Job {
             _ => Note::GrantRevived { grant },
         };
         self.hide(Delivery { hidden_until, ..delivery }, note, out);
-        requester.respond(Payload::Renewed { grant }, out);
+        requester.respond(Payload::Renewed { grant, stamped_at: None }, out);
     }
 
     /// Returns the latest delivery, if `grant` is its receipt handle.

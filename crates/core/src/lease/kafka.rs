@@ -157,7 +157,7 @@ impl Machine for Coordinator {
             Payload::Acquire { .. } => self.init_producer_id(node, requester, out),
             Payload::Renew { grant, .. } if self.holds(node, grant) => {
                 out.push(Effect::Note(Note::Renewed { grant }));
-                requester.respond(Payload::Renewed { grant }, out);
+                requester.respond(Payload::Renewed { grant, stamped_at: None }, out);
             }
             Payload::Renew { .. } => {
                 requester.deny(RequestKind::Renew, DenialReason::NotHolder, out)
@@ -210,7 +210,7 @@ impl Coordinator {
         self.epoch = token;
         self.advance_epoch(node.now);
         out.push(Effect::Note(Note::Granted { grant, client, token }));
-        requester.respond(Payload::Granted { grant, token }, out);
+        requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
     }
 
     fn end_grant(&mut self, by: GrantEnd, out: &mut Effects) {

@@ -18,6 +18,7 @@ mod record;
 mod sessions;
 #[cfg(test)]
 mod tests;
+mod timestamp;
 mod transactions;
 mod vocabulary;
 

@@ -4,11 +4,10 @@
 
 use crate::lease::promises::{ComparedValue, Promises, Tokens};
 use crate::lease::record::{ADMIN_RELEASE, AtExpiry, DELETE_RECORD, Hooks, Record, Rules};
+use crate::lease::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
 use crate::lease::{CodeLine, CodeValue, Description, Owner, Settings, Vocabulary};
 use crate::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::setting::{Kind, Setting, Value};
-
-const EPOCH: &str = "epoch";
 
 pub(super) const DESCRIPTION: Description = Description {
     keyword: "object-store",
@@ -19,10 +18,12 @@ pub(super) const DESCRIPTION: Description = Description {
         the lock. The store does not know who wrote the file, so after a lost response, a client's \
         retry is denied by its own file. By default, the file stays until its holder or an \
         administrator removes it. With a TTL, a client may replace a file that is older than the \
-        TTL on the store's wall clock, using `If-Match`. Until then, the holder can still renew by \
-        rewriting the file. Every write includes a nonce, because the same bytes would bring back \
-        an old ETag. ETags are not ordered, so they cannot serve as fencing tokens. A condition \
-        covers only the object being written, so a write to another object cannot check the lock.",
+        TTL, using `If-Match`. It takes the file's age from the store's wall clock, unless \
+        `stamped_by` or `compared_by` is `client`. Until the file is replaced, the holder can \
+        still renew by rewriting it. Every write includes a nonce, because the same bytes would \
+        bring back an old ETag. ETags are not ordered, so they cannot serve as fencing tokens. A \
+        condition covers only the object being written, so a write to another object cannot check \
+        the lock.",
     ttl: Ttl::Never,
     first_token: 1,
     has_independent_nodes: false,
@@ -41,15 +42,7 @@ pub(super) const DESCRIPTION: Description = Description {
         lease
     },
     validate: |_| None,
-    settings: &[(
-        Setting {
-            key: EPOCH,
-            kind: Kind::Keyword(|| vec!["no", "yes"]),
-            description: "Whether each holder increments a number in the lock file and uses it as \
-                a fencing token. A release then marks the file as free instead of deleting it",
-        },
-        Value::Keyword("no"),
-    )],
+    settings: &[EPOCH, STAMPED_BY, COMPARED_BY],
     faults: &[ADMIN_RELEASE, DELETE_RECORD],
     nodes: (1, 1),
     acquire_code: &[
@@ -63,24 +56,38 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("If-Match: <my ETag>", Some(CodeValue::RenewalDenied)),
     ],
     machine: || {
-        Record::machine(|settings| Rules {
-            clock: ClockKind::Wall,
-            identifies_grant: true,
-            has_tokens: has_epoch(settings),
-            has_events: false,
-            at_expiry: AtExpiry::Revivable,
-            hooks: &CreateOnly,
-            ..Rules::DEFAULT
+        Record::machine(|settings| {
+            Rules {
+                clock: ClockKind::Wall,
+                identifies_grant: true,
+                has_tokens: has_epoch(settings),
+                has_events: false,
+                at_expiry: AtExpiry::Revivable,
+                hooks: &CreateOnly,
+                ..Rules::DEFAULT
+            }
+            .with_timestamp(settings)
         })
     },
     vocabulary: Vocabulary {
         version: "ETag",
-        ..Vocabulary::with_token("an epoch kept in the lock file", &[(EPOCH, "yes")])
+        server_clock_settings: SERVER_CLOCK_SETTINGS,
+        ..Vocabulary::with_token("an epoch kept in the lock file", &[(EPOCH.0.key, "yes")])
     },
 };
 
+const EPOCH: (Setting, Value) = (
+    Setting {
+        key: "epoch",
+        kind: Kind::Keyword(|| vec!["no", "yes"]),
+        description: "Whether each holder increments a number in the lock file and uses it as a \
+            fencing token. A release then marks the file as free instead of deleting it",
+    },
+    Value::Keyword("no"),
+);
+
 fn has_epoch(settings: &Settings) -> bool {
-    settings.is_set_to(EPOCH, "yes")
+    settings.is_set_to(EPOCH.0.key, "yes")
 }
 
 /// `If-None-Match: *` fails if the file exists, whoever created the file.

@@ -140,7 +140,7 @@ impl Pair {
         let token = Some(FencingToken(grant.0.get().into()));
         self.holder = Some((client, grant));
         out.push(Effect::Note(Note::Granted { grant, client, token }));
-        requester.respond(Payload::Granted { grant, token }, out);
+        requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
     }
 
     /// Ends the lease, grants it to the next waiter, and notifies the clients that were denied.

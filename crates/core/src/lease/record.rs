@@ -72,6 +72,8 @@ pub(super) const FAILOVER: ServiceFault = ServiceFault {
 pub(super) struct Rules {
     /// The server clock that expiry times are compared with.
     pub(super) clock: ClockKind,
+    /// Whether the response to a grant or renewal includes its wall clock timestamp.
+    pub(super) has_timestamp: bool,
     /// Whether a TTL counts from the client's wall clock instead.
     pub(super) is_stamped_by_client: bool,
     /// Whether lock requests and renewals compare the expiry with the client's wall clock instead.
@@ -100,6 +102,7 @@ impl Rules {
     /// A durable record with a token counter, checked against the monotonic clock.
     pub(super) const DEFAULT: Self = Self {
         clock: ClockKind::Monotonic,
+        has_timestamp: false,
         is_stamped_by_client: false,
         is_compared_by_client: false,
         identifies_grant: false,
@@ -253,6 +256,8 @@ impl Machine for Record {
             checks_identity: !rules.identifies_grant,
             has_events: rules.has_events,
             is_shared: rules.is_shared,
+            has_timestamp: rules.has_timestamp,
+            stores_client_clocks: rules.is_stamped_by_client,
             compares_client_clocks: rules.is_compared_by_client,
             reports_remaining_ttl: rules.hooks.reports_remaining_ttl(),
             renewal_modes: &RenewAs::ALL,
@@ -400,6 +405,12 @@ impl Record {
         })
     }
 
+    /// Returns the timestamp that the response to `request` reports.
+    fn stamped_at(&self, now: Readings, request: &Request) -> Option<LocalTime> {
+        let wall = if self.rules.is_stamped_by_client { request.wall } else { now.wall };
+        self.rules.has_timestamp.then_some(wall)
+    }
+
     fn handle_request(
         &mut self,
         node: &Node<'_>,
@@ -413,6 +424,8 @@ impl Record {
                 let is_earlier = |lease: Lease| lease.request != requester.label;
                 if adopts && self.lease_created_by(now, requester.label).is_some_and(is_earlier) {
                     self.end_grant(GrantEnd::Reacquired, out);
+                    // Otherwise the lease would still look valid by the client's clock.
+                    self.lease = None;
                 }
                 let (expires, stamp) = self.expiry(now, ttl, wall).unzip();
                 let (kind, watch) = (RequestKind::Acquire, watch && self.rules.has_events);
@@ -499,7 +512,8 @@ impl Record {
         let client = requester.client;
         self.lease = Some(Lease { hold_count, ..Lease::new(grant, request) });
         self.note_until(Note::Granted { grant, client, token }, expires, out);
-        requester.respond(Payload::Granted { grant, token }, out);
+        let stamped_at = self.stamped_at(node.now, &request);
+        requester.respond(Payload::Granted { grant, token, stamped_at }, out);
     }
 
     fn renew(
@@ -528,7 +542,8 @@ impl Record {
         });
         let note = if was_live { Note::Renewed { grant } } else { Note::GrantRevived { grant } };
         self.note_until(note, request.expires, out);
-        request.requester.respond(Payload::Renewed { grant }, out);
+        let stamped_at = self.stamped_at(now, &request);
+        request.requester.respond(Payload::Renewed { grant, stamped_at }, out);
     }
 
     /// Writes the record unconditionally. If `grant` has already ended, the write revives it.
@@ -548,7 +563,8 @@ impl Record {
         };
         self.lease = Some(Lease::new(grant, request));
         self.note_until(note, expires, out);
-        requester.respond(Payload::Renewed { grant }, out);
+        let stamped_at = self.stamped_at(now, &request);
+        requester.respond(Payload::Renewed { grant, stamped_at }, out);
     }
 
     /// Decrements the reentrancy count, which also renews the lease.

@@ -203,7 +203,8 @@ lease_settings! {
         /// The event that the deadline counts from: sending the `request`; the `first-request` for
         /// the lock, even if a later one was granted; handling the `reply`; or starting the next
         /// `renewal`, so that a client gets the full time to renew even after a pause. With
-        /// `renewal`, the deadline cancels the renewal, even if its response is waiting
+        /// `renewal`, the deadline cancels the renewal, even if its response is waiting. With
+        /// `timestamp`, the client compares the lease's stored expiry with its own wall clock
         counted_from => counted_from: CountedFrom = CountedFrom::Reply,
             Kind::Keyword(CountedFrom::keywords);
         /// The clock that measures the deadline, and a candidate's wait before it takes over a lock
@@ -305,6 +306,9 @@ keyword_enums! {
         Reply = "reply",
         /// The first renewal attempt after the last success, as in client-go.
         Renewal = "renewal",
+        /// The time of day in the response. If another machine stamped it, the deadline is off by
+        /// the difference between the clocks. Without a timestamp, this is like `Request`.
+        Timestamp = "timestamp",
     }
 
     /// The responses of independent nodes that end a request. A majority decides in either case.

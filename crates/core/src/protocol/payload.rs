@@ -76,6 +76,8 @@ pub enum Payload {
         grant: GrantId,
         /// The fencing token, if the system issues one.
         token: Option<FencingToken>,
+        /// The wall clock reading from which the stored expiry counts, if clients can see it.
+        stamped_at: Option<LocalTime>,
     },
     /// Confirms that a lock request is queued. `Granted` or `LockAvailable` follows.
     Queued,
@@ -88,6 +90,8 @@ pub enum Payload {
     Renewed {
         /// The grant concerned.
         grant: GrantId,
+        /// The wall clock reading from which the stored expiry counts, if clients can see it.
+        stamped_at: Option<LocalTime>,
     },
     /// Confirms a release.
     Released {
@@ -221,6 +225,16 @@ pub enum Payload {
         /// The grant concerned.
         grant: GrantId,
     },
+}
+
+impl Payload {
+    /// Returns the timestamp of a grant or renewal, as read from the clock that stamped it.
+    pub const fn stamped_at(&self) -> Option<LocalTime> {
+        match self {
+            Self::Granted { stamped_at, .. } | Self::Renewed { stamped_at, .. } => *stamped_at,
+            _ => None,
+        }
+    }
 }
 
 /// A lock record whose expiry is decided by clients.

@@ -183,7 +183,7 @@ fn keys_and_types() {
         (
             "/clients/0/lease/counted_from",
             json!("send"),
-            "clients[0].lease.counted_from: must be \"request\", \"first-request\", \"reply\" or \"renewal\" (found \"send\")",
+            "clients[0].lease.counted_from: must be \"request\", \"first-request\", \"reply\", \"renewal\" or \"timestamp\" (found \"send\")",
         ),
         (
             "/clients/0/lease/ttl",

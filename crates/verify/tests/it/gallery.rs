@@ -20,7 +20,8 @@ pub(crate) fn differences(document: &Document) -> Vec<String> {
 #[test]
 fn every_scenario_and_variant_meets_its_expectation() {
     let gallery = gallery().iter().map(|entry| (entry.name.to_owned(), entry.json.to_owned()));
-    let cases = files::walk("scenarios/cases").into_iter().map(|file| {
+    let cases = ["scenarios/cases", "scenarios/classics"].into_iter().flat_map(files::walk);
+    let cases = cases.map(|file| {
         let text = files::read(&file);
         (file, text)
     });

@@ -72,7 +72,7 @@ impl<'a> Pair<'a> {
             jitter: leases[1].retry.jitter,
             ttl: ttls().min(),
             has_client_side_expiry: features.has_client_side_expiry,
-            skew: match features.compares_client_clocks {
+            skew: match features.compares_client_clocks || features.stores_client_clocks {
                 true => offsets.into_iter().fold(Duration::ZERO, |sum, offset| sum + offset),
                 false => Duration::ZERO,
             },

@@ -421,7 +421,7 @@ impl Sessions {
             // The deposed leader serves only renewals. Other requests need a quorum, so they go
             // to the new leader.
             Payload::Renew { grant, .. } if self.grant_at_old_leader == Some(grant) => {
-                requester.respond(Payload::Renewed { grant }, out);
+                requester.respond(Payload::Renewed { grant, stamped_at: None }, out);
             }
             Payload::Renew { grant, .. } => {
                 self.renew(node, requester, self.session_of(grant), false, out);
@@ -506,7 +506,8 @@ impl Sessions {
         match (status, grant) {
             // The session already holds the lock.
             (Status::Holding, Some(grant)) => {
-                requester.respond(Payload::Granted { grant, token: Some(token) }, out);
+                requester
+                    .respond(Payload::Granted { grant, token: Some(token), stamped_at: None }, out);
             }
             (Status::Waiting, _) => requester.respond(Payload::Queued, out),
             _ if !is_held && !is_delayed => {
@@ -571,7 +572,7 @@ impl Sessions {
         let (client, token) = (session.requester.client, Some(session.token));
         session.note(Note::Granted { grant, client, token }, out);
         if responds {
-            session.requester.respond(Payload::Granted { grant, token }, out);
+            session.requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
         }
         self.latest_token = token;
         if let ComparedValue::Membership { .. } = node.settings.promises().lock_key {
@@ -603,9 +604,9 @@ impl Sessions {
             (Status::Waiting | Status::Idle, _) if is_waiter => Payload::Queued,
             (Status::Notified, _) => Payload::LockAvailable,
             (Status::Holding, Some(grant)) if is_waiter => {
-                Payload::Granted { grant, token: Some(session.token) }
+                Payload::Granted { grant, token: Some(session.token), stamped_at: None }
             }
-            (_, Some(grant)) => Payload::Renewed { grant },
+            (_, Some(grant)) => Payload::Renewed { grant, stamped_at: None },
             _ => return,
         };
         if let (Status::Holding, Some(grant)) = (session.status, session.grant) {
@@ -699,7 +700,7 @@ impl Sessions {
             let client = session.requester.client;
             out.push(Effect::Note(Note::Granted { grant, client, token }));
             out.push(Effect::Note(Note::GrantEnded { grant, by: GrantEnd::Expiry }));
-            session.requester.respond(Payload::Granted { grant, token }, out);
+            session.requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
         }
         if let Some((_, index)) = next {
             self.grant(node, index, out);

@@ -1,8 +1,8 @@
 //! Finds the event that each knob is attached to, such as a lease's expiry for the TTL.
 
 use leaseline::id::{ProcessId, StepId};
-use leaseline::kernel::Thread;
-use leaseline::protocol::{CountedFrom, GrantEnd, LossSignal, Note, Outcome, RequestKind};
+use leaseline::kernel::{Thread, readings_at};
+use leaseline::protocol::{CountedFrom, GrantEnd, LossSignal, Note, Outcome, Payload, RequestKind};
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::Grant;
 
@@ -159,7 +159,25 @@ fn deadline(canvas: &Canvas<'_>, client: ProcessId) -> Option<Instant> {
     Some(match settings.counted_from {
         CountedFrom::Request | CountedFrom::FirstRequest => at - latency,
         CountedFrom::Reply | CountedFrom::Renewal => at + latency,
+        CountedFrom::Timestamp => match stamped_expiry(canvas, grant) {
+            Some(expiry) => expiry + settings.grace_period? - settings.safety_margin,
+            None => at - latency,
+        },
     })
+}
+
+/// Returns the instant at which the holder's wall clock reaches the last expiry that it was told.
+fn stamped_expiry(canvas: &Canvas<'_>, grant: &Grant) -> Option<Instant> {
+    let run = canvas.run;
+    let response = canvas.history.messages.iter().rfind(|message| {
+        matches!(message.payload, Payload::Granted { grant: id, .. }
+            | Payload::Renewed { grant: id, .. } if id == grant.id)
+    })?;
+    let now = readings_at(&run.plan.kernel, &run.trace.records, grant.client, response.sent_at);
+    let clock_difference = response.payload.stamped_at()?.micros() - now.wall.micros();
+    let ttl = run.plan.clients.get(grant.client.index())?.lease.ttl.duration()?;
+    let expiry = (response.sent_at + ttl).micros().saturating_add_signed(clock_difference);
+    Some(Instant::from_micros(expiry))
 }
 
 /// Returns the event that raises the fence to the highest written token: the holder's read if
