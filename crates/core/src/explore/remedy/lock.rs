@@ -48,10 +48,23 @@ pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
 
 pub(super) fn use_server_clock(editor: &mut Editor<'_>) -> Option<String> {
     // Correct clocks agree with the server's, so the change would have no effect.
-    editor.original.clients.iter().find(|client| client.clock != Clock::default())?;
+    editor.scenario.clocks_mut().find(|clock| **clock != Clock::default())?;
     let settings = editor.vocabulary().server_clock_settings;
-    let title = "Set and check the expiry with the server's clock";
-    editor.scenario.service.configure(settings).then(|| title.to_owned())
+    let changes_service = editor.scenario.service.configure(settings);
+    let mut changes_clients = false;
+    for client in holders(editor.scenario) {
+        if client.lease.counted_from == Some(CountedFrom::Timestamp) {
+            client.lease.counted_from = Some(CountedFrom::Request);
+            changes_clients = true;
+        }
+    }
+    let title = match (changes_service, changes_clients) {
+        (true, true) => "Use only the server's clock for the expiry, and count from the request",
+        (true, false) => "Set and check the expiry with the server's clock",
+        (false, true) => "Count the deadline from the request, not from the lease's timestamp",
+        (false, false) => return None,
+    };
+    Some(title.to_owned())
 }
 
 pub(super) fn longer_work_limit(editor: &mut Editor<'_>) -> Option<String> {

@@ -122,7 +122,12 @@ impl Search {
             Answer::Blocked => Purpose::Unblock,
             _ => Purpose::Prevent { min_harmful_pause: self.min_harmful_pause() },
         };
-        let warning_count = |scenario: &Scenario| Some(compile(scenario).ok()?.warnings.len());
+        let warning_count = |scenario: &Scenario| {
+            // A change that makes a clock's offset irrelevant has worked.
+            let mut scenario = scenario.clone();
+            scenario.clocks_mut().for_each(|clock| clock.offset = None);
+            Some(compile(&scenario).ok()?.warnings.len())
+        };
         let old_warning_count = warning_count(scenario);
         let original = OriginalDesign::new(scenario).map(Arc::new);
         let outage = Outage::of(scenario).filter(|outage| !outage.is_empty());

@@ -150,6 +150,14 @@ impl Scenario {
         nodes.get_mut(process - client_count).map(|node| &mut node.pauses)
     }
 
+    /// Returns the clocks of the clients, the lock service and the nodes or replicas.
+    pub(crate) fn clocks_mut(&mut self) -> impl Iterator<Item = &mut Clock> {
+        let replicas = self.group.iter_mut().flat_map(|group| &mut group.replicas);
+        let nodes = self.service.nodes.iter_mut().chain(replicas).map(|node| &mut node.clock);
+        let clients = self.clients.iter_mut().map(|client| &mut client.clock);
+        clients.chain([&mut self.service.clock]).chain(nodes)
+    }
+
     /// Returns the Raft replicas, or the explicitly declared nodes of the lock service.
     pub fn nodes(&self) -> &[Node] {
         self.group.as_ref().map_or(&self.service.nodes, |group| &group.replicas)

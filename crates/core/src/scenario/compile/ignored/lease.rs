@@ -16,7 +16,8 @@ use crate::time::Duration;
 
 const GIVES_UP_BEFORE_DEADLINE: &str =
     "the client already gives up at doubts_after; set on_doubt to \"ignore\"";
-const NEVER_ACQUIRES: &str = "the client never requests a lock";
+pub(super) const NEVER_ACQUIRES: &str = "the client never requests a lock";
+pub(super) const NO_TTL: &str = "the lease has no TTL";
 pub(super) const RETRIES_AT_EXPIRY: &str =
     "a waiting client retries only when the lock is released or due to expire";
 
@@ -45,7 +46,7 @@ impl Compiler<'_> {
                 .any(|check| check.compares_tokens() || *check == Check::LockKey)
         });
         let has_hosted_resource = self.scenario.resources.iter().any(is_hosted);
-        let usage = LeaseUsage { settings, lease: &settings.lease, features, has_fenced_resource };
+        let usage = LeaseUsage { has_fenced_resource, ..LeaseUsage::new(settings, features) };
         if client.identity.is_some() && !usage.acquires() {
             self.warn_no_effect(path.key("identity"), NEVER_ACQUIRES);
         } else if client.identity.is_some() && !usage.uses_identity() {
@@ -78,19 +79,24 @@ impl Compiler<'_> {
 }
 
 /// The way one client uses its lock service.
-struct LeaseUsage<'a> {
+pub(super) struct LeaseUsage<'a> {
     settings: &'a Settings,
     lease: &'a LeaseSettings,
     features: Features,
     has_fenced_resource: bool,
 }
 
-impl LeaseUsage<'_> {
+impl<'a> LeaseUsage<'a> {
+    /// Returns the usage of a client whose resources have no fence.
+    pub(super) const fn new(settings: &'a Settings, features: Features) -> Self {
+        Self { settings, lease: &settings.lease, features, has_fenced_resource: false }
+    }
+
     fn has_step(&self, predicate: fn(&OpKind) -> bool) -> bool {
         self.settings.program.iter().any(|op| predicate(&op.kind))
     }
 
-    fn acquires(&self) -> bool {
+    pub(super) fn acquires(&self) -> bool {
         self.has_step(|op| matches!(op, OpKind::Acquire { .. } | OpKind::TryAcquire { .. }))
     }
 
@@ -130,7 +136,7 @@ impl LeaseUsage<'_> {
             || ownership.unknown_acquire == UnknownAcquire::Adopt
     }
 
-    fn acquires_twice(&self) -> bool {
+    pub(super) fn acquires_twice(&self) -> bool {
         let ops = self.settings.program.iter().map(|op| &op.kind);
         ops.filter(|op| matches!(op, OpKind::Acquire { .. } | OpKind::TryAcquire { .. })).count()
             > 1
@@ -159,6 +165,9 @@ impl LeaseUsage<'_> {
             "connect_attempts" => self.settings.waits_for_every_node(),
             "unknown_acquire" => features.tracks_requests,
             "after_loss" => features.has_sessions || lease.loss.after_loss == AfterLoss::GiveUp,
+            "counted_from" => {
+                features.has_timestamp || lease.deadline.counted_from != CountedFrom::Timestamp
+            }
             "judges_by" => features.has_client_side_expiry,
             "renew_as" => features.renewal_modes.contains(&lease.renewal.mode),
             "release_checks" => features.release_checks.contains(&lease.ownership.release_checks),
@@ -244,7 +253,7 @@ impl LeaseUsage<'_> {
         })
     }
 
-    fn why_deadline_is_unused(&self, key: &str) -> Option<&'static str> {
+    pub(super) fn why_deadline_is_unused(&self, key: &str) -> Option<&'static str> {
         let LeaseSettings { loss, ttl, renew_every, .. } = self.lease;
         let has_timer = loss.detection >= LossDetection::Deadline;
         let is_checked = has_timer
@@ -253,7 +262,7 @@ impl LeaseUsage<'_> {
             || self.settings.fanout > 1
             || (self.features.has_client_side_expiry && renew_every.is_some());
         Some(match key {
-            "safety_margin" | "overtime" if ttl.duration().is_none() => "the lease has no TTL",
+            "safety_margin" | "overtime" if ttl.duration().is_none() => NO_TTL,
             "safety_margin" if !self.ttl_sets_deadline() => {
                 "the TTL sets no deadline for this client; set overtime to \"0s\""
             }

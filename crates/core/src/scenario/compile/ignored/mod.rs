@@ -2,6 +2,7 @@
 //!
 //! These are warnings rather than errors, so that a scenario stays valid when one choice changes.
 
+mod clocks;
 mod lease;
 
 use std::fmt::Display;
@@ -43,6 +44,7 @@ impl Compiler<'_> {
                 lease.renew_every.is_some() && lease.renewal.sender == RenewedBy::Thread;
             self.check_pauses(&path, &client.pauses, has_renewer);
         }
+        self.check_clocks(clients, features);
     }
 
     fn warn_at(&mut self, path: Path<'_>, message: &str) {
