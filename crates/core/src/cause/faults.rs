@@ -74,6 +74,8 @@ const fn topic(fault: &Fault) -> Topic {
         | Fault::Duplicate { .. }
         | Fault::Slow { .. }
         | Fault::Crash { .. } => Topic::Disruption,
+        // Only a clock step has a size.
+        Fault::Service { by: Some(_), .. } => Topic::Clock,
         Fault::ForgetFence { .. } | Fault::Service { .. } => Topic::Surprise,
     }
 }
@@ -115,7 +117,7 @@ fn clock_suspects(
 ) -> Vec<Suspect> {
     let cause = |key: &str, predicate: String| {
         let (path, subject) = (format!("{path}.clock.{key}"), format!("{owner}'s clock"));
-        Cause::new(CauseKind::Fault, Topic::Surprise, path, subject, predicate)
+        Cause::new(CauseKind::Fault, Topic::Clock, path, subject, predicate)
     };
     let mut suspects = Vec::new();
     if let Some(rate) = clock.rate_ppm.filter(|rate| *rate != 0) {

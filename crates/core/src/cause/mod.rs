@@ -5,6 +5,8 @@
 //! The remaining faults are enough to produce the outcome, even if the scenario has several faults
 //! that could each produce it. Then each risky setting is replaced with a safer value, one at a
 //! time.
+//!
+//! An overlap that did no harm is explained only if wrong clocks caused it.
 
 mod faults;
 mod program;
@@ -38,8 +40,8 @@ impl Scenario {
 
 impl Run {
     /// Fills in the report's causes and gives the most telling one as the headline's reason.
-    /// `scenario` must be the scenario that produced this run. A run without harm or a long wait is
-    /// returned unchanged.
+    /// `scenario` must be the scenario that produced this run. A run without harm, a long wait or
+    /// an overlap due to wrong clocks is returned unchanged.
     #[must_use]
     pub fn with_causes(mut self, scenario: &Scenario) -> Self {
         let Some(problem) = self.report.problem.take() else { return self };
@@ -50,11 +52,18 @@ impl Run {
         // Ignore faults that apply from time zero, such as clock drift: readers do not see them as
         // events.
         let has_timed_faults = faults.iter().any(|fault| fault.at > Instant::ZERO);
-        let (reduced, mut causes) = reruns.reduce_faults(scenario, faults);
-        let is_fault_free = causes.is_empty() && !reruns.has_untested_suspects;
-        let suspects = settings::suspects(&reduced, &self, &problem.finding, is_fault_free);
-        causes.extend(reruns.try_settings(&reduced, suspects));
-        causes.extend(program::flaw(&self.plan, &self.report, &problem.finding, &causes));
+        let is_overlap = problem.finding.id == FindingId::Overlap;
+        let mut is_fault_free = false;
+        let causes = if is_overlap {
+            reruns.blame_clocks(scenario, faults)
+        } else {
+            let (reduced, mut causes) = reruns.reduce_faults(scenario, faults);
+            is_fault_free = causes.is_empty() && !reruns.has_untested_suspects;
+            let suspects = settings::suspects(&reduced, &self, &problem.finding, is_fault_free);
+            causes.extend(reruns.try_settings(&reduced, suspects));
+            causes.extend(program::flaw(&self.plan, &self.report, &problem.finding, &causes));
+            causes
+        };
 
         let report = &mut self.report;
         let main_cause =
@@ -70,7 +79,8 @@ impl Run {
         }
         report.cause_clause = join_causes(&causes);
         if let Some(clause) = report.cause_clause.as_ref().filter(|_| !headline_says_all) {
-            report.notes.push(format!("This happened because {clause}."));
+            let subject = if is_overlap { "The overlap" } else { "This" };
+            report.notes.push(format!("{subject} happened because {clause}."));
         }
         if let Some(cause) = causes.iter().find(|cause| cause.kind == CauseKind::Aggravating) {
             report.notes.push(format!("It was worse because {cause}."));
@@ -188,6 +198,21 @@ impl Reruns {
             }
         }
         (reduced, causes)
+    }
+
+    /// Returns the clock errors among `faults` that the problem depends on. There are none unless
+    /// correct clocks would at least halve the problem.
+    fn blame_clocks(&mut self, scenario: &Scenario, mut faults: Vec<Suspect>) -> Vec<Cause> {
+        faults.retain(|fault| fault.cause.topic == Topic::Clock);
+        if faults.is_empty() {
+            return Vec::new();
+        }
+        let mut trial = scenario.clone();
+        faults.iter().rev().for_each(|fault| (fault.remove)(&mut trial));
+        match self.measure(&trial) {
+            Some(size) if size <= self.size / 2 => self.reduce_faults(scenario, faults).1,
+            _ => Vec::new(),
+        }
     }
 
     /// Returns the settings without which the problem disappears or happens at most half as often.

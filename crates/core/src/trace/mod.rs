@@ -61,6 +61,8 @@ pub struct RunInfo {
     pub service: Option<&'static str>,
     /// Whether the `lock-key` check accepts any member of a group, and not only the holder.
     pub(crate) checks_membership: bool,
+    /// Whether a lock request compares the expiry with the requesting client's wall clock.
+    pub(crate) compares_client_clocks: bool,
     /// The error names that clients report for denied requests and rejected writes.
     pub errors: ErrorNames,
     /// The format of instants in text about this run.
@@ -80,6 +82,8 @@ pub(crate) struct LeaseInfo {
     pub(crate) renew_every: Option<Duration>,
     /// Whether a local check reads the library's own state instead of a clock.
     pub(crate) checks_state: bool,
+    /// Whether the client detects a loss once its own clock reaches the lease's stored expiry.
+    pub(crate) watches_timestamp: bool,
     /// The library's name for the time that a client tries to renew before it gives up.
     pub(crate) renew_deadline_name: Option<&'static str>,
 }

@@ -6,6 +6,7 @@ mod answers;
 mod availability;
 mod cards;
 mod causes;
+mod clock_skew;
 mod conformance;
 mod contrast;
 mod course;

@@ -2,7 +2,9 @@
 
 use crate::property::explain::findings::FindingFormatter;
 use crate::property::explain::{Facts, chain};
-use crate::property::{ChainLink, FindingId, Headline, Problem, RawFinding, Severity, Verdict};
+use crate::property::{
+    ChainLink, FindingId, Headline, Problem, RawFinding, Severity, Topic, Verdict,
+};
 use crate::protocol::Outcome;
 use crate::trace::describe;
 use crate::trace::history::Operation;
@@ -22,7 +24,7 @@ pub(crate) struct Explanation {
     pub(crate) headline: Headline,
     pub(crate) chain: Vec<ChainLink>,
     pub(crate) notes: Vec<String>,
-    /// The harm or hindrance that the headline describes, if any.
+    /// The harm or hindrance that the headline describes, or else an overlap.
     pub(crate) problem: Option<Problem>,
 }
 
@@ -34,7 +36,7 @@ impl Facts<'_> {
             Subject::Finding(finding) if finding.id.severity() != Severity::Remark => {
                 Some(Problem { finding: *finding, reason_topic: draft.reason_topic })
             }
-            _ => None,
+            _ => self.overlap_problem(subject),
         };
         let sentence = |clause: &String| describe::sentence(self.run_info, clause);
         Explanation {
@@ -46,6 +48,13 @@ impl Facts<'_> {
             notes: self.notes(subject).iter().map(sentence).collect(),
             problem,
         }
+    }
+
+    /// Returns the first overlap. Its cause can be the reason only in a headline about the overlap.
+    fn overlap_problem(&self, subject: Subject<'_>) -> Option<Problem> {
+        let finding = *self.monitors.findings().iter().find(|raw| raw.id == FindingId::Overlap)?;
+        let is_subject = matches!(subject, Subject::Finding(raw) if raw.id == FindingId::Overlap);
+        Some(Problem { finding, reason_topic: (!is_subject).then_some(Topic::Flaw) })
     }
 
     /// Returns clauses for what neither the headline nor the chain is sure to say.

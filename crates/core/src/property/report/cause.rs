@@ -29,10 +29,12 @@ pub(crate) enum Topic {
     ServiceSetting,
     /// An ordinary pause of a process or its worker.
     Pause,
-    /// A fault that few designs expect, such as a clock error or a lock service that loses data.
+    /// A fault that few designs expect, such as a lock service that loses data.
     Surprise,
     /// A setting that makes a client lose its lease, or keep working after the loss.
     LeaseSetting,
+    /// A wall clock or a clock rate that is wrong. Nothing else in the story shows it.
+    Clock,
     /// A mistake that defeats the lock or the resource's check.
     Flaw,
 }
@@ -67,7 +69,7 @@ impl fmt::Display for Cause {
     }
 }
 
-/// The harm or hindrance that a headline describes.
+/// The harm or hindrance that a headline describes, or else an overlap.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Problem {
     pub(crate) finding: RawFinding,

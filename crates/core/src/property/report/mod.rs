@@ -224,7 +224,7 @@ pub struct Report {
     pub(crate) cause_clause: Option<String>,
     /// Whether the scenario was too large to test every possible cause.
     pub has_untested_causes: bool,
-    /// The headline's harm or hindrance. The search for causes consumes it.
+    /// The headline's harm or hindrance, or else an overlap. The search for causes consumes it.
     pub(crate) problem: Option<Problem>,
     /// The events that led to the verdict, in at most seven sentences.
     pub chain: Vec<ChainLink>,

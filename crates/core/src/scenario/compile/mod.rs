@@ -95,6 +95,7 @@ impl<'a> Compiler<'a> {
                     scenario.service.resolved().promises().lock_key,
                     lease::ComparedValue::Membership { .. }
                 ),
+                compares_client_clocks: scenario.service.features().compares_client_clocks,
                 errors: scenario.service.system.errors,
                 time: scenario.time_format(),
                 ..RunInfo::default()

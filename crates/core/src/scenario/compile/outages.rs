@@ -3,6 +3,7 @@
 use crate::client::Settings;
 use crate::id::ProcessId;
 use crate::kernel::{FaultKind, Setup};
+use crate::protocol::{CountedFrom, LeaseSettings, LossDetection};
 use crate::scenario::compile::Compiler;
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::LeaseInfo;
@@ -15,12 +16,28 @@ impl Compiler<'_> {
             let renew_every = settings.lease.renew_every;
             let checks_state = !settings.lease.deadline.local_check.reads_clock();
             let renew_deadline_name = self.scenario.service.setting_name("renew_deadline");
-            let lease = LeaseInfo { ttl, renew_every, checks_state, renew_deadline_name };
+            let watches_timestamp = watches_timestamp(&settings.lease)
+                && self.scenario.service.features().has_timestamp;
+            let lease = LeaseInfo {
+                ttl,
+                renew_every,
+                checks_state,
+                watches_timestamp,
+                renew_deadline_name,
+            };
             self.run_info.leases.push(lease);
             let outages = quorum_outages(&self.kernel, client, settings);
             self.run_info.outages.extend(outages.into_iter().map(|range| (client, range)));
         }
     }
+}
+
+/// Returns whether a client's timer fires no later than the expiry that it was told.
+fn watches_timestamp(lease: &LeaseSettings) -> bool {
+    lease.deadline.counted_from == CountedFrom::Timestamp
+        && lease.loss.detection >= LossDetection::Deadline
+        && lease.deadline.grace_period == Some(Duration::ZERO)
+        && lease.deadline.poll_interval == Duration::ZERO
 }
 
 /// Returns the periods in which a client cannot reach a majority of the nodes that it uses.

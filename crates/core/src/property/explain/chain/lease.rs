@@ -5,7 +5,9 @@ use crate::property::RawFinding;
 use crate::property::explain::chain::Priority::{self, Essential, Helpful, Optional};
 use crate::property::explain::chain::{Chain, Facts, MAX_LINKS, Pause};
 use crate::property::explain::findings::describe_overlap;
-use crate::protocol::{GrantEnd, LossSignal, Note, Outcome, Payload, ReleaseChecks, RequestKind};
+use crate::protocol::{
+    GrantEnd, LossSignal, Note, Outcome, Payload, ReleaseChecks, RenewAs, RequestKind,
+};
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::{Belief, Grant, Operation};
 use crate::trace::{RecordKind, describe};
@@ -55,6 +57,7 @@ impl Chain<'_> {
                 let suffix = match self.add_decisive_pause(grant, ended_at, until) {
                     Some(true) => format!("; {name} was paused and could not notice"),
                     _ if detected_loss.is_some() => String::new(),
+                    _ if facts.is_misled_by_clock(grant) => time_left_suffix(name),
                     _ => format!("; {name} did not know"),
                 };
                 self.add_grant_end(Essential, grant, &suffix);
@@ -151,6 +154,11 @@ impl Chain<'_> {
                     "{successor} was granted {name}'s lease, because both have the same identity"
                 )
             }
+            (GrantEnd::Takeover, _) if facts.is_expired_by_rival_clock(record) => {
+                format!(
+                    "{successor} took over {name}'s lease, which had expired by {successor}'s clock"
+                )
+            }
             (GrantEnd::Takeover, _) => format!("{successor} took over {name}'s lease"),
             _ => format!("{name}'s lease ended: {}", describe::grant_end(cause)),
         };
@@ -181,6 +189,7 @@ impl Chain<'_> {
             _ if sent_at < ended_at => self.explain_in_flight(operation, ended_at),
             Some(true) => format!("; {name} was paused and could not notice"),
             _ if detected_loss.is_some() => String::new(),
+            _ if facts.is_misled_by_clock(grant) => time_left_suffix(name),
             _ => facts.describe_step_at(grant, ended_at),
         };
         let mut is_explained = sent_at < ended_at || paused.is_some() || detected_loss.is_some();
@@ -301,7 +310,35 @@ impl Chain<'_> {
     }
 }
 
+fn time_left_suffix(holder: &str) -> String {
+    format!("; by {holder}'s clock, there was still time left")
+}
+
 impl Facts<'_> {
+    /// Returns whether the holder would have noticed the end of `grant` if the clocks had agreed.
+    fn is_misled_by_clock(&self, grant: &Grant) -> bool {
+        let lease = self.run_info.leases.get(grant.client.index());
+        let has_expired = match grant.ended.zip(grant.end_record) {
+            Some(((_, GrantEnd::Expiry), _)) => true,
+            Some(((_, GrantEnd::Takeover), end)) => self.is_expired_by_rival_clock(end),
+            _ => false,
+        };
+        has_expired && lease.is_some_and(|lease| lease.watches_timestamp)
+    }
+
+    /// Returns whether the client behind a takeover found the lease expired by its own clock.
+    fn is_expired_by_rival_clock(&self, takeover: RecordId) -> bool {
+        let request = self.trace.originating_request(self.trace.get(takeover));
+        let is_overwrite = matches!(
+            request.map(|request| request.kind),
+            Some(RecordKind::Sent {
+                payload: Payload::Renew { renew_as: RenewAs::Overwrite, .. },
+                ..
+            })
+        );
+        self.run_info.compares_client_clocks && !is_overwrite
+    }
+
     /// Returns how the holder learned that its lease was gone, if it did before the given record.
     fn loss_detected_before(
         &self,

@@ -1,0 +1,288 @@
+//! Tests leases whose expiry is stamped with one machine's clock and compared with another's.
+
+use fastrand::Rng;
+use leaseline::lease::System;
+use leaseline::scenario::{Clock, compile, simulate};
+use leaseline::time::{Duration, Instant};
+use leaseline::trace::RecordKind;
+use leaseline::trace::describe::plain;
+use leaseline::{Document, Options, Run, Scenario};
+use leaseline_verify::files;
+use leaseline_verify::random::{self, Coordinator};
+use serde_json::{Value, json};
+
+const SYSTEMS_WITH_TIMESTAMPS: [&str; 3] = ["generic", "database", "object-store"];
+const PROCESSES: [&str; 3] = ["/service", "/clients/0", "/clients/1"];
+
+/// Returns a scenario in which A holds a 20 s lease until its deadline, while B keeps asking for it.
+fn handover(system: &str, counted_from: &str) -> Value {
+    let lease = json!({
+        "learns_of_loss": "deadline", "counted_from": counted_from, "in_flight": "cancel",
+    });
+    json!({ "leaseline": 1, "until": "40s", "service": { "system": system, "ttl": "20s" },
+        "clients": [
+            { "name": "A", "lease": lease, "steps": [{ "acquire": {} }, { "work": "1m" }] },
+            { "name": "B", "starts": "1100ms", "lease": { "retry_every": "1s" },
+              "steps": [{ "acquire": {} }, { "work": "1m" }] } ] })
+}
+
+fn set_clock(file: &mut Value, process: &str, clock: Value) {
+    file.pointer_mut(process).expect("a process")["clock"] = clock;
+}
+
+fn parse(file: &Value) -> Scenario {
+    Document::from_value(file.clone()).expect("a valid file").scenario
+}
+
+fn run(file: &Value) -> Run {
+    parse(file).run().expect("a valid scenario")
+}
+
+/// The whole seconds at which A stopped and B got the lock.
+#[derive(Debug, PartialEq, Eq)]
+struct Handover {
+    stop: i64,
+    takeover: i64,
+}
+
+impl Handover {
+    fn of(run: &Run) -> Self {
+        let seconds = |at: Instant| (at.micros() / 1_000_000) as i64;
+        let history = &run.report.history;
+        Self {
+            stop: seconds(history.beliefs().next().expect("A gets the lock").range.to),
+            takeover: seconds(history.grants[1].at),
+        }
+    }
+}
+
+/// Returns a handover for each way to stamp, compare and count the expiry.
+fn designs(system: &str) -> Vec<Value> {
+    let mut designs = Vec::new();
+    for stamped_by in ["service", "client"] {
+        for compared_by in ["service", "client"] {
+            for counted_from in ["request", "timestamp"] {
+                let mut file = handover(system, counted_from);
+                file["service"]["stamped_by"] = json!(stamped_by);
+                file["service"]["compared_by"] = json!(compared_by);
+                designs.push(file);
+            }
+        }
+    }
+    designs
+}
+
+/// Computes the handover of one of the [`designs`], given each process's offset in seconds.
+fn expected_handover(file: &Value, offset_of: impl Fn(&str) -> i64) -> Handover {
+    let offset_by = |key: &str, client| match file["service"][key] == "client" {
+        true => offset_of(client),
+        false => offset_of("/service"),
+    };
+    let expiry = 20 + offset_by("stamped_by", "/clients/0");
+    let reads_timestamp = file["clients"][0]["lease"]["counted_from"] == "timestamp";
+    Handover {
+        stop: if reads_timestamp { expiry - offset_of("/clients/0") } else { 20 },
+        takeover: expiry - offset_by("compared_by", "/clients/1"),
+    }
+}
+
+#[test]
+fn an_offset_moves_the_handover_or_causes_a_warning() {
+    let unmoved = Handover { stop: 20, takeover: 20 };
+    for design in SYSTEMS_WITH_TIMESTAMPS.into_iter().flat_map(designs) {
+        for process in PROCESSES {
+            for offset in [-5, 5] {
+                let mut file = design.clone();
+                set_clock(&mut file, process, json!({ "offset": format!("{offset}s") }));
+                let run = run(&file);
+                let expected =
+                    expected_handover(&file, |other| offset * i64::from(other == process));
+                assert_eq!(Handover::of(&run), expected, "{file}");
+                assert!(run.warnings.is_empty() || expected == unmoved, "{file}");
+                // The clients could swap roles, so the clock of each may matter.
+                let keys = ["stamped_by", "compared_by"];
+                let has_role = keys.iter().any(|key| file["service"][key] == "client");
+                if expected == unmoved && (process == "/service" || !has_role) {
+                    assert_eq!(run.warnings.len(), 1, "{file}");
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn drift_and_steps_move_a_comparison_of_wall_clocks() {
+    for system in SYSTEMS_WITH_TIMESTAMPS {
+        let handover_with = |process, clock: &Value, deadline_clock: &str| {
+            let mut file = handover(system, "timestamp");
+            file["service"]["compared_by"] = json!("client");
+            file["clients"][0]["lease"]["deadline_clock"] = json!(deadline_clock);
+            set_clock(&mut file, process, clock.clone());
+            Handover::of(&run(&file))
+        };
+        let forward = json!({ "steps": [{ "at": "3s", "by": "5s" }] });
+        let back = json!({ "steps": [{ "at": "3s", "by": "-5s" }] });
+        assert_eq!(handover_with("/clients/0", &back, "wall").stop, 25);
+        assert_eq!(handover_with("/clients/0", &back, "monotonic").stop, 20);
+        assert_eq!(handover_with("/clients/0", &json!({ "rate_ppm": -200_000 }), "wall").stop, 25);
+        assert_eq!(handover_with("/clients/1", &forward, "wall").takeover, 15);
+        let fast = json!({ "rate_ppm": 250_000 });
+        assert_eq!(handover_with("/clients/1", &fast, "wall").takeover, 16);
+        let after_stamping = handover_with("/service", &forward, "wall");
+        assert_eq!(after_stamping, Handover { stop: 20, takeover: 20 });
+    }
+}
+
+#[test]
+fn each_renewal_gives_the_holder_a_new_timestamp() {
+    for renew_as in ["grant", "reacquire", "overwrite"] {
+        let mut file = handover("generic", "timestamp");
+        file["clients"][0]["lease"]["renew_every"] = json!("4s");
+        file["clients"][0]["lease"]["renew_as"] = json!(renew_as);
+        file["faults"] = json!([{ "at": "10s", "partition": "A" }]);
+        set_clock(&mut file, "/clients/0", json!({ "offset": "-5s" }));
+        let history = run(&file).report.history;
+        let stop = history.clients[0].beliefs.last().expect("A gets the lock").range.to;
+        assert_eq!(stop.micros() / 1_000_000, 8 + 20 + 5, "{renew_as}");
+    }
+}
+
+#[test]
+fn a_token_or_a_lock_check_rejects_a_holder_that_a_fast_clock_replaced() {
+    for (system, check) in [("generic", "lock-key"), ("database", "lock-key"), ("generic", "token")]
+    {
+        let mut file = handover(system, "request");
+        file["service"]["compared_by"] = json!("client");
+        file["resources"] = json!([{ "name": "storage", "check": check }]);
+        file["clients"][0]["steps"] =
+            json!([{ "acquire": {} }, { "work": "15s" }, { "write": "a" }]);
+        file["clients"][1]["steps"] =
+            json!([{ "acquire": {} }, { "write": "b" }, { "work": "1m" }]);
+        set_clock(&mut file, "/clients/1", json!({ "offset": "10s" }));
+        let story = story(&parse(&file));
+        assert!(story.starts_with("Storage rejected A's late write."), "{story}");
+        assert!(
+            story.contains("The overlap happened because B's clock was 10 s ahead."),
+            "{story}"
+        );
+    }
+}
+
+#[test]
+fn a_retry_adopts_its_own_lock_when_clients_compare_the_expiry() {
+    let mut file = handover("object-store", "request");
+    file["service"]["compared_by"] = json!("client");
+    file["clients"][0]["lease"] = json!({ "unknown_acquire": "adopt", "request_timeout": "1s" });
+    file["faults"] = json!([{ "drop": { "message": "A.acquire#1.reply" } }]);
+    let history = run(&file).report.history;
+    let start = history.clients[0].beliefs.first().map(|belief| belief.range.from);
+    assert_eq!(start, Some(Instant::ZERO + Duration::from_millis(1002)));
+}
+
+/// Returns the headline, the chain and the notes of a scenario's run.
+fn story(scenario: &Scenario) -> String {
+    let report = scenario.explain().expect("a valid scenario").report;
+    let chain = report.chain.iter().map(|link| link.sentence.clone());
+    let lines = [report.headline.to_string()].into_iter().chain(chain).chain(report.notes.clone());
+    plain(&lines.collect::<Vec<_>>().join("\n"))
+}
+
+fn classic(name: &str, variant: &str) -> Scenario {
+    let text = files::read(&format!("scenarios/classics/{name}.json"));
+    let document = Document::parse(&text).expect("a valid file");
+    document.variant(variant).expect("a known variant").scenario
+}
+
+#[test]
+fn the_story_names_the_wrong_clock() {
+    let stories = [
+        classic("ddia-lease-loop", "clock 15 s behind"),
+        classic("morling-clocks", "leader behind"),
+        classic("morling-clocks", "other ahead"),
+        classic("morling-clocks", "leader behind, as a row that it stamps itself"),
+    ];
+    insta::assert_snapshot!(stories.each_ref().map(story).join("\n\n"));
+}
+
+#[test]
+fn a_clock_is_not_blamed_for_an_overlap_that_a_pause_caused() {
+    let mut file = handover("generic", "timestamp");
+    file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "35s" }]);
+    set_clock(&mut file, "/clients/0", json!({ "offset": "-5s" }));
+    let report = parse(&file).explain().expect("a valid scenario").report;
+    assert!(!report.overlaps.is_empty());
+    assert_eq!(report.causes, []);
+}
+
+#[test]
+fn a_remedy_stops_the_holder_from_trusting_the_timestamp() {
+    let scenario = classic("ddia-lease-loop", "clock 15 s behind");
+    let remedies = scenario.explore(Options { moves: 1, ..Options::default() }).unwrap().remedies;
+    let remedy = remedies.iter().find(|remedy| remedy.id == "server-clock").expect("a remedy");
+    assert!(remedy.scenario.run().unwrap().report.overlaps.is_empty());
+}
+
+/// Returns the times and processes of a run's records, with the notes. Messages carry clock readings.
+fn behavior(scenario: &Scenario) -> Vec<String> {
+    let plan = compile(scenario).expect("a valid scenario").plan;
+    let records = simulate(&plan).records.into_iter();
+    let events = records.map(|record| match record.kind {
+        RecordKind::Note { .. } => format!("{record:?}"),
+        _ => format!("{:?} {:?}", record.at, record.process),
+    });
+    events.collect()
+}
+
+/// Removes the offsets that are said to have no effect, and asserts that the run stays the same.
+/// Returns their number.
+fn assert_warnings_are_true(scenario: &Scenario) -> usize {
+    let compiled = compile(scenario).expect("a valid scenario");
+    // The default end of a run allows for clock errors.
+    let original = Scenario { until: Some(compiled.plan.until()), ..scenario.clone() };
+    let mut corrected = original.clone();
+    let mut count = 0;
+    let mut correct = |path: String, clock: &mut Clock| {
+        let prefix = format!("{path}.clock.offset: has no effect");
+        if compiled.warnings.iter().any(|warning| warning.starts_with(&prefix)) {
+            clock.offset = None;
+            count += 1;
+        }
+    };
+    correct("service".to_owned(), &mut corrected.service.clock);
+    for (index, node) in corrected.service.nodes.iter_mut().enumerate() {
+        correct(format!("service.nodes[{index}]"), &mut node.clock);
+    }
+    let replicas = corrected.group.iter_mut().flat_map(|group| &mut group.replicas);
+    for (index, replica) in replicas.enumerate() {
+        correct(format!("group.replicas[{index}]"), &mut replica.clock);
+    }
+    for (index, client) in corrected.clients.iter_mut().enumerate() {
+        correct(format!("clients[{index}]"), &mut client.clock);
+    }
+    let file = || leaseline::scenario::print(&original);
+    assert!(count == 0 || behavior(&original) == behavior(&corrected), "{}", file());
+    count
+}
+
+#[test]
+fn every_lock_service_says_that_it_ignores_offsets_by_default() {
+    for system in System::ALL {
+        let mut file = handover(system.keyword, "request");
+        for (process, offset) in PROCESSES.into_iter().zip(["-1h1ms", "7300ms", "-9100ms"]) {
+            set_clock(&mut file, process, json!({ "offset": offset }));
+        }
+        assert_eq!(assert_warnings_are_true(&parse(&file)), 3, "{system:?}");
+    }
+}
+
+#[test]
+fn an_offset_that_is_said_to_have_no_effect_has_none_in_random_scenarios() {
+    let mut count = 0;
+    for seed in 0..80 {
+        let mut rng = Rng::with_seed(seed);
+        let choices: Vec<u32> = (0..600).map(|_| rng.u32(..)).collect();
+        let coordinator = if seed % 8 == 0 { Coordinator::Raft } else { Coordinator::Lock };
+        count += assert_warnings_are_true(&random::document(coordinator, &choices).scenario);
+    }
+    assert!(count > 20, "{count}");
+}
