@@ -30,7 +30,7 @@ pub(super) enum Move {
         duration: Option<Duration>,
         by: Option<Offset>,
     },
-    /// Cuts the link between two replicas, or between a client and the lock service.
+    /// Cuts the link between two processes.
     Cut { between: [ProcessId; 2], at: Instant, duration: Duration },
     /// Cuts a replica off from its peers. Clients can still reach it.
     Isolate { replica: ProcessId, at: Instant, duration: Duration },

@@ -4,11 +4,11 @@ use crate::copy::clone_in_place;
 use crate::explore::harness::Harness;
 use crate::explore::moves::Move;
 use crate::explore::order::EventOrder;
-use crate::guarantee::{Breach, Guarantee, duplicates_lock_request};
+use crate::guarantee::{Breach, Guarantee, duplicates_request};
 use crate::id::ProcessId;
 use crate::kernel::Observer;
 use crate::property::{ClientSet, FindingId, Monitors, RawFinding};
-use crate::protocol::{ExitCause, Note, Outcome, Payload};
+use crate::protocol::{ExitCause, Note, Outcome, Payload, RequestKind};
 use crate::scenario::Simulator;
 use crate::time::Instant;
 use crate::trace::{Record, RecordKind, Trace};
@@ -48,9 +48,9 @@ pub(super) struct Runner {
     has_checkpoint: bool,
     /// A finding that counts as harm although its severity is lower.
     extra_harm: Option<FindingId>,
-    /// Whether the design assumes one grant per owner ID. If so, harm does not count in a run
-    /// in which the network delivers a lock request twice.
-    assumes_one_grant: bool,
+    /// The requests that the design assumes to arrive only once. Harm does not count in a run that
+    /// delivers one of them twice.
+    single_deliveries: Vec<RequestKind>,
     /// The total number of records simulated.
     pub(super) record_count: u64,
 }
@@ -87,12 +87,11 @@ impl Runner {
     /// Returns a runner that reports harm within the design's assumptions, except for `breaches`.
     pub(super) fn new(guarantee: &Guarantee, breaches: &[Breach]) -> Self {
         let tests_write_order = matches!(breaches, [Breach::OwnWritesReordered(_)]);
-        let mut assumed = guarantee.assumptions.iter().map(|assumption| assumption.breach);
+        let assumed = guarantee.assumptions.iter().map(|assumption| assumption.breach);
+        let assumed = assumed.filter(|breach| guarantee.is_covered() && !breaches.contains(breach));
         Self {
             extra_harm: tests_write_order.then_some(FindingId::OwnWritesReordered),
-            assumes_one_grant: guarantee.is_covered()
-                && assumed.any(|breach| breach == Breach::IdentityReused)
-                && !breaches.contains(&Breach::IdentityReused),
+            single_deliveries: assumed.filter_map(Breach::duplicated_request).collect(),
             ..Self::default()
         }
     }
@@ -156,8 +155,9 @@ impl Runner {
         RunSummary {
             signature: order.signature(),
             outcome: order.outcome(),
-            harm: first_harm(monitors, self.extra_harm)
-                .filter(|_| !(self.assumes_one_grant && duplicates_lock_request(plan))),
+            harm: first_harm(monitors, self.extra_harm).filter(|_| {
+                !self.single_deliveries.iter().any(|kind| duplicates_request(plan, *kind))
+            }),
             starved: progress.starved(harness, monitors),
             is_truncated: monitors
                 .findings()

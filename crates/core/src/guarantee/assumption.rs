@@ -34,6 +34,8 @@ pub enum Breach {
     /// One owner ID is granted the lock twice, because the network delivers a lock request twice or
     /// another process uses the same ID. A client's own retries are a gap instead.
     IdentityReused,
+    /// The network delivers a write twice, and its sender hears only that the copy was rejected.
+    WriteDuplicated,
     /// One replica's clock outruns another's by more than the allowance.
     ClockDrift {
         /// The drift that the lease tolerates, in parts per million.
@@ -52,6 +54,7 @@ pub fn assumption_ids() -> Vec<&'static str> {
         Breach::KeysExpire(ResourceId(0)),
         Breach::OwnWritesReordered(ResourceId(0)),
         Breach::IdentityReused,
+        Breach::WriteDuplicated,
         Breach::ClockDrift { allowance_ppm: 0 },
         Breach::ClockStops,
     ];
@@ -91,6 +94,7 @@ impl Assumption {
                 name(resource)
             ),
             Breach::IdentityReused => "no owner ID is granted the lock twice".to_owned(),
+            Breach::WriteDuplicated => "the network never delivers a write twice".to_owned(),
             Breach::ClockDrift { allowance_ppm } => format!(
                 "no replica's clock runs more than {}% faster than another's",
                 percent(allowance_ppm)
@@ -112,6 +116,7 @@ impl Breach {
             Self::KeysExpire(_) => "keys-kept",
             Self::OwnWritesReordered(_) => "own-writes-in-order",
             Self::IdentityReused => "fresh-identity",
+            Self::WriteDuplicated => "writes-arrive-once",
             Self::ClockDrift { .. } => "bounded-drift",
             Self::ClockStops => "clocks-run",
             Self::Unmet(precondition) => precondition.id,
@@ -131,7 +136,17 @@ impl Breach {
             | Self::ResourceRestart(_)
             | Self::KeysExpire(_)
             | Self::IdentityReused
+            | Self::WriteDuplicated
             | Self::Unmet(_) => false,
+        }
+    }
+
+    /// Returns the kind of request whose second delivery causes the event, if there is one.
+    pub const fn duplicated_request(self) -> Option<RequestKind> {
+        match self {
+            Self::IdentityReused => Some(RequestKind::Acquire),
+            Self::WriteDuplicated => Some(RequestKind::Write),
+            _ => None,
         }
     }
 
@@ -143,6 +158,7 @@ impl Breach {
             Self::KeysExpire(_) => Gap::KeysExpire,
             Self::OwnWritesReordered(_) => Gap::OwnWritesUnordered,
             Self::IdentityReused => Gap::ComparesIdentity,
+            Self::WriteDuplicated => Gap::CountedTwice,
             Self::ClockDrift { .. } => Gap::ClockDrift,
             Self::ClockStops => Gap::ClockStops,
             Self::Unmet(_) => Gap::Unchecked,
@@ -165,7 +181,9 @@ impl Breach {
             Self::OwnWritesReordered(_) => false,
             // A setting that violates a precondition weakens the service's promises instead.
             Self::Unmet(_) => false,
-            Self::IdentityReused => duplicates_lock_request(plan),
+            Self::IdentityReused | Self::WriteDuplicated => {
+                self.duplicated_request().is_some_and(|kind| duplicates_request(plan, kind))
+            }
             Self::ClockDrift { allowance_ppm } => {
                 const MILLION: i64 = 1_000_000;
                 let speeds = || {
@@ -185,11 +203,11 @@ impl Breach {
     }
 }
 
-/// Returns whether the network delivers a lock request twice.
-pub(crate) fn duplicates_lock_request(plan: &Plan) -> bool {
+/// Returns whether the network delivers a request of this kind twice.
+pub(crate) fn duplicates_request(plan: &Plan, kind: RequestKind) -> bool {
     plan.kernel.message_faults.iter().any(|(label, fault)| {
         let name = MessageName::from_label(*label);
-        let is_request = name.kind == RequestKind::Acquire && !name.reply;
+        let is_request = name.kind == kind && !name.reply;
         is_request && matches!(fault, MessageFault::Duplicate(_))
     })
 }

@@ -14,7 +14,7 @@ mod reason;
 mod rules;
 mod settings;
 
-pub(crate) use assumption::duplicates_lock_request;
+pub(crate) use assumption::duplicates_request;
 pub use assumption::{Assumption, Breach, assumption_ids};
 pub(crate) use reason::store_caveat;
 

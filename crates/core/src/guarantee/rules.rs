@@ -223,16 +223,18 @@ impl<'a> Analysis<'a> {
         require(!site.is_in_loop, Gap::CountedTwice)?;
         // The write runs again only after it was rejected. A rejection must therefore prove either
         // that no attempt is ever applied, or that no later attempt can be.
+        let mut unless = Vec::new();
         let mut needs_fence = self.clients.iter().any(|client| client.fences_out);
         for check in checks.as_slice() {
             match check {
                 Check::None | Check::External | Check::IdempotencyKey => {}
-                // The retry of a successful write is rejected, because that write changed the
+                // A retry or copy of a successful write is rejected, because that write changed the
                 // version. A Raft leader that redirects a write may have forwarded it too.
                 Check::Version => {
                     let can_retry =
                         self.client(site).library.retries_requests || write.to != write.store;
                     require(!can_retry, Gap::CountedTwice)?;
+                    unless.push(Breach::WriteDuplicated);
                 }
                 Check::Token | Check::TokenOneWriter | Check::TokenEqual => needs_fence = true,
                 // Unlike a session, an expired record can become valid again if nobody has taken
@@ -246,7 +248,8 @@ impl<'a> Analysis<'a> {
                 }
             }
         }
-        Ok(needs_fence.then_some(Breach::ResourceRestart(site.resource)).into_iter().collect())
+        unless.extend(needs_fence.then_some(Breach::ResourceRestart(site.resource)));
+        Ok(unless)
     }
 
     /// Claims that a write destroys no newer data, using the check that assumes the least.

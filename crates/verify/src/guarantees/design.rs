@@ -32,7 +32,7 @@ enum Usage {
     Update,
     Deposit,
     Effect,
-    /// An effect that is computed from a read.
+    /// Effects, most of which are computed from a read.
     DependentEffect,
 }
 
@@ -126,7 +126,7 @@ impl Generator {
             Effect,
             DependentEffect,
         ];
-        let count = 1 + usize::from(one_in(&mut rng, 3));
+        let count = 1 + usize::from(rng.bool());
         let usages = (0..count).map(|_| pick(&mut rng, &all)).collect();
         let ttl = |system: System| system.ttl.duration().map_or(10_000, |ttl| ttl.micros() / 1000);
         let scale = system.map_or(1000, ttl);
@@ -212,7 +212,10 @@ impl Generator {
             "name": name,
             "connects_to": self.system.is_none().then(|| pick(&mut self.rng, &REPLICAS[..3])),
             "starts": self.duration(),
-            "lease": { "request_timeout": self.system.is_none().then(|| self.duration()) },
+            "lease": {
+                "request_timeout": self.system.is_none().then(|| self.duration()),
+                "retries": self.rarely(4, 1),
+            },
             "steps": steps,
         })
     }
@@ -250,7 +253,12 @@ impl Generator {
                 steps.splice(range, [repeat]);
             }
             _ if steps.len() < MAX_STEPS => {
-                let position = self.rng.usize(..=steps.len());
+                // A new step matters most right before a write.
+                let writes = (0..steps.len()).filter(|index| steps[*index].get("write").is_some());
+                let position = match self.rng.choice(writes.collect::<Vec<_>>()) {
+                    Some(write) if self.rng.bool() => write,
+                    _ => self.rng.usize(..=steps.len()),
+                };
                 steps.splice(position..position, self.new_steps(CLIENTS[client]));
             }
             _ => {}
@@ -286,7 +294,7 @@ impl Generator {
     }
 
     fn acquire(&mut self) -> Value {
-        if self.rng.bool() {
+        if !one_in(&mut self.rng, 3) {
             let on_failure = pick(&mut self.rng, &["continue", "continue", "exit"]);
             return json!({ "try_acquire": { "else": on_failure } });
         }
@@ -299,7 +307,8 @@ impl Generator {
         let (key, value) = match self.rng.u8(..12) {
             0..=3 => ("else", json!(WriteElse::Again.keyword())),
             4 => ("else", json!(self.keyword::<WriteElse>())),
-            5 | 6 => ("token", json!(self.keyword::<TokenChoice>())),
+            5 => ("token", json!(self.keyword::<TokenChoice>())),
+            6 => ("token", json!(TokenChoice::Reread.keyword())),
             7 | 8 => ("depends_on_read", json!(self.rng.bool())),
             9 => ("add", json!(self.rarely(2, 20))),
             10 => ("value", json!(self.name(CLIENTS[client]))),
@@ -392,13 +401,15 @@ impl Generator {
         let usage = self.usages[index];
         let value = self.name(client);
         let is_effect = matches!(usage, Usage::Effect | Usage::DependentEffect);
-        let is_dependent = matches!(usage, Usage::Update | Usage::DependentEffect);
+        let is_dependent = usage == Usage::Update
+            || (usage == Usage::DependentEffect && !one_in(&mut self.rng, 3));
         json!({ "write": {
             "value": value,
             "to": self.target(index),
             "add": (usage == Usage::Deposit).then_some(20),
             "depends_on_read": is_dependent.then_some(true),
             "idempotency_key": is_effect.then_some(&value),
+            "else": self.rarely(3, WriteElse::Again.keyword()).filter(|_| usage != Usage::Overwrite),
         } })
     }
 

@@ -136,6 +136,10 @@ impl Observer<Payload, Note> for Events {
             RecordKind::Note { note: Note::Granted { client, .. }, .. } => {
                 Access { client, kind: RequestKind::Acquire, n: 0, succeeds: true }
             }
+            // A lease that comes back is rare, and worth exploring further.
+            RecordKind::Note { note: Note::GrantRevived { .. }, .. } => {
+                Access { client: record.process, kind: RequestKind::Renew, n: 0, succeeds: true }
+            }
             RecordKind::Note { note: Note::Denied { client, .. }, .. } => {
                 Access { client, kind: RequestKind::Acquire, n: 0, succeeds: false }
             }
@@ -286,11 +290,12 @@ impl Attacker<'_> {
         let (sent_at, name) = self.message().filter(|(_, name)| name.n > 0)?;
         let message = name.format(&self.scenario.clients.get(name.client.index())?.name);
         let delay = self.duration_from(sent_at);
-        let reuses_identity = name.kind == RequestKind::Acquire && !name.reply;
+        let arrives_once = !name.reply
+            && self.excluded.iter().any(|breach| breach.duplicated_request() == Some(name.kind));
         match self.rng.u8(..5) {
             0 => Some(Fault::Drop { message }),
             1..=3 => Some(Fault::Delay { message, by: delay }),
-            _ if reuses_identity && self.excluded.contains(&Breach::IdentityReused) => None,
+            _ if arrives_once => None,
             _ => Some(Fault::Duplicate { message, after: delay }),
         }
     }

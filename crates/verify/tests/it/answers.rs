@@ -91,6 +91,7 @@ fn each_assumption_has_a_counterexample() {
         (design("two-writes-by-one-holder"), "own-writes-in-order"),
         (design("two-rounds-in-one-session"), "own-writes-in-order"),
         (api.variant("idempotent").unwrap().scenario, "keys-kept"),
+        (design("compare-and-set-loop"), "writes-arrive-once"),
         (leader_lease, "bounded-drift"),
     ] {
         let Conclusion { answer, assumes, .. } = explore(&scenario);

@@ -34,7 +34,7 @@ fn protected_does_not_depend_on_timing_copies_or_the_search() {
 #[test]
 fn the_monitors_report_all_the_damage_that_the_oracle_sees() {
     let mut seen = BTreeSet::new();
-    for seed in 0..60 {
+    for seed in 0..80 {
         seen.extend(check_monitors(seed, 30).unwrap_or_else(|failure| panic!("{failure}")));
     }
     // An oracle that sees nothing would agree with any monitor.

@@ -43,6 +43,9 @@ impl Races {
         let Some(rival) = *rival else {
             return match access.cover {
                 Err(Gap::CountedTwice) => self.try_lost_response(design, access),
+                _ if self.breaches.contains(&Breach::WriteDuplicated) => {
+                    self.try_lost_response(design, access)
+                }
                 // Leave this gap to the races with a rival, which need nothing but delays.
                 Err(Gap::ComparesIdentity) => None,
                 _ => self.hold_back(design, access, access.client, &[]),
@@ -207,13 +210,24 @@ impl Races {
         Some(())
     }
 
-    /// Loses the response to a write, and then has its retry rejected, so that `else: again` repeats
+    /// Loses the response to a write, and then has its retry or copy rejected, so that `else: again` repeats
     /// a write that succeeded.
     fn try_lost_response(&mut self, design: Scenario, access: &Access) -> Option<()> {
         let mut harness = self.stage(design)?;
         let target = self.locate_access(&mut harness, access, access.client, &[])?;
         let lost_response = Move::Drop { message: target.message?.response() };
         self.try_schedule(&mut harness, &[lost_response]);
+        // Without retries, the client must miss the response to the write but not that to its copy.
+        let one_way = harness.one_way(target.client, target.resource);
+        let applied_at = target.sent_at + one_way + Duration::from_micros(1);
+        let cut = Move::Cut {
+            between: [target.client, target.resource],
+            at: applied_at,
+            duration: one_way + FAULT_OFFSET,
+        };
+        let copy =
+            Move::Duplicate { message: target.message?, after: (one_way + FAULT_OFFSET).times(2) };
+        self.try_schedule(&mut harness, &[cut, copy]);
         // A lease that expires on a wall clock comes back if that clock is set back.
         let mut faults = harness.scenario.service.system.faults();
         let fault = faults.find(|fault| fault.effect == FaultEffect::StepClock)?.keyword;
@@ -225,8 +239,7 @@ impl Races {
             duration: None,
             by: Some(Offset::from_micros(micros)),
         };
-        let one_way = harness.one_way(target.client, target.resource);
-        let applied_at = target.sent_at + one_way + FAULT_OFFSET;
+
         let retry = harness.plan.clients[target.client.index()].lease.retry;
         let rejected_at = applied_at + retry.timeout_for(RequestKind::Write)? + retry.backoff;
         let size = self.bounds.max_duration.micros() as i64;
