@@ -214,7 +214,9 @@ impl Generator {
             "starts": self.duration(),
             "lease": {
                 "request_timeout": self.system.is_none().then(|| self.duration()),
-                "retries": self.rarely(4, 1),
+                "retries": self.rarely(3, 1),
+                // A client that stops at its first rejection takes few of its paths.
+                "on_loss": self.rarely(2, "ignore").filter(|_| self.system.is_some()),
             },
             "steps": steps,
         })
@@ -288,7 +290,9 @@ impl Generator {
                 let from = self.rarely(2, RESOURCES[resource]);
                 json!({ "fence_out": { "client": pick(&mut self.rng, &CLIENTS), "from": from } })
             }
-            _ => json!({ "exit": {} }),
+            // Whatever follows an exit is wasted, so most programs get none.
+            _ if one_in(&mut self.rng, 4) => json!({ "exit": {} }),
+            _ => self.acquire(),
         };
         vec![step]
     }

@@ -280,6 +280,7 @@ impl Attacker<'_> {
             }
             26 => self.forget_fence(at)?,
             _ if self.scenario.group.is_some() => return self.add_transfer(at),
+            27 => return self.add_clock_error(at, length),
             _ => self.service_fault(at, length)?,
         };
         self.scenario.faults.push(fault);
@@ -383,6 +384,24 @@ impl Attacker<'_> {
         let [from, to] = [(); 2].map(|()| pick(self.rng, &group.replicas).name);
         let is_valid = from != to && group.transfers.iter().all(|other| other.from != from);
         is_valid.then(|| group.transfers.push(Transfer { at, from, to }))
+    }
+
+    /// Sets the lock service's clock forward, and corrects it after `duration`. That ends a lease and
+    /// may bring it back.
+    fn add_clock_error(&mut self, at: Instant, duration: Duration) -> Option<()> {
+        let mut faults = self.scenario.service.system.faults();
+        let fault = faults.find(|fault| fault.effect == FaultEffect::StepClock)?;
+        let error = self.scale.times(3).micros() as i64;
+        for (at, micros) in [(at, error), (at + duration, -error)] {
+            self.scenario.faults.push(Fault::Service {
+                fault: fault.keyword.to_owned(),
+                node: Some(self.name(self.scenario.clients.len())),
+                at,
+                duration: None,
+                by: Some(Offset::from_micros(micros)),
+            });
+        }
+        Some(())
     }
 
     fn service_fault(&mut self, at: Instant, duration: Duration) -> Option<Fault> {

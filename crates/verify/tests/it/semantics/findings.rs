@@ -103,9 +103,9 @@ fn retrying_an_external_call_duplicates_its_effect() {
 }
 
 #[test]
-fn reusing_an_idempotency_key_drops_the_second_value() {
+fn reusing_an_idempotency_key_on_a_register_drops_the_second_value() {
     let report = assert_scenario(json!({
-        "resources": [ { "name": "storage", "check": "idempotency-key" } ],
+        "resources": [ { "name": "storage", "kind": "register", "check": "idempotency-key" } ],
         "clients": [ { "name": "A", "steps": [ {"write": {"value": "a", "idempotency_key": "k"}} ] },
             { "name": "B", "starts": "1s", "steps": [ {"write": {"value": "b", "idempotency_key": "k"}} ] } ],
         "expect": { "verdict": "degraded", "data": { "storage": ["a"] }, "findings": { "has": ["write-swallowed"] } }
