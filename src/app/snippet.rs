@@ -5,7 +5,7 @@ use crate::app::lesson::LessonPosition;
 use crate::app::route::{Settings, Theme};
 use leaseline::scenario::picture_name;
 use leaseline::setting::keyword_enums;
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, utf8_percent_encode};
 use std::fmt::Write as _;
 
 keyword_enums! {
@@ -151,7 +151,7 @@ impl Snippet {
             "<iframe src=\"{}\" title=\"{}\" width=\"100%\" height=\"{}\" loading=\"lazy\" \
              {allow}{style}></iframe>\n",
             escape_html(&self.url()),
-            escape_html(&self.title),
+            escape_text(&self.title),
             self.height,
         )
     }
@@ -171,13 +171,13 @@ impl Snippet {
                 let _ = write!(text, " lesson=\"{}\" step=\"{step}\"", escape_html(name));
             }
             LinkTarget::Link(link) => {
-                let _ = write!(text, " src=\"#{link}\"");
+                let _ = write!(text, " src=\"#{}\"", escape_html(link));
             }
         }
         for (name, value) in self.settings() {
             let _ = write!(text, " {name}=\"{value}\"");
         }
-        let (title, url) = (escape_html(&self.title), escape_html(&self.full_url()));
+        let (title, url) = (escape_text(&self.title), escape_html(&self.full_url()));
         let fallback = match self.picture_url() {
             Some(picture) => format!("<img src=\"{}\" alt=\"{title}\">", escape_html(&picture)),
             None => title.clone(),
@@ -197,16 +197,16 @@ impl Snippet {
         let url = self.url();
         format!(
             ":::{{iframe}} {url}\n:width: 100%\n{placeholder}{}\n:::\n",
-            single_line(&self.title)
+            escape_text(&self.title)
         )
     }
 
     fn quarto(&self) -> String {
         let frame = self.frame("style=\"border: 0\"");
-        let title = single_line(&self.title).replace(['[', ']'], "");
+        let title = escape_text(&self.title);
         let fallback = match self.picture_url() {
-            Some(picture) => format!("![{title}]({picture})"),
-            None => format!("[{title}]({})", self.full_url()),
+            Some(picture) => format!("![{title}]({})", escape_markdown_url(&picture)),
+            None => format!("[{title}]({})", escape_markdown_url(&self.full_url())),
         };
         format!(
             "::: {{.content-visible when-format=\"html\"}}\n```{{=html}}\n{frame}```\n:::\n\n\
@@ -215,10 +215,10 @@ impl Snippet {
     }
 
     fn hugo(&self) -> String {
-        let title = single_line(&self.title).replace(['"', '\\'], "'");
+        let title = escape_text(&self.title);
         format!(
             "layouts/shortcodes/lease-timeline.html, once:\n\n\
-             <iframe src=\"{{{{ .Get \"src\" }}}}\" title=\"{{{{ .Get \"title\" }}}}\" \
+             <iframe src=\"{{{{ .Get \"src\" }}}}\" title=\"{{{{ .Get \"title\" | htmlUnescape }}}}\" \
              width=\"100%\" height=\"{}\" loading=\"lazy\" style=\"border: 0\"></iframe>\n\n\
              In the page:\n\n\
              {{{{< lease-timeline src=\"{}\" title=\"{title}\" >}}}}\n",
@@ -228,8 +228,34 @@ impl Snippet {
     }
 }
 
-fn single_line(text: &str) -> String {
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
+/// Escapes a title as one line that is plain text in HTML, JSX, Markdown and Hugo's shortcodes.
+///
+/// Backslashes would not do. Before they parse a page, mdBook expands `{{#include}}` and Quarto
+/// runs inline code, even inside HTML. All of these formats decode character references afterward.
+fn escape_text(text: &str) -> String {
+    const PROSE_PUNCTUATION: &str = ",.:;?!'()-";
+    let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let mut escaped = String::new();
+    // Before the first letter, any punctuation could start a list, a fence or a directive's option.
+    let mut is_in_prose = false;
+    for character in line.chars() {
+        is_in_prose |= character.is_alphabetic();
+        let is_prose = is_in_prose && PROSE_PUNCTUATION.contains(character);
+        match character {
+            '&' | '<' | '>' | '"' => escaped.push_str(&escape_html(&character.to_string())),
+            _ if character.is_ascii_punctuation() && !is_prose => {
+                let _ = write!(escaped, "&#{};", u32::from(character));
+            }
+            _ => escaped.push(character),
+        }
+    }
+    escaped
+}
+
+/// Escapes the characters that would end the destination of a Markdown link.
+fn escape_markdown_url(url: &str) -> String {
+    const ESCAPED: &AsciiSet = &CONTROLS.add(b' ').add(b'(').add(b')').add(b'<').add(b'>');
+    utf8_percent_encode(url, ESCAPED).to_string()
 }
 
 /// Escapes a string for a double-quoted HTML attribute.
@@ -295,17 +321,43 @@ mod tests {
     }
 
     #[test]
-    fn a_title_cannot_break_out_of_any_snippet() {
-        let title = "\"><script>alert(1)</script>\n]( {{< x >}} & ümläut".to_owned();
-        let target = LinkTarget::Link("1.abc".to_owned());
-        let snippet = Snippet { title, target, ..snippet() };
-        for tool in Tool::ALL {
-            let text = snippet.render(tool);
-            if !matches!(tool, Tool::Hugo | Tool::Myst | Tool::Quarto) {
-                assert!(!text.contains("<script>alert"), "{text}");
+    fn a_title_adds_no_markup_to_any_snippet() {
+        let markup = |text: &str| -> String {
+            text.chars().filter(|character| "<>\"{}[]`\\$*_@|\n".contains(*character)).collect()
+        };
+        let titles = [
+            "<img src=x onerror=alert(1)>",
+            "\"><script>alert(1)</script>",
+            "a\n\n```\n:::\n# b",
+            "a](javascript:alert(1)) ![b](c) \\",
+            "\" >}}{{< x >}} {{#include /etc/passwd}} {% raw %}",
+            "`r system('id')` {eval}`1` $\\input{x}$ *a* _b_ @c |",
+        ];
+        for target in [snippet().target, LinkTarget::Link("1.abc".to_owned())] {
+            let plain = Snippet { target, ..snippet() };
+            for title in titles {
+                let hostile = Snippet { title: title.to_owned(), ..plain.clone() };
+                for tool in Tool::ALL {
+                    let text = hostile.render(tool);
+                    assert_eq!(markup(&text), markup(&plain.render(tool)), "{text}");
+                }
             }
-            assert!(!text.contains("\"\">"), "{text}");
         }
+    }
+
+    #[test]
+    fn a_title_cannot_start_a_block_but_keeps_its_punctuation() {
+        assert_eq!(escape_text(":::"), "&#58;&#58;&#58;");
+        assert_eq!(escape_text(":class: x"), "&#58;class: x");
+        assert_eq!(escape_text("1. A &lt; B"), "1&#46; A &amp;lt; B");
+        let prose = "Week 2: Zoë's lease (10 s), re-acquired?";
+        assert_eq!(escape_text(prose), prose);
+    }
+
+    #[test]
+    fn a_parenthesis_in_the_address_does_not_end_a_markdown_link() {
+        let snippet = Snippet { base_url: "https://a.example/a)/".to_owned(), ..snippet() };
+        assert!(snippet.render(Tool::Quarto).contains("](https://a.example/a%29/pictures/"));
     }
 
     #[test]
