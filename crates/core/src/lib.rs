@@ -49,6 +49,7 @@
 //! | [`explore`] | The search for harmful schedules and for remedies |
 //! | [`questionnaire`] | Building a scenario from three answers about a design |
 //! | [`judge`] | Judging attempts at a lesson's tasks, and verifying lessons |
+//! | [`csv`] | CSV fields that a spreadsheet cannot run as formulas |
 //! | [`time`], [`id`], [`setting`] | Basic types |
 
 #![warn(clippy::missing_errors_doc)]
@@ -58,6 +59,7 @@ pub mod cause;
 pub mod client;
 mod codec;
 mod copy;
+pub mod csv;
 pub mod explore;
 pub mod guarantee;
 pub mod id;

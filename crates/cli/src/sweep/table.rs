@@ -85,11 +85,8 @@ pub(super) fn csv(grid: &Grid) -> String {
     text
 }
 
-/// Quotes a CSV field if necessary.
+/// Quotes the name of a column if necessary. It can contain the name of a process.
 fn csv_field(name: &str) -> String {
-    if name.contains([',', '"']) {
-        format!("\"{}\"", name.replace('"', "\"\""))
-    } else {
-        name.to_owned()
-    }
+    let is_plain = name.chars().all(|c| c.is_alphanumeric() || matches!(c, '_' | '.'));
+    if is_plain { name.to_owned() } else { leaseline::csv::field(name) }
 }

@@ -3,6 +3,7 @@
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::csv;
 use crate::judge::Submission;
 use crate::setting::{Keyword as _, keyword_enums};
 
@@ -88,20 +89,13 @@ pub fn summarize_grades(grades: &[Grade]) -> String {
 
 /// Formats grades as CSV (RFC 4180) with a header row.
 pub fn grades_to_csv(grades: &[Grade]) -> String {
-    let mut csv = "name,status,solved,tasks,answer,details,link\r\n".to_owned();
-    csv.extend(grades.iter().map(
+    let mut table = "name,status,solved,tasks,answer,details,link\r\n".to_owned();
+    table.extend(grades.iter().map(
         |Grade { name, status, solved, tasks, answer, details, link }| {
             let [name, answer, details, link] =
-                [name, answer, details, link].map(|text| cell(text));
+                [name, answer, details, link].map(|text| csv::field(text));
             format!("{name},{},{solved},{tasks},{answer},{details},{link}\r\n", status.keyword())
         },
     ));
-    csv
-}
-
-/// Quotes text from a student. A leading apostrophe keeps a spreadsheet from running the text as a
-/// formula, as OWASP recommends under "CSV Injection".
-fn cell(text: &str) -> String {
-    let prefix = if text.trim_start().starts_with(['=', '+', '-', '@']) { "'" } else { "" };
-    format!("\"{prefix}{}\"", text.replace('"', "\"\""))
+    table
 }
