@@ -6,6 +6,10 @@ use crate::time::{Instant, TimeRange};
 use crate::trace::describe;
 use crate::trace::history::Operation;
 
+/// The number of findings of one kind that are explained. An explanation can scan the whole run, so
+/// explaining every finding of an endless loop would take quadratic time.
+const MAX_EXPLAINED: usize = 200;
+
 #[derive(Clone, Copy)]
 pub(crate) struct FindingFormatter<'a> {
     pub(crate) facts: Facts<'a>,
@@ -13,9 +17,18 @@ pub(crate) struct FindingFormatter<'a> {
 }
 
 impl Facts<'_> {
-    /// Returns a finding as a full sentence, with times.
-    pub(crate) fn explain_finding(&self, finding: &RawFinding) -> String {
-        let clause = FindingFormatter { facts: *self, with_times: true }.clause(finding);
+    /// Returns a finding as a full sentence, with times. `ordinal` counts from 1 among the findings
+    /// of its kind.
+    pub(crate) fn explain_finding(&self, finding: &RawFinding, ordinal: usize) -> String {
+        let formatter = FindingFormatter { facts: *self, with_times: true };
+        let clause = if ordinal <= MAX_EXPLAINED {
+            formatter.clause(finding)
+        } else {
+            format!(
+                "finding {ordinal} of this kind occurred{}; only the first {MAX_EXPLAINED} are explained",
+                formatter.at(finding.at)
+            )
+        };
         describe::sentence(self.run_info, &clause)
     }
 }

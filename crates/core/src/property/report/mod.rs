@@ -15,6 +15,8 @@ pub use harm::Harm;
 pub use headline::Headline;
 pub use json::ReportHeader;
 
+use std::collections::BTreeMap;
+
 use crate::id::{ProcessId, RecordId};
 use crate::property::explain::{Explanation, Facts};
 use crate::property::{LeaderChange, Monitors, RawFinding};
@@ -348,12 +350,14 @@ impl Report {
         let facts = Facts { run_info, config, trace, history: &history, monitors, counterexample };
         let Explanation { headline, chain, mut notes, problem } = facts.explain_verdict();
         notes.extend(harm::describe_wrong_balances(run_info, &history));
+        let mut counts = BTreeMap::new();
+        let mut ordinal = |id| *counts.entry(id).and_modify(|count| *count += 1).or_insert(1);
         let finding = |raw: &RawFinding| Finding {
             id: raw.id,
             at: raw.at,
             duration: raw.duration,
             clients: raw.clients.iter().collect(),
-            sentence: facts.explain_finding(raw),
+            sentence: facts.explain_finding(raw, ordinal(raw.id)),
             records: raw.records.into_iter().flatten().collect(),
         };
         let mut report = Self {

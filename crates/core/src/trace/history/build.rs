@@ -1,7 +1,9 @@
 //! Builds a [`History`] from the records.
 
+use std::collections::BTreeMap;
+
 use crate::id::{FencingToken, GrantId, ProcessId, RecordId};
-use crate::kernel::LossCause;
+use crate::kernel::{Label, LossCause};
 use crate::protocol::{Decision, GrantEnd, MessageName, Note, Outcome, RequestKind};
 use crate::resource::Kind;
 use crate::time::{Instant, TimeRange};
@@ -43,6 +45,7 @@ impl History {
             trace,
             history,
             message_indices: vec![0; trace.records.len()],
+            requests: BTreeMap::new(),
             active_grants: Vec::new(),
             abandoned_grants: Vec::new(),
             newest_token: None,
@@ -61,6 +64,8 @@ struct Builder<'a> {
     history: History,
     /// The index into `history.messages` for each `Sent` record.
     message_indices: Vec<u32>,
+    /// The latest request with each label to each recipient.
+    requests: BTreeMap<(Label, ProcessId), RecordId>,
     /// The active grants.
     active_grants: Vec<GrantId>,
     /// The grants whose holders exceeded their work limit.
@@ -79,12 +84,12 @@ impl Builder<'_> {
                 // Find a response's request by name. Following the record's cause would not work,
                 // because another client's release can trigger the response.
                 let request_name = MessageName { reply: false, ..name };
-                let mut earlier = self.history.messages.iter().rev();
-                // Only a response has a request to find, so skip the scan for other messages.
-                let is_request =
-                    |message: &&Message| message.name == request_name && message.to == process;
-                let request = if name.reply { earlier.find(is_request) } else { None };
-                let in_reply_to = request.map(|message| message.record);
+                let in_reply_to = if name.reply {
+                    self.requests.get(&(request_name.label(), process)).copied()
+                } else {
+                    self.requests.insert((label, to), record_id);
+                    None
+                };
                 self.message_indices[record_id.index()] = self.history.messages.len() as u32;
                 self.history.messages.push(Message {
                     record: record_id,
