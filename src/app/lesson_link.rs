@@ -2,7 +2,7 @@
 
 use crate::app::snippet::LinkTarget;
 use crate::app::version::Source;
-use leaseline::judge::requires_progress;
+use leaseline::judge::{WorkBudget, requires_progress};
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{Document, Lesson, LessonStep};
 use serde_json::Value;
@@ -31,11 +31,12 @@ impl Source {
             && let Some(steps) = value.pointer_mut("/lesson/steps").and_then(Value::as_array_mut)
         {
             if !include_answers {
+                let mut budget = WorkBudget::task();
                 lesson
                     .steps
                     .iter()
                     .zip(&mut *steps)
-                    .for_each(|(step, json)| strip_answers(step, json));
+                    .for_each(|(step, json)| strip_answers(step, json, &mut budget));
             }
             drop_steps_before(lesson, steps, first_step);
         }
@@ -56,14 +57,14 @@ fn drop_steps_before(lesson: &Lesson, steps: &mut Vec<Value>, first_step: usize)
 
 /// Removes the answers of a step's tasks, and the claims about their outcomes. An answer supplies
 /// the defaults of `change` and `progress`, so those keys are made explicit.
-fn strip_answers(step: &LessonStep, json: &mut Value) {
+fn strip_answers(step: &LessonStep, json: &mut Value, budget: &mut WorkBudget) {
     let pointers = std::iter::once("/task".to_owned()).chain((0..).map(|i| format!("/then/{i}")));
     for (task, pointer) in step.tasks().zip(pointers).filter(|(task, _)| task.answer.is_some()) {
         let Some(Value::Object(keys)) = json.pointer_mut(&pointer) else { continue };
         keys.shift_remove("answer");
         keys.shift_remove("claim");
         keys.insert("change".to_owned(), task.change.clone().into());
-        keys.insert("progress".to_owned(), requires_progress(task).into());
+        keys.insert("progress".to_owned(), requires_progress(task, budget).into());
     }
 }
 

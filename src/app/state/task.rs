@@ -101,7 +101,8 @@ impl TaskRunner<'_> {
             Ok(()) => {
                 let sweep = task.goals.iter().find_map(|goal| goal.sweep.as_ref());
                 if let Some(sweep) = sweep.filter(|_| !self.lesson.is_solved()) {
-                    self.animate(Animation::Sweep(sweep.scenarios(&attempt).unwrap_or_default()));
+                    let scenarios = sweep.scenarios(&attempt).and_then(Iterator::collect);
+                    self.animate(Animation::Sweep(scenarios.unwrap_or_default()));
                 }
                 self.complete_task(attempt);
             }

@@ -93,7 +93,7 @@ impl LessonDrawing {
             marks,
             headings: step.rows.clone(),
             hidden_lanes: hidden_names.filter_map(|name| find_process(run_info, name)).collect(),
-            hidden_messages: messages.filter(|name| step.hides_message(*name)).collect(),
+            hidden_messages: step.hidden_messages(messages),
             extra_lanes: lanes.filter(|lane| find_process(run_info, lane).is_none()).collect(),
             fade_before: fade_before(lesson),
         }

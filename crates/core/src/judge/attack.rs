@@ -1,6 +1,7 @@
 //! Attacks a student's attempt with a task's own schedules, and then with the search.
 
 use crate::explore::{Answer, Conclusion, Options};
+use crate::judge::WorkBudget;
 use crate::property::{FindingId, Verdict};
 use crate::scenario::{Errors, Run, Scenario, Task};
 use crate::trace::describe::quoted;
@@ -70,6 +71,18 @@ impl From<Conclusion> for SearchResult {
 ///
 /// Returns `None` if the result depends on a search of the attempt and `search` is `None`.
 pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) -> Option<Attack> {
+    attack_with_budget(task, attempt, search, &mut WorkBudget::task())
+}
+
+/// Works like [`attack`], but takes its work out of `budget`.
+pub(super) fn attack_with_budget(
+    task: &Task,
+    attempt: &Scenario,
+    search: Option<&SearchResult>,
+    budget: &mut WorkBudget,
+) -> Option<Attack> {
+    let failure =
+        |feedback| Attack { passed: false, feedback, replay: None, next: attempt.clone() };
     let task_schedules = task.attack.iter().flatten().map(|schedule| schedule.apply(attempt));
     let mut first_errors = None;
     for schedule in task_schedules.chain([Ok(attempt.clone())]) {
@@ -80,7 +93,12 @@ pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) ->
                 continue;
             }
         };
-        if let Some(feedback) = describe_harm(&schedule) {
+        let run = match budget.run(&schedule) {
+            Ok(run) => run,
+            Err(unmet) if budget.is_exhausted() => return Some(failure(unmet.feedback)),
+            Err(_) => continue,
+        };
+        if let Some(feedback) = describe_harm(&run) {
             let passed = !task.wants_protection();
             let next = if passed { &schedule } else { attempt }.clone();
             return Some(Attack { passed, feedback, replay: Some(schedule), next });
@@ -88,7 +106,7 @@ pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) ->
     }
     if let Some(errors) = first_errors.filter(|_| task.wants_protection()) {
         let feedback = format!("One of the attacks cannot run against this design: {errors}");
-        return Some(Attack { passed: false, feedback, replay: None, next: attempt.clone() });
+        return Some(failure(feedback));
     }
     let SearchResult { answer, sentence, counterexample, assumes } = search?;
     let allowed = task.expect.protected.as_ref().and_then(|protection| protection.assumes.as_ref());
@@ -110,10 +128,10 @@ pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) ->
     Some(Attack { passed, feedback, replay: replay.clone(), next: attempt.clone() })
 }
 
-/// Describes the harm that a scenario does, if any.
-pub(super) fn describe_harm(scenario: &Scenario) -> Option<String> {
-    let run = scenario.run().ok().filter(|run| run.report.verdict == Verdict::Violated)?;
-    Some(describe_repeat(&run).unwrap_or_else(|| run.report.headline.to_string()))
+/// Describes the harm that a run does, if any.
+fn describe_harm(run: &Run) -> Option<String> {
+    (run.report.verdict == Verdict::Violated)
+        .then(|| describe_repeat(run).unwrap_or_else(|| run.report.headline.to_string()))
 }
 
 /// Describes the first duplicate effect in a student's words.

@@ -12,6 +12,8 @@ use crate::trace::history::{GroupHistory, Operation, RegisterOperation};
 
 /// The maximum number of events that feedback lists.
 const MAX_EVENTS: usize = 3;
+/// The maximum number of a resource's values that feedback lists.
+const MAX_VALUES: usize = 12;
 
 /// States the first requirement of a goal that a run misses, and what happened instead.
 pub(super) fn explain(goal: &Goal, run: &Run) -> Option<String> {
@@ -27,6 +29,11 @@ pub(super) fn explain(goal: &Goal, run: &Run) -> Option<String> {
     let actual = describe_actual(&part, run)
         .map_or_else(|| run.report.headline.to_string(), |clause| format!("{context}, {clause}."));
     Some(format!("{actual} The goal: {text}."))
+}
+
+/// Returns the number of comparisons that [`explain`] makes at most.
+pub(super) fn requirement_count(goal: &Goal, run: &Run) -> usize {
+    requirements(&goal.expect, run.plan.run_info.time).len()
 }
 
 /// Splits an expectation into single requirements, each with a clause that describes it.
@@ -174,7 +181,11 @@ fn join_with_then(clauses: impl Iterator<Item = String>, fallback: &str) -> Stri
 }
 
 fn data_text(resource: &str, values: &[String]) -> String {
-    let contents = if values.is_empty() { "nothing".to_owned() } else { list(values) };
+    let contents = match values.len() {
+        0 => "nothing".to_owned(),
+        1..=MAX_VALUES => list(values),
+        len => format!("{} and {} more", values[..MAX_VALUES].join(", "), len - MAX_VALUES),
+    };
     format!("{resource} ends up with {contents}")
 }
 

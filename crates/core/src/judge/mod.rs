@@ -1,10 +1,11 @@
 //! Judges a student's attempt at a lesson's task, verifies whole lessons, and grades solutions.
 //!
 //! The page and `leaseline check` call the same two functions: [`judge`] for a task's goals, and
-//! then [`attack`] if the task has an attack. Neither function searches, so both are fast enough
-//! for the page's main thread.
+//! then [`attack`] if the task has an attack. Neither function searches, and each stays within a
+//! [`WorkBudget`], so both are fast enough for the page's main thread.
 
 mod attack;
+mod budget;
 mod feedback;
 mod grade;
 mod progress;
@@ -14,6 +15,7 @@ mod tests;
 mod verify;
 
 pub use attack::{Assumption, Attack, SearchResult, attack};
+pub use budget::WorkBudget;
 pub use grade::{
     Grade, GradeStatus, Grader, MAX_SUBMISSIONS_BYTES, Submission, grades_to_csv,
     parse_submissions, summarize_grades,
@@ -21,6 +23,7 @@ pub use grade::{
 pub use progress::requires_progress;
 pub use verify::{verify_lesson, verify_lesson_with_budget};
 
+use crate::property::FindingId;
 use crate::scenario::{Errors, Goal, Scenario, Task};
 use crate::time::Instant;
 
@@ -50,11 +53,26 @@ impl From<Errors> for UnmetGoal {
 ///
 /// # Errors
 ///
-/// Returns the first goal that the attempt misses.
+/// Returns the first goal that the attempt misses. An attempt also fails if judging it takes more
+/// than [`WorkBudget::task`].
 pub fn judge(task: &Task, attempt: &Scenario, playhead: Option<Instant>) -> Result<(), UnmetGoal> {
+    judge_with_budget(task, attempt, playhead, &mut WorkBudget::task())
+}
+
+/// Works like [`judge`], but takes its work out of `budget`.
+///
+/// # Errors
+///
+/// Returns the first goal that the attempt misses, or says that the budget is exhausted.
+pub fn judge_with_budget(
+    task: &Task,
+    attempt: &Scenario,
+    playhead: Option<Instant>,
+    budget: &mut WorkBudget,
+) -> Result<(), UnmetGoal> {
     let (expect, feedback) = (task.expect.clone(), task.feedback.clone());
-    judge_goal(&Goal { expect, feedback, ..Goal::default() }, attempt)?;
-    task.goals.iter().try_for_each(|goal| judge_goal(goal, attempt))?;
+    judge_goal(&Goal { expect, feedback, ..Goal::default() }, attempt, budget)?;
+    task.goals.iter().try_for_each(|goal| judge_goal(goal, attempt, budget))?;
     if let Some(target) = task.playhead {
         let is_early = playhead.is_none() || playhead < target.min;
         if is_early || target.max.is_some_and(|max| playhead > Some(max)) {
@@ -63,7 +81,7 @@ pub fn judge(task: &Task, attempt: &Scenario, playhead: Option<Instant>) -> Resu
             return Err(UnmetGoal::new(task.feedback.as_deref().unwrap_or(direction)));
         }
     }
-    if requires_progress(task) { progress::check(attempt) } else { Ok(()) }
+    if requires_progress(task, budget) { progress::check(attempt, budget) } else { Ok(()) }
 }
 
 /// Checks the values that an attempt has changed since `start` against the limits of their handles.
@@ -78,7 +96,7 @@ pub fn check_limits(task: &Task, start: &Scenario, attempt: &Scenario) -> Result
     })
 }
 
-fn judge_goal(goal: &Goal, attempt: &Scenario) -> Result<(), UnmetGoal> {
+fn judge_goal(goal: &Goal, attempt: &Scenario, budget: &mut WorkBudget) -> Result<(), UnmetGoal> {
     if goal.required_values.as_ref().is_some_and(|values| !values.is_applied_to(attempt)) {
         return Err(UnmetGoal::new(
             goal.feedback.as_deref().unwrap_or("That is not the setting that the task asks for."),
@@ -89,17 +107,34 @@ fn judge_goal(goal: &Goal, attempt: &Scenario) -> Result<(), UnmetGoal> {
     } else {
         attempt.clone()
     };
-    let scenarios = match &goal.sweep {
-        Some(range) => range.scenarios(&base)?,
-        None => vec![base],
-    };
-    for scenario in scenarios {
-        if let Some(explanation) = feedback::explain(goal, &scenario.run()?) {
-            return Err(UnmetGoal {
-                feedback: goal.feedback.clone().unwrap_or(explanation),
-                example: (scenario != *attempt).then(|| Box::new(scenario)),
-            });
-        }
+    match &goal.sweep {
+        Some(range) => range
+            .scenarios(&base)?
+            .try_for_each(|scenario| judge_run(goal, scenario?, attempt, budget)),
+        None => judge_run(goal, base, attempt, budget),
     }
-    Ok(())
+}
+
+/// Checks the run of one of the scenarios that a goal derives from `attempt`.
+fn judge_run(
+    goal: &Goal,
+    scenario: Scenario,
+    attempt: &Scenario,
+    budget: &mut WorkBudget,
+) -> Result<(), UnmetGoal> {
+    let run = budget.run(&scenario)?;
+    // Each requirement scans the run, which takes a fraction of the time of simulating it.
+    let scan = 1 + run.trace.records.len() / 256;
+    budget.spend((feedback::requirement_count(goal, &run) * scan) as u64)?;
+    let feedback = match feedback::explain(goal, &run) {
+        Some(explanation) => goal.feedback.clone().unwrap_or(explanation),
+        // The rest of such a run is unknown, so it meets a goal only if the goal asks for it.
+        None if run.report.history.is_truncated
+            && !goal.expect.findings.has.contains(&FindingId::RunCutShort) =>
+        {
+            "The run is too long to finish, so this task cannot be checked.".to_owned()
+        }
+        None => return Ok(()),
+    };
+    Err(UnmetGoal { feedback, example: (scenario != *attempt).then(|| Box::new(scenario)) })
 }

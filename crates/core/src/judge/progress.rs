@@ -2,18 +2,24 @@
 
 use crate::explore::without_faults;
 use crate::id::ProcessId;
-use crate::judge::UnmetGoal;
+use crate::judge::{UnmetGoal, WorkBudget};
 use crate::property::FindingId;
 use crate::protocol::{ExitCause, Note, Outcome};
 use crate::scenario::{Changes, Run, Scenario, Task};
 
 /// Returns whether a task requires every client to finish its work when nothing goes wrong. By
-/// default, it does if the task asks for protection or if its own answer makes progress.
-pub fn requires_progress(task: &Task) -> bool {
+/// default, it does if the task asks for protection or if its own answer makes progress. It also
+/// does if `budget` runs out, so that doing no work never solves a task by accident.
+pub fn requires_progress(task: &Task, budget: &mut WorkBudget) -> bool {
     task.progress.unwrap_or_else(|| {
         // The answer of a later task may not apply until the earlier tasks are solved.
         let makes_progress = |answer: &Changes| {
-            check(answer.apply(&task.original).as_ref().unwrap_or(&task.original)).is_ok()
+            if budget.is_exhausted() {
+                return true;
+            }
+            let solution = answer.apply(&task.original);
+            check(solution.as_ref().unwrap_or(&task.original), budget).is_ok()
+                || budget.is_exhausted()
         };
         task.wants_protection() || task.answer.as_ref().is_some_and(makes_progress)
     })
@@ -33,14 +39,14 @@ pub(super) fn without_faults_or_clock_steps(scenario: &Scenario) -> Scenario {
 
 /// Checks that each client finishes its work without faults. Each client runs alone, because a
 /// standby that rightly waits or skips its turn would otherwise look stuck.
-pub(super) fn check(attempt: &Scenario) -> Result<(), UnmetGoal> {
+pub(super) fn check(attempt: &Scenario, budget: &mut WorkBudget) -> Result<(), UnmetGoal> {
     let mut idle = Scenario { until: None, ..without_faults_or_clock_steps(attempt) };
     idle.clients.iter_mut().for_each(|client| client.steps.clear());
     for (index, client) in attempt.clients.iter().enumerate() {
         let mut solo_scenario = idle.clone();
         solo_scenario.clients[index].steps.clone_from(&client.steps);
         if let Some(unfinished_work) =
-            unfinished_work(&solo_scenario.run()?, ProcessId(index as u8))
+            unfinished_work(&budget.run(&solo_scenario)?, ProcessId(index as u8))
         {
             let feedback = format!(
                 "The work still has to get done. Even when nothing goes wrong, {unfinished_work}."

@@ -333,3 +333,21 @@ fn an_attack_describes_a_duplicate_effect_in_plain_words() {
     let result = attack(&task(json!({ "expect": { "protected": true } })), &repeat, None).unwrap();
     assert_eq!(result.feedback, "“a” had already gone through, and A sent it again.");
 }
+
+#[test]
+fn verification_stops_when_its_budget_is_exhausted() {
+    let document = lesson([r#"{ "say": "" }"#; 20].join(",")).unwrap();
+    let problems = verify::verify_within(&document, Budget::QUICK, WorkBudget::new(2_000));
+    let [problem] = &problems[..] else { panic!("{problems:?}") };
+    assert!(problem.to_string().contains("takes too long to verify"), "{problem}");
+}
+
+#[test]
+fn an_attack_that_exhausts_its_budget_fails() {
+    let task = task(json!({ "attack": [{ PAUSE: "15s" }] }));
+    let passes = |mut budget| {
+        attack::attack_with_budget(&task, &attempt(json!({})), None, &mut budget).unwrap().passed
+    };
+    assert!(passes(WorkBudget::task()));
+    assert!(!passes(WorkBudget::new(10)));
+}

@@ -4,10 +4,10 @@ use std::fmt::Display;
 
 use crate::explore::{self, Budget, Explorer, Options, Phase};
 use crate::guarantee::assumption_ids;
-use crate::judge::attack::describe_harm;
+use crate::judge::attack::attack_with_budget;
 use crate::judge::reach::unreachable_parts;
-use crate::judge::{SearchResult, attack, judge};
-use crate::property::compare;
+use crate::judge::{SearchResult, WorkBudget, judge_with_budget};
+use crate::property::{Verdict, compare};
 use crate::scenario::{
     Answer, Changes, Claim, Control, Document, Error, ErrorKind, Errors, LessonStep, Mark, Recap,
     Run, Scenario, Span, Task, course_lesson, print,
@@ -18,6 +18,11 @@ use crate::trace::describe::plain;
 
 /// The number of records that a search simulates before its answer is checked again.
 const STEP_RECORDS: u64 = 20_000;
+/// The work that verifying a whole lesson may do, in records.
+const MAX_WORK: u64 = 5_000_000;
+/// The share of [`MAX_WORK`] that a search takes. It allows a search for each step of the longest
+/// lesson. Each search has a budget of its own.
+const SEARCH_WORK: u64 = 25_000;
 
 /// Plays each step of a document's lesson and returns the problems found, each with its path.
 pub fn verify_lesson(document: &Document) -> Vec<Error> {
@@ -26,8 +31,14 @@ pub fn verify_lesson(document: &Document) -> Vec<Error> {
 
 /// Works like [`verify_lesson`], but gives each search `budget` instead of the playground's budget.
 pub fn verify_lesson_with_budget(document: &Document, budget: Budget) -> Vec<Error> {
+    verify_within(document, budget, WorkBudget::new(MAX_WORK))
+}
+
+/// Verifies a lesson until `work` is exhausted.
+pub(super) fn verify_within(document: &Document, budget: Budget, work: WorkBudget) -> Vec<Error> {
     let options = Options { budget, remedies: false, ..Options::default() };
-    let mut verifier = Verifier { document, options, searches: Vec::new(), problems: Vec::new() };
+    let mut verifier =
+        Verifier { document, options, work, searches: Vec::new(), problems: Vec::new() };
     let mut solution = None;
     for (n, step) in document.lesson.iter().flat_map(|lesson| &lesson.steps).enumerate() {
         let (path, start) = (format!("lesson.steps[{n}]"), step.start(solution.as_ref()));
@@ -36,6 +47,12 @@ pub fn verify_lesson_with_budget(document: &Document, budget: Budget) -> Vec<Err
             verifier.check_step(step, step.scenario.clone(), &path);
         }
         solution = verifier.check_step(step, start, &path);
+        if verifier.work.is_exhausted() {
+            let message =
+                "takes too long to verify; use shorter runs or fewer goals, or split the lesson";
+            verifier.problems.push(Error::new(ErrorKind::Invalid, path, message));
+            break;
+        }
     }
     verifier.problems
 }
@@ -43,6 +60,7 @@ pub fn verify_lesson_with_budget(document: &Document, budget: Budget) -> Vec<Err
 struct Verifier<'a> {
     document: &'a Document,
     options: Options,
+    work: WorkBudget,
     /// The finished searches. A step often starts with the previous step's solution.
     searches: Vec<(Scenario, SearchResult)>,
     problems: Vec<Error>,
@@ -57,7 +75,8 @@ struct TaskOutcome {
 impl Verifier<'_> {
     fn report(&mut self, path: &str, message: impl Display) {
         let problem = Error::new(ErrorKind::Invalid, path, plain(&message.to_string()));
-        if !self.problems.contains(&problem) {
+        // A check that ran out of budget has found nothing wrong with the lesson.
+        if !self.work.is_exhausted() && !self.problems.contains(&problem) {
             self.problems.push(problem);
         }
     }
@@ -66,6 +85,25 @@ impl Verifier<'_> {
         result
             .map_err(|errors| self.report(path, format!("makes the scenario invalid: {errors}")))
             .ok()
+    }
+
+    /// Runs a scenario. Returns `None` if it is invalid or the budget is exhausted.
+    fn run(&mut self, scenario: &Scenario, path: &str) -> Option<Run> {
+        self.work.spend_on(scenario).ok()?;
+        let run = self.ok_or_report(scenario.run(), path)?;
+        self.work.spend(run.simulated_records.into()).ok()?;
+        Some(run)
+    }
+
+    /// Judges or attacks with the budget that the page has, and accounts for the work.
+    fn with_task_budget<T>(
+        &mut self,
+        work: impl FnOnce(&mut WorkBudget) -> T,
+    ) -> Result<T, String> {
+        let mut budget = WorkBudget::task();
+        let result = work(&mut budget);
+        self.work.spend(budget.spent()).map_err(|unmet| unmet.feedback)?;
+        Ok(result)
     }
 
     /// Plays a step, and returns its solution if the step's answers lead to one.
@@ -96,7 +134,7 @@ impl Verifier<'_> {
         for (i, task) in step.tasks().enumerate() {
             let path =
                 if i == 0 { format!("{path}.task") } else { format!("{path}.then[{}]", i - 1) };
-            let run = self.ok_or_report(scenario.run(), &path)?;
+            let run = self.run(&scenario, &path)?;
             for (key, reason) in unreachable_parts(step, task, &scenario, &run) {
                 self.report(&format!("{path}.{key}"), reason);
             }
@@ -111,8 +149,7 @@ impl Verifier<'_> {
 
     /// Checks that each link's target appears in one of the scenarios that a step shows.
     fn check_links(&mut self, step: &LessonStep, shown: &[Scenario], path: &str) {
-        let runs: Vec<_> =
-            shown.iter().filter_map(|scenario| self.ok_or_report(scenario.run(), path)).collect();
+        let runs: Vec<_> = shown.iter().filter_map(|scenario| self.run(scenario, path)).collect();
         let Some(first_run) = runs.first() else { return };
         let until = step.task.is_none().then(|| step.until.unwrap_or(first_run.plan.until()));
         let end =
@@ -260,10 +297,10 @@ impl Verifier<'_> {
                 self.ok_or_report(set.apply(attempt), &format!("{path}.attack[{i}]"))
             })
             .collect();
-        if !task.wants_protection()
-            && !schedules.is_empty()
-            && schedules.iter().find_map(describe_harm).is_none()
-        {
+        let does_harm = |schedule: &Scenario| {
+            self.work.run(schedule).is_ok_and(|run| run.report.verdict == Verdict::Violated)
+        };
+        if !task.wants_protection() && !schedules.is_empty() && !schedules.iter().any(does_harm) {
             self.report(&format!("{path}.attack"), "has no schedule that does harm");
         }
         let known_ids = assumption_ids();
@@ -281,13 +318,20 @@ impl Verifier<'_> {
         attempt: &Scenario,
         playhead: Option<Instant>,
     ) -> Result<TaskOutcome, String> {
-        judge(task, attempt, playhead).map_err(|unmet| unmet.feedback)?;
+        self.with_task_budget(|budget| judge_with_budget(task, attempt, playhead, budget))?
+            .map_err(|unmet| unmet.feedback)?;
         if !task.has_attack() {
             return Ok(TaskOutcome { shown: attempt.clone(), next: attempt.clone() });
         }
-        let result = attack(task, attempt, None)
-            .or_else(|| attack(task, attempt, self.search(attempt).ok()))
-            .ok_or("The search cannot run.")?;
+        let mut result =
+            self.with_task_budget(|budget| attack_with_budget(task, attempt, None, budget))?;
+        if result.is_none() {
+            let search = self.search(attempt).cloned();
+            result = self.with_task_budget(|budget| {
+                attack_with_budget(task, attempt, search.as_ref(), budget)
+            })?;
+        }
+        let result = result.ok_or("The search cannot run.")?;
         let shown = result.replay.unwrap_or_else(|| attempt.clone());
         if result.passed {
             Ok(TaskOutcome { shown, next: result.next })
@@ -299,7 +343,7 @@ impl Verifier<'_> {
     fn check_claim(&mut self, claim: Option<&Claim>, scenario: &Scenario, path: &str) {
         let Some(Claim { run: expected, design }) = claim else { return };
         if let Some(expected) = expected
-            && let Some(run) = self.ok_or_report(scenario.run(), path)
+            && let Some(run) = self.run(scenario, path)
         {
             for mismatch in compare(expected, &run.report, &run.plan.run_info) {
                 self.report(&format!("{path}.claim.run"), mismatch);
@@ -309,6 +353,9 @@ impl Verifier<'_> {
         if scenario.clients.iter().all(|client| client.steps.is_empty()) {
             let message = "no client has a step, so the playground shows no answer";
             return self.report(&format!("{path}.claim.design"), message.to_owned());
+        }
+        if self.work.spend(SEARCH_WORK).is_err() {
+            return;
         }
         let actual = self.design_answer(scenario);
         if let Some(actual) = self.ok_or_report(actual, path).filter(|actual| actual != expected) {
@@ -329,12 +376,13 @@ impl Verifier<'_> {
         Ok(explorer.answer())
     }
 
-    fn search(&mut self, scenario: &Scenario) -> Result<&SearchResult, Errors> {
+    fn search(&mut self, scenario: &Scenario) -> Option<&SearchResult> {
         let index = self.cached_search_index(scenario).unwrap_or(self.searches.len());
         if index == self.searches.len() {
-            self.searches.push((scenario.clone(), scenario.explore(self.options)?.into()));
+            self.work.spend(SEARCH_WORK).ok()?;
+            self.searches.push((scenario.clone(), scenario.explore(self.options).ok()?.into()));
         }
-        Ok(&self.searches[index].1)
+        Some(&self.searches[index].1)
     }
 
     fn cached_search_index(&self, scenario: &Scenario) -> Option<usize> {

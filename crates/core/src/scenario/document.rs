@@ -10,6 +10,9 @@ use crate::scenario::{Errors, Lesson, Operation, Scenario, json, lesson, patch, 
 
 /// The maximum number of variants in a file.
 pub(super) const MAX_VARIANTS: usize = 64;
+/// The maximum size of the scenarios of all variants together, and likewise of all steps of a
+/// lesson, in bytes. Each is a copy of the base scenario, so a short file could fill the memory.
+pub(super) const MAX_COPIED_BYTES: usize = 1 << 20;
 
 /// A valid scenario file.
 #[derive(Clone, Debug, PartialEq)]
@@ -140,6 +143,7 @@ fn resolve_variants(
         return variants;
     }
     let inherited = errors.clone();
+    let mut copied_bytes = 0;
     for (name, VariantKeys { title, patch, expect }) in declared {
         if errors.is_full() {
             break;
@@ -151,6 +155,14 @@ fn resolve_variants(
         else {
             continue;
         };
+        copied_bytes += patched.to_string().len();
+        if copied_bytes > MAX_COPIED_BYTES {
+            let message = format!(
+                "must have at most {MAX_COPIED_BYTES} bytes in total, counting a copy of the scenario for each variant"
+            );
+            errors.add("variants", message);
+            break;
+        }
         let (variant_errors, scenario) = match File::from_value(&patched) {
             Ok(file) => (validate::check(&file.scenario), Some(file.scenario)),
             Err(errors) => (errors, None),

@@ -14,13 +14,12 @@ const MAX_ROUNDS: usize = 16;
 /// Returns the time of the last step, read or write if the plan runs for as long as necessary.
 ///
 /// For programs that loop forever, returns the last time that a program reached a new step.
-pub(super) fn last_activity(plan: &Plan) -> Instant {
-    let mut simulator = Simulator::default();
+pub(super) fn last_activity(simulator: &mut Simulator, plan: &Plan) -> Instant {
     let mut progress = Progress::new(plan, Instant::ZERO);
     simulator.reset(plan, &mut progress);
     let step_count: usize = plan.clients.iter().map(|client| client.program.len()).sum();
     let is_looping = |progress: &Progress| progress.repeated_steps > MAX_ROUNDS * step_count;
-    run_until_settled(&mut simulator, plan, &mut progress, |_| true, is_looping);
+    run_until_settled(simulator, plan, &mut progress, |_| true, is_looping);
     if is_looping(&progress) { progress.last_new_step_at } else { progress.last_active_at }
 }
 

@@ -10,15 +10,16 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use crate::codec::quoted;
-use crate::scenario::Errors;
 use crate::scenario::error::Path;
 use crate::scenario::json::MAX_FILE_BYTES;
+use crate::scenario::{Errors, Scenario, print};
 use crate::setting::keyword_enums;
 
 /// The maximum number of operations in a patch.
 const MAX_OPERATIONS: usize = 256;
 /// The maximum nesting depth, as in serde_json's parser.
 const MAX_DEPTH: usize = 127;
+const TOO_LARGE: &str = "makes the scenario too large or too deep";
 /// The keys of a file that are not part of its scenario.
 const DOCUMENT_KEYS: [&str; 3] = ["variants", "expect", "lesson"];
 
@@ -75,6 +76,22 @@ impl Operation {
             Op::Copy => PatchOperation::Copy(CopyOperation { path, from: from()? }),
             Op::Test => PatchOperation::Test(TestOperation { path, value: value()? }),
         })
+    }
+
+    /// Applies the `compiled` form of this operation, and takes the inserted bytes out of `budget`.
+    pub(super) fn apply(
+        &self,
+        compiled: PatchOperation,
+        scenario: &mut Value,
+        budget: &mut usize,
+        location: &Path<'_>,
+    ) -> Result<(), Errors> {
+        // Each `copy` can double the scenario's size, so check the budget first.
+        let remaining = self.cost(scenario).and_then(|cost| budget.checked_sub(cost));
+        *budget = remaining.ok_or_else(|| Errors::single(location, TOO_LARGE))?;
+        // "Unsafe" only means that a failed patch is not rolled back.
+        json_patch::patch_unsafe(scenario, &[compiled])
+            .map_err(|error| Errors::single(location, self.explain(&error.kind, scenario)))
     }
 
     fn source(&self) -> &str {
@@ -135,19 +152,12 @@ pub(super) fn apply(
     patch: &[Operation],
     location: &Path<'_>,
 ) -> Result<Value, Errors> {
-    const TOO_LARGE: &str = "makes the scenario too large or too deep";
     let entries = file.as_object().into_iter().flatten();
     let entries = entries.filter(|(key, _)| !DOCUMENT_KEYS.contains(&key.as_str()));
     let mut scenario: Value = entries.map(|(key, value)| (key, value.clone())).collect();
-    // Each `copy` can double the scenario's size, so check the budget before running an operation.
     let mut budget = 2 * MAX_FILE_BYTES;
     for (i, (operation, compiled)) in patch.iter().zip(compile(patch, location)?).enumerate() {
-        let remaining = operation.cost(&scenario).and_then(|cost| budget.checked_sub(cost));
-        budget = remaining.ok_or_else(|| Errors::single(location.item(i), TOO_LARGE))?;
-        // "Unsafe" only means that a failed patch is not rolled back.
-        json_patch::patch_unsafe(&mut scenario, &[compiled]).map_err(|error| {
-            Errors::single(location.item(i), operation.explain(&error.kind, &scenario))
-        })?;
+        operation.apply(compiled, &mut scenario, &mut budget, &location.item(i))?;
     }
     if size(&scenario, MAX_DEPTH).is_none_or(|size| size > MAX_FILE_BYTES) {
         return Err(Errors::single(location, TOO_LARGE));
@@ -159,6 +169,13 @@ pub(super) fn apply(
         ));
     }
     Ok(scenario)
+}
+
+impl Scenario {
+    /// Estimates the size of the scenario's JSON in bytes. Editing it takes proportional time.
+    pub(crate) fn printed_size(&self) -> usize {
+        size(&print(self), MAX_DEPTH).unwrap_or(MAX_FILE_BYTES)
+    }
 }
 
 /// Estimates the serialized size in bytes. Returns `None` if the value nests deeper than `depth`.

@@ -1,10 +1,12 @@
 //! Compiles, simulates and checks a scenario in one call.
 
+use crate::id::RecordId;
 use crate::property::Report;
 use crate::scenario::ending::cut_off_clients;
 use crate::scenario::{Compiled, Errors, Plan, Scenario, Simulator, Timestamp, compile};
-use crate::trace::Trace;
+use crate::time::Instant;
 use crate::trace::describe::TimeFormat;
+use crate::trace::{Record, RecordKind, Trace};
 
 /// One simulated execution of a scenario.
 #[derive(Debug)]
@@ -17,6 +19,8 @@ pub struct Run {
     pub report: Report,
     /// Likely mistakes that do not make the scenario invalid.
     pub warnings: Vec<String>,
+    /// The number of records simulated, including those that only looked past the end of the run.
+    pub simulated_records: u32,
 }
 
 impl Scenario {
@@ -33,8 +37,10 @@ impl Scenario {
     /// [`Document::parse`](crate::Document::parse) fails only if it omits `until` and would run for
     /// more than 30 days.
     pub fn run(&self) -> Result<Run, Errors> {
-        let Compiled { plan, warnings, .. } = compile(self)?;
-        Ok(Run { warnings, ..plan.run() })
+        let Compiled { plan, warnings, simulated_records } = compile(self)?;
+        let mut run = Run { warnings, ..plan.run() };
+        run.simulated_records += simulated_records;
+        Ok(run)
     }
 }
 
@@ -45,6 +51,27 @@ impl Plan {
         simulator.run(&self, &mut trace);
         let mut report = Report::new(&self.run_info, &self.config(), &trace);
         report.note_cut_off(&self.run_info, &cut_off_clients(&mut simulator, &self));
-        Run { plan: self, trace, report, warnings: Vec::new() }
+        let simulated_records = simulator.kernel.record_count();
+        Run { plan: self, trace, report, warnings: Vec::new(), simulated_records }
+    }
+}
+
+impl Run {
+    /// Returns the run as if it had reached the record limit at the record `end`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `end` is not in the trace.
+    #[must_use]
+    pub fn cut_short_at(&self, end: RecordId) -> Self {
+        let last = Record { kind: RecordKind::Truncated, ..*self.trace.get(end) };
+        let mut plan = self.plan.clone();
+        // Like a scenario's `until`, the end must be later than zero.
+        plan.kernel.until = last.at.max(Instant::from_micros(1));
+        let mut records = self.trace.records[..end.index()].to_vec();
+        records.push(last);
+        let trace = Trace { records };
+        let report = Report::new(&plan.run_info, &plan.config(), &trace);
+        Self { plan, trace, report, warnings: Vec::new(), simulated_records: 0 }
     }
 }

@@ -19,7 +19,7 @@ use crate::protocol::MessageName;
 use crate::resource::{self, Numeric};
 use crate::scenario::compile::network::is_hosted;
 use crate::scenario::names::Names;
-use crate::scenario::{Clock, Coordinator, Errors, FenceOn, Plan, Scenario, validate};
+use crate::scenario::{Clock, Coordinator, Errors, FenceOn, Plan, Scenario, Simulator, validate};
 use crate::time::{Duration, HORIZON, Instant};
 use crate::trace::{RecordKind, RunInfo, Trace};
 use crate::{client as lease_client, kernel};
@@ -31,6 +31,8 @@ pub struct Compiled {
     pub plan: Plan,
     /// Likely mistakes, such as settings and faults that can never take effect.
     pub warnings: Vec<String>,
+    /// The number of records that were simulated to find the default end of the run.
+    pub(crate) simulated_records: u32,
 }
 
 /// Validates a scenario and compiles it into a plan.
@@ -47,7 +49,10 @@ pub fn compile(scenario: &Scenario) -> Result<Compiled, Errors> {
     }
     let mut compiled = Compiler::new(scenario, until).compile();
     if scenario.until.is_none() {
-        compiled.plan.kernel.until = until::after_last_program(scenario, &compiled.plan);
+        let mut simulator = Simulator::default();
+        compiled.plan.kernel.until =
+            until::after_last_program(scenario, &compiled.plan, &mut simulator);
+        compiled.simulated_records = simulator.kernel.record_count();
     }
     Ok(compiled)
 }
@@ -136,6 +141,7 @@ impl<'a> Compiler<'a> {
         }
         self.warn_about_ignored_settings(&clients);
         Compiled {
+            simulated_records: 0,
             plan: Plan {
                 has_default_end: self.scenario.until.is_none(),
                 // Clients of a Raft group never request a lease.

@@ -29,7 +29,7 @@ fn numbers_and_sources(program: &[Op]) -> Vec<(u16, u16)> {
 
 #[test]
 fn compiles_the_paused_holder() {
-    let Compiled { plan, warnings } =
+    let Compiled { plan, warnings, .. } =
         compiled(include_str!(concat!("../../../", env!("SCENARIO_DIR"), "/paused-holder.json")));
     assert!(warnings.is_empty());
     assert_eq!(plan.run_info.names, ["A", "B", "service", "storage"]);
@@ -176,7 +176,7 @@ fn partitioning_one_process_cuts_all_its_links() {
 
 #[test]
 fn message_faults_become_labels_and_those_that_match_nothing_become_warnings() {
-    let Compiled { plan, warnings } = with_faults(
+    let Compiled { plan, warnings, .. } = with_faults(
         r#"{ "delay": { "message": "A.write#1", "by": "9s" } },
            { "drop": { "message": "A.acquire#1.try3.reply" } },
            { "duplicate": { "message": "B.renew#7", "after": "1s" } },
@@ -276,7 +276,7 @@ fn explicit_deadline_is_enforced_or_produces_a_warning() {
 
 #[test]
 fn lock_settings_in_a_raft_group_are_warnings() {
-    let Compiled { plan, warnings } = compiled(
+    let Compiled { plan, warnings, .. } = compiled(
         r#"{ "leaseline": 1, "until": "2s",
              "group": { "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }] },
              "resources": [{ "name": "storage", "check": "lock-key" }],

@@ -2,13 +2,17 @@
 
 use crate::scenario::compile::defaults;
 use crate::scenario::ending::last_activity;
-use crate::scenario::{Action, Client, Clock, Fault, Node, Plan, Scenario, Step};
+use crate::scenario::{Action, Client, Clock, Fault, Node, Plan, Scenario, Simulator, Step};
 use crate::time::{Duration, HORIZON, Instant};
 
 /// Returns the plan's estimated end or, if a program outlasts the estimate, two TTLs after the last
 /// program ends. Only a simulation can tell how long clients wait for each other and for faults.
-pub(super) fn after_last_program(scenario: &Scenario, plan: &Plan) -> Instant {
-    let last = last_activity(plan);
+pub(super) fn after_last_program(
+    scenario: &Scenario,
+    plan: &Plan,
+    simulator: &mut Simulator,
+) -> Instant {
+    let last = last_activity(simulator, plan);
     if last < plan.until() {
         return plan.until();
     }

@@ -15,6 +15,9 @@ use crate::scenario::{Document, ErrorKind, Errors, Op, Operation, Scenario, patc
 
 /// The maximum number of keys in a JSON Pointer whose missing parents are created.
 const MAX_DEPTH: usize = 64;
+/// The number of bytes that a patch may copy, move or replace. The page applies the changes of every
+/// switch option to find the selected one, so a few `copy` operations must not make them expensive.
+const MAX_PATCH_BYTES: usize = 8 * 1024;
 
 /// Edits to a scenario: new values by JSON Pointer, or a JSON Patch.
 #[derive(Clone, Debug, PartialEq, JsonSchema)]
@@ -74,19 +77,21 @@ impl Changes {
                 values.iter().try_for_each(|(path, value)| set(&mut json, path, value))?;
             }
             Self::Patch(patch) => {
-                // Compiling the whole patch first enforces the limit on its length.
-                patch::compile(patch, &Path::Root)?;
-                for operation in patch {
+                let compiled = patch::compile(patch, &Path::Root)?;
+                let mut budget = MAX_PATCH_BYTES;
+                for (i, (operation, compiled)) in patch.iter().zip(compiled).enumerate() {
                     // The patch may target a default value that is in the file but is not printed.
                     let is_printed = json.pointer(&operation.path).is_some();
                     match (operation.op, &operation.value) {
                         (Op::Add | Op::Replace, Some(value)) if !is_printed => {
                             set(&mut json, &operation.path, value)?;
                         }
-                        _ => {
-                            json =
-                                patch::apply(&json, std::slice::from_ref(operation), &Path::Root)?
-                        }
+                        _ => operation.apply(
+                            compiled,
+                            &mut json,
+                            &mut budget,
+                            &Path::Root.item(i),
+                        )?,
                     }
                 }
             }

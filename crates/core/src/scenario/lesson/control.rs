@@ -161,14 +161,17 @@ impl Control {
 }
 
 impl ValueRange {
-    /// Returns a copy of a scenario for each value, in ascending order.
+    /// Iterates over a copy of a scenario for each value, in ascending order.
     ///
     /// # Errors
     ///
-    /// Fails if the range is malformed or a value makes the scenario invalid.
-    pub fn scenarios(&self, scenario: &Scenario) -> Result<Vec<Scenario>, Errors> {
+    /// Fails if the range is malformed. An item is an error if its value makes the scenario invalid.
+    pub fn scenarios(
+        &self,
+        scenario: &Scenario,
+    ) -> Result<impl Iterator<Item = Result<Scenario, Errors>>, Errors> {
         let values = self.values(&Path::Root)?.into_iter();
-        values.map(|value| Changes::single(&self.path, value).apply(scenario)).collect()
+        Ok(values.map(|value| Changes::single(&self.path, value).apply(scenario)))
     }
 
     pub(super) fn values(&self, path: &Path<'_>) -> Result<Vec<Value>, Errors> {

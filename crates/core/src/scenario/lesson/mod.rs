@@ -153,11 +153,17 @@ impl LessonStep {
         self.hide.iter().flatten().any(|hidden| hidden == name)
     }
 
-    /// Returns whether the step hides a message. Hiding a request also hides its reply.
-    pub fn hides_message(&self, message: MessageName) -> bool {
-        let (names, request) =
-            (Names::new(&self.scenario), MessageName { reply: false, ..message });
-        let mut hidden = self.hide.iter().flatten().filter_map(|name| names.message(name).ok());
-        self.hides(message.kind.keyword()) || hidden.any(|name| name == message || name == request)
+    /// Returns those of `messages` that the step hides. Hiding a request also hides its reply.
+    pub fn hidden_messages(&self, messages: impl Iterator<Item = MessageName>) -> Vec<MessageName> {
+        let names = Names::new(&self.scenario);
+        let hidden: Vec<_> =
+            self.hide.iter().flatten().filter_map(|name| names.message(name).ok()).collect();
+        let is_hidden = |message: &MessageName| {
+            let request = MessageName { reply: false, ..*message };
+            self.hides(message.kind.keyword())
+                || hidden.contains(message)
+                || hidden.contains(&request)
+        };
+        messages.filter(is_hidden).collect()
     }
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::codec::{quoted, unknown};
 use crate::property::Expectation;
 use crate::protocol::RequestKind;
+use crate::scenario::document::MAX_COPIED_BYTES;
 use crate::scenario::error::Path;
 use crate::scenario::lesson::changes::validate_pointer;
 use crate::scenario::lesson::text::{parse_paragraphs, parse_spans};
@@ -19,6 +20,11 @@ use crate::time::Instant;
 const MAX_STEPS: usize = 100;
 /// The maximum length of each list in a step. Verifying an item can take several simulations.
 const MAX_ITEMS: usize = 16;
+/// The maximum length of a list of names or JSON Pointers.
+const MAX_NAMES: usize = 100;
+/// The maximum product of a task's controls and options and the size of its scenario, in bytes. The
+/// page edits a copy of the scenario for each of them whenever it draws the task.
+const MAX_CONTROL_BYTES: usize = 512 * 1024;
 
 type RawLesson = Lesson<String, String>;
 
@@ -41,10 +47,10 @@ pub(in crate::scenario) fn resolve(
         variants,
         current_variant: None,
         scenario: Arc::default(),
+        scenario_bytes: 0,
         errors,
     };
-    let steps = steps.into_iter().take(MAX_STEPS).enumerate();
-    let steps: Vec<_> = steps.map(|(i, step)| resolver.resolve_step(step, &list.item(i))).collect();
+    let steps = resolver.resolve_steps(steps, &list);
     let step_scenarios: Vec<_> = steps.iter().map(|step| &step.scenario).collect();
     resolver.check_drawing(
         &lesson.rows,
@@ -65,6 +71,8 @@ struct Resolver<'a> {
     current_variant: Option<&'a Variant>,
     /// The scenario that the current step starts with.
     scenario: Arc<Scenario>,
+    /// The size of `scenario` as JSON.
+    scenario_bytes: usize,
     errors: &'a mut Errors,
 }
 
@@ -74,9 +82,34 @@ impl<'a> Resolver<'a> {
     }
 
     fn check_length(&mut self, count: usize, path: Path<'_>) {
-        if count > MAX_ITEMS {
-            self.errors.add(path, format!("must have at most {MAX_ITEMS} items (found {count})"));
+        self.check_limit(count, MAX_ITEMS, path);
+    }
+
+    fn check_limit(&mut self, count: usize, max: usize, path: Path<'_>) {
+        if count > max {
+            self.errors.add(path, format!("must have at most {max} items (found {count})"));
         }
+    }
+
+    fn resolve_steps(
+        &mut self,
+        steps: Vec<LessonStep<String, String>>,
+        list: &Path<'_>,
+    ) -> Vec<LessonStep> {
+        let mut resolved = Vec::new();
+        let mut copied_bytes = 0;
+        for (i, step) in steps.into_iter().take(MAX_STEPS).enumerate() {
+            resolved.push(self.resolve_step(step, &list.item(i)));
+            copied_bytes += self.scenario_bytes;
+            if copied_bytes > MAX_COPIED_BYTES {
+                let message = format!(
+                    "must have at most {MAX_COPIED_BYTES} bytes in total, counting a copy of the scenario for each step"
+                );
+                self.errors.add(list, message);
+                break;
+            }
+        }
+        resolved
     }
 
     fn resolve_step(&mut self, step: LessonStep<String, String>, path: &Path<'_>) -> LessonStep {
@@ -96,6 +129,8 @@ impl<'a> Resolver<'a> {
             }
             None => {}
         }
+        self.scenario_bytes = self.scenario.printed_size();
+        self.check_limit(step.keep.len(), MAX_NAMES, path.key("keep"));
         for pointer in &step.keep {
             validate_pointer(pointer, &path.key("keep"), self.errors);
         }
@@ -118,7 +153,9 @@ impl<'a> Resolver<'a> {
         } else {
             self.parse_text(&step.done, path.key("done"))
         };
-        let mut rows = self.lesson.rows.clone();
+        // Longer lists are errors, and must not be copied into every step.
+        let mut rows: Vec<_> = self.lesson.rows.iter().take(MAX_NAMES).cloned().collect();
+        let lesson_hide = self.lesson.hide.as_ref().filter(|hide| hide.len() <= MAX_NAMES).cloned();
         rows.retain(|(name, _)| step.rows.iter().all(|(other, _)| other != name));
         rows.extend(step.rows);
         let then = step.then.into_iter().enumerate();
@@ -134,7 +171,7 @@ impl<'a> Resolver<'a> {
             rows,
             view: step.view.or(self.lesson.view),
             window: step.window.or(self.lesson.window),
-            hide: step.hide.or_else(|| self.lesson.hide.clone()),
+            hide: step.hide.or(lesson_hide),
             ask: self.resolve_answers(step.ask, &path.key("ask")),
             task: step.task.map(|task| self.resolve_task(task, &path.key("task"))),
             then: then.map(|(i, task)| self.resolve_task(task, &list.item(i))).collect(),
@@ -169,6 +206,11 @@ impl<'a> Resolver<'a> {
         step_scenarios: &[&Scenario],
         path: &Path<'_>,
     ) {
+        self.check_limit(rows.len(), MAX_NAMES, path.key("rows"));
+        self.check_limit(hide.map_or(0, <[String]>::len), MAX_NAMES, path.key("hide"));
+        for (name, label) in rows {
+            validate::text(&path.key("rows").key(name), label, self.errors);
+        }
         let variants = self.variants.iter().map(|variant| &variant.scenario);
         let name_tables: Vec<_> = step_scenarios
             .iter()
@@ -180,7 +222,9 @@ impl<'a> Resolver<'a> {
         let is_row = |name: &str| {
             name == "tokens" || name_tables.iter().any(|names| names.process(name).is_some())
         };
-        for (name, _) in rows.iter().filter(|(name, _)| name != "value" && !is_row(name)) {
+        for (name, _) in
+            rows.iter().take(MAX_NAMES).filter(|(name, _)| name != "value" && !is_row(name))
+        {
             let message = "must be the name of a process, \"service\", \"value\" or \"tokens\"";
             self.errors.add(path.key("rows").key(name), message);
         }
@@ -188,7 +232,7 @@ impl<'a> Resolver<'a> {
             self.errors.add(path.key("window"), "must start before it ends");
         }
         let kinds = RequestKind::ADDRESSABLE.map(RequestKind::keyword);
-        for (i, name) in hide.into_iter().flatten().enumerate() {
+        for (i, name) in hide.into_iter().flatten().take(MAX_NAMES).enumerate() {
             let is_message = || name_tables.iter().any(|names| names.message(name).is_ok());
             if !(name == "badge" || kinds.contains(&name.as_str()) || is_row(name) || is_message())
             {
@@ -218,6 +262,7 @@ impl<'a> Resolver<'a> {
     }
 
     fn resolve_answers(&mut self, answers: Vec<Answer<String>>, path: &Path<'_>) -> Vec<Answer> {
+        self.check_length(answers.len(), *path);
         if !answers.is_empty() && !answers.iter().any(|answer| answer.right) {
             self.errors.add(path, "must have an answer marked \"right\"");
         }
@@ -242,6 +287,9 @@ impl<'a> Resolver<'a> {
         if answer.is_empty() {
             self.errors.add(path.key("answer"), "must not be empty");
         }
+        validate::text(&path.key("answer"), &answer, self.errors);
+        validate::text(&path.key("reply"), &reply, self.errors);
+        validate::text(&path.key("lane"), lane.as_deref().unwrap_or_default(), self.errors);
         if let Some(name) = &variant {
             self.find_variant(name, path);
         }
@@ -315,7 +363,6 @@ impl<'a> Resolver<'a> {
             let message = "may have only \"assumes\", because a task uses the playground's search";
             self.errors.add(path.key("expect").key("protected"), message);
         }
-        self.check_length(task.ask.len(), path.key("ask"));
         self.check_length(task.goals.len(), path.key("goals"));
         for (i, goal) in task.goals.iter().enumerate() {
             self.check_goal(goal, &path.key("goals").item(i));
@@ -326,6 +373,7 @@ impl<'a> Resolver<'a> {
         }
         self.check_changes(task.answer.as_ref(), path.key("answer"));
         self.resolve_controls(&mut task, &path.key("controls"));
+        self.check_size(&task, path);
         let needs_no_edit = task.has_attack() || task.playhead.is_some();
         if !task.ask.is_empty() {
             if task.has_goals() || needs_no_edit {
@@ -338,6 +386,19 @@ impl<'a> Resolver<'a> {
             self.errors.add(path, message);
         }
         task
+    }
+
+    /// Checks that the page can draw a task's controls quickly.
+    fn check_size(&mut self, task: &Task, path: &Path<'_>) {
+        self.check_limit(task.change.len(), MAX_NAMES, path.key("change"));
+        let count: usize = task.controls.iter().map(|control| control.options.len().max(1)).sum();
+        let max = MAX_CONTROL_BYTES / self.scenario_bytes.max(1);
+        if count > max {
+            let message = format!(
+                "must have at most {max} handles and options in a scenario of this size (found {count})"
+            );
+            self.errors.add(path, message);
+        }
     }
 
     fn check_goal(&mut self, goal: &Goal, path: &Path<'_>) {

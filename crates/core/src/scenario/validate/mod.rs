@@ -31,6 +31,8 @@ pub(crate) const MAX_RESOURCES: usize = 8;
 pub const MAX_STEPS: u64 = 1000;
 /// The maximum number of pauses, summed over all processes.
 pub(crate) const MAX_PAUSES: usize = 256;
+/// The maximum number of clock steps, summed over all processes.
+const MAX_CLOCK_STEPS: usize = 256;
 /// The maximum number of faults.
 pub const MAX_FAULTS: usize = 256;
 /// The maximum length of a string, in bytes.
@@ -64,6 +66,14 @@ pub(super) fn check(scenario: &Scenario) -> Errors {
 
 fn total_step_count(scenario: &Scenario) -> u64 {
     scenario.clients.iter().fold(0, |n, client| n.saturating_add(step_count(&client.steps)))
+}
+
+fn clock_step_count(scenario: &Scenario) -> usize {
+    let clients = scenario.clients.iter().map(|client| &client.clock);
+    let nodes = scenario.nodes().iter().map(|node| &node.clock);
+    let resources = scenario.resources.iter().map(|resource| &resource.clock);
+    let clocks = clients.chain(nodes).chain(resources).chain([&scenario.service.clock]);
+    clocks.map(|clock| clock.steps.len()).sum()
 }
 
 struct Validator<'a> {
@@ -133,6 +143,12 @@ impl<'a> Validator<'a> {
         limit("resources", scenario.resources.len() as u64, MAX_RESOURCES as u64, "resources");
         limit("clients", steps, MAX_STEPS, "steps in total after expanding repeats");
         limit("clients", pauses as u64, MAX_PAUSES as u64, "pauses in total");
+        limit(
+            "clients",
+            clock_step_count(scenario) as u64,
+            MAX_CLOCK_STEPS as u64,
+            "clock steps in total",
+        );
         limit("faults", scenario.faults.len() as u64, MAX_FAULTS as u64, "faults");
         match scenario.group {
             Some(_) => limit("group", node_count as u64, *GROUP_SIZES.end() as u64, "replicas"),
