@@ -21,6 +21,8 @@ use super::{
 
 /// The maximum number of labels placed in one pass. This bounds the work, and more would not fit.
 const MAX_LABELS: usize = 400;
+/// The length at which the label of a step is truncated in a tooltip.
+const MAX_STEP_LABEL_BYTES: usize = 200;
 
 /// The order in which labels claim space.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -325,7 +327,10 @@ impl<'a> Canvas<'a> {
         let info = self.info.steps[client.index()].get(step.step.index());
         let Some(info) = info.filter(|_| frame.shows(step.at)) else { return };
         let mut title = format!("{name}, step {number}: {}", info.kind.replace('_', " "));
-        title.extend(info.label.iter().map(|label| format!(" ({label})")));
+        if let Some(label) = &info.label {
+            let end = label.floor_char_boundary(MAX_STEP_LABEL_BYTES);
+            title += &format!(" ({}{})", &label[..end], if end < label.len() { "…" } else { "" });
+        }
         title += &format!(", started at {}", frame.time(step.at));
         if step.due_at < step.at {
             title += &format!("; it was due at {}", frame.time(step.due_at));

@@ -9,7 +9,7 @@ use leaseline::kernel::LossCause;
 use leaseline::property::Report;
 use leaseline::protocol::{Outcome, Payload, RequestKind};
 use leaseline::time::{Duration, Instant, TimeRange};
-use leaseline::trace::history::{History, Message};
+use leaseline::trace::history::{History, Message, Operation};
 use leaseline::trace::{Record, Trace};
 
 use super::{
@@ -76,6 +76,8 @@ struct Classifier<'a> {
     report: &'a Report,
     /// Responses, sorted by the record of their request.
     responses: Vec<(RecordId, &'a Message)>,
+    /// The first write that each request caused, by the record of the request.
+    writes: BTreeMap<RecordId, &'a Operation>,
     /// The lowest latency seen on each link.
     min_latency: BTreeMap<(ProcessId, ProcessId), Duration>,
     /// Requests that the verdict's explanation refers to. These are never folded.
@@ -103,7 +105,9 @@ impl<'a> Classifier<'a> {
                 *min = latency.min(*min);
             }
         }
-        Self { history, report, responses, min_latency, cited_requests, folding }
+        let writes = history.writes.iter().rev();
+        let writes = writes.filter_map(|write| Some((write.sent_record?, write))).collect();
+        Self { history, report, responses, writes, min_latency, cited_requests, folding }
     }
 
     /// Returns whether a message arrived without extra delay.
@@ -146,8 +150,7 @@ impl<'a> Classifier<'a> {
             (Payload::Denied { .. } | Payload::Vote { grant: None }, _) => return None,
             (_, RequestKind::Renew) if folds_all_kinds => FoldKind::Renewed,
             (Payload::WriteResponse { outcome: Outcome::Accepted, .. }, _) if folds_all_kinds => {
-                let mut writes = self.history.writes.iter();
-                let write = writes.find(|write| write.sent_record == Some(request.record))?;
+                let write = self.writes.get(&request.record)?;
                 let is_harmless = self.report.harm(write.record).is_none();
                 (is_harmless && !write.stale && !write.late).then_some(FoldKind::Written)?
             }

@@ -15,6 +15,7 @@ macro_rules! texts {
 mod axis;
 mod canvas;
 pub mod control;
+mod excerpt;
 mod fault;
 mod fold;
 mod frame;

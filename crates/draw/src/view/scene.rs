@@ -16,8 +16,8 @@ use super::orientation::Content;
 use super::resource::ResourceTrack;
 use super::{
     Appearance, Area, Arrow, Canvas, Depth, Figure, Folding, Folds, Font, Frame, Gaps, Label,
-    Layout, Metrics, Point, Px, Shape, Span, Subject, Summary, axis, lock, px, raft, story_range,
-    summary,
+    Layout, Metrics, Point, Px, Shape, Span, Subject, Summary, axis, excerpt, lock, px, raft,
+    story_range, summary,
 };
 
 /// Everything that is drawn for one run.
@@ -147,7 +147,41 @@ impl Scene {
     }
 
     /// Lays out a run with additional inputs.
-    pub fn with_options(run: &Run, layout: &Layout, mut options: SceneOptions<'_>) -> Self {
+    ///
+    /// If the run has too many events, the scene shows its beginning and says so.
+    pub fn with_options(run: &Run, layout: &Layout, options: SceneOptions<'_>) -> Self {
+        let summaries = if options.shows_summary { Summary::all(run, None) } else { Vec::new() };
+        let Some(beginning) = excerpt::beginning(run, layout) else {
+            let complete_beginning =
+                options.complete_run.and_then(|run| excerpt::beginning(run, layout));
+            let complete_run = complete_beginning.as_ref().or(options.complete_run);
+            return Self::lay_out(
+                run,
+                layout,
+                SceneOptions { complete_run, ..options },
+                &summaries,
+                None,
+            );
+        };
+        let wanted = layout.range.unwrap_or_else(|| story_range(run));
+        let layout = Layout { range: Some(excerpt::clamp(wanted, &beginning)), ..*layout };
+        let notice = (wanted.to >= beginning.plan.until()).then(|| excerpt::notice(&beginning));
+        let options = SceneOptions { complete_run: None, ..options };
+        Self::lay_out(&beginning, &layout, options, &summaries, notice.as_ref())
+    }
+
+    /// Returns whether a run has few enough events to be drawn in full.
+    pub fn is_complete(run: &Run, layout: &Layout) -> bool {
+        excerpt::first_excess(run, layout, Instant::ZERO).is_none()
+    }
+
+    fn lay_out(
+        run: &Run,
+        layout: &Layout,
+        mut options: SceneOptions<'_>,
+        summaries: &[Summary],
+        notice: Option<&[String; 2]>,
+    ) -> Self {
         let (info, complete) = (&run.plan.run_info, options.complete_run.unwrap_or(run));
         let is_used = |resource: &ProcessId| {
             info.group.as_ref().is_none_or(|group| group.writes_externally)
@@ -157,8 +191,7 @@ impl Scene {
         let mut resources: Vec<_> = info.resources().filter(is_used).map(track).collect();
         let mut metrics = metrics(run, complete, layout, &resources);
         // The summary goes at the top of a horizontal layout and at the bottom of a vertical one.
-        let summaries = if options.shows_summary { Summary::all(run, None) } else { Vec::new() };
-        let (header, footer) = layout.orientation.transform(summary::height(&summaries), Px::ZERO);
+        let (header, footer) = layout.orientation.transform(summary::height(summaries), Px::ZERO);
         metrics.origin += header;
 
         let (mut coordinator, folding): (Box<dyn CoordinatorLanes>, _) = match &info.group {
@@ -189,7 +222,8 @@ impl Scene {
         lanes.1 = coordinator.arrange_after_resources(lanes.1);
         let (size, axis) = orientation.strategy().size_and_axis(layout, &scale, lanes);
         let summary_top = if footer > Px::ZERO { size.y } else { Px::ZERO };
-        let size = size.shifted(Px::ZERO, footer);
+        let notice_height = notice.map_or(Px::ZERO, |_| excerpt::NOTICE_HEIGHT);
+        let size = size.shifted(Px::ZERO, footer + notice_height);
         let (until, time_format) = (run.plan.until(), info.time);
         let (view, zoom) = (layout.view, layout.zoom());
         let frame = Frame { view, zoom, orientation, scale, size, lanes, axis, until, time_format };
@@ -197,7 +231,8 @@ impl Scene {
         let folds = Folds::new(&run.trace, &run.report, folding);
         let mut canvas = Canvas::new(run, layout, &options, &frame, &metrics, folds);
         let tick_labels = Rc::new(axis::draw(&mut canvas));
-        summary::draw(&mut canvas, &summaries, summary_top);
+        summary::draw(&mut canvas, summaries, summary_top);
+        notice.inspect(|notice| excerpt::draw_notice(&mut canvas, notice));
         for resource in &resources {
             resource.draw(&mut canvas, |client| coordinator.follows_resources(client));
         }
@@ -206,10 +241,7 @@ impl Scene {
         let switch_area = control::reserve_switch_area(&mut canvas);
         let (background, lanes) = canvas.finish();
 
-        let names: Vec<_> =
-            lanes.iter().map(|lane| describe::process(info, lane.process)).collect();
-        let (from, to) = (frame.time(scale.range().from), frame.time(scale.range().to));
-        let summary = format!("Timeline from {from} to {to}: {}", names.join(", "));
+        let summary = description(run, &frame, &lanes, notice);
         let extra_lanes = coordinator
             .extra_lanes()
             .iter()
@@ -342,6 +374,19 @@ impl Stack {
 
     fn share(&mut self, earlier: &Self) {
         self.0.iter_mut().zip(&earlier.0).for_each(|(new, old)| share(new, old));
+    }
+}
+
+/// Describes a drawing for screen readers.
+fn description(run: &Run, frame: &Frame, lanes: &[Lane], notice: Option<&[String; 2]>) -> String {
+    let names: Vec<_> =
+        lanes.iter().map(|lane| describe::process(&run.plan.run_info, lane.process)).collect();
+    let from = frame.time(frame.scale.range().from);
+    let to = frame.time(frame.scale.range().to);
+    let text = format!("Timeline from {from} to {to}: {}", names.join(", "));
+    match notice {
+        Some(notice) => format!("{text}. {}", notice.join(" ")),
+        None => text,
     }
 }
 

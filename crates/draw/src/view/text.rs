@@ -56,9 +56,12 @@ impl Font {
         if self.width(text) <= width {
             return text.to_owned();
         }
+        // Spaces and combining marks add no width, so the width alone does not bound the search.
+        const MAX_CHARS: usize = 200;
         let digits_start = text.trim_end_matches(|c: char| c.is_ascii_digit()).len();
         let cut = |(head, end): (&str, &str)| {
-            let offsets = head.char_indices().map(|(offset, c)| offset + c.len_utf8());
+            let offsets =
+                head.char_indices().take(MAX_CHARS).map(|(offset, c)| offset + c.len_utf8());
             let short = offsets.map(|offset| format!("{}…{end}", head[..offset].trim_end()));
             short.take_while(|candidate| self.width(candidate) <= width).last()
         };
