@@ -7,7 +7,7 @@ use leaseline::trace::{Record, RecordKind, Trace};
 /// The causes and effects of one record.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct CausalLinks {
-    /// The direct and indirect causes.
+    /// The direct and indirect causes, in chronological order.
     pub causes: Vec<RecordId>,
     /// The direct and indirect effects, in chronological order.
     pub effects: Vec<RecordId>,
@@ -21,12 +21,14 @@ impl CausalLinks {
         let mut pending: Vec<RecordId> = causes
             .get(origin.index())
             .map_or(Vec::new(), |direct| direct.iter().flatten().copied().collect());
+        let mut is_cause = vec![false; trace.records.len()];
         while let Some(record) = pending.pop() {
-            if !links.causes.contains(&record) {
+            if !std::mem::replace(&mut is_cause[record.index()], true) {
                 links.causes.push(record);
                 pending.extend(causes[record.index()].into_iter().flatten());
             }
         }
+        links.causes.sort_unstable();
         // A cause comes before its effects, so one pass finds them all.
         let mut affected = vec![false; trace.records.len()];
         for (index, record) in trace.records.iter().enumerate().skip(origin.index()) {

@@ -9,6 +9,7 @@ use leaseline::property::Report;
 use leaseline::trace::describe::capitalized;
 use leaseline::trace::history::Operation;
 use leaseline_draw::Shared;
+use std::collections::{BTreeMap, VecDeque};
 
 /// A second run, drawn below the current one and overlaid on it in outline.
 #[derive(Clone, Debug, PartialEq)]
@@ -76,18 +77,20 @@ pub(crate) fn differing_writes(one: &Report, other: &Report) -> (Vec<usize>, Vec
 
 fn only_in(one: &[Operation], other: &[Operation]) -> Vec<usize> {
     // Writes are paired by client and by position among that client's writes.
-    let ordinal = |list: &[Operation], index: usize| {
-        let client = list[index].client;
-        list[..index].iter().filter(|write| write.client == client).count()
+    let mut unpaired: BTreeMap<_, VecDeque<_>> = BTreeMap::new();
+    for write in other {
+        unpaired.entry(write.client).or_default().push_back(write);
+    }
+    let mut has_match = |write: &Operation| {
+        let paired = unpaired.get_mut(&write.client).and_then(VecDeque::pop_front);
+        paired.is_some_and(|paired| {
+            paired.outcome == write.outcome
+                && paired.stale == write.stale
+                && paired.token == write.token
+                && paired.value == write.value
+        })
     };
-    let has_match = |index: &usize| {
-        let mut others = other.iter().filter(|write| write.client == one[*index].client);
-        let other = others.nth(ordinal(one, *index));
-        let signature =
-            |write: &Operation| (write.outcome, write.stale, write.token, write.value.clone());
-        other.is_some_and(|write| signature(write) == signature(&one[*index]))
-    };
-    (0..one.len()).filter(|index| !has_match(index)).collect()
+    (0..one.len()).filter(|index| !has_match(&one[*index])).collect()
 }
 
 #[cfg(test)]

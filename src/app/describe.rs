@@ -125,11 +125,17 @@ pub(crate) fn checks(checks: &[Check]) -> String {
 
 /// Formats a resource's contents: its number if it holds one, and otherwise a list literal.
 pub(crate) fn contents(run: &Run, resource: ProcessId, at: Instant) -> String {
+    const MAX_VALUES: usize = 50;
     let history = &run.report.history;
     let Some((numeric, balance)) =
         run.plan.run_info.numeric(resource).zip(history.balance_at(resource, at))
     else {
-        return format!("{:?}", history.data_at(resource, at));
+        let values = history.data_at(resource, at);
+        let listed = &values[..values.len().min(MAX_VALUES)];
+        return match values.len() - listed.len() {
+            0 => format!("{listed:?}"),
+            omitted => format!("{listed:?} and {omitted} more"),
+        };
     };
     let [actual, expected] =
         [balance.actual, balance.expected].map(|amount| numeric.format(amount));

@@ -11,7 +11,11 @@ use leaseline::time::Instant;
 use leaseline::trace::describe::EventFormatter;
 use leaseline::trace::{Record, RecordKind, RunInfo, Trace};
 use leaseline_draw::view::{Fold, FoldKind, Folding, Folds};
+use std::collections::BTreeSet;
 use std::ops::Range;
+
+/// The maximum number of simultaneous rows in the description of a step.
+const MAX_DESCRIBED_ROWS: usize = 20;
 
 /// A row of the event table.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -110,7 +114,7 @@ impl Events {
     /// Returns a copy in which repeated requests are folded into one row, as in the timeline.
     pub(crate) fn folded(&self, run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
         let folds = Folds::new(trace, report, Folding::Repeats);
-        let mut seen = Vec::new();
+        let mut seen = BTreeSet::new();
         let fold = |row: &Row| {
             let records = &trace.records[row.records.0.index()..=row.records.1.index()];
             let memberships = records.iter().map(|record| folds.find(request_of(trace, record)?));
@@ -128,10 +132,9 @@ impl Events {
         };
         let rows = self.rows.iter().filter_map(|row| {
             let Some((index, folded)) = fold(row) else { return Some(row.clone()) };
-            if seen.contains(&index) {
+            if !seen.insert(index) {
                 return None;
             }
-            seen.push(index);
             let (text, decision) = describe_repeats(run_info, &folded);
             let decision = decision.or(row.decision);
             Some(Row { text: describe::typeset(&text), decision, ..row.clone() })
@@ -167,7 +170,10 @@ impl Events {
         };
         let texts: Vec<_> =
             self.rows[step.rows.clone()].iter().map(|row| row.text.as_str()).collect();
-        texts.join("; ")
+        match texts.len().saturating_sub(MAX_DESCRIBED_ROWS) {
+            0 => texts.join("; "),
+            omitted => format!("{}; and {omitted} more", texts[..MAX_DESCRIBED_ROWS].join("; ")),
+        }
     }
 }
 

@@ -5,6 +5,7 @@ use leaseline::protocol::{MessageName, Outcome, RequestKind};
 use leaseline::time::Instant;
 use leaseline::trace::history::{Message, Operation};
 use leaseline_draw::view::Sign;
+use std::collections::BTreeSet;
 
 /// What became of one delivery of a write.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,9 +43,13 @@ pub(crate) fn write_entries(run: &Run) -> Vec<WriteEntry> {
         let name = message.name;
         name.kind == RequestKind::Write && !name.reply && message.from == name.client
     });
+    let mut listed: BTreeSet<_> = entries.iter().map(|entry| entry.message.label()).collect();
     for request in requests {
-        if entries.iter().all(|entry| entry.message != request.name) {
-            entries.extend(committed(run, request).or_else(|| undecided(run, request)));
+        if !listed.contains(&request.name.label())
+            && let Some(entry) = committed(run, request).or_else(|| undecided(run, request))
+        {
+            listed.insert(entry.message.label());
+            entries.push(entry);
         }
     }
     entries.sort_by_key(|entry| entry.at);
@@ -78,8 +83,9 @@ fn decided(run: &Run, write: &Operation) -> Option<WriteEntry> {
 
 /// Describes a write that a Raft group confirmed.
 fn committed(run: &Run, request: &Message) -> Option<WriteEntry> {
-    let mut operations = run.report.history.group.as_ref()?.operations.iter();
-    let write = operations.find(|op| op.sent_record == request.record)?;
+    let operations = &run.report.history.group.as_ref()?.operations;
+    let index = operations.binary_search_by_key(&request.record, |op| op.sent_record).ok()?;
+    let write = &operations[index];
     let harm = run.report.harm(write.sent_record);
     Some(WriteEntry {
         message: request.name,

@@ -132,11 +132,15 @@ fn system_run_card(props: &SystemRunProps) -> Html {
     let (summary, verdict, drawing) = match run {
         Ok(run) => {
             let report = &run.report;
-            let scene = Scene::new(run, &THUMBNAIL);
-            let drawing =
-                TimelineProps::picture(Rc::new(scene), format!("replay-{}", system.keyword));
+            // The dialog has many drawings, so it leaves out even the beginnings of long runs.
+            let drawing = if Scene::is_complete(run, &THUMBNAIL) {
+                let scene = Rc::new(Scene::new(run, &THUMBNAIL));
+                part(TimelineProps::picture(scene, format!("replay-{}", system.keyword)), timeline)
+            } else {
+                html! { <p>{ "This run is too long to draw." }</p> }
+            };
             let summary = describe::typeset(&report.headline.to_string());
-            (summary, Some(report.verdict), part(drawing, timeline))
+            (summary, Some(report.verdict), drawing)
         }
         Err(error) => (error.clone(), None, Html::default()),
     };

@@ -2,13 +2,23 @@
 
 use crate::app::{Command, Run, describe};
 use crate::ui::panel::button::show_record;
+use leaseline::property::Severity;
 use leaseline_draw::Shared;
 use yew::prelude::*;
+
+/// The maximum number of findings to render.
+const MAX_LISTED: usize = 200;
 
 /// Renders the findings. Clicking one moves the playhead to it.
 pub(crate) fn findings((run, dispatch): &(Shared<Run>, Callback<Command>)) -> Html {
     let findings = &run.report.findings;
-    let items = findings.iter().enumerate().map(|(index, finding)| {
+    // If the list must be shortened, it keeps the harm.
+    let mut listed: Vec<_> = findings.iter().enumerate().collect();
+    listed.sort_by_key(|(_, finding)| finding.id.severity() != Severity::Harm);
+    listed.truncate(MAX_LISTED);
+    listed.sort_by_key(|(index, _)| *index);
+    let omitted = findings.len() - listed.len();
+    let items = listed.into_iter().map(|(index, finding)| {
         let onclick = show_record(dispatch, finding.at, finding.records.last().copied());
         html! {
             <li key={index} class={classes!("finding", finding.id.severity().keyword())}
@@ -30,6 +40,9 @@ pub(crate) fn findings((run, dispatch): &(Shared<Run>, Callback<Command>)) -> Ht
                 <p class="none">{ "Nothing to report: no overlaps and no late writes." }</p>
             } else {
                 <ul>{ for items }</ul>
+            }
+            if omitted > 0 {
+                <p class="none">{ format!("… and {omitted} more.") }</p>
             }
         </section>
     }

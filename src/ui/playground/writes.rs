@@ -10,6 +10,8 @@ use yew::prelude::*;
 
 /// The number of writes that are listed without folding.
 const MAX_UNFOLDED: usize = 4;
+/// The maximum number of writes to render.
+const MAX_LISTED: usize = 200;
 
 #[derive(PartialEq)]
 struct EntryProps {
@@ -29,9 +31,10 @@ pub(super) fn writes(app: &App, dispatch: &Callback<Command>) -> Html {
     let count = entries.len();
     let is_long = count > MAX_UNFOLDED;
     let is_unfolded = app.panels.layout.all_writes;
-    if is_long && !is_unfolded {
+    let max_listed = if is_long && !is_unfolded { MAX_UNFOLDED - 1 } else { MAX_LISTED };
+    if count > max_listed {
         entries.sort_by_key(WriteEntry::rank);
-        entries.truncate(MAX_UNFOLDED - 1);
+        entries.truncate(max_listed);
         entries.sort_by_key(|entry| entry.at);
     }
     let items = entries.into_iter().map(|entry| {
@@ -43,6 +46,11 @@ pub(super) fn writes(app: &App, dispatch: &Callback<Command>) -> Html {
         };
         html! { <li>{ part(props, write) }</li> }
     });
+    let toggle_label = match is_unfolded {
+        true => "Show fewer".to_owned(),
+        false if count > MAX_LISTED => format!("Show {MAX_LISTED} of {count}"),
+        false => format!("Show all {count}"),
+    };
     let toggle = app.panels.layout.update(|panels| panels.all_writes = !is_unfolded);
     html! {
         <section class="writes" aria-labelledby="writes-title" data-testid="writes">
@@ -50,11 +58,14 @@ pub(super) fn writes(app: &App, dispatch: &Callback<Command>) -> Html {
             <ul>
                 { for items }
                 if count == 0 { <li class="none">{ if app.viewport.playback.playing { "None yet" } else { "None" } }</li> }
+                if is_unfolded && count > MAX_LISTED {
+                    <li class="none">{ format!("… and {} more", count - MAX_LISTED) }</li>
+                }
                 if is_long {
                     <li>
                         <button type="button" class="quiet-button" data-testid="all-writes" aria-expanded={is_unfolded.to_string()}
                             onclick={click(dispatch, toggle)}>
-                            { if is_unfolded { "Show fewer".to_owned() } else { format!("Show all {count}") } }
+                            { toggle_label }
                         </button>
                     </li>
                 }

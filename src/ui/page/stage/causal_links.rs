@@ -49,7 +49,7 @@ pub(super) fn use_causal_links(node: &NodeRef, run: &Shared<Run>, highlighted: O
             let Some(record) = record_of(&mark) else { continue };
             let role = if record == origin {
                 "self"
-            } else if links.causes.contains(&record) {
+            } else if links.causes.binary_search(&record).is_ok() {
                 "cause"
             } else if links.effects.binary_search(&record).is_ok() {
                 "effect"
