@@ -1,6 +1,8 @@
 // Scenario links in the URL, the clipboard and the browser history.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { deflateRawSync } from "node:zlib";
 import { currentUrl, idle, ready, useBrowser } from "./support/browser.mjs";
 import { openExample, outcome, press, verdict } from "./support/leaseline.mjs";
 import { runExample } from "./support/programs.mjs";
@@ -78,6 +80,17 @@ test("malicious links show an error and leave the page usable", async (t) => {
   await press(page, "fencing");
   assert.equal(await verdict(page), "violated");
   await idle(page);
+});
+
+test("a run that is too long to draw shows its beginning and a part of its writes", async (t) => {
+  const file = JSON.parse(readFileSync(new URL("../crates/verify/hostile/endless-rejected-writes.json", import.meta.url)));
+  const link = deflateRawSync(JSON.stringify({ ...file, until: "2s" })).toString("base64url");
+  const page = await open(t, { hash: `#1.${link}` });
+  assert.match(await page.getByTestId("too-long").textContent(), /too long to draw/);
+  await press(page, "all-writes");
+  assert.equal(await page.locator("button.write").count(), 200);
+  const elements = await page.evaluate(() => document.querySelectorAll("*").length);
+  assert.ok(elements < 30_000, `${elements} elements`);
 });
 
 test("a corrupt link shows an error and falls back to the named scenario", async (t) => {

@@ -5,6 +5,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use leaseline::scenario::link::encode;
 use leaseline::scenario::{DEFAULT_SCENARIO, Document, gallery_entry};
 use miniz_oxide::deflate::compress_to_vec;
+use serde_json::{Value, json};
 
 /// A link that must be rejected.
 pub struct HostileLink {
@@ -19,12 +20,92 @@ pub struct HostileLink {
 /// Returns all test cases.
 pub fn all() -> Vec<HostileLink> {
     let mut all = invalid_encodings();
-    all.extend(invalid_payloads().into_iter().map(|(name, json, expected_error)| HostileLink {
-        name,
-        link: pack(&json),
-        expected_error,
-    }));
+    all.extend(invalid_payloads().into_iter().chain(oversized_payloads()).map(
+        |(name, json, expected_error)| HostileLink { name, link: pack(&json), expected_error },
+    ));
     all
+}
+
+/// A valid file that fits into a link, but asks for more work than the page can do.
+pub struct ExpensiveFile {
+    /// The name of the test case.
+    pub name: &'static str,
+    /// The content of the file.
+    pub json: Value,
+}
+
+impl ExpensiveFile {
+    /// Returns the file as a URL fragment, including `#`.
+    pub fn link(&self) -> String {
+        pack(self.json.to_string().as_bytes())
+    }
+}
+
+/// Returns scenarios whose runs are too long to draw. To keep the tests fast, they end soon
+/// after the limit.
+pub fn long_runs() -> Vec<ExpensiveFile> {
+    let rejected: Value =
+        serde_json::from_str(include_str!("../hostile/endless-rejected-writes.json"))
+            .expect("valid JSON");
+    let clients = |count: usize, steps: Value| -> Value {
+        (0..count).map(|i| json!({ "name": format!("C{i}"), "steps": steps })).collect()
+    };
+    let again = json!({ "write": { "to": "fenced", "value": "x", "else": "again" } });
+    let long_write = json!({ "write": { "to": "data", "value": "long ".repeat(800) } });
+    let resources =
+        json!([{ "name": "data", "kind": "effects" }, { "name": "fenced", "check": "token" }]);
+    let read = json!({ "read": { "from": "fenced" } });
+    let long_values =
+        json!({ "resources": resources, "clients": clients(2, json!([read, long_write, again])) });
+    let mut restarting = clients(
+        8,
+        json!([{ "acquire": {} }, { "work": "80ms" }, { "write": "a" }, { "work": "1s" }]),
+    );
+    for client in restarting.as_array_mut().into_iter().flatten() {
+        client["lease"] =
+            json!({ "on_loss": "restart", "renew_every": "100ms", "retry_every": "50ms" });
+    }
+    let group = json!({ "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }], "writes_to": "db" });
+    let ahead = json!([{ "name": "db", "check": "token", "highest_token": 1000 }]);
+    let cases = [
+        ("rejected writes", json!({})),
+        ("no latency", json!({ "network": { "one_way": "0s" } })),
+        ("long values", long_values),
+        (
+            "restarts",
+            json!({ "until": "40s", "service": { "ttl": "60ms" }, "resources": [{ "name": "db" }], "clients": restarting }),
+        ),
+        ("a Raft group", json!({ "until": "7s", "group": group, "resources": ahead })),
+    ];
+    let file = |(name, keys): (&'static str, Value)| {
+        let mut json = rejected.clone();
+        json["until"] = "2s".into();
+        for (key, value) in keys.as_object().into_iter().flatten() {
+            json[key] = value.clone();
+        }
+        ExpensiveFile { name, json }
+    };
+    cases.into_iter().map(file).collect()
+}
+
+/// Returns lessons whose first task takes too long to judge.
+pub fn long_tasks() -> Vec<ExpensiveFile> {
+    let long_runs: Value =
+        serde_json::from_str(include_str!("../hostile/thousands-of-long-goal-runs.json"))
+            .expect("valid JSON");
+    // Each run is short, but the simulator looks past its end to see whether work was cut off.
+    let mut long_lookahead = long_runs.clone();
+    long_lookahead["until"] = "1ms".into();
+    let mut large_scenario = long_lookahead.clone();
+    large_scenario["summary"] = "x".repeat(4_000).into();
+    for client in large_scenario["clients"].as_array_mut().into_iter().flatten() {
+        client["steps"] = json!([]);
+    }
+    vec![
+        ExpensiveFile { name: "long runs", json: long_runs },
+        ExpensiveFile { name: "long lookahead", json: long_lookahead },
+        ExpensiveFile { name: "large scenario", json: large_scenario },
+    ]
 }
 
 /// Encodes arbitrary bytes as a link.
@@ -110,6 +191,44 @@ fn invalid_payloads() -> Vec<(&'static str, Vec<u8>, &'static str)> {
             br#"{"leaseline":1,"clients":[{"name":"\u0000\u001b[31m","steps":[]}]}"#.to_vec(),
             "name",
         ),
+    ]
+}
+
+/// Returns short files that would multiply their size, as `(name, payload, expected error)`.
+fn oversized_payloads() -> Vec<(&'static str, Vec<u8>, &'static str)> {
+    let file = |key: &str, value: Value| {
+        let steps = vec![json!({ "write": "x".repeat(4_000) }); 12];
+        let mut file = json!({
+            "leaseline": 1,
+            "resources": [{ "name": "db" }],
+            "clients": [{ "name": "A", "steps": steps }],
+        });
+        file[key] = value;
+        file.to_string().into_bytes()
+    };
+    let lesson = |step: Value, count| file("lesson", json!({ "steps": vec![step; count] }));
+    let variants = (0..64).map(|i| (format!("v{i}"), json!({ "patch": [] }))).collect();
+    let switch =
+        json!({ "path": "/title", "options": vec![json!({ "label": "", "value": "" }); 16] });
+    let copy = json!([{ "op": "copy", "from": "/clients/0/steps", "path": "/clients/0/pauses" }]);
+    let clock = json!({ "steps": vec![json!({ "at": "1s", "by": "1s" }); 300] });
+    let answers = vec![json!({ "answer": "a", "right": true }); 500];
+    vec![
+        ("large variants", file("variants", variants), "for each variant"),
+        ("large lesson steps", lesson(json!({ "say": "" }), 100), "for each step"),
+        (
+            "large switches",
+            lesson(json!({ "say": "", "task": { "controls": [switch] } }), 1),
+            "handles and options",
+        ),
+        ("a large copy", lesson(json!({ "say": "", "set": copy }), 1), "too large"),
+        ("many answers", lesson(json!({ "say": "", "ask": answers }), 1), "at most 16"),
+        (
+            "many hidden names",
+            lesson(json!({ "say": "", "hide": vec!["A"; 500] }), 1),
+            "at most 100",
+        ),
+        ("many clock steps", file("service", json!({ "clock": clock })), "256 clock steps"),
     ]
 }
 

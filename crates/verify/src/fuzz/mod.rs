@@ -10,16 +10,22 @@ use std::rc::Rc;
 
 use fastrand::Rng;
 use leaseline::explore::{Budget, Options};
-use leaseline::judge::verify_lesson_with_budget;
+use leaseline::judge::{WorkBudget, judge_with_budget, verify_lesson_with_budget};
 use leaseline::property::{ReportHeader, compare};
 use leaseline::scenario::{link, print};
 use leaseline::trace::{ascii, listing};
 use leaseline::{Document, Run, Scenario};
 use leaseline_draw::pictures::{Picture, Theme, svg};
-use leaseline_draw::view::{Layout, Scene};
+use leaseline_draw::view::{Layout, Scene, ViewMode};
 
 /// The number of trace records that the search may simulate per phase.
 const EXPLORE_BUDGET: u64 = 2_000;
+/// The maximum number of SVG elements in a drawing.
+const MAX_DRAWING_ELEMENTS: usize = 30_000;
+/// The maximum size of a drawing as an SVG file, in bytes.
+const MAX_DRAWING_BYTES: usize = 4 << 20;
+/// The maximum work of judging one attempt, in records: the budget, and the run that exceeds it.
+const MAX_JUDGING_WORK: u64 = 750_000;
 
 /// The fuzzer's next action. After a hang or crash, the last action reported is the culprit.
 #[derive(Clone, Copy, Debug)]
@@ -48,6 +54,8 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
         }
     };
     let document = parse(&input(seed, |text| parse(text).is_some()))?;
+    stage("judge");
+    assert_judges(&document);
     stage("lesson");
     verify_lesson_with_budget(&document, Budget::QUICK.divided_by(1000));
 
@@ -61,7 +69,7 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     stage("run");
     let run = ok_or_check_error(scenario.run())?;
     stage("explain");
-    let Run { plan, trace, report, warnings } = &run;
+    let Run { plan, trace, report, warnings, .. } = &run;
     assert!(!report.headline.outcome.is_empty(), "the verdict has no explanation");
     report.to_json(&plan.run_info, trace, &ReportHeader { title: "", variant: None, warnings });
     ascii(&plan.run_info, trace, &report.history);
@@ -71,6 +79,8 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     // Time runs down in narrow layouts and across in wide ones.
     for width in [rng.u32(320..=480), rng.u32(641..=1600)] {
         let layout = if rng.bool() { Layout::full(width) } else { Layout::minimal(width) };
+        let layout =
+            layout.with_view(if rng.bool() { ViewMode::Simple } else { ViewMode::Detailed });
         assert_draws(&scenario, &run, &Layout { collapse: rng.bool(), ..layout });
     }
     if rng.u8(..4) == 0 {
@@ -100,7 +110,26 @@ fn assert_round_trips(scenario: &Scenario) {
     }
 }
 
-fn assert_draws(scenario: &Scenario, run: &Run, layout: &Layout) {
+/// Judges the start of a lesson's first task, and returns the feedback if it is not solved.
+///
+/// # Panics
+///
+/// Panics if judging takes too much work.
+pub fn assert_judges(document: &Document) -> Option<String> {
+    let mut steps = document.lesson.iter().flat_map(|lesson| &lesson.steps);
+    let step = steps.find(|step| step.task.is_some())?;
+    let mut budget = WorkBudget::task();
+    let result = judge_with_budget(step.task.as_ref()?, &step.scenario, None, &mut budget);
+    assert!(budget.spent() <= MAX_JUDGING_WORK, "judging took {} records", budget.spent());
+    result.err().map(|unmet| unmet.feedback)
+}
+
+/// Draws a run, and returns the SVG file.
+///
+/// # Panics
+///
+/// Panics if the file is malformed or too large.
+pub fn assert_draws(scenario: &Scenario, run: &Run, layout: &Layout) -> String {
     let scene = Scene::new(run, layout);
     let svg = svg(&Picture {
         scene: Rc::new(scene),
@@ -109,7 +138,11 @@ fn assert_draws(scenario: &Scenario, run: &Run, layout: &Layout) {
         description: &run.report.description(),
         theme: Theme::Light,
     });
-    roxmltree::Document::parse(&svg).expect("the SVG is well-formed");
+    assert!(svg.len() <= MAX_DRAWING_BYTES, "the drawing has {} bytes", svg.len());
+    let tree = roxmltree::Document::parse(&svg).expect("the SVG is well-formed");
+    let elements = tree.descendants().filter(roxmltree::Node::is_element).count();
+    assert!(elements <= MAX_DRAWING_ELEMENTS, "the drawing has {elements} elements");
+    svg
 }
 
 fn explore(scenario: &Scenario) {

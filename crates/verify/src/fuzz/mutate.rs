@@ -23,6 +23,9 @@ const STRINGS: &str = "| |\n|\t|\0|\u{1b}[31m|\u{202e}|\u{ffff}|\u{fffe}|\u{2028
     A.renew#1.try65535.reply|/clients|/clients/0/steps/-";
 const SYNTAX: &str = "{ } [ ] : , \" \\ \\u \\ud800 0 - 1e9 . null % # \u{feff} é";
 
+/// The first seed that may start from an expensive file. The tests use the seeds before it.
+const FIRST_EXPENSIVE_SEED: u64 = 200;
+
 static CORPUS: LazyLock<Corpus> = LazyLock::new(Corpus::load);
 
 struct Corpus {
@@ -52,6 +55,14 @@ impl Corpus {
 pub fn input(seed: u64, is_valid: impl Fn(&str) -> bool) -> String {
     let rng = &mut Rng::with_seed(seed);
     let mut file = match rng.u8(..8) {
+        _ if seed >= FIRST_EXPENSIVE_SEED && seed.is_multiple_of(16) => {
+            let files = hostile_links::long_runs().into_iter().chain(hostile_links::long_tasks());
+            let mut file = pick(rng, files).json;
+            if rng.bool() {
+                file["until"] = json!("1h");
+            }
+            file
+        }
         0 => pick(rng, CORPUS.files.iter().filter(|file| file["lesson"].is_object())).clone(),
         1..=3 => pick(rng, &CORPUS.files).clone(),
         _ => generate(rng),

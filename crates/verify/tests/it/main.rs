@@ -22,6 +22,7 @@ mod group;
 mod group_explore;
 mod group_rules;
 mod headlines;
+mod hostile;
 mod hygiene;
 mod imports;
 mod links;

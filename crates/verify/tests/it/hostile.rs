@@ -1,0 +1,107 @@
+//! Checks that valid links cannot ask for unlimited drawing or judging.
+
+use leaseline::Document;
+use leaseline::judge::{Grader, grades_to_csv, parse_submissions};
+use leaseline::property::FindingId;
+use leaseline::scenario::link::decode;
+use leaseline::time::{Instant, TimeRange};
+use leaseline_draw::view::{Folding, Layout, Scene, ViewMode};
+use leaseline_verify::fuzz::{assert_draws, assert_judges};
+use leaseline_verify::{files, hostile_links};
+
+const NOTICE: &str = "This run is too long to draw.";
+const VIEWS: [ViewMode; 2] = [ViewMode::Simple, ViewMode::Detailed];
+
+fn has_notice(scene: &Scene) -> bool {
+    scene.labels().any(|label| label.text == NOTICE)
+}
+
+#[test]
+fn a_run_that_is_too_long_to_draw_says_so() {
+    for file in hostile_links::long_runs() {
+        let scenario = decode(&file.link()).expect(file.name).scenario;
+        let run = scenario.run().expect(file.name);
+        for view in VIEWS {
+            let svg = assert_draws(&scenario, &run, &Layout::full(390).with_view(view));
+            assert!(svg.contains(NOTICE), "{}, {view:?}", file.name);
+        }
+    }
+}
+
+#[test]
+fn a_long_run_is_drawn_in_full_while_its_renewals_are_folded() {
+    let json = r#"{ "leaseline": 1, "resources": [{ "name": "db" }], "clients": [
+        { "name": "A", "lease": { "renew_every": "1s" },
+          "steps": [{ "acquire": {} }, { "work": "1200s" }, { "write": "a" }, { "release": {} }] },
+        { "name": "B", "starts": "1s", "lease": { "retry_every": "1s" }, "steps": [{ "acquire": {} }] } ] }"#;
+    let run = Document::parse(json).unwrap().scenario.run().unwrap();
+    for view in VIEWS {
+        assert!(!has_notice(&Scene::new(&run, &Layout::full(1034).with_view(view))), "{view:?}");
+    }
+    let mut unfolded = Layout::full(1034);
+    unfolded.layers.folds = Folding::Nothing;
+    assert!(has_notice(&Scene::new(&run, &unfolded)));
+
+    let seconds = |seconds: u64| Instant::from_micros(seconds * 1_000_000);
+    let window = TimeRange::new(seconds(1190), seconds(1200));
+    let zoomed = Scene::new(&run, &Layout { range: Some(window), ..unfolded });
+    assert_eq!(zoomed.frame.scale.range(), window, "zooming in reaches the rest");
+    assert!(!has_notice(&zoomed));
+}
+
+#[test]
+fn no_shipped_scenario_is_too_long_to_draw() {
+    let mut layout = Layout::full(1034);
+    layout.layers.folds = Folding::Nothing;
+    for path in files::walk("scenarios").into_iter().filter(|path| path.ends_with(".json")) {
+        let document = Document::parse(&files::read(&path)).expect(&path);
+        let variants = document.variants.iter().map(|variant| &variant.scenario);
+        let steps = document.lesson.iter().flat_map(|lesson| &lesson.steps);
+        for scenario in variants.chain(steps.map(|step| &step.scenario)).chain([&document.scenario])
+        {
+            assert!(Scene::is_complete(&scenario.run().expect(&path), &layout), "{path}");
+        }
+    }
+}
+
+#[test]
+fn findings_beyond_a_limit_are_counted_but_not_explained() {
+    let files = hostile_links::long_runs();
+    let file = files.iter().find(|file| file.name == "long values").unwrap();
+    let report = decode(&file.link()).unwrap().scenario.run().unwrap().report;
+    let duplicates: Vec<_> =
+        report.findings.iter().filter(|finding| finding.id == FindingId::DuplicateEffect).collect();
+    assert_eq!(duplicates.len(), report.metrics.duplicate_effects as usize);
+    assert!(!duplicates[199].sentence.contains("of this kind"));
+    assert!(
+        duplicates[200].sentence.starts_with("Finding 201 of this kind"),
+        "{}",
+        duplicates[200].sentence
+    );
+}
+
+#[test]
+fn a_task_that_is_too_long_to_judge_says_so() {
+    for file in hostile_links::long_tasks() {
+        let feedback = assert_judges(&decode(&file.link()).expect(file.name));
+        assert!(
+            feedback.as_ref().is_some_and(|text| text.contains("too long")),
+            "{}: {feedback:?}",
+            file.name
+        );
+    }
+}
+
+#[test]
+fn a_solution_cannot_hide_a_formula_after_a_semicolon() {
+    let read = |extension| {
+        files::read(&format!("crates/verify/hostile/formula-after-semicolon.{extension}"))
+    };
+    let mut grader = Grader::new(Document::parse(&read("json")).unwrap()).unwrap();
+    let csv = grades_to_csv(&[grader.grade(&parse_submissions(&read("txt")).unwrap()[0])]);
+    assert!(csv.contains(";'="), "{csv}");
+    assert!(
+        !csv.split([',', ';']).any(|cell| cell.trim_start_matches('"').starts_with('=')),
+        "{csv}"
+    );
+}
