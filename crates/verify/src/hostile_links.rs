@@ -65,7 +65,8 @@ pub fn long_runs() -> Vec<ExpensiveFile> {
         client["lease"] =
             json!({ "on_loss": "restart", "renew_every": "100ms", "retry_every": "50ms" });
     }
-    let group = json!({ "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }], "writes_to": "db" });
+    let replicas = json!([{ "name": "A" }, { "name": "B" }, { "name": "C" }]);
+    let group = json!({ "replicas": replicas, "writes_to": "db" });
     let ahead = json!([{ "name": "db", "check": "token", "highest_token": 1000 }]);
     let cases = [
         ("rejected writes", json!({})),
@@ -73,7 +74,12 @@ pub fn long_runs() -> Vec<ExpensiveFile> {
         ("long values", long_values),
         (
             "restarts",
-            json!({ "until": "40s", "service": { "ttl": "60ms" }, "resources": [{ "name": "db" }], "clients": restarting }),
+            json!({
+                "until": "40s",
+                "service": { "ttl": "60ms" },
+                "resources": [{ "name": "db" }],
+                "clients": restarting,
+            }),
         ),
         ("a Raft group", json!({ "until": "7s", "group": group, "resources": ahead })),
     ];

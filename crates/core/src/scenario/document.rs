@@ -158,7 +158,8 @@ fn resolve_variants(
         copied_bytes += patched.to_string().len();
         if copied_bytes > MAX_COPIED_BYTES {
             let message = format!(
-                "must have at most {MAX_COPIED_BYTES} bytes in total, counting a copy of the scenario for each variant"
+                "must have at most {MAX_COPIED_BYTES} bytes in total, counting a copy of the \
+                 scenario for each variant"
             );
             errors.add("variants", message);
             break;

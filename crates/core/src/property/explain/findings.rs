@@ -25,7 +25,8 @@ impl Facts<'_> {
             formatter.clause(finding)
         } else {
             format!(
-                "finding {ordinal} of this kind occurred{}; only the first {MAX_EXPLAINED} are explained",
+                "finding {ordinal} of this kind occurred{}; only the first {MAX_EXPLAINED} \
+                 are explained",
                 formatter.at(finding.at)
             )
         };

@@ -103,7 +103,8 @@ impl<'a> Resolver<'a> {
             copied_bytes += self.scenario_bytes;
             if copied_bytes > MAX_COPIED_BYTES {
                 let message = format!(
-                    "must have at most {MAX_COPIED_BYTES} bytes in total, counting a copy of the scenario for each step"
+                    "must have at most {MAX_COPIED_BYTES} bytes in total, counting a copy of the \
+                     scenario for each step"
                 );
                 self.errors.add(list, message);
                 break;
@@ -395,7 +396,8 @@ impl<'a> Resolver<'a> {
         let max = MAX_CONTROL_BYTES / self.scenario_bytes.max(1);
         if count > max {
             let message = format!(
-                "must have at most {max} handles and options in a scenario of this size (found {count})"
+                "must have at most {max} handles and options in a scenario of this size \
+                 (found {count})"
             );
             self.errors.add(path, message);
         }
