@@ -2,7 +2,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import kafka.cluster.Broker;
+import kafka.controller.ControllerState;
 import kafka.controller.KafkaController;
+import kafka.controller.MockEvent;
 import kafka.server.*;
 import kafka.server.metadata.ZkMetadataCache;
 import kafka.zk.BrokerInfo;
@@ -38,7 +40,7 @@ class ControllerDriver extends Driver {
     super(arguments);
     int id = Math.floorMod(settings.get("identity").hashCode(), BROKER_ID);
     connect(id, "warm-up-" + ProcessHandle.current().pid());
-    acquire(true);
+    elect();
     release();
     if (settings.get("identity").equals(settings.get("hosts_broker"))) startBroker();
     config = config(id, settings.get("lock"));
@@ -70,6 +72,23 @@ class ControllerDriver extends Driver {
   }
 
   @Override String acquire(boolean waits) throws Exception {
+    String answer = elect();
+    if (settings.containsKey("blocks_events")) blockEvents();
+    return answer;
+  }
+
+  /** Occupies the controller's event thread, so that it neither resigns nor starts an election. */
+  private void blockEvents() {
+    controller.eventManager().put(new MockEvent(ControllerState.ControllerChange$.MODULE$) {
+      @Override public void process() {
+        Time.SYSTEM.sleep(Long.MAX_VALUE);
+      }
+
+      @Override public void preempt() {}
+    });
+  }
+
+  private String elect() throws Exception {
     if (client == null) connect(config.brokerId(), settings.get("lock"));
     // Nothing listens on this port, so the controller's requests to its own broker stay queued.
     var broker = new Broker(config.brokerId(), "127.0.0.1", 1, new ListenerName("PLAINTEXT"), SecurityProtocol.PLAINTEXT);

@@ -22,14 +22,17 @@ pub(super) const DESCRIPTION: Description = Description {
         it keeps working until it reconnects. It then resigns and joins the next election. Each \
         new controller increments the controller epoch. Brokers reject requests with an epoch \
         older than the latest they have seen: model this with the `token` check. The controller \
-        only logs such a rejection. ZooKeeper also rejects writes from a former controller \
-        (`lock-key`). Since Kafka 4, the controller is the leader of a Raft group instead: see \
-        `raft-term`.",
+        only logs such a rejection. ZooKeeper checks the epoch too (`lock-key`), so it accepts a \
+        former controller's writes until the next election. Since Kafka 4, the controller is the \
+        leader of a Raft group instead: see `raft-term`.",
     ttl: Ttl::After(Duration::from_seconds(18)),
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |_| Promises::new(Tokens::Durable, ComparedValue::Grant),
+    promises: |_| Promises {
+        checks_epoch: true,
+        ..Promises::new(Tokens::Durable, ComparedValue::Grant)
+    },
     owner: Owner::Session,
     releases_on_disconnect: false,
     errors: ErrorNames {
@@ -113,6 +116,26 @@ mod tests {
         30.5 queues A
         ");
         assert!(paused_controller("none").iter().any(|line| line.ends_with("storage accepted A")));
+    }
+
+    #[test]
+    fn zookeeper_accepts_a_former_controller_until_the_next_election() {
+        let decide = |successor_starts: &str| {
+            let steps = json!([{ "acquire": {} }, { "wait": "30s" }, { "write": "A" }]);
+            let lease = json!({ "renew_every": "never", "on_loss": "ignore" });
+            let mut log = decisions(json!({
+                "service": { "system": "kafka-controller" },
+                "clients": [
+                    { "name": "A", "lease": lease, "steps": steps },
+                    { "name": "B", "starts": successor_starts, "steps": [{ "acquire": {} }] },
+                ],
+                "resources": [{ "name": "store", "check": "lock-key" }],
+            }));
+            log.retain(|line| line.contains("storage"));
+            log
+        };
+        assert_eq!(decide("31s"), ["30.3 storage accepted A"]);
+        assert_eq!(decide("29s"), ["30.3 storage rejected A"]);
     }
 
     #[test]

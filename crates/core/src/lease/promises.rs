@@ -11,6 +11,9 @@ pub struct Promises {
     pub tokens: Tokens,
     /// The value that the `lock-key` check compares, if the system supports that check.
     pub lock_key: ComparedValue,
+    /// Whether that value is an epoch, which stays valid after its grant ends, until the next
+    /// grant.
+    pub checks_epoch: bool,
     /// A limit of the service's own store that the simulator does not model, as a lowercase clause.
     /// Every answer that relies on `lock-key` ends with it.
     pub caveat: Option<&'static str>,
@@ -57,7 +60,7 @@ impl Precondition {
 
 impl Promises {
     pub(super) const fn new(tokens: Tokens, lock_key: ComparedValue) -> Self {
-        Self { tokens, lock_key, caveat: None, preconditions: &[] }
+        Self { tokens, lock_key, checks_epoch: false, caveat: None, preconditions: &[] }
     }
 }
 

@@ -78,6 +78,7 @@ impl TraceBuilder {
         let run_info = RunInfo {
             aliases: Default::default(),
             checks_membership: false,
+            checks_epoch: false,
             compares_client_clocks: false,
             leases: Vec::new(),
             outages: Vec::new(),

@@ -194,6 +194,7 @@ pub(super) struct Sessions {
     /// The lock's counter is `counter_base + entry_count`.
     pub(super) counter_base: u64,
     entry_count: u64,
+    latest_grant: Option<GrantId>,
     latest_token: Option<FencingToken>,
     last_released: LocalTime,
     event_count: u16,
@@ -266,8 +267,11 @@ impl Machine for Sessions {
     }
 
     /// Models a transaction on the holder's entry, which succeeds until the entry is deleted, even
-    /// past the TTL.
-    fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
+    /// past the TTL. A transaction on an epoch succeeds until the next grant.
+    fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool {
+        if node.settings.promises().checks_epoch {
+            return self.latest_grant == Some(grant);
+        }
         self.holder().is_some_and(|index| self.sessions[index].grant == Some(grant))
     }
 
@@ -306,6 +310,7 @@ impl Sessions {
             revision: 0,
             counter_base: 0,
             entry_count: 0,
+            latest_grant: None,
             latest_token: None,
             last_released: LocalTime::default(),
             event_count: 0,
@@ -574,6 +579,7 @@ impl Sessions {
         if responds {
             session.requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
         }
+        self.latest_grant = Some(grant);
         self.latest_token = token;
         if let ComparedValue::Membership { .. } = node.settings.promises().lock_key {
             self.owners.push(session.identity);

@@ -218,6 +218,9 @@ impl<'a> Facts<'a> {
                 }
             }
             (Check::IdempotencyKey, _) => "it checks idempotency keys, not tokens".to_owned(),
+            (Check::LockKey, _) if self.run_info.checks_epoch => {
+                "no successor had raised the epoch yet".to_owned()
+            }
             (Check::LockKey, _) => {
                 let role = if self.run_info.checks_membership {
                     "a member of the group"

@@ -101,6 +101,7 @@ impl<'a> Compiler<'a> {
                     lease::ComparedValue::Membership { .. }
                 ),
                 compares_client_clocks: scenario.service.features().compares_client_clocks,
+                checks_epoch: scenario.service.resolved().promises().checks_epoch,
                 errors: scenario.service.system.errors,
                 time: scenario.time_format(),
                 ..RunInfo::default()
