@@ -112,6 +112,7 @@ impl Retries {
             renewal_timeout: _,
             renewal_window: _,
             transport: _,
+            silence_limit: _,
         } = retry;
         let Ownership {
             unknown_acquire,

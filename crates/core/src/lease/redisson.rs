@@ -16,6 +16,8 @@ use crate::time::Duration;
 
 /// `lockWatchdogTimeout`, the TTL of a lock acquired without a `leaseTime`.
 const WATCHDOG_TTL: Ttl = Ttl::After(Duration::from_seconds(30));
+/// `pingConnectionInterval`.
+const PING_INTERVAL: Duration = Duration::from_seconds(30);
 
 pub(super) const DESCRIPTION: Description = Description {
     keyword: "redisson",
@@ -46,6 +48,8 @@ pub(super) const DESCRIPTION: Description = Description {
         lease.retry.timeout = Some(Duration::from_seconds(3));
         // The pool hands out the same connection again, even after a timeout.
         lease.retry.transport = Transport::PersistentTcp;
+        // A ping every 30 s closes the connection if it times out.
+        lease.retry.silence_limit = lease.retry.timeout.map(|timeout| PING_INTERVAL + timeout);
         // Redisson retries a command that it could not send 4 times, 1 s to 2 s apart.
         lease.retry.connect_attempts = 5;
         lease.retry.backoff = Duration::from_millis(1500);

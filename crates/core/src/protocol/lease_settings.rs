@@ -179,8 +179,11 @@ lease_settings! {
         renews_for => renewal_window: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
         /// The transport to the lock service. A partition loses `datagram` messages. With `tcp`,
         /// messages are retransmitted until the request times out. With `persistent-tcp`, later
-        /// messages also wait for the retransmission, until `doubts_after` or for 15 minutes
+        /// messages also wait for the retransmission, until `doubts_after` or `reconnects_after`
         transport => transport: Transport = Transport::Tcp, Kind::Keyword(Transport::keywords);
+        /// The time after which the client replaces a silent `persistent-tcp` connection, and loses
+        /// the messages in it. With `never`, the operating system gives up after 15 minutes
+        reconnects_after => silence_limit: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
     }
 
     /// The client's own estimate of when its lease ends.

@@ -49,7 +49,8 @@ impl Compiler<'_> {
                 Transport::Datagram => continue,
                 Transport::Tcp => None,
                 Transport::PersistentTcp => {
-                    Some(silence_left.unwrap_or(Connections::KERNEL_TIMEOUT))
+                    let limit = silence_left.into_iter().chain(retry.silence_limit).min();
+                    Some(limit.unwrap_or(Connections::KERNEL_TIMEOUT))
                 }
             };
             let event = |n| MessageName::new(id, RequestKind::Event, n).label();

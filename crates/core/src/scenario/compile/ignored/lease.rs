@@ -59,7 +59,8 @@ impl Compiler<'_> {
             let path = path.key(key);
             let applies_to_resources =
                 matches!(key, "request_timeout" | "retries" | "retry_backoff")
-                    || (has_hosted_resource && matches!(key, "transport" | "connect_attempts"));
+                    || (has_hosted_resource
+                        && matches!(key, "transport" | "reconnects_after" | "connect_attempts"));
             if !usage.acquires() && !applies_to_resources {
                 self.warn_no_effect(path, NEVER_ACQUIRES);
             } else if key == "ttl" {
@@ -207,6 +208,9 @@ impl<'a> LeaseUsage<'a> {
             }
             "connect_attempts" if retry.transport == Transport::Datagram => {
                 "the \"datagram\" transport has no connections"
+            }
+            "reconnects_after" if retry.transport != Transport::PersistentTcp => {
+                "transport is not \"persistent-tcp\""
             }
             "retry_backoff" if !self.retries() => "no request is retried; set retries",
             "acquire_timeout" if !self.has_step(lacks_time_limit) => "give_up_after overrides it",
