@@ -379,7 +379,22 @@ impl Lease {
         if checks == ReleaseChecks::Cached && self.uses_record() {
             return Some(read_payload(cx));
         }
-        Some(Payload::Release { identity: cx.identity, grant, checks })
+        Some(match self.release_version(cx) {
+            Some(version) => Payload::ReleaseRecord { grant, version },
+            None => Payload::Release { identity: cx.identity, grant, checks },
+        })
+    }
+
+    /// Returns the version that a release must find. A lock record does not name its grant, so a
+    /// client can recognize its own grant only by the version that it last saw.
+    pub(super) fn release_version(&self, cx: &Context<'_>) -> Option<Label> {
+        let checks_grant = cx.lease().ownership.release_checks == ReleaseChecks::Grant;
+        self.observed?.version.filter(|_| checks_grant)
+    }
+
+    /// Returns whether `grant` is the latest grant and the client has given it up as lost.
+    pub(super) fn has_lost(&self, grant: GrantId) -> bool {
+        self.grant() == Some(grant) && self.loss().is_some()
     }
 
     /// Returns the second request of a release with [`ReleaseChecks::Cached`], after the first one

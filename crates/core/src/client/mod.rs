@@ -46,6 +46,8 @@ pub(crate) struct Client {
     lease: Lease,
     renewal: Renewal,
     polling: Polling,
+    /// Whether the current release step is waiting for the end of a renewal.
+    is_release_blocked: bool,
     restart_count: u16,
     /// The number of messages sent outside of steps and renewals.
     event_count: u16,
@@ -58,6 +60,7 @@ clone_in_place!(Client {
     lease,
     renewal,
     polling,
+    is_release_blocked,
     restart_count,
     event_count,
     auto_release_count
@@ -71,6 +74,7 @@ impl Client {
         self.lease = Lease::default();
         self.renewal = Renewal::default();
         self.polling = Polling::default();
+        self.is_release_blocked = false;
         (self.restart_count, self.event_count, self.auto_release_count) = (0, 0, 0);
     }
 
@@ -100,6 +104,7 @@ impl Client {
             Wake::Restarted => self.recover(cx),
             Wake::Alarm | Wake::ClockStepped | Wake::Fault { .. } => {}
         }
+        self.unblock_release(cx);
         if !self.program.is_alive() {
             self.renewal.stop_reacquiring();
         }
@@ -133,6 +138,7 @@ impl Client {
     pub(crate) fn is_advancing(&self, settings: &Settings) -> bool {
         matches!(self.program.phase(), Phase::Running | Phase::Stopping)
             && !self.is_waiting()
+            && !self.is_release_blocked
             && !self.program.may_hang(settings)
     }
 
@@ -282,6 +288,7 @@ impl Client {
 
     fn cancel_step(&mut self, cx: &mut Context<'_>) {
         self.program.cancel_step(cx);
+        self.is_release_blocked = false;
         self.acquisition.stop_waiting(cx);
     }
 
@@ -295,6 +302,7 @@ impl Client {
         self.lease.end_belief(cx, BeliefEnd::Crashed);
         self.acquisition.take_unanswered();
         self.program.crash();
+        self.is_release_blocked = false;
         self.polling = Polling::default();
         self.renewal.clear();
     }

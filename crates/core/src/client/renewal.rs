@@ -15,6 +15,8 @@ use crate::time::{Duration, LocalTime};
 pub(super) struct Renewal {
     is_active: bool,
     request: Option<Request>,
+    /// The last renewal that got no response, unless the service has responded since.
+    unanswered: Option<Request>,
     last_response: LocalTime,
     /// The time of the next renewal, if the worker sends it.
     worker_due_at: Option<LocalTime>,
@@ -87,7 +89,13 @@ impl Renewal {
     /// Stops renewing unconditionally. Timers that are still set will have no effect.
     pub(super) fn clear(&mut self) {
         (self.is_active, self.request, self.worker_due_at) = (false, None, None);
+        self.unanswered = None;
         self.reacquisition = None;
+    }
+
+    /// Schedules a renewal without a delay.
+    pub(super) fn schedule_now(&mut self, cx: &mut Context<'_>, program: &Program) {
+        self.schedule(cx, program, cx.now.monotonic);
     }
 
     /// Schedules a renewal one interval from now.
@@ -169,13 +177,32 @@ impl Renewal {
         cx: &Context<'_>,
         response: MessageName,
     ) -> Option<&mut Request> {
-        let request = self.request.as_mut()?;
-        // With a renewal timeout, several renewals can be in flight. A response to any of them
-        // will do if the deadline counts from the response, because the send time is not needed.
-        let accepts_any = response.kind == RequestKind::Renew
-            && cx.lease().retry.renewal_timeout.is_some()
-            && cx.lease().deadline.counted_from == CountedFrom::Reply;
-        (accepts_any || request.is_answered_by(response)).then_some(request)
+        let accepts_earlier = self.accepts_earlier(cx, response);
+        self.request.as_mut().filter(|request| accepts_earlier || request.is_answered_by(response))
+    }
+
+    /// Returns whether `response` counts even if a newer renewal has been sent. With a renewal
+    /// timeout, several renewals can be in flight.
+    fn accepts_earlier(&self, cx: &Context<'_>, response: MessageName) -> bool {
+        let retry = &cx.lease().retry;
+        if response.kind != RequestKind::Renew || retry.renewal_timeout.is_none() {
+            return false;
+        }
+        match cx.lease().deadline.counted_from {
+            // The deadline depends on the request that was answered.
+            CountedFrom::Request | CountedFrom::FirstRequest | CountedFrom::Timestamp => false,
+            CountedFrom::Reply => true,
+            CountedFrom::Renewal => self.unanswered.is_some_and(|earlier| {
+                let times_out_at = retry.timeout.map(|timeout| earlier.sent_at.monotonic + timeout);
+                earlier.is_answered_by(response)
+                    && times_out_at.is_none_or(|at| cx.now.monotonic < at)
+            }),
+        }
+    }
+
+    /// Returns whether a renewal is waiting for its response or its next attempt.
+    pub(super) const fn is_outstanding(&self) -> bool {
+        self.request.is_some()
     }
 
     /// Returns whether `attempt` is the outstanding renewal.
@@ -191,6 +218,7 @@ impl Renewal {
     /// Stops waiting for a response, because the service has been heard from.
     pub(super) fn complete(&mut self, cx: &mut Context<'_>) {
         self.request = None;
+        self.unanswered = None;
         self.last_response = cx.now.monotonic;
         if let Some(reacquisition) = &mut self.reacquisition {
             reacquisition.is_refused = false;
@@ -234,6 +262,7 @@ impl Renewal {
                 _ => cx.set_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx), backoff),
             };
         }
+        self.unanswered = Some(request);
         if retry.renewal_window.is_some_and(|window| self.last_response + window < now) {
             return self.clear();
         }

@@ -245,8 +245,13 @@ impl Client {
         self.acquisition.record_success();
         self.polling.membership = Membership::Original;
         self.lease.observe_write(cx, request);
+        let is_regained = self.lease.has_lost(grant);
         self.lease.adopt(cx, start, grant, token);
         self.renewal.start(cx, &self.program);
+        if is_regained {
+            // The lock was still the client's own, so the request did not restart its TTL.
+            self.renewal.schedule_now(cx, &self.program);
+        }
         self.program.complete_step(cx);
     }
 

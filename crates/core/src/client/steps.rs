@@ -122,6 +122,26 @@ impl Client {
         if self.lease.grant().is_none() {
             return self.program.complete_step(cx);
         }
+        // The renewal changes the version that the release must find.
+        if self.renewal.is_outstanding() && self.lease.release_version(cx).is_some() {
+            self.lease.end_belief(cx, BeliefEnd::Released);
+            self.is_release_blocked = true;
+        } else {
+            self.send_release(cx);
+        }
+    }
+
+    /// Wakes a release step that is waiting for a renewal, if that renewal has ended.
+    pub(super) fn unblock_release(&mut self, cx: &mut Context<'_>) {
+        if self.is_release_blocked && !self.renewal.is_outstanding() {
+            self.is_release_blocked = false;
+            self.renewal.stop_at(cx, RenewsUntil::Release);
+            // The worker sends the release, and it may be paused.
+            cx.sleep_until(When::Monotonic(cx.now.monotonic));
+        }
+    }
+
+    fn send_release(&mut self, cx: &mut Context<'_>) {
         self.renewal.stop_at(cx, RenewsUntil::Release);
         self.lease.end_belief(cx, BeliefEnd::Released);
         self.send_request(cx, RequestKind::Release);
@@ -144,6 +164,7 @@ impl Client {
     pub(super) fn resume_step(&mut self, cx: &mut Context<'_>) {
         match self.program.op(cx) {
             Some(OpKind::Acquire { .. }) => self.send_request(cx, RequestKind::Acquire),
+            Some(OpKind::Release) => self.send_release(cx),
             Some(_) => self.program.complete_step(cx),
             None => {}
         }

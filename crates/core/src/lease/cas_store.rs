@@ -144,6 +144,15 @@ impl CasStore {
                 }
                 requester.respond(Payload::Released { grant }, out);
             }
+            Payload::ReleaseRecord { grant, version } => {
+                let is_unchanged = self.row.is_some_and(|row| row.version == version);
+                if is_unchanged && self.holder().is_some_and(|holder| holder.grant == grant) {
+                    self.free_lock(requester.label, GrantEnd::Release, out);
+                    requester.respond(Payload::Released { grant }, out);
+                } else {
+                    requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
+                }
+            }
             Payload::Rollback { attempt }
                 if self
                     .row

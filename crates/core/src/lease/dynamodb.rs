@@ -24,7 +24,8 @@ pub(super) const DESCRIPTION: Description = Description {
         same for a full lease duration on its own clock. By default, it gives up after the lease \
         duration plus 1 s, so it replaces only an owner that stopped before the wait began. The \
         owner writes a new number every 5 s and counts its lease from just before each request. It \
-        waits 30 s for a response, so one lost heartbeat costs it the lock. The program detects a \
+        waits 30 s for a response, so one lost heartbeat costs it the lock. A release waits for \
+        the heartbeat, and frees nothing if that response was lost. The program detects a \
         loss only if it checks (`check`) or registers a session monitor (`renew_deadline`). The \
         monitor is only a timer: a denied heartbeat does not fire it, and heartbeats continue \
         after it fires. There is no token, because the version numbers are random. A transaction \

@@ -225,6 +225,14 @@ pub enum Payload {
         /// The grant concerned.
         grant: GrantId,
     },
+
+    /// Requests a release that is conditional on the version of the lock record.
+    ReleaseRecord {
+        /// The grant concerned.
+        grant: GrantId,
+        /// The last version that the client saw.
+        version: Label,
+    },
 }
 
 impl Payload {

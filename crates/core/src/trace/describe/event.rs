@@ -186,7 +186,9 @@ impl EventFormatter<'_> {
             Payload::KeepWaiting { .. } => format!("{subject} asks to stay in the queue{again}"),
             Payload::Withdraw { .. } => format!("{subject} withdraws its lock request"),
             Payload::TtlAdjusted { ttl } => format!("{subject} gives {to} {}", describe_ttl(*ttl)),
-            Payload::Release { .. } => format!("{subject} releases the lease{again}"),
+            Payload::Release { .. } | Payload::ReleaseRecord { .. } => {
+                format!("{subject} releases the lease{again}")
+            }
             Payload::Check { .. } => {
                 format!("{subject} asks whether it still holds the lease{again}")
             }

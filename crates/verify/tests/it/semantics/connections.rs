@@ -34,6 +34,31 @@ fn tcp_retransmits_with_backoff_until_the_connection_is_abandoned() {
     assert_eq!(renewal_arrivals("persistent-tcp", "2s"), [Some(4360); 3]);
 }
 
+/// Returns a scenario in which a client renews at 10 s, and repeats the renewal every second.
+fn impatient_holder(fault: Value) -> Value {
+    let lease = json!({
+        "renew_every": "10s", "renew_retry": "1s", "request_timeout": "2s", "renew_deadline": "5s",
+        "counted_from": "renewal",
+    });
+    json!({
+        "leaseline": 1, "until": "19s", "service": { "ttl": "30s" }, "faults": [fault],
+        "clients": [{ "name": "A", "lease": lease, "steps": [{ "acquire": {} }] }],
+    })
+}
+
+#[test]
+fn a_repeated_renewal_accepts_the_earlier_response_until_that_request_times_out() {
+    let steps_down = |one_way: &str| {
+        let slow = json!({ "between": ["A", "service"], "one_way": one_way });
+        let records = run(&impatient_holder(json!({ "at": "5s", "slow": slow }))).trace.records;
+        records.iter().any(|record| {
+            matches!(record.kind, RecordKind::Note { note: Note::LossDetected { .. }, .. })
+        })
+    };
+    assert!(!steps_down("900ms"));
+    assert!(steps_down("1100ms"));
+}
+
 /// Returns a scenario in which one client requests the lock once, with a 1 s round trip.
 fn one_request(mut lease: Value, fault: Value) -> Value {
     lease["transport"] = json!("tcp");
