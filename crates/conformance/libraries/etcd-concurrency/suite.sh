@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-ETCD_VERSION=3.4.16
+source "$LIBRARIES/common/etcd.sh"
 
 install() {
   conda_tool etcd "$ETCD_VERSION"
@@ -7,14 +7,5 @@ install() {
 }
 
 describe() { description etcd "$ETCD_VERSION" "clientv3/concurrency $(go_version go.etcd.io/etcd/client/v3)"; }
-
-server() {
-  local clients=http://127.0.0.1:$PORT peers=http://127.0.0.1:$((PORT + 1))
-  exec "$TOOLS/etcd/bin/etcd" --data-dir "$DATA/etcd" --logger zap --log-level error \
-    --listen-client-urls "$clients" --advertise-client-urls "$clients" \
-    --listen-peer-urls "$peers" --initial-advertise-peer-urls "$peers" --initial-cluster "default=$peers"
-}
-
-is_ready() { curl --fail --noproxy '*' "http://127.0.0.1:$PORT/health"; }
 
 driver() { exec "$BUILD/driver" "$@"; }

@@ -23,6 +23,7 @@ pub const EXEMPTIONS: &[(&str, &str, &str)] = &[
     ("job-queue", "forced-release", "Only the receiver has the handle that ends a timeout early."),
     ("job-queue", "shared-identity", "A request for a job does not name the worker."),
     ("kafka-controller", "acquire-twice", "A broker starts its controller only once."),
+    ("patroni", "acquire-twice", "Patroni runs its own loop, and has no call that takes the key."),
     ("redisson", "shared-identity", "Each client generates a random id, which cannot be set."),
     ("redsync", "shared-identity", "By default, each call to `Lock` generates a random value."),
 ];
