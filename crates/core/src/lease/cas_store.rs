@@ -18,6 +18,8 @@ use crate::time::Duration;
 pub(super) struct Rules {
     /// TTLs are rounded down to a multiple of this.
     pub(super) ttl_unit: Duration,
+    /// Whether a release deletes the record, instead of leaving it without a holder.
+    pub(super) release_deletes: bool,
     /// Returns the token of a new grant.
     pub(super) token: fn(&Settings, Counts) -> Option<FencingToken>,
 }
@@ -260,7 +262,10 @@ impl CasStore {
     fn free_lock(&mut self, version: Label, by: GrantEnd, out: &mut Effects) {
         self.end_grant(by, out);
         self.writes += 1;
-        if let Some(row) = &mut self.row {
+        if self.rules.release_deletes {
+            self.row = None;
+            self.deleted_row = None;
+        } else if let Some(row) = &mut self.row {
             (row.version, row.holder) = (version, None);
         }
     }

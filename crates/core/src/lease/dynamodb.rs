@@ -25,7 +25,7 @@ pub(super) const DESCRIPTION: Description = Description {
         duration plus 1 s, so it replaces only an owner that stopped before the wait began. The \
         owner writes a new number every 5 s and counts its lease from just before each request. It \
         waits 30 s for a response, so one lost heartbeat costs it the lock. A release waits for \
-        the heartbeat, and frees nothing if that response was lost. The program detects a \
+        the heartbeat and deletes the item, unless that response was lost. The program detects a \
         loss only if it checks (`check`) or registers a session monitor (`renew_deadline`). The \
         monitor is only a timer: a denied heartbeat does not fire it, and heartbeats continue \
         after it fires. There is no token, because the version numbers are random. A transaction \
@@ -72,7 +72,14 @@ pub(super) const DESCRIPTION: Description = Description {
         CodeLine("updateItem(version = random())", Some(CodeValue::Expires)),
         CodeLine("    // only if owner = me and version = mine", Some(CodeValue::RenewalDenied)),
     ],
-    machine: || CasStore::machine(Rules { ttl_unit: Duration::from_millis(1), token: |_, _| None }),
+    machine: || {
+        CasStore::machine(Rules {
+            ttl_unit: Duration::from_millis(1),
+            // This is the default of `withDeleteLockOnRelease`.
+            release_deletes: true,
+            token: |_, _| None,
+        })
+    },
     vocabulary: Vocabulary {
         ttl: Some("lease duration"),
         own_store_advice: "Keep the data in DynamoDB, and check the lock item's nonce in the \

@@ -78,6 +78,7 @@ pub(super) const DESCRIPTION: Description = Description {
     machine: || {
         CasStore::machine(Rules {
             ttl_unit: Duration::from_seconds(1),
+            release_deletes: false,
             token: |settings, counts| {
                 let FencingToken(first) = settings.first_token;
                 // Resource versions start at 1.

@@ -179,11 +179,15 @@ impl Generator {
             Usage::Overwrite => pick(&mut self.rng, &["token", "lock-key"]),
             _ => pick(&mut self.rng, &["token", "lock-key", "version"]),
         };
-        let (kind, checks) = match usage {
+        let (kind, mut checks) = match usage {
             Usage::Effect => ("effects", vec!["idempotency-key"]),
             Usage::DependentEffect => ("effects", vec!["idempotency-key", ordering_check]),
             _ => ("register", vec![ordering_check]),
         };
+        // A second check changes what a rejection proves.
+        if ordering_check != "lock-key" && one_in(&mut self.rng, 3) {
+            checks.push("lock-key");
+        }
         json!({
             "name": RESOURCES[index],
             "check": checks,

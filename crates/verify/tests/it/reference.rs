@@ -3,7 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::id::{GrantId, ProcessId, RecordId};
+use leaseline::client::OpKind;
+use leaseline::id::{GrantId, KeyId, ProcessId, RecordId, ValueId};
 use leaseline::kernel::Thread;
 use leaseline::property::{Metrics, Verdict};
 use leaseline::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind};
@@ -38,6 +39,12 @@ struct Checker<'a> {
     run_info: &'a RunInfo,
     config: &'a MonitorConfig,
     records: &'a [Record],
+}
+
+struct KeyedValue {
+    client: usize,
+    key: KeyId,
+    value: ValueId,
 }
 
 /// The maximal intervals in which a condition holds, each with the clients involved.
@@ -143,7 +150,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Returns whether a write was dropped as a duplicate of a write with a different value.
+    /// Returns whether a write was dropped as a duplicate of a different operation.
     fn swallows_a_write(&self) -> bool {
         self.decisions().any(|(record, decision)| {
             let same_key = self.decisions().filter(|(earlier, other)| {
@@ -153,10 +160,86 @@ impl<'a> Checker<'a> {
                     && other.is_write
                     && other.key == decision.key
             });
-            let value_differs =
-                same_key.last().is_some_and(|(_, original)| original.value != decision.value);
-            decision.outcome == Outcome::Deduplicated && value_differs
+            let aliases = self.aliases(record.process, decision.value);
+            let differs =
+                same_key.last().is_some_and(|(_, original)| !aliases.contains(&original.value));
+            decision.outcome == Outcome::Deduplicated && differs
         })
+    }
+
+    /// Returns `value` and every value that is linked to it by keys that name one operation.
+    fn aliases(&self, resource: ProcessId, value: ValueId) -> BTreeSet<ValueId> {
+        let index = self.run_info.resource_index(resource);
+        let mut writes = Vec::new();
+        for (client, settings) in self.plan.clients.iter().enumerate() {
+            for op in &settings.program {
+                if let OpKind::Write(write) = &op.kind
+                    && write.store.index() == index
+                    && self.run_info.kinds[index] != Kind::Register
+                {
+                    writes.extend(write.key.map(|key| KeyedValue {
+                        client,
+                        key,
+                        value: write.value,
+                    }));
+                }
+            }
+        }
+        let pairs = || {
+            writes
+                .iter()
+                .flat_map(|a| writes.iter().map(move |b| (a, b)))
+                .filter(|(a, b)| a.key == b.key)
+        };
+        let coarse = pairs().filter(|(a, b)| a.client == b.client && a.value != b.value);
+        let coarse_keys: Vec<_> = coarse.map(|(a, _)| a.key).collect();
+        let mut aliases = BTreeSet::from([value]);
+        while let Some((_, linked)) = pairs().find(|(a, b)| {
+            aliases.contains(&a.value)
+                && !aliases.contains(&b.value)
+                && !coarse_keys.contains(&a.key)
+        }) {
+            aliases.insert(linked.value);
+        }
+        aliases
+    }
+
+    /// Returns whether an addition builds on a number that includes the same addition.
+    fn is_counted_twice(&self, record: &Record, decision: &Decision) -> bool {
+        let is_addition = |d: &Decision| self.run_info.addition(d.client, d.request.n).is_some();
+        let earlier = self.decisions().filter(|(other, d)| {
+            other.process == record.process
+                && other.number < record.number
+                && d.is_write
+                && d.outcome == Outcome::Accepted
+        });
+        let earlier: Vec<_> = earlier.map(|(_, d)| d).collect();
+        let is_same_step =
+            |d: &Decision| d.client == decision.client && d.request.n == decision.request.n;
+        let is_copy =
+            earlier.iter().any(|d| is_same_step(d) && d.computed_from == decision.computed_from);
+        let mut since_last_set = earlier.iter().rev().take_while(|d| is_addition(d));
+        is_addition(decision)
+            && !is_copy
+            && since_last_set.any(|d| {
+                is_same_step(d)
+                    && Some(d.version) <= decision.computed_from
+                    && self.restarts_before(d.request) == self.restarts_before(decision.request)
+            })
+    }
+
+    fn restarts_before(&self, request: MessageName) -> usize {
+        let own = self.records.iter().filter(|record| record.process == request.client);
+        let before = own.take_while(|record| {
+            !matches!(record.kind, RecordKind::Sent { label, .. } if label == request.label())
+        });
+        let is_restart = |record: &&Record| {
+            matches!(
+                record.kind,
+                RecordKind::Crashed | RecordKind::Note { note: Note::ProgramRestarted, .. }
+            )
+        };
+        before.filter(is_restart).count()
     }
 
     fn counts(&self) -> Metrics {
@@ -187,7 +270,8 @@ impl<'a> Checker<'a> {
             metrics.late_writes_accepted += u32::from(accepted && current == Some(false));
             metrics.rightful_writes_refused += u32::from(rejected && current == Some(true));
             metrics.lost_updates += u32::from(loses_update);
-            let is_duplicate = accepted && self.is_duplicate(record, decision);
+            let is_duplicate = accepted
+                && (self.is_duplicate(record, decision) || self.is_counted_twice(record, decision));
             metrics.duplicate_effects += u32::from(is_duplicate);
         }
         let stale_reads = self.cache_reads().filter(|read| self.is_stale_cache_read(read)).count();
@@ -222,15 +306,16 @@ impl<'a> Checker<'a> {
     /// Returns whether a write repeats an effect.
     ///
     /// A log entry with a key, or in an external log, is a duplicate if the same request or the same
-    /// key and value were already accepted, or if only other clients have written its value.
+    /// key and operation were already accepted, or if only other clients have written its value.
     fn is_duplicate(&self, record: &Record, decision: &Decision) -> bool {
         let has_earlier_write = |predicate: &dyn Fn(&Decision) -> bool| {
             let mut writes = self.accepted_records(record.process, |d| d.is_write && predicate(d));
             writes.any(|earlier| earlier.number < record.number)
         };
+        let aliases = self.aliases(record.process, decision.value);
         let is_external = self.run_info.has_check(record.process, Check::External);
         match self.run_info.kinds[self.run_info.resource_index(record.process)] {
-            Kind::Effects => return has_earlier_write(&|d| d.value == decision.value),
+            Kind::Effects => return has_earlier_write(&|d| aliases.contains(&d.value)),
             Kind::Log if is_external || decision.key.is_some() => {}
             Kind::Log | Kind::Register => return false,
         }
@@ -240,7 +325,9 @@ impl<'a> Checker<'a> {
             && has_earlier_write(&|d| is_same_value(d) && !is_same_client(d))
             && !has_earlier_write(&|d| is_same_value(d) && is_same_client(d));
         repeats_other_client
-            || has_earlier_write(&|d| is_same_value(d) && d.key.is_some() && d.key == decision.key)
+            || has_earlier_write(&|d| {
+                aliases.contains(&d.value) && d.key.is_some() && d.key == decision.key
+            })
             || has_earlier_write(&|d| is_same_client(d) && d.request.n == decision.request.n)
     }
 
@@ -411,7 +498,15 @@ impl<'a> Checker<'a> {
             RecordKind::Crashed => Some(false),
             _ => None,
         });
+        // An open transaction blocks every other lock request until it ends.
+        let mut since_unblocked = self.records_newest_first(at).take_while(|record| {
+            !matches!(record.kind, RecordKind::Note { note: Note::Unblocked, .. })
+        });
+        let is_blocked = since_unblocked.any(|record| {
+            matches!(record.kind, RecordKind::Note { note: Note::Blocked { client: blocked, .. }, .. } if blocked == client)
+        });
         change.take(1).any(|is_waiting| is_waiting)
+            || is_blocked
             || self.refusals.iter().any(|(other, range)| *other == client && range.contains(at))
     }
 
