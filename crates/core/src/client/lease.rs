@@ -164,8 +164,9 @@ impl Lease {
         self.reset_timers(cx, deadline);
     }
 
-    /// Adopts a grant that a renewal obtained. If a library retakes a lock record or reacquires a
-    /// lost lock in the background, the program keeps its earlier token.
+    /// Adopts a grant that a renewal obtained. The program keeps its earlier token, unless it renews
+    /// by acquiring the lock again. A library that retakes a lock record or reacquires a lost lock
+    /// in the background does not hand the new token to work in progress.
     pub(super) fn adopt_from_renewal(
         &mut self,
         cx: &mut Context<'_>,
@@ -173,9 +174,10 @@ impl Lease {
         grant: GrantId,
         token: Option<FencingToken>,
     ) {
+        let acquires_again = cx.lease().renewal.mode == RenewAs::Reacquire && !self.uses_record();
         let previous = self
             .latest
-            .filter(|latest| self.uses_record() || latest.loss.is_some() && cx.reacquires());
+            .filter(|latest| !acquires_again || (latest.loss.is_some() && cx.reacquires()));
         self.adopt(cx, sent_at, grant, token);
         if let (Some(latest), Some(previous)) = (&mut self.latest, previous) {
             latest.credentials = previous.credentials;

@@ -246,9 +246,15 @@ impl<'a> Describer<'a> {
             Move::Pause { process, .. } | Move::Resize { process, .. } | Move::Crash { process, .. }
         ) if *process == client);
         let owner = if is_named { "its".to_owned() } else { format!("{}'s", self.name(client)) };
+        let is_addition = harm
+            .request
+            .is_some_and(|write| self.plan.run_info.addition(write.client, write.n).is_some());
         match harm.id {
             FindingId::StaleWriteAccepted => format!("{owner} stale write is accepted"),
             FindingId::LostUpdate => format!("{owner} write causes a lost update"),
+            FindingId::DuplicateEffect if is_addition => {
+                format!("{owner} addition is applied twice")
+            }
             FindingId::DuplicateEffect => format!("{owner} write repeats an earlier effect"),
             FindingId::OwnWritesReordered => format!("{owner} older write lands after a newer one"),
             FindingId::StaleRead => format!("{owner} read is stale"),

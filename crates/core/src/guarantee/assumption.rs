@@ -128,16 +128,24 @@ impl Breach {
         !matches!(self, Self::Unmet(Precondition { violation: None, .. }))
     }
 
-    /// Returns whether the event is a matter of timing, rather than a failure or a mistake.
-    pub(super) const fn is_about_timing(self) -> bool {
+    /// If the event is a matter of timing rather than a failure or a mistake, returns a clause that
+    /// rules it out and can follow "as long as".
+    pub(super) fn timing_condition(self, plan: &Plan) -> Option<&'static str> {
         match self {
-            Self::OwnWritesReordered(_) | Self::ClockDrift { .. } | Self::ClockStops => true,
-            Self::ServiceFault(_)
-            | Self::ResourceRestart(_)
+            Self::OwnWritesReordered(_) => Some("each holder's own writes arrive in order"),
+            Self::ClockDrift { .. } | Self::ClockStops => {
+                Some("the clocks stay within their limits")
+            }
+            Self::ServiceFault(keyword) => {
+                let idle_reset = plan.coordinator.lock()?.promises().idle_reset;
+                (idle_reset == Some(keyword))
+                    .then_some("no pause lasts until the tokens start over")
+            }
+            Self::ResourceRestart(_)
             | Self::KeysExpire(_)
             | Self::IdentityReused
             | Self::WriteDuplicated
-            | Self::Unmet(_) => false,
+            | Self::Unmet(_) => None,
         }
     }
 

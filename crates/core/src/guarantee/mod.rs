@@ -36,6 +36,9 @@ pub struct Guarantee {
     pub assumptions: Vec<Assumption>,
     /// The assumptions that an access would need, but that the scenario itself contradicts.
     pub broken: Vec<Assumption>,
+    /// Whether an assumption is about timing, so that the guarantee does not hold for every pause
+    /// and delay.
+    pub depends_on_timing: bool,
 }
 
 /// One read or write in a client's program.
@@ -196,6 +199,7 @@ impl Guarantee {
         let describe = |breach| Assumption::new(scenario, breach);
         Self {
             reason: reason::sentence(scenario, plan, &accesses, &assumed),
+            depends_on_timing: assumed.iter().any(|breach| breach.timing_condition(plan).is_some()),
             assumptions: assumed.into_iter().map(describe).collect(),
             broken: broken.into_iter().map(describe).collect(),
             accesses,
@@ -205,12 +209,6 @@ impl Guarantee {
     /// Returns whether no access has a gap. A design without accesses is covered.
     pub fn is_covered(&self) -> bool {
         self.gaps().next().is_none()
-    }
-
-    /// Returns whether an assumption restricts the order of messages or the behavior of clocks, so
-    /// that the guarantee does not hold for every pause and delay.
-    pub fn depends_on_timing(&self) -> bool {
-        self.assumptions.iter().any(|assumption| assumption.breach.is_about_timing())
     }
 
     /// Returns whether any client reads or writes.

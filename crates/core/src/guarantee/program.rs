@@ -230,7 +230,12 @@ fn reachable_states(program: &[Op], library: Library) -> Vec<MayBe> {
             }
             let Some(after) = before.after(&op.kind, library) else { break };
             if library.restarts_with_grant {
-                states[0] = states[0].or(after);
+                let written = if library.restarts_with_live_grant {
+                    after.written
+                } else {
+                    ResourceSet::EMPTY
+                };
+                states[0] = states[0].or(MayBe { written, ..after });
             }
             match states.get_mut(index + 1) {
                 Some(next) => *next = next.or(after),

@@ -38,18 +38,14 @@ pub(super) fn sentence(
     };
     let limit = store_caveat(plan, accesses);
     let mechanism = capitalized(&mechanisms.join(", and "));
-    let timing: Vec<_> = assumed.iter().filter(|breach| breach.is_about_timing()).collect();
-    if timing.is_empty() {
-        return format!("{mechanism}, so no pause or delay can {harm}{limit}.");
-    }
     let mut conditions = Vec::new();
     add_distinct(
         &mut conditions,
-        timing.into_iter().map(|breach| match breach {
-            Breach::OwnWritesReordered(_) => "each holder's own writes arrive in order",
-            _ => "the clocks stay within their limits",
-        }),
+        assumed.iter().filter_map(|breach| breach.timing_condition(plan)),
     );
+    if conditions.is_empty() {
+        return format!("{mechanism}, so no pause or delay can {harm}{limit}.");
+    }
     format!("{mechanism}{limit}. The data is safe as long as {}.", conditions.join(" and "))
 }
 

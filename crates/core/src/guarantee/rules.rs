@@ -178,7 +178,12 @@ impl<'a> Analysis<'a> {
         let needs_order = match kind {
             Kind::Effects => depends_on_read && !has_one_operation,
             Kind::Log => {
-                let happens_once = has_one_operation && self.at_most_once(site, write).is_ok();
+                // Without grants or terms, no entry is older than another.
+                let is_unordered = !depends_on_read
+                    && write.to == write.store
+                    && !self.clients.iter().any(|client| client.requests_lock);
+                let happens_once =
+                    (has_one_operation || is_unordered) && self.at_most_once(site, write).is_ok();
                 // Even the only entry is harmful if a denied client writes it. A denial also
                 // outlasts a restart.
                 let may_be_denied =
@@ -383,6 +388,14 @@ impl<'a> Analysis<'a> {
     fn own_write_order(&self, site: &AccessSite<'_>, write: &WriteOp) -> Conditions {
         let client = self.client(site);
         let is_ordered = self.resource(site).checks.contains(Check::Version);
+        // A Raft leader forwards the writes of all clients under one term, so the late first attempt
+        // of a confirmed write can undo another client's write.
+        let can_undo_other_client = write.to != write.store
+            && client.library.retries_requests
+            && self.writes[site.resource.index()].keys_by_value.len() > 1;
+        if can_undo_other_client && !is_ordered {
+            return Ok(vec![Breach::OwnWritesReordered(site.resource)]);
+        }
         if is_ordered || !client.rewrites.contains(site.resource) {
             return Ok(Vec::new());
         }

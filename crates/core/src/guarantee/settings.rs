@@ -1,6 +1,6 @@
 //! Reduces a design's settings to the behavior that the safety argument depends on.
 //!
-//! Every struct here is destructured without `..`, and every keyword that matters is matched without
+//! Every struct here is destructured once without `..`, and every keyword that matters is matched without
 //! a wildcard. A new setting therefore does not compile until someone has decided what it means for
 //! the argument. Most settings cannot matter, because the argument already allows any request to be
 //! late, lost or repeated, and any lease to end at any moment.
@@ -8,8 +8,8 @@
 use crate::client;
 use crate::lease::Owner;
 use crate::protocol::{
-    AfterLoss, AfterRestart, Deadline, LeaseSettings, LocalCheck, Loss, OnLoss,
-    OnUnansweredAcquire, Ownership, RenewAs, Renewal, Retry, UnknownAcquire,
+    AfterLoss, AfterRestart, CountedFrom, Deadline, LeaseSettings, LocalCheck, Loss, OnDoubt,
+    OnLoss, OnRejection, OnUnansweredAcquire, Ownership, RenewAs, Renewal, Retry, UnknownAcquire,
 };
 use crate::scenario::Coordinator;
 
@@ -18,6 +18,8 @@ use crate::scenario::Coordinator;
 pub(super) struct Library {
     /// Whether the program can start over while the client still has its old grant and token.
     pub(super) restarts_with_grant: bool,
+    /// Whether that grant can still be current when the program starts over.
+    pub(super) restarts_with_live_grant: bool,
     /// Whether an acquire step can yield the grant that the client already had.
     pub(super) keeps_grant: bool,
     /// Whether a renewal can replace the grant and token that the program uses.
@@ -63,23 +65,30 @@ impl Library {
         let clients_decide_expiry = service.is_some_and(|service| {
             (service.system.machine)().features(service).has_client_side_expiry
         });
+        let knows_of_loss = !guesses_loss(lease)
+            && service.is_some_and(|service| service.promises().reports_only_real_losses);
         let loss = LossHandling::new(loss);
         let retries = Retries::new(retry, ownership);
         let renewal = renew_every.map(|_| renewal_mode(renewal));
-        let renewal_takes_lock = match renewal {
-            None | Some(RenewAs::Grant) => false,
-            // Such a client reads the lock record, and takes it over if it looks free.
+        let overwrites_record = match renewal {
+            None | Some(RenewAs::Grant | RenewAs::Reacquire) => false,
+            // Such a client reads the lock record, and writes its own grant over one that looks
+            // free or has its name.
             Some(RenewAs::Owner) => clients_decide_expiry,
-            Some(RenewAs::Reacquire | RenewAs::Overwrite) => true,
+            Some(RenewAs::Overwrite) => true,
         };
+        let renewal_replaces_grant = renewal == Some(RenewAs::Reacquire);
         Self {
             restarts_with_grant: loss.restarts || loss.restores_lease,
+            restarts_with_live_grant: (loss.restarts && !knows_of_loss) || loss.restores_lease,
             // A session that still holds the lock, perhaps because its release was lost, gets the
             // same grant when it asks again. The other two do not even ask.
             keeps_grant: has_sessions || loss.restores_lease || counts_holds(deadline),
-            renewal_replaces_grant: renewal == Some(RenewAs::Reacquire),
-            renewal_revives_grant: renewal == Some(RenewAs::Overwrite),
-            retakes_lock: renewal_takes_lock || (renewal.is_some() && loss.reacquires),
+            renewal_replaces_grant,
+            renewal_revives_grant: overwrites_record,
+            retakes_lock: overwrites_record
+                || renewal_replaces_grant
+                || (renewal.is_some() && loss.reacquires),
             retries_requests: retries.requests,
             retries_try_acquire: retries.try_acquire,
             retries_acquire: retries.acquire,
@@ -155,7 +164,8 @@ impl LossHandling {
             action,
             after_loss,
             after_restart,
-            // These only decide whether and when the client notices a loss and acts on it.
+            // These only decide whether and when the client notices a loss and acts on it. See also
+            // `guesses_loss`.
             detection: _,
             on_denied_renewal: _,
             on_rejection: _,
@@ -179,11 +189,25 @@ impl LossHandling {
     }
 }
 
+/// Returns whether the client can give up a lease without being told that it has ended.
+fn guesses_loss(lease: &LeaseSettings) -> bool {
+    let Deadline { limit, grace_period, counted_from, on_doubt, .. } = lease.deadline;
+    let has_deadline =
+        limit.is_some() || grace_period.is_some() || counted_from == CountedFrom::Renewal;
+    has_deadline
+        || on_doubt != OnDoubt::Ignore
+        || lease.loss.on_rejection != OnRejection::Ignore
+        || lease.renewal.work_limit.is_some()
+        // With several renewals in flight, a denial may be about an earlier grant.
+        || lease.retry.renewal_timeout.is_some()
+}
+
 /// Returns whether a holder acquires the lock again without asking the lock service.
 const fn counts_holds(deadline: &Deadline) -> bool {
     let Deadline {
         local_check,
-        // These only decide when the client believes that its lease ends.
+        // These only decide when the client believes that its lease ends. A new way to reach that
+        // belief belongs in `guesses_loss` too.
         limit: _,
         safety_margin: _,
         grace_period: _,

@@ -71,7 +71,11 @@ pub(super) const DESCRIPTION: Description = Description {
         } else {
             Tokens::Counter
         };
-        Promises { preconditions: &[READ_COMMITTED], ..Promises::new(tokens, ComparedValue::Grant) }
+        Promises {
+            preconditions: &[READ_COMMITTED],
+            idle_reset: Some(EXPIRE_ID.keyword),
+            ..Promises::new(tokens, ComparedValue::Grant)
+        }
     },
     owner: Owner::Name,
     releases_on_disconnect: false,

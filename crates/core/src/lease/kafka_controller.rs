@@ -31,6 +31,7 @@ pub(super) const DESCRIPTION: Description = Description {
     supports_lock_key: true,
     promises: |_| Promises {
         checks_epoch: true,
+        reports_only_real_losses: true,
         ..Promises::new(Tokens::Durable, ComparedValue::Grant)
     },
     owner: Owner::Session,

@@ -14,6 +14,12 @@ pub struct Promises {
     /// Whether that value is an epoch, which stays valid after its grant ends, until the next
     /// grant.
     pub checks_epoch: bool,
+    /// Whether the service tells a holder that its grant has ended only if it has. Consul, for
+    /// example, also reports a failed watch.
+    pub reports_only_real_losses: bool,
+    /// The keyword of a token-resetting fault that also happens by itself, if the lock is left idle
+    /// for long enough.
+    pub idle_reset: Option<&'static str>,
     /// A limit of the service's own store that the simulator does not model, as a lowercase clause.
     /// Every answer that relies on `lock-key` ends with it.
     pub caveat: Option<&'static str>,
@@ -60,7 +66,15 @@ impl Precondition {
 
 impl Promises {
     pub(super) const fn new(tokens: Tokens, lock_key: ComparedValue) -> Self {
-        Self { tokens, lock_key, checks_epoch: false, caveat: None, preconditions: &[] }
+        Self {
+            tokens,
+            lock_key,
+            checks_epoch: false,
+            reports_only_real_losses: false,
+            idle_reset: None,
+            caveat: None,
+            preconditions: &[],
+        }
     }
 }
 

@@ -109,12 +109,7 @@ impl Oracle {
                 return Some(Damage::AddedTwice);
             }
             terms.push(term);
-            // A restarted client may replace its own earlier attempt at the same step.
-            let current = &versions[versions.len() - 1];
-            let steps = |terms: &[Term]| -> Vec<_> {
-                terms.iter().map(|term| (term.client, term.n)).collect()
-            };
-            if !steps(&terms).starts_with(&steps(current)) {
+            if !terms.starts_with(&versions[versions.len() - 1]) {
                 return Some(Damage::LostUpdate);
             }
             versions.push(terms);

@@ -435,3 +435,54 @@ fn collect_terms(root: &Value, schema: &Value, path: &str, terms: &mut BTreeSet<
         collect_terms(root, inner, path, terms);
     }
 }
+
+/// A late response to a background lock request once replaced the program's token.
+#[test]
+fn a_lock_that_is_regained_in_the_background_does_not_change_the_programs_token() {
+    let mut file = design("zookeeper", "token", "acquire read 20s add release");
+    file["service"]["ttl"] = json!("9s");
+    file["resources"][0]["initial"] = json!(100);
+    file["resources"][0]["fence_on"] = json!("reads-and-writes");
+    file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "15s" }]);
+    file["clients"][1] =
+        json!({ "name": "B", "starts": "1s", "steps": steps("acquire read 1s add release") });
+    file["faults"] = json!([
+        { "delay": { "message": "A.renew#2.reply", "by": "6500ms" } },
+        { "delay": { "message": "A.renew#4", "by": "2s" } },
+    ]);
+    assert!(cover(&file).is_ok() && !does_harm(&file));
+}
+
+#[test]
+fn a_renewal_that_recognizes_its_owner_name_can_revive_a_replaced_grant() {
+    let mut file = design("dynamodb", "lock-key", "acquire read 15s update release");
+    let lease = json!({ "renew_as": "owner", "request_timeout": "2s", "acquire_timeout": "never" });
+    file["service"]["condition"] = json!("nonce");
+    file["clients"][0]["lease"] = lease.clone();
+    file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "30s" }]);
+    file["clients"][1] = json!({ "name": "B", "starts": "1s", "lease": lease, "steps": steps("acquire read 1s update release") });
+    file["faults"] = json!([{ "drop": { "message": "A.renew#1.try2.reply" } }]);
+    assert_eq!((cover(&file), does_harm(&file)), (Err(Gap::GrantRevived), true));
+}
+
+#[test]
+fn tokens_that_start_over_after_idle_days_are_a_matter_of_timing() {
+    let guarantee = analyze(&design("kafka", "token", "acquire write"));
+    assert!(guarantee.depends_on_timing && !guarantee.reason.contains("no pause or delay"));
+}
+
+#[test]
+fn a_term_does_not_order_a_retried_write_and_another_clients_write() {
+    let replicas = ["R1", "R2", "R3"].map(|name| json!({ "name": name }));
+    let mut file = json!({
+        "group": { "replicas": replicas, "writes_to": "storage" },
+        "resources": [{ "name": "storage", "kind": "register", "check": "token" }],
+        "clients": [
+            { "name": "A", "lease": { "retries": 0 }, "steps": [{ "write": "old" }] },
+            { "name": "B", "lease": { "retries": 0 }, "steps": [{ "write": "new" }] },
+        ],
+    });
+    assert_eq!(cover(&file), Ok(vec!["durable-fence"]));
+    file["clients"][0]["lease"]["retries"] = json!(1);
+    assert_eq!(cover(&file), Ok(vec!["durable-fence", "own-writes-in-order"]));
+}

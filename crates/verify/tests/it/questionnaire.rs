@@ -1,9 +1,10 @@
 //! Tests the scenarios that "Check my design" builds.
 
-use leaseline::Verdict;
+use leaseline::explore::Explorer;
 use leaseline::protocol::Ttl;
 use leaseline::questionnaire::{Guard, Questionnaire, Work};
 use leaseline::scenario::{Fault, Library, Preset, Service};
+use leaseline::{Answer, Options, Verdict};
 
 fn answers(preset: &'static Preset, work: Work, guard: Guard) -> Questionnaire {
     let service = Service::from(Library::new(preset));
@@ -55,4 +56,21 @@ fn a_deadline_that_must_count_from_the_renewal_is_not_blamed() {
     let scenario = answers.scenario().unwrap();
     let sentence = scenario.run().unwrap().with_causes(&scenario).report.description();
     assert!(sentence.contains("paused") && !sentence.contains("deadline"), "{sentence}");
+}
+
+/// These libraries restart or retry on their own, which makes the argument harder.
+#[test]
+fn an_update_under_a_librarys_own_check_has_a_known_answer() {
+    for (preset, expected) in [
+        ("kafka-controller", Answer::Protected),
+        ("patroni", Answer::Lucky),
+        ("dynamodb-lock-client", Answer::Lucky),
+        ("azure-storage-blob", Answer::Lucky),
+    ] {
+        let design =
+            answers(Preset::named(preset).unwrap(), Work::Update, Guard::LockKey).design().unwrap();
+        let mut explorer = Explorer::new(&design, Options::default()).unwrap();
+        while explorer.conclusion().answer == Answer::NotKnown && explorer.step(10_000) {}
+        assert_eq!(explorer.conclusion().answer, expected, "{preset}");
+    }
 }

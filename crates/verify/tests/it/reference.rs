@@ -206,26 +206,44 @@ impl<'a> Checker<'a> {
 
     /// Returns whether an addition builds on a number that includes the same addition.
     fn is_counted_twice(&self, record: &Record, decision: &Decision) -> bool {
-        let is_addition = |d: &Decision| self.run_info.addition(d.client, d.request.n).is_some();
+        let earlier = self.earlier_writes(record);
+        let is_same =
+            |d: &Decision| self.is_same_run(d, decision) && d.request.n == decision.request.n;
+        let is_copy =
+            earlier.iter().any(|d| is_same(d) && d.computed_from == decision.computed_from);
+        let mut since_last_set = earlier.iter().rev().take_while(|d| self.is_addition(d));
+        self.is_addition(decision)
+            && !is_copy
+            && since_last_set.any(|d| is_same(d) && Some(d.version) <= decision.computed_from)
+    }
+
+    /// Returns whether a write follows an addition, although that write or a later one from the same
+    /// run of its program had already been applied.
+    fn erases_addition(&self, record: &Record, decision: &Decision) -> bool {
+        let earlier = self.earlier_writes(record);
+        earlier.last().is_some_and(|d| self.is_addition(d))
+            && earlier
+                .iter()
+                .any(|d| self.is_same_run(d, decision) && d.request.n >= decision.request.n)
+    }
+
+    /// Returns the writes that the resource had applied before `record`.
+    fn earlier_writes(&self, record: &Record) -> Vec<&'a Decision> {
         let earlier = self.decisions().filter(|(other, d)| {
             other.process == record.process
                 && other.number < record.number
                 && d.is_write
                 && d.outcome == Outcome::Accepted
         });
-        let earlier: Vec<_> = earlier.map(|(_, d)| d).collect();
-        let is_same_step =
-            |d: &Decision| d.client == decision.client && d.request.n == decision.request.n;
-        let is_copy =
-            earlier.iter().any(|d| is_same_step(d) && d.computed_from == decision.computed_from);
-        let mut since_last_set = earlier.iter().rev().take_while(|d| is_addition(d));
-        is_addition(decision)
-            && !is_copy
-            && since_last_set.any(|d| {
-                is_same_step(d)
-                    && Some(d.version) <= decision.computed_from
-                    && self.restarts_before(d.request) == self.restarts_before(decision.request)
-            })
+        earlier.map(|(_, d)| d).collect()
+    }
+
+    fn is_addition(&self, write: &Decision) -> bool {
+        self.run_info.addition(write.client, write.request.n).is_some()
+    }
+
+    fn is_same_run(&self, a: &Decision, b: &Decision) -> bool {
+        a.client == b.client && self.restarts_before(a.request) == self.restarts_before(b.request)
     }
 
     fn restarts_before(&self, request: MessageName) -> usize {
@@ -249,12 +267,15 @@ impl<'a> Checker<'a> {
             let rejected = decision.outcome == Outcome::Rejected;
             let current = decision.grant.map(|grant| self.is_current(grant, record.at));
             let is_addition = self.run_info.addition(decision.client, decision.request.n).is_some();
-            let loses_update = accepted
-                && !self.is_copy(record.process, decision)
+            let misses_update = !self.is_copy(record.process, decision)
                 && self
                     .unseen_writes(record.process, decision)
                     .iter()
                     .any(|d| is_addition || d.client != decision.client);
+            let erases_addition = !is_addition
+                && self.erases_addition(record, decision)
+                && !self.is_stale(record, decision);
+            let loses_update = accepted && (misses_update || erases_addition);
             let needs_lock = || {
                 !self.is_new_effect(record, decision)
                     && (decision.computed_from.is_none() || loses_update)
@@ -281,7 +302,10 @@ impl<'a> Checker<'a> {
 
     /// Returns whether a write is a copy of the last write that its resource accepted before it.
     fn is_copy(&self, resource: ProcessId, write: &Decision) -> bool {
-        let identity = |d: &Decision| (d.client, d.request.n, d.computed_from);
+        let identity = |d: &Decision| {
+            let restarts = self.is_addition(d).then(|| self.restarts_before(d.request));
+            (d.client, d.request.n, d.computed_from, restarts)
+        };
         let is_original = |d: &Decision| {
             d.is_write && d.version + 1 == write.version && identity(d) == identity(write)
         };

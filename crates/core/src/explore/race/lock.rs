@@ -10,26 +10,29 @@ use crate::id::{ProcessId, StepId};
 use crate::lease::{ComparedValue, FaultEffect, Precondition, TokenReset};
 use crate::protocol::{MessageName, Note, RequestKind};
 use crate::scenario::{Scenario, step_names};
-use crate::time::{Duration, Instant, Offset};
+use crate::time::{Duration, Instant};
 use crate::trace::{Record, RecordKind};
 
 /// The maximum number of conflicting events after which a delayed access is timed to arrive. The
 /// last conflicting event is always tried as well.
 const MAX_CONFLICTS: usize = 3;
+/// The attempts of a lock request that can take a free lock. A client that reads the lock record
+/// first takes it with its second request.
+pub(super) const LOCK_ATTEMPTS: [u16; 2] = [1, 2];
 const SECOND: Duration = Duration::from_seconds(1);
 
 /// An access as it happens in an undisturbed run.
-struct Target {
-    client: ProcessId,
-    step: StepId,
-    message: Option<MessageName>,
-    resource: ProcessId,
+pub(super) struct Target {
+    pub(super) client: ProcessId,
+    pub(super) step: StepId,
+    pub(super) message: Option<MessageName>,
+    pub(super) resource: ProcessId,
     /// The time at which the client starts the access.
-    sent_at: Instant,
+    pub(super) sent_at: Instant,
     /// The time of the client's latest grant before the access.
-    granted_at: Option<Instant>,
+    pub(super) granted_at: Option<Instant>,
     /// Whether the access is a blind write whose only guard is a version check.
-    is_blind: bool,
+    pub(super) is_blind: bool,
 }
 
 impl Races {
@@ -130,7 +133,7 @@ impl Races {
     }
 
     /// Finds the access in a run with only the moves in `setup`.
-    fn locate_access(
+    pub(super) fn locate_access(
         &mut self,
         harness: &mut Harness,
         access: &Access,
@@ -163,7 +166,7 @@ impl Races {
     }
 
     /// Holds back `client`'s access in every way, with and without a reset of the token counter.
-    fn hold_back(
+    pub(super) fn hold_back(
         &mut self,
         scenario: Scenario,
         access: &Access,
@@ -200,97 +203,15 @@ impl Races {
             let delay = Move::Delay { message: target.message?, by: hold_duration };
             self.try_arrival_times(&mut harness, &target, &[release], delay);
         }
+        if access.cover == Err(Gap::OwnWritesUnordered) {
+            self.try_restart_under_same_grant(&mut harness, &target, hold_duration);
+        }
         let compares_identity = matches!(
             access.cover,
             Ok(Guard::Transaction) | Err(Gap::ComparesIdentity | Gap::TokensRepeat)
         );
         if compares_identity {
             self.try_reacquiring(&mut harness, &target, last_start, hold_duration);
-        }
-        Some(())
-    }
-
-    /// Loses the response to a write, and then has its retry or copy rejected, so that `else: again` repeats
-    /// a write that succeeded.
-    fn try_lost_response(&mut self, design: Scenario, access: &Access) -> Option<()> {
-        let mut harness = self.stage(design)?;
-        let target = self.locate_access(&mut harness, access, access.client, &[])?;
-        let lost_response = Move::Drop { message: target.message?.response() };
-        self.try_schedule(&mut harness, &[lost_response]);
-        // Without retries, the client must miss the response to the write but not that to its copy.
-        let one_way = harness.one_way(target.client, target.resource);
-        let applied_at = target.sent_at + one_way + Duration::from_micros(1);
-        let cut = Move::Cut {
-            between: [target.client, target.resource],
-            at: applied_at,
-            duration: one_way + FAULT_OFFSET,
-        };
-        let copy =
-            Move::Duplicate { message: target.message?, after: (one_way + FAULT_OFFSET).times(2) };
-        self.try_schedule(&mut harness, &[cut, copy]);
-        // A lease that expires on a wall clock comes back if that clock is set back.
-        let mut faults = harness.scenario.service.system.faults();
-        let fault = faults.find(|fault| fault.effect == FaultEffect::StepClock)?.keyword;
-        let node = harness.plan.run_info.service();
-        let clock_step = |at, micros| Move::Service {
-            fault,
-            node,
-            at,
-            duration: None,
-            by: Some(Offset::from_micros(micros)),
-        };
-
-        let retry = harness.plan.clients[target.client.index()].lease.retry;
-        let rejected_at = applied_at + retry.timeout_for(RequestKind::Write)? + retry.backoff;
-        let size = self.bounds.max_duration.micros() as i64;
-        let forward = clock_step(applied_at, size);
-        let back = clock_step(rejected_at, -size);
-        self.try_schedule(&mut harness, &[lost_response, forward, back]);
-        self.hold_back(harness.scenario, access, access.client, &[])
-    }
-
-    /// Delays a lock request until the client has retried it and the rival is done. The late request
-    /// then gives the client's owner ID a second grant, under which its old write is accepted.
-    fn try_late_lock_request(
-        &mut self,
-        design: &Scenario,
-        access: &Access,
-        rival: usize,
-    ) -> Option<()> {
-        let client = ProcessId(0);
-        let holder = (access.client.index(), Instant::ZERO);
-        let expiry = idle_timeout(&self.original.plan);
-        let mut solo_harness = self.stage(with_lineup(design, &[holder]))?;
-        // A client that reads the lock record first takes the lock with its second request.
-        for attempt in 1..=2 {
-            let message =
-                MessageName { attempt, ..MessageName::new(client, RequestKind::Acquire, 1) };
-            let unanswered = Move::Delay { message, by: expiry.times(100) };
-            let Some(target) = self.locate_access(&mut solo_harness, access, client, &[unanswered])
-            else {
-                continue;
-            };
-            let starts = next_second(target.sent_at + expiry);
-            let mut harness = self.stage(with_lineup(design, &[holder, (rival, starts)]))?;
-            let completion = harness.plan.until();
-            let by = self.cap_duration(completion.since(Instant::ZERO));
-            let late_request = Move::Delay { message, by };
-            let target =
-                Target { resource: harness.plan.run_info.resource(access.resource), ..target };
-            let hold = Move::Delay { message: target.message?, by: self.cap_duration(by.times(2)) };
-            // A client that never releases the lock must crash to give it up.
-            let crashes = [
-                Move::Crash {
-                    process: client,
-                    at: target.sent_at + FAULT_OFFSET,
-                    restart_after: None,
-                },
-                Move::Crash { process: ProcessId(1), at: completion - expiry, restart_after: None },
-            ];
-            for count in 0..=crashes.len() {
-                let faults = [&[late_request], &crashes[..count]].concat();
-                self.try_arrival_times(&mut harness, &target, &faults, hold);
-            }
         }
         Some(())
     }
@@ -319,18 +240,21 @@ impl Races {
             Move::Delay { message: target.message?, by: self.cap_duration(hold_duration.times(3)) };
         self.try_arrival_times(harness, target, &faults, hold);
         // A restart may change the client's identity, but a repeated lock request does not.
-        let message = MessageName { kind: RequestKind::Acquire, n: 1, ..target.message? };
-        self.try_arrival_times(
-            harness,
-            target,
-            &[Move::Duplicate { message, after: hold_duration }],
-            hold,
-        );
+        for attempt in LOCK_ATTEMPTS {
+            let message =
+                MessageName { kind: RequestKind::Acquire, n: 1, attempt, ..target.message? };
+            self.try_arrival_times(
+                harness,
+                target,
+                &[Move::Duplicate { message, after: hold_duration }],
+                hold,
+            );
+        }
         Some(())
     }
 
     /// Shortens `hold` so that the access lands soon after each event that it could conflict with.
-    fn try_arrival_times(
+    pub(super) fn try_arrival_times(
         &mut self,
         harness: &mut Harness,
         target: &Target,
@@ -409,8 +333,7 @@ fn ways_to_hold_back(
     let compares_membership = service.is_some_and(|service| {
         matches!(service.promises().lock_key, ComparedValue::Membership { .. })
     });
-    let is_acquire =
-        |op: &Op| matches!(op.kind, OpKind::Acquire { .. } | OpKind::TryAcquire { .. });
+
     let acquire = earlier_ops.iter().rposition(is_acquire).filter(|_| compares_membership);
     holds.extend(acquire.and_then(|step| pause_before(step + 1)));
     let Some(message) = target.message else { return holds };
@@ -441,10 +364,14 @@ fn ways_to_hold_back(
     holds
 }
 
+pub(super) const fn is_acquire(op: &Op) -> bool {
+    matches!(op.kind, OpKind::Acquire { .. } | OpKind::TryAcquire { .. })
+}
+
 fn service_fault(harness: &Harness, fault: &'static str, at: Instant) -> Move {
     Move::Service { fault, node: harness.plan.run_info.service(), at, duration: None, by: None }
 }
 
-fn next_second(at: Instant) -> Instant {
+pub(super) fn next_second(at: Instant) -> Instant {
     Instant::from_micros((at.micros() + 1).next_multiple_of(SECOND.micros()))
 }

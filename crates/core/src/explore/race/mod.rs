@@ -6,6 +6,7 @@
 
 mod lock;
 mod raft;
+mod retries;
 
 use crate::client::OpKind;
 use crate::explore::counterexample::Counterexample;

@@ -332,7 +332,7 @@ impl Trial {
                 };
                 let Search { guarantee, .. } = &self.search;
                 let limit = store_caveat(&self.search.original().plan, &guarantee.accesses);
-                let scope = match guarantee.depends_on_timing() {
+                let scope = match guarantee.depends_on_timing {
                     true => "the data",
                     false => "against any pause or delay",
                 };

@@ -1,9 +1,7 @@
-//! Detects an addition that is counted twice in a register's number.
+//! Detects an addition that is counted twice in a register's number, or that an old write erases.
 //!
 //! A write with `add` is one addition, however often it is retried, delivered, or run again through
 //! `else: again`. After a restart, the same step makes a new addition.
-
-use std::iter;
 
 use crate::copy::clone_in_place;
 use crate::id::{ProcessId, RecordId, ResourceId};
@@ -19,14 +17,11 @@ pub(super) struct Additions {
     restarts: Vec<u32>,
     /// The attempts that were sent after a restart.
     attempts: Vec<Attempt>,
-    applied: Vec<AppliedAddition>,
-    /// For each of `steps`, the index in `applied` of its latest application.
-    latest: Vec<Option<usize>>,
-    /// For each resource, the version of the last write that set the number instead of adding.
-    set_versions: Vec<u32>,
+    /// The writes that were applied, in order. Empty if no program has an addition.
+    applied: Vec<AppliedWrite>,
 }
 
-clone_in_place!(Additions { steps, restarts, attempts, applied, latest, set_versions });
+clone_in_place!(Additions { steps, restarts, attempts, applied });
 
 #[derive(Clone, Copy, Debug)]
 struct Attempt {
@@ -34,26 +29,47 @@ struct Attempt {
     restarts: u32,
 }
 
-#[derive(Clone, Copy, Debug)]
-struct AppliedAddition {
+/// One run of a write step, with all its retries, copies and reruns through `else: again`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Execution {
+    client: ProcessId,
+    n: u16,
     restarts: u32,
-    /// The version that the sum was computed from.
-    base: u32,
-    write: AcceptedWrite,
-    /// The index in `applied` of the previous application of the same step.
-    previous: Option<usize>,
 }
 
-/// The relation of an accepted write to the additions before it.
+#[derive(Clone, Copy, Debug)]
+struct AppliedWrite {
+    resource: ResourceId,
+    execution: Execution,
+    /// For an addition, the version that the sum was computed from.
+    base: Option<u32>,
+    write: AcceptedWrite,
+}
+
+/// The relation of an accepted write to the writes before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Application {
     /// The write sets the value instead of adding to it.
-    NotAnAddition,
-    First,
+    Set,
+    /// A copy of an earlier set, or a set that its client's later write has overtaken. It erases
+    /// the addition with this record.
+    OutdatedSet(RecordId),
+    Addition,
     /// The addition was applied before, but this write does not build on the result.
-    Repeated,
+    RepeatedAddition,
     /// The write adds to a number that already includes the same addition, from this record.
     CountedTwice(RecordId),
+}
+
+impl Application {
+    pub(super) const fn is_addition(self) -> bool {
+        !matches!(self, Self::Set | Self::OutdatedSet(_))
+    }
+
+    /// Returns whether the write should have left the number as it was.
+    pub(super) const fn is_redundant(self) -> bool {
+        !matches!(self, Self::Set | Self::Addition)
+    }
 }
 
 impl Additions {
@@ -64,10 +80,6 @@ impl Additions {
         self.restarts.resize(run_info.client_count, 0);
         self.attempts.clear();
         self.applied.clear();
-        self.latest.clear();
-        self.latest.resize(self.steps.len(), None);
-        self.set_versions.clear();
-        self.set_versions.resize(run_info.resource_count(), 0);
     }
 
     pub(super) fn on_restart(&mut self, client: ProcessId) {
@@ -76,9 +88,18 @@ impl Additions {
 
     pub(super) fn on_sent(&mut self, name: MessageName) {
         let restarts = self.restarts[name.client.index()];
-        if restarts > 0 && self.step_index(name).is_some() {
+        if restarts > 0 && !self.steps.is_empty() {
             self.attempts.push(Attempt { name, restarts });
         }
+    }
+
+    /// Returns the number of times that the program had started over when it sent `name`.
+    pub(super) fn restarts_before(&self, name: MessageName) -> u32 {
+        if self.restarts[name.client.index()] == 0 {
+            return 0;
+        }
+        let sent = self.attempts.iter().rfind(|attempt| attempt.name == name);
+        sent.map_or(0, |attempt| attempt.restarts)
     }
 
     pub(super) fn on_accepted(
@@ -87,47 +108,64 @@ impl Additions {
         decision: &Decision,
         write: AcceptedWrite,
     ) -> Application {
-        let step = self.step_index(decision.request);
-        let Some((step, base)) = step.zip(decision.computed_from) else {
-            self.set_versions[resource.index()] = write.version;
-            return Application::NotAnAddition;
-        };
-        let restarts = self.restarts_before(decision.request);
-        let previous = self.latest[step].replace(self.applied.len());
-        let addition = AppliedAddition { restarts, base, write, previous };
-        self.applied.push(addition);
-        self.classify(addition, self.set_versions[resource.index()])
-    }
-
-    fn classify(&self, addition: AppliedAddition, set_version: u32) -> Application {
-        let previous = |later: &AppliedAddition| later.previous.map(|index| self.applied[index]);
-        let mut application = Application::First;
-        for earlier in iter::successors(previous(&addition), previous) {
-            // The same sum of the same numbers is a copy, even if a restart lies in between.
-            if earlier.base == addition.base {
-                return Application::Repeated;
-            }
-            // A write that sets the number erases the earlier application.
-            if earlier.restarts == addition.restarts && earlier.write.version > set_version {
-                application = match earlier.write.version <= addition.base {
-                    true => Application::CountedTwice(earlier.write.record),
-                    false => Application::Repeated,
-                };
-            }
+        if self.steps.is_empty() {
+            return Application::Set;
         }
+        let MessageName { client, n, .. } = decision.request;
+        let execution = Execution { client, n, restarts: self.restarts_before(decision.request) };
+        let base =
+            decision.computed_from.filter(|_| self.steps.binary_search(&(client, n)).is_ok());
+        let earlier = self.applied.iter().rev().filter(|applied| applied.resource == resource);
+        let application = match base {
+            Some(base) => classify_addition(execution, base, earlier),
+            None => classify_set(execution, earlier),
+        };
+        self.applied.push(AppliedWrite { resource, execution, base, write });
         application
     }
+}
 
-    /// Returns the number of times that the program had started over when it sent `name`.
-    fn restarts_before(&self, name: MessageName) -> u32 {
-        if self.restarts[name.client.index()] == 0 {
-            return 0;
+/// Classifies an addition, given the earlier writes to its resource, newest first.
+fn classify_addition<'a>(
+    execution: Execution,
+    base: u32,
+    earlier: impl Iterator<Item = &'a AppliedWrite>,
+) -> Application {
+    let mut application = Application::Addition;
+    // A write that sets the number erases the applications before it.
+    let mut is_erased = false;
+    for applied in earlier {
+        is_erased |= applied.base.is_none();
+        if applied.execution != execution {
+            continue;
         }
-        let sent = self.attempts.iter().rfind(|attempt| attempt.name == name);
-        sent.map_or(0, |attempt| attempt.restarts)
+        if applied.base == Some(base) {
+            return Application::RepeatedAddition;
+        }
+        if !is_erased {
+            application = match applied.write.version <= base {
+                true => Application::CountedTwice(applied.write.record),
+                false => Application::RepeatedAddition,
+            };
+        }
     }
+    application
+}
 
-    fn step_index(&self, name: MessageName) -> Option<usize> {
-        self.steps.binary_search(&(name.client, name.n)).ok()
-    }
+/// Classifies a write that is not an addition, given the earlier writes to its resource, newest
+/// first.
+fn classify_set<'a>(
+    execution: Execution,
+    mut earlier: impl Iterator<Item = &'a AppliedWrite> + Clone,
+) -> Application {
+    let Some(addition) = earlier.clone().next().filter(|applied| applied.base.is_some()) else {
+        return Application::Set;
+    };
+    let is_outdated = earlier.any(|applied| {
+        let other = applied.execution;
+        other.client == execution.client
+            && other.restarts == execution.restarts
+            && other.n >= execution.n
+    });
+    if is_outdated { Application::OutdatedSet(addition.write.record) } else { Application::Set }
 }

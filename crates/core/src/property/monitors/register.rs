@@ -68,7 +68,7 @@ impl RegisterMonitor {
         let state = self.clients.get_mut(client.index()).filter(|state| n > state.last_applied)?;
         state.last_applied = n;
         let sent = self.dependent_writes.iter().rfind(|sent| (sent.client, sent.n) == (client, n));
-        let update = sent.copied().unwrap_or(Update { client, n, base: None });
+        let update = sent.copied().unwrap_or(Update { client, n, restarts: 0, base: None });
         let write = AcceptedWrite { record: record.number, version };
         let lost = self.updates.apply(update, false, write)?;
         Some(RawFinding {
@@ -102,8 +102,12 @@ impl RegisterMonitor {
                 if let Payload::Write(write) = payload
                     && write.computed_from.is_some()
                 {
-                    let update =
-                        Update { client: name.client, n: name.n, base: write.computed_from };
+                    let update = Update {
+                        client: name.client,
+                        n: name.n,
+                        restarts: 0,
+                        base: write.computed_from,
+                    };
                     self.dependent_writes.push(update);
                 }
             }

@@ -23,8 +23,8 @@ pub(crate) struct Classification {
     pub(crate) stale: bool,
     /// Whether the operation was handled after its epoch ended.
     pub(crate) late: bool,
-    /// Whether the operation is an addition that had been applied before.
-    pub(crate) repeats_addition: bool,
+    /// Whether the write should have left its register's number as it was.
+    pub(crate) is_redundant: bool,
 }
 
 /// The monitor of all resources, used with both lock services and Raft groups.
@@ -149,7 +149,7 @@ impl Resources {
                         record: record.number,
                         stale,
                         late: false,
-                        repeats_addition: false,
+                        is_redundant: false,
                     });
                     findings.extend(stale.then(|| RawFinding {
                         records: [missed, Some(record.number)],
@@ -194,20 +194,30 @@ impl Resources {
                 *mark = epoch.zip(Some(record));
             }
         };
-        let mut application = Application::NotAnAddition;
+        let mut application = Application::Set;
         match outcome {
             Outcome::Accepted if is_write => {
                 report(FindingId::StaleWriteAccepted, superseded_by);
                 raise(&mut state.write_epoch);
                 raise(&mut state.fence_epoch);
                 let accepted_write = AcceptedWrite { record, version };
-                let update = Update { client, n: request.n, base: decision.computed_from };
                 application = self.additions.on_accepted(resource, decision, accepted_write);
-                if let Application::CountedTwice(first) = application {
-                    report(FindingId::DuplicateEffect, Some(first));
+                let is_addition = application.is_addition();
+                let restarts =
+                    if is_addition { self.additions.restarts_before(request) } else { 0 };
+                let update =
+                    Update { client, n: request.n, restarts, base: decision.computed_from };
+                let mut lost = state.updates.apply(update, is_addition, accepted_write);
+                match application {
+                    Application::CountedTwice(first) => {
+                        report(FindingId::DuplicateEffect, Some(first))
+                    }
+                    // A stale write is reported as such.
+                    Application::OutdatedSet(erased) if superseded_by.is_none() => {
+                        lost = Some(erased)
+                    }
+                    _ => {}
                 }
-                let is_addition = application != Application::NotAnAddition;
-                let lost = state.updates.apply(update, is_addition, accepted_write);
                 report(FindingId::LostUpdate, lost);
                 let version = state.updates.version();
                 needs_lock &= update.base.is_none() || lost.is_some();
@@ -230,9 +240,8 @@ impl Resources {
         }
         let (index, stale) = (self.classifications.len(), superseded_by.is_some());
         self.pending.push(PendingDecision { at, decision: *decision, index, needs_lock });
-        let repeats_addition =
-            matches!(application, Application::Repeated | Application::CountedTwice(_));
-        self.classifications.push(Classification { record, stale, late: false, repeats_addition });
+        let is_redundant = application.is_redundant();
+        self.classifications.push(Classification { record, stale, late: false, is_redundant });
     }
 
     /// Tracks `write`. Returns an already accepted write that the same client sent after `write`

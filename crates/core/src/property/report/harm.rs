@@ -71,9 +71,9 @@ fn balance_errors(run_info: &RunInfo, history: &History) -> BTreeMap<RecordId, S
         for pair in history.balances(*resource).windows(2) {
             let Some(write) = pair[1].write else { continue };
             let loss = shortfall(pair[1]) - shortfall(pair[0]);
-            let addition = history.operation(write).and_then(|operation| operation.addition);
-            match addition {
-                Some(addition) if addition.is_repeat && loss == -addition.amount => {
+            let repeat = history.operation(write).filter(|operation| operation.is_redundant);
+            match repeat.and_then(|operation| operation.addition) {
+                Some(addition) if loss == -addition.amount => {
                     labels
                         .insert(write, format!("{} added twice", numeric.format(addition.amount)));
                 }

@@ -341,9 +341,7 @@ impl Report {
             if let Some(classified) = history.operation_mut(operation.record) {
                 classified.stale = operation.stale;
                 classified.late = operation.late;
-                if let Some(addition) = &mut classified.addition {
-                    addition.is_repeat = operation.repeats_addition;
-                }
+                classified.is_redundant = operation.is_redundant;
             }
         }
         let counterexample = &Default::default();

@@ -176,12 +176,24 @@ impl<'a> Compiler<'a> {
         let key = write.idempotency_key.as_deref();
         let amount = write.add.filter(|_| write.value.is_empty()).map(|add| format!("{add:+}"));
         let value = amount.as_ref().unwrap_or(&write.value);
+        let key = key.map(|key| KeyId(intern(&mut self.run_info.keys, key)));
+        // Every addition in a program is an operation of its own, even if it looks like an earlier
+        // one. A resource that drops it because of its key loses the amount.
+        let adds_under_key = |op: &Op| matches!(&op.kind, OpKind::Write(other) if other.store == store && other.add.is_some() && other.key == key);
+        let values = &mut self.run_info.values;
+        let value = if write.add.is_some() && key.is_some() && preceding.iter().any(adds_under_key)
+        {
+            values.push(value.clone());
+            values.len() as u16 - 1
+        } else {
+            intern(values, value)
+        };
         WriteOp {
             to,
             store,
-            value: ValueId(intern(&mut self.run_info.values, value)),
+            value: ValueId(value),
             add: write.add,
-            key: key.map(|key| KeyId(intern(&mut self.run_info.keys, key))),
+            key,
             token: write.token.unwrap_or(TokenChoice::Own),
             depends_on_read: write.depends_on_read.unwrap_or(write.add.is_some()),
             on_failure: write.on_failure.unwrap_or(WriteElse::Continue),

@@ -398,11 +398,8 @@ impl Builder<'_> {
         let (at, resource) = (record.at, record.process);
         let n = decision.request.n;
         let amount = self.run_info.addition(decision.client, n);
-        let addition = decision.computed_from.zip(amount).map(|(base, amount)| Addition {
-            base,
-            amount,
-            is_repeat: false,
-        });
+        let addition =
+            decision.computed_from.zip(amount).map(|(base, amount)| Addition { base, amount });
         let operation = Operation {
             is_write: decision.is_write,
             client: decision.client,
@@ -427,6 +424,7 @@ impl Builder<'_> {
             highest_before: decision.highest_before,
             highest_after: decision.highest_after,
             stale: false,
+            is_redundant: false,
             late: false,
             record: record.number,
             sent_record: request.map(|request| request.number),
@@ -469,6 +467,7 @@ fn cache_read(record: &Record, resource: ProcessId) -> Operation {
         highest_before: Default::default(),
         highest_after: Default::default(),
         stale: false,
+        is_redundant: false,
         late: false,
         record: record.number,
         sent_record: None,

@@ -38,8 +38,6 @@ pub struct Addition {
     pub base: u32,
     /// The amount that the client added.
     pub amount: i64,
-    /// Whether the same addition had been applied before. Set by the monitors.
-    pub is_repeat: bool,
 }
 
 impl History {
@@ -69,13 +67,13 @@ impl History {
 
         for write in self.accepted_writes(resource) {
             let actual = if let Some(addition) = write.addition {
-                if !addition.is_repeat {
+                if !write.is_redundant {
                     expected += addition.amount;
                 }
                 balances[addition.base as usize].actual + addition.amount
             } else {
                 let number = numeric.parse(&write.value).unwrap_or(0);
-                if !write.stale {
+                if !write.stale && !write.is_redundant {
                     expected = number;
                 }
                 number

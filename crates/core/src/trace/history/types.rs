@@ -190,6 +190,9 @@ pub struct Operation {
     pub stale: bool,
     /// Whether it was handled after its grant or term ended. Set by the monitors.
     pub late: bool,
+    /// Whether it should have left a register's number as it was, because it repeats an addition or
+    /// is an outdated write that erases one. Set by the monitors.
+    pub is_redundant: bool,
     /// The record of the decision or local read.
     pub record: RecordId,
     /// The request's `Sent` record; `None` for a local read.

@@ -292,3 +292,36 @@ fn a_restart_or_the_next_round_of_a_loop_is_a_new_addition() {
     repeated["faults"] = json!([]);
     assert_eq!(balances(&assert_scenario(repeated))[2], (200, 200));
 }
+
+#[test]
+fn an_addition_after_a_restart_can_lose_the_one_before_it() {
+    let report = assert_scenario(json!({
+        "resources": [ { "name": "storage", "initial": 100 } ],
+        "clients": [ { "name": "A", "steps": [ {"read": {}}, {"write": {"add": 50}} ] } ],
+        "faults": [ { "delay": { "message": "A.write#1", "by": "10s" } },
+            { "at": "2s", "crash": { "process": "A", "restart_after": "1s" } } ],
+        "expect": ends_with("violated", "150")
+    }));
+    assert_eq!(balances(&report), [(100, 100), (150, 150), (150, 200)]);
+}
+
+#[test]
+fn a_late_copy_of_a_write_that_sets_the_number_erases_an_addition() {
+    let report = assert_scenario(json!({
+        "resources": [ { "name": "storage", "initial": 0 } ],
+        "clients": [ { "name": "A", "steps": [ {"write": "100"}, {"read": {}}, {"write": {"add": 50}} ] } ],
+        "faults": [ { "duplicate": { "message": "A.write#1", "after": "5s" } } ],
+        "expect": ends_with("violated", "100")
+    }));
+    assert_eq!(costs(&report), ["", "", "50 lost"]);
+}
+
+#[test]
+fn one_key_for_every_round_of_a_loop_drops_the_later_additions() {
+    let round = json!([ {"read": {}}, {"write": {"add": 50, "idempotency_key": "deposit"}} ]);
+    assert_scenario(json!({
+        "resources": [ { "name": "storage", "initial": 100, "check": ["idempotency-key", "version"] } ],
+        "clients": [ { "name": "A", "steps": [ { "repeat": { "times": 3, "steps": round } } ] } ],
+        "expect": ends_with("degraded", "150")
+    }));
+}
