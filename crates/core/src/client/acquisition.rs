@@ -70,9 +70,10 @@ impl Acquisition {
     }
 
     pub(super) fn stop_waiting(&mut self, cx: &mut Context<'_>) {
+        // A single attempt is queued too, if its session was already waiting for the lock.
+        self.dequeue();
         if self.is_waiting {
             self.is_waiting = false;
-            self.dequeue();
             cx.note(Note::WaitEnded);
             cx.cancel_timer(slot::GIVE_UP);
         }

@@ -172,7 +172,10 @@ impl Client {
 
     pub(super) fn fail_step(&mut self, cx: &mut Context<'_>, action: Else, cause: ExitCause) {
         match action {
-            Else::Continue => self.program.complete_step(cx),
+            Else::Continue => {
+                self.acquisition.dequeue();
+                self.program.complete_step(cx);
+            }
             Else::Exit => self.exit(cx, cause),
         }
     }

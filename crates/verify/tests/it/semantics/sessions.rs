@@ -254,3 +254,22 @@ fn late_renewals_do_not_save_a_consul_session() {
         "expect": { "holder_at": { "30.9s": "A", "31.1s": null } }
     }));
 }
+
+/// B's session is already in the queue when its `try_acquire` arrives. B once stayed queued after
+/// the grant, and requested the lock again after its last step.
+#[test]
+fn a_try_acquire_that_was_queued_leaves_the_queue_when_it_is_granted() {
+    let round = json!([ {"try_acquire": {}}, {"read": {}}, {"read": {}}, {"work": "21s"} ]);
+    assert_scenario(json!({
+        "until": "8m", "service": { "system": "zookeeper" }, "network": { "one_way": "600ms" },
+        "clients": [
+            { "name": "B", "starts": "1m56s321ms2us", "clock": { "rate_ppm": -370_586 }, "lease": { "on_loss": "restart" },
+                "steps": [ { "repeat": { "times": 2, "steps": round } } ],
+                "pauses": [ { "after": "read#1", "for": "1m34s878ms999us" } ] },
+            { "name": "C", "starts": "2m46s28ms97us",
+                "steps": [ {"acquire": {}}, {"read": {}}, {"read": {}}, {"work": "3s"}, {"write": "x"}, {"write": "y"}, {"release": {}} ],
+                "pauses": [ { "after": "work#1", "for": "3.000001s" } ] } ],
+        "faults": [ { "at": "2m3s389ms622us", "for": "21.731381s", "service": "restart" } ],
+        "expect": { "data": { "storage": ["x", "y"] } }
+    }));
+}
