@@ -222,6 +222,14 @@ impl<'a> Analysis<'a> {
         if !site.is_in_loop && write.on_failure != WriteElse::Again {
             return Ok(Vec::new());
         }
+        // The loop could set the number again, and the key would then keep the addition out.
+        let sets_number = |other: &AccessSite<'_>| {
+            other.resource == site.resource && other.write.is_some_and(|write| write.add.is_none())
+        };
+        require(
+            !site.is_in_loop || !self.client(site).sites.iter().any(sets_number),
+            Gap::OwnWritesUnordered,
+        )?;
         if write.key.is_some() && checks.contains(Check::IdempotencyKey) {
             return Ok(vec![Breach::KeysExpire(site.resource)]);
         }
@@ -388,8 +396,8 @@ impl<'a> Analysis<'a> {
     fn own_write_order(&self, site: &AccessSite<'_>, write: &WriteOp) -> Conditions {
         let client = self.client(site);
         let is_ordered = self.resource(site).checks.contains(Check::Version);
-        // A Raft leader forwards the writes of all clients under one term, so the late first attempt
-        // of a confirmed write can undo another client's write.
+        // A Raft leader forwards the writes of all clients under one term, so the late first
+        // attempt of a confirmed write can undo another client's write.
         let can_undo_other_client = write.to != write.store
             && client.library.retries_requests
             && self.writes[site.resource.index()].keys_by_value.len() > 1;

@@ -217,11 +217,13 @@ impl<'a> Checker<'a> {
             && since_last_set.any(|d| is_same(d) && Some(d.version) <= decision.computed_from)
     }
 
-    /// Returns whether a write follows an addition, although that write or a later one from the same
-    /// run of its program had already been applied.
+    /// Returns whether a write follows an addition that it has not read, although that write or a
+    /// later one from the same run of its program had already been applied.
     fn erases_addition(&self, record: &Record, decision: &Decision) -> bool {
         let earlier = self.earlier_writes(record);
-        earlier.last().is_some_and(|d| self.is_addition(d))
+        earlier
+            .last()
+            .is_some_and(|d| self.is_addition(d) && decision.computed_from < Some(d.version))
             && earlier
                 .iter()
                 .any(|d| self.is_same_run(d, decision) && d.request.n >= decision.request.n)
@@ -329,8 +331,9 @@ impl<'a> Checker<'a> {
 
     /// Returns whether a write repeats an effect.
     ///
-    /// A log entry with a key, or in an external log, is a duplicate if the same request or the same
-    /// key and operation were already accepted, or if only other clients have written its value.
+    /// A log entry with a key, or in an external log, is a duplicate if the same request or the
+    /// same key and operation were already accepted, or if only other clients have written its
+    /// value.
     fn is_duplicate(&self, record: &Record, decision: &Decision) -> bool {
         let has_earlier_write = |predicate: &dyn Fn(&Decision) -> bool| {
             let mut writes = self.accepted_records(record.process, |d| d.is_write && predicate(d));

@@ -118,7 +118,7 @@ impl Additions {
         let earlier = self.applied.iter().rev().filter(|applied| applied.resource == resource);
         let application = match base {
             Some(base) => classify_addition(execution, base, earlier),
-            None => classify_set(execution, earlier),
+            None => classify_set(execution, decision.computed_from, earlier),
         };
         self.applied.push(AppliedWrite { resource, execution, base, write });
         application
@@ -156,11 +156,15 @@ fn classify_addition<'a>(
 /// first.
 fn classify_set<'a>(
     execution: Execution,
+    computed_from: Option<u32>,
     mut earlier: impl Iterator<Item = &'a AppliedWrite> + Clone,
 ) -> Application {
     let Some(addition) = earlier.clone().next().filter(|applied| applied.base.is_some()) else {
         return Application::Set;
     };
+    if computed_from >= Some(addition.write.version) {
+        return Application::Set;
+    }
     let is_outdated = earlier.any(|applied| {
         let other = applied.execution;
         other.client == execution.client

@@ -136,8 +136,8 @@ impl Effects {
         resource.index() * self.key_count + usize::from(key.0)
     }
 
-    /// Returns the index in `by_value`. The aliases of an effect share an entry. Those of a log entry
-    /// do not, because a log may hold one value under several keys.
+    /// Returns the index in `by_value`. The aliases of an effect share an entry. Those of a log
+    /// entry do not, because a log may hold one value under several keys.
     fn value_index(&self, resource: ResourceId, value: ValueId) -> usize {
         let value = match self.resources[resource.index()].kind {
             Kind::Effects => self.aliases.canonical(resource, value),

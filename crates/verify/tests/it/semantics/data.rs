@@ -325,3 +325,15 @@ fn one_key_for_every_round_of_a_loop_drops_the_later_additions() {
         "expect": ends_with("degraded", "150")
     }));
 }
+
+#[test]
+fn a_rerun_that_has_read_an_addition_does_not_erase_it() {
+    assert_scenario(json!({
+        "resources": [ { "name": "storage", "initial": 0, "check": "version" } ],
+        "clients": [
+            { "name": "A", "steps": [ {"read": {}}, {"write": {"value": "5", "depends_on_read": true}},
+                {"work": "3s"}, {"write": {"add": 1, "else": "again"}} ] },
+            { "name": "B", "starts": "1s", "steps": [ {"read": {}}, {"write": {"add": 20}} ] } ],
+        "expect": { "lost_updates": 0, "data": { "storage": ["6"] } }
+    }));
+}
