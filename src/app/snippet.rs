@@ -271,8 +271,8 @@ fn encode_query_value(text: &str) -> String {
 
 /// Returns the URL that a student hands in, given the encoded solution.
 pub(crate) fn solution_url(base_url: &str, link: String, is_standalone: bool) -> String {
-    // These characters separate names from links in the teacher's list, and browsers name a repeated
-    // download "exercise (1).html".
+    // These characters separate names from links in the teacher's list, and browsers name a
+    // repeated download "exercise (1).html".
     let base_url = base_url.replace('(', "%28").replace(')', "%29").replace(',', "%2C");
     // The playground would give away the answer. The single file of an exercise has no playground.
     let timeline_only = ["ui=none", "edit=0"].map(str::to_owned);

@@ -1,7 +1,9 @@
-//! Moves between the four places, and keeps the form of "Check my design" in step with the document.
+//! Moves between the four places, and keeps the form of "Check my design" in step with the
+//! document.
 
 use std::rc::Rc;
 
+use leaseline::client::OpKind;
 use leaseline::scenario::{self, DEFAULT_SCENARIO, Scenario};
 
 use crate::app::document::OpenDocument;
@@ -17,7 +19,8 @@ impl App {
         if self.lesson().is_some() { Place::Learn } else { self.page }
     }
 
-    /// Goes to a place. The report is about the user's design, so it ends an untouched demonstration.
+    /// Goes to a place. The report is about the user's design, so it ends an untouched
+    /// demonstration.
     pub(super) fn follow_link(&mut self, place: Place) {
         if place == Place::Check && !self.document.is_edited() {
             self.close_worst_case();
@@ -74,6 +77,12 @@ impl App {
         self.document.version().source.worst_case.is_some() && self.scenario().resources.is_empty()
     }
 
+    /// Returns whether any client reads or writes.
+    pub(crate) fn has_accesses(&self) -> bool {
+        let mut ops = self.shown().plan().clients.iter().flat_map(|client| &client.program);
+        ops.any(|op| matches!(op.kind, OpKind::Read { .. } | OpKind::Write(_)))
+    }
+
     /// Returns whether the document has neither pauses nor faults.
     pub(crate) fn is_calm(&self) -> bool {
         let scenario = self.scenario();
@@ -102,7 +111,8 @@ impl App {
         self.typed_design_form().or_else(described)
     }
 
-    /// Returns the answers as they were typed, unless the document has changed in another way since.
+    /// Returns the answers as they were typed, unless the document has changed in another way
+    /// since.
     pub(crate) fn typed_design_form(&self) -> Option<Rc<DesignForm>> {
         let typed = self.panels.typed_form.as_ref()?;
         (typed.scenario == self.document.version().scenario).then(|| typed.form.clone())

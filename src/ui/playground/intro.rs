@@ -92,7 +92,11 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
         return Html::default();
     }
     let answer = current_answer(&context.settled, &context.explorer);
-    let qualifier = match answer {
+    // Without data, a green Protected would seem to approve of two holders at once.
+    let has_no_data = answer == Some(Answer::Protected) && !app.has_accesses();
+    let shown = answer.filter(|_| !has_no_data);
+    let qualifier = match shown {
+        None if has_no_data => "No reads or writes to protect",
         Some(Answer::Protected) => " by design",
         Some(Answer::Lucky) => ", not protected",
         Some(Answer::Unsafe) => ": see what fixes it",
@@ -101,11 +105,11 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
     };
     let keyword = answer.map_or("", Answer::keyword);
     html! {
-        <a class={classes!("answer-chip", keyword, app.document.is_previewing().then_some("is-outdated"))}
+        <a class={classes!("answer-chip", shown.map(Answer::keyword), app.document.is_previewing().then_some("is-outdated"))}
             href="?page=check" data-testid="answer" data-answer={keyword}
             onclick={follow(&context.dispatch, Command::GoTo(Place::Check))}>
-            { answer_icon(answer, 16) }
-            <span><b>{ answer.map(Answer::title) }</b>{ qualifier }</span>
+            { answer_icon(shown, 16) }
+            <span><b>{ shown.map(Answer::title) }</b>{ qualifier }</span>
             <span aria-hidden="true">{ "→" }</span>
         </a>
     }
