@@ -1,7 +1,7 @@
 //! Checks the answer "Protected" on random designs, and prints a scenario file for each failure.
 //!
-//! Usage: `./dev guarantee-check [DESIGNS [SCHEDULES [FIRST_SEED [CHECK...]]]]` (defaults: 2000 1000
-//! 0, and every check but `thorough`).
+//! Usage: `./dev guarantee-check [DESIGNS [SCHEDULES [FIRST_SEED [CHECK...]]]]` (defaults: 2000
+//! 1000 0, and every check but `thorough`).
 
 use std::num::ParseIntError;
 use std::process::ExitCode;

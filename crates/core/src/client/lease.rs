@@ -164,9 +164,9 @@ impl Lease {
         self.reset_timers(cx, deadline);
     }
 
-    /// Adopts a grant that a renewal obtained. The program keeps its earlier token, unless it renews
-    /// by acquiring the lock again. A library that retakes a lock record or reacquires a lost lock
-    /// in the background does not hand the new token to work in progress.
+    /// Adopts a grant that a renewal obtained. The program keeps its earlier token, unless it
+    /// renews by acquiring the lock again. A library that retakes a lock record or reacquires a
+    /// lost lock in the background does not hand the new token to work in progress.
     pub(super) fn adopt_from_renewal(
         &mut self,
         cx: &mut Context<'_>,

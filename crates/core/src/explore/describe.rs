@@ -37,6 +37,9 @@ impl<'a> Describer<'a> {
         let (faults, verb, pronoun) = self.fault_phrase().unwrap_or_default();
         let faults = describe::capitalized(faults);
         match source {
+            HarmSource::Design(summary) if faults.is_empty() && self.has_wrong_clock() => {
+                format!("This happens without any pause or lost message. {summary}")
+            }
             HarmSource::Design(summary) if faults.is_empty() => {
                 format!("This happens without any pause or fault. {summary}")
             }
@@ -51,6 +54,13 @@ impl<'a> Describer<'a> {
                 format!("{faults} {verb} the cause: without {pronoun}, this run does no harm.")
             }
         }
+    }
+
+    fn has_wrong_clock(&self) -> bool {
+        let mut processes = self.plan.kernel.processes.iter();
+        processes.any(|process| {
+            process.rate_ppm != 0 || process.offset.micros() != 0 || !process.clock_steps.is_empty()
+        })
     }
 
     /// Returns the noun, verb and pronoun for the scenario's own pauses and faults, if it has any.
@@ -85,7 +95,8 @@ impl<'a> Describer<'a> {
         }
     }
 
-    /// Describes how the staged scenario differs from the original, as clauses that can follow "if".
+    /// Describes how the staged scenario differs from the original, as clauses that can follow
+    /// "if".
     fn staging_changes(&self) -> Vec<String> {
         let Self { scenario, staged, .. } = *self;
         let mut changes = Vec::new();

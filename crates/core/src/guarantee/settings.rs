@@ -1,9 +1,9 @@
 //! Reduces a design's settings to the behavior that the safety argument depends on.
 //!
-//! Every struct here is destructured once without `..`, and every keyword that matters is matched without
-//! a wildcard. A new setting therefore does not compile until someone has decided what it means for
-//! the argument. Most settings cannot matter, because the argument already allows any request to be
-//! late, lost or repeated, and any lease to end at any moment.
+//! Every struct here is destructured once without `..`, and every keyword that matters is matched
+//! without a wildcard. A new setting therefore does not compile until someone has decided what it
+//! means for the argument. Most settings cannot matter, because the argument already allows any
+//! request to be late, lost or repeated, and any lease to end at any moment.
 
 use crate::client;
 use crate::lease::Owner;

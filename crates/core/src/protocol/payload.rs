@@ -98,8 +98,8 @@ pub enum Payload {
         /// The grant concerned.
         grant: GrantId,
     },
-    /// Confirms one release of a reentrant lock. The client has acquired the lock more times than it
-    /// has released it, and therefore still holds it.
+    /// Confirms one release of a reentrant lock. The client has acquired the lock more times than
+    /// it has released it, and therefore still holds it.
     StillHeld {
         /// The grant concerned.
         grant: GrantId,

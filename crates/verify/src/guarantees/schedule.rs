@@ -194,8 +194,8 @@ impl Attacker<'_> {
         })
     }
 
-    /// Returns to an earlier schedule, or removes all faults and makes the choices that do not count
-    /// as faults.
+    /// Returns to an earlier schedule, or removes all faults and makes the choices that do not
+    /// count as faults.
     fn start_over(&mut self, design: &Scenario) {
         if !self.corpus.is_empty() && !one_in(self.rng, 3) {
             self.scenario = pick(self.rng, &self.corpus);
@@ -386,8 +386,8 @@ impl Attacker<'_> {
         is_valid.then(|| group.transfers.push(Transfer { at, from, to }))
     }
 
-    /// Sets the lock service's clock forward, and corrects it after `duration`. That ends a lease and
-    /// may bring it back.
+    /// Sets the lock service's clock forward, and corrects it after `duration`. That ends a lease
+    /// and may bring it back.
     fn add_clock_error(&mut self, at: Instant, duration: Duration) -> Option<()> {
         let mut faults = self.scenario.service.system.faults();
         let fault = faults.find(|fault| fault.effect == FaultEffect::StepClock)?;

@@ -179,4 +179,8 @@ fn unusual_programs_and_retries_are_lucky() {
 fn two_delays_are_enough_to_defeat_a_check_of_the_owner_id() {
     let faults = explore(&design("retried-lock-request")).counterexample.unwrap().faults;
     assert!(matches!(faults[..], [Fault::Delay { .. }, Fault::Delay { .. }]), "{faults:?}");
+    assert_eq!(
+        replay(&design("retried-lock-request.harm")).headline.to_string(),
+        "A's late write overwrote newer data. A's owner ID held the lock again."
+    );
 }

@@ -14,7 +14,8 @@ use serde_json::{Value, json};
 const SYSTEMS_WITH_TIMESTAMPS: [&str; 3] = ["generic", "database", "object-store"];
 const PROCESSES: [&str; 3] = ["/service", "/clients/0", "/clients/1"];
 
-/// Returns a scenario in which A holds a 20 s lease until its deadline, while B keeps asking for it.
+/// Returns a scenario in which A holds a 20 s lease until its deadline, while B keeps asking for
+/// it.
 fn handover(system: &str, counted_from: &str) -> Value {
     let lease = json!({
         "learns_of_loss": "deadline", "counted_from": counted_from, "in_flight": "cancel",
@@ -222,7 +223,8 @@ fn a_remedy_stops_the_holder_from_trusting_the_timestamp() {
     assert!(remedy.scenario.run().unwrap().report.overlaps.is_empty());
 }
 
-/// Returns the times and processes of a run's records, with the notes. Messages carry clock readings.
+/// Returns the times and processes of a run's records, with the notes. Messages carry clock
+/// readings.
 fn behavior(scenario: &Scenario) -> Vec<String> {
     let plan = compile(scenario).expect("a valid scenario").plan;
     let records = simulate(&plan).records.into_iter();
@@ -285,4 +287,19 @@ fn an_offset_that_is_said_to_have_no_effect_has_none_in_random_scenarios() {
         count += assert_warnings_are_true(&random::document(coordinator, &choices).scenario);
     }
     assert!(count > 20, "{count}");
+}
+
+#[test]
+fn a_jump_of_a_clock_that_the_client_never_reads_gets_a_warning() {
+    let warnings = |lease: Value| {
+        let client = json!({
+            "name": "A",
+            "clock": { "steps": [{ "at": "1s", "by": "-5s" }] },
+            "lease": lease,
+            "steps": [{ "acquire": {} }, { "work": "12s" }, { "check": "local" }],
+        });
+        parse(&json!({ "leaseline": 1, "clients": [client] })).run().unwrap().warnings
+    };
+    assert!(warnings(json!({}))[0].starts_with("clients[0].clock.steps: has no effect"));
+    assert_eq!(warnings(json!({ "deadline_clock": "wall" })), [""; 0]);
 }

@@ -345,7 +345,8 @@ fn ways_to_hold_back(
     for fault in
         faults.filter(|fault| fault.effect == FaultEffect::Notify && !fault.resets_tokens())
     {
-        // The service can end a lease that never expires, or end a lease before its holder's deadline.
+        // The service can end a lease that never expires, or end a lease before its holder's
+        // deadline.
         let revoke =
             target.granted_at.map(|at| service_fault(harness, fault.keyword, at + FAULT_OFFSET));
         holds.extend(harness.plan.ttl.is_none().then_some((revoke, delay)));

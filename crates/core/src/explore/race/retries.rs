@@ -28,9 +28,11 @@ impl Races {
         let lease = Some(client.lease).filter(|lease| lease.loss.action == OnLoss::Restart)?;
         let between = [process, client.node];
         let acquire = client.program[..target.step.index()].iter().rposition(is_acquire)?;
-        let at = target.granted_at? + harness.one_way(client.node, process) + FAULT_OFFSET;
-        // A deadline may count only from the first renewal, so the write must wait for that.
-        let head_start = lease.renew_every.unwrap_or(FAULT_OFFSET);
+        // The write waits for the first renewal. That renewal reaches the service, but its response
+        // is lost, so the lease outlasts the client's deadline.
+        let head_start = lease.renew_every?;
+        let round_trip = harness.one_way(client.node, process).times(2);
+        let at = target.granted_at? + head_start + round_trip + Duration::from_micros(1);
         let late_start = Move::Pause {
             process,
             start: Start::After(StepId(acquire as u16)),
@@ -55,8 +57,8 @@ impl Races {
         Some(())
     }
 
-    /// Loses the response to a write, and then has its retry or copy rejected, so that `else: again` repeats
-    /// a write that succeeded.
+    /// Loses the response to a write, and then has its retry or copy rejected, so that
+    /// `else: again` repeats a write that succeeded.
     pub(super) fn try_lost_response(&mut self, design: Scenario, access: &Access) -> Option<()> {
         let mut harness = self.stage(design)?;
         let target = self.locate_access(&mut harness, access, access.client, &[])?;
@@ -94,8 +96,9 @@ impl Races {
         self.hold_back(harness.scenario, access, access.client, &[])
     }
 
-    /// Delays a lock request until the client has retried it and the rival is done. The late request
-    /// then gives the client's owner ID a second grant, under which its old write is accepted.
+    /// Delays a lock request until the client has retried it and the rival is done. The late
+    /// request then gives the client's owner ID a second grant, under which its old write is
+    /// accepted.
     pub(super) fn try_late_lock_request(
         &mut self,
         design: &Scenario,

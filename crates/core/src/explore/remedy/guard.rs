@@ -1,6 +1,7 @@
 //! Remedies that add a check to a resource, or supply something that a check relies on.
 
 use std::collections::BTreeSet;
+use std::iter;
 
 use crate::client::{Else, TokenChoice};
 use crate::explore::remedy::editor::{
@@ -158,8 +159,15 @@ fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
             write.idempotency_key = Some(format!("{} {}", client.name, index + 1));
         }
     }
-    add_check(editor, Check::IdempotencyKey);
-    Some(format!("Send {} an idempotency key with each addition", editor.resource()?.name))
+    // The key goes first, so that a retry gets the original result instead of a rejection.
+    let resource = editor.resource()?;
+    let others = checks(resource)
+        .iter()
+        .copied()
+        .filter(|check| !check.is_noop() && *check != Check::IdempotencyKey);
+    resource.check =
+        Some(iter::once(Check::IdempotencyKey).chain(others).collect::<Vec<_>>().into());
+    Some(format!("Send {} an idempotency key with each addition", resource.name))
 }
 
 pub(super) fn keep_keys(editor: &mut Editor<'_>) -> Option<String> {

@@ -123,9 +123,12 @@ impl Search {
             _ => Purpose::Prevent { min_harmful_pause: self.min_harmful_pause() },
         };
         let warning_count = |scenario: &Scenario| {
-            // A change that makes a clock's offset irrelevant has worked.
+            // A change that makes a wrong clock irrelevant has worked.
             let mut scenario = scenario.clone();
-            scenario.clocks_mut().for_each(|clock| clock.offset = None);
+            for clock in scenario.clocks_mut() {
+                clock.offset = None;
+                clock.steps.clear();
+            }
             Some(compile(&scenario).ok()?.warnings.len())
         };
         let old_warning_count = warning_count(scenario);

@@ -80,13 +80,21 @@ impl<'a> Facts<'a> {
         self.history.grant(grant?)
     }
 
-    /// Returns whether the sender of a late write held a newer grant when the write was handled.
-    pub(crate) fn holds_newer_grant(&self, write: &Operation) -> bool {
-        self.history.grants.iter().any(|grant| {
+    /// Returns the newer grant that the sender of a late write held when the write was handled.
+    pub(crate) fn newer_grant(&self, write: &Operation) -> Option<&Grant> {
+        self.history.grants.iter().find(|grant| {
             grant.client == write.client
                 && Some(grant.id) > write.grant
                 && grant.holds_at(write.decided_at)
         })
+    }
+
+    /// Returns the sender's newer grant, if that is what let an old write pass the `lock-key`
+    /// check.
+    pub(crate) fn grant_with_same_owner(&self, write: &Operation) -> Option<&Grant> {
+        let has_passed = write.outcome == Outcome::Accepted
+            && self.run_info.has_check(write.resource, Check::LockKey);
+        self.newer_grant(write).filter(|_| has_passed && write.grant.is_some())
     }
 
     /// Formats an instant. Raft runs use hundredths of a second, because elections are fast.

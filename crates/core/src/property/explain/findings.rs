@@ -165,7 +165,7 @@ impl FindingFormatter<'_> {
         let tenure = if write.grant.is_some() { "lease" } else { "term" };
         let timing =
             match finding.records[0].map(|end| write.decided_at.since(facts.trace.get(end).at)) {
-                Some(_) if facts.holds_newer_grant(write) => {
+                Some(_) if facts.newer_grant(write).is_some() => {
                     format!("under an old grant, while {client} held a newer one")
                 }
                 Some(duration) if duration.micros() > 0 => {

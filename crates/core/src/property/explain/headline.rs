@@ -141,12 +141,15 @@ impl Facts<'_> {
             draft.because(format!("its {noun} passed the check"))
         } else if has_check(Check::Version) {
             draft.because("it passed the version check")
+        } else if self.grant_with_same_owner(write).is_some() {
+            draft.because(format!("{sender}'s owner ID held the lock again")).ranked_as(Topic::Flaw)
         } else if has_check(Check::LockKey) {
             draft.because("it passed the lock check")
         } else if has_check(Check::External) {
             draft.because(format!("{resource} cannot check {noun}s"))
         } else if write.token.is_some() {
-            // The drawing shows a pause or delay, but not that a check would have stopped the write.
+            // The drawing shows a pause or delay, but not that a check would have stopped the
+            // write.
             draft.because(format!("nothing checked its {noun}")).ranked_as(Topic::Pause)
         } else {
             draft.because("nothing checked who held the lock")

@@ -56,6 +56,9 @@ impl Chain<'_> {
             }
             self.add_accepted(Essential, earlier);
         }
+        if let Some(grant) = facts.grant_with_same_owner(operation) {
+            self.add_grant(Essential, grant);
+        }
         self.add_forgotten_fence(operation);
         self.add_request(operation);
         self.add_decision(id, operation);

@@ -16,7 +16,8 @@ use crate::time::Duration;
 const NO_TIMESTAMP: &str = "this lock never compares one machine's clock with another's";
 
 impl Compiler<'_> {
-    /// Warns about each offset of a clock that is never compared with another clock.
+    /// Warns about each offset of a clock that is never compared with another clock, and about the
+    /// jumps of a client's clock that is never read.
     pub(super) fn check_clocks(&mut self, clients: &[Settings], features: Features) {
         let scenario = self.scenario;
         let root = Path::Root;
@@ -24,7 +25,18 @@ impl Compiler<'_> {
         let list = root.key("clients");
         for (index, (client, settings)) in scenario.clients.iter().zip(clients).enumerate() {
             let reason = usage.why_client_offset_is_unused(settings);
-            self.check_offset(&list.item(index), &client.clock, reason);
+            let path = list.item(index);
+            self.check_offset(&path, &client.clock, reason);
+            // Unlike an offset, a jump also changes a duration that is measured on the wall clock.
+            let deadline = &settings.lease.deadline;
+            let reads_wall_clock = reason.is_none()
+                || deadline.clock == ClockKind::Wall
+                || deadline.counted_from == CountedFrom::Timestamp;
+            if !client.clock.steps.is_empty() && !reads_wall_clock {
+                let reason = "only the wall clock jumps, and this client times its lease with its \
+                    monotonic clock";
+                self.warn_no_effect(path.key("clock").key("steps"), reason);
+            }
         }
         if let Some(group) = &scenario.group {
             let path = root.key("group");
@@ -116,11 +128,10 @@ impl ClockUsage<'_> {
             None
         } else if deadline.counted_from == CountedFrom::Timestamp {
             self.lease_usage(client).why_deadline_is_unused("counted_from")
+        } else if self.lease_usage(client).why_deadline_is_unused("counted_from").is_none() {
+            Some("the client only measures durations; set counted_from to \"timestamp\"")
         } else {
-            Some(
-                "the client only measures durations; set counted_from to \"timestamp\", or \
-                 stamped_by or compared_by to \"client\"",
-            )
+            Some("only the lock service reads a clock; set its stamped_by to \"client\"")
         }
     }
 
