@@ -199,7 +199,8 @@ fn section(preset: &'static Preset) -> String {
         text += &format!("- If `{}`, sets {}.\n", case.when, formulas(&case.sets));
     }
     for rule in &preset.rules {
-        text += &format!("- Requires `{}`.\n", rule.requires);
+        let condition = rule.when.as_ref().map(|when| format!(" if `{when}`")).unwrap_or_default();
+        text += &format!("- Requires `{}`{condition}.\n", rule.requires);
     }
     text + &format!(
         "- Not modeled: {not_modeled}\n- Source: [{}]({url}), {version}.\n",

@@ -1,6 +1,6 @@
 //! A preset together with the values that a scenario gives to its settings.
 
-use super::{Preset, formula};
+use super::{Preset, PresetRule, formula};
 use crate::codec::unknown;
 use crate::protocol::{LeaseOverrides, Ttl};
 use crate::setting::{Kind, Setting, SettingType as _, Value};
@@ -48,7 +48,15 @@ impl Library {
         entries.filter_map(|(setting, value)| Some((setting.name.as_str(), (*value)?)))
     }
 
-    fn get_or_default(&self, name: &str) -> Option<Value> {
+    /// Replaces the value of a setting, which must suit the setting. `None` selects the default.
+    pub(crate) fn replace(&mut self, name: &str, value: Option<Value>) {
+        if let Some(index) = self.preset.index_of(name) {
+            self.values[index] = value;
+        }
+    }
+
+    /// Returns the value of a setting, or `None` if the setting is unknown.
+    pub(crate) fn get_or_default(&self, name: &str) -> Option<Value> {
         let index = self.preset.index_of(name)?;
         Some(self.values[index].unwrap_or_else(|| self.preset.settings[index].default_value()))
     }
@@ -120,12 +128,16 @@ impl Library {
         formulas.map(|(setting, _)| setting.key).chain(conditional).collect()
     }
 
+    /// Returns the first of the library's own rules that the settings break.
+    pub(crate) fn broken_rule(&self) -> Option<&'static PresetRule> {
+        let applies = |rule: &'static PresetRule| rule.when.iter().all(|when| self.holds(when));
+        self.preset.rules.iter().find(|rule| applies(rule) && !self.holds(&rule.requires))
+    }
+
     /// Returns the name of an invalid setting and an error message. The library's own rules come
     /// before the limits of the simulator.
     pub(crate) fn error(&self) -> Option<(&'static str, String)> {
-        let preset = self.preset;
-        let (formula, message) = match preset.rules.iter().find(|rule| !self.holds(&rule.requires))
-        {
+        let (formula, message) = match self.broken_rule() {
             Some(rule) => (rule.requires.as_str(), rule.error.clone()),
             None => self.formulas().into_iter().find_map(|(setting, formula)| {
                 Some((formula, range_error(setting, self.evaluate(setting, formula))?))

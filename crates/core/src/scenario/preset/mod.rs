@@ -76,6 +76,9 @@ pub struct PresetSetting {
     pub default: String,
     /// The unit of a duration that is given as a bare number (default `s`).
     pub unit: Option<String>,
+    /// Whether the library takes a duration only as a bare number.
+    #[serde(default)]
+    pub is_number: bool,
     /// The allowed keywords. Empty for a count or a duration.
     #[serde(default)]
     pub choices: Vec<String>,
@@ -98,6 +101,8 @@ pub struct PresetCase {
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PresetRule {
+    /// A comparison that must hold for the rule to apply.
+    pub when: Option<String>,
     /// A comparison of two formulas, which valid settings satisfy.
     pub requires: String,
     /// The library's error message.
