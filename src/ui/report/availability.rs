@@ -153,7 +153,13 @@ fn bars(points: &[TtlPoint], current: Option<Duration>) -> Html {
     let longest = points.iter().flat_map(values).filter_map(|value| value.duration()).max();
     let scale = longest.unwrap_or_default().micros().max(1);
     let cell = |(metric, value): (Metric, Value)| {
-        let figure = Figure { metric, value, sentence: String::new(), schedule: None };
+        let figure = Figure {
+            metric,
+            value,
+            sentence: String::new(),
+            consequence: String::new(),
+            schedule: None,
+        };
         let percent = value.duration().unwrap_or_default().micros() * 100 / scale;
         html! {
             <td>

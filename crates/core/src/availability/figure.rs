@@ -46,7 +46,38 @@ impl Metric {
         }
     }
 
-    const fn is_tolerance(self) -> bool {
+    /// Returns the limit that `needs` sets for this metric, if the metric is a time.
+    pub const fn need(self, needs: &AvailabilityLimits) -> Option<Duration> {
+        match self {
+            Self::Failover => needs.failover,
+            Self::CleanFailover => needs.clean_failover,
+            Self::OutageTolerance => needs.outage_tolerance,
+            Self::PauseTolerance => needs.pause_tolerance,
+            Self::StuckLock => None,
+        }
+    }
+
+    /// Sets or clears the limit for this metric. Does nothing if the metric is not a time.
+    pub const fn set_need(self, needs: &mut AvailabilityLimits, need: Option<Duration>) {
+        match self {
+            Self::Failover => needs.failover = need,
+            Self::CleanFailover => needs.clean_failover = need,
+            Self::OutageTolerance => needs.outage_tolerance = need,
+            Self::PauseTolerance => needs.pause_tolerance = need,
+            Self::StuckLock => {}
+        }
+    }
+
+    /// Returns whether `value` is at least as good as the time `need`.
+    pub(super) fn is_met(self, value: Value, need: Duration) -> bool {
+        match value {
+            Value::Time(time) if self.is_tolerance() => time >= need,
+            Value::Time(time) => time <= need,
+            _ => value == Value::Unlimited,
+        }
+    }
+
+    pub(super) const fn is_tolerance(self) -> bool {
         matches!(self, Self::OutageTolerance | Self::PauseTolerance)
     }
 
@@ -116,6 +147,8 @@ pub struct Figure {
     pub value: Value,
     /// An explanation of the answer.
     pub sentence: String,
+    /// A sentence that states the answer and can stand alone.
+    pub consequence: String,
     /// The worst schedule. For a finite tolerance, the schedule's fault is just too long.
     pub schedule: Option<Scenario>,
 }
@@ -123,7 +156,13 @@ pub struct Figure {
 impl Figure {
     pub(super) fn new(metric: Metric, value: Value, sentence: String, schedule: Scenario) -> Self {
         let (title, summary) = (metric.title().to_owned(), describe::plain(&sentence));
-        Self { metric, value, sentence, schedule: Some(Scenario { title, summary, ..schedule }) }
+        Self {
+            metric,
+            value,
+            consequence: sentence.clone(),
+            sentence,
+            schedule: Some(Scenario { title, summary, ..schedule }),
+        }
     }
 
     /// Returns the value for display after [`Metric::label`], such as "up to 23.9 s" or "No".
@@ -177,21 +216,23 @@ impl Figure {
         })
     }
 
+    /// Returns whether the figure meets its limit, or `None` if `needs` has no limit for it.
+    pub fn meets(&self, needs: &AvailabilityLimits) -> Option<bool> {
+        if self.metric == Metric::StuckLock {
+            return Some(self.value == if needs.stuck_lock? { Value::Yes } else { Value::No });
+        }
+        Some(self.metric.is_met(self.value, self.metric.need(needs)?))
+    }
+
     /// Describes how the figure breaks its limit, if there is a limit.
     fn shortfall(&self, limits: &AvailabilityLimits) -> Option<String> {
+        let is_met = self.meets(limits)?;
         let time = self.value.duration();
-        let at_most = |max| (format!("at most {max}"), time.is_some_and(|time| time <= max));
-        let at_least =
-            |min| (format!("at least {min}"), time >= Some(min) || self.value == Value::Unlimited);
-        let (expected, is_met) = match self.metric {
-            Metric::Failover => at_most(limits.failover?),
-            Metric::CleanFailover => at_most(limits.clean_failover?),
-            Metric::OutageTolerance => at_least(limits.outage_tolerance?),
-            Metric::PauseTolerance => at_least(limits.pause_tolerance?),
-            Metric::StuckLock => {
-                let expected = if limits.stuck_lock? { Value::Yes } else { Value::No };
-                (expected.keyword().to_owned(), self.value == expected)
-            }
+        let expected = match self.metric.need(limits) {
+            Some(min) if self.metric.is_tolerance() => format!("at least {min}"),
+            Some(max) => format!("at most {max}"),
+            None if limits.stuck_lock? => Value::Yes.keyword().to_owned(),
+            None => Value::No.keyword().to_owned(),
         };
         let found = time.map_or_else(|| self.text().to_lowercase(), |time| time.to_string());
         let (key, sentence) = (self.metric.keyword(), describe::plain(&self.sentence));

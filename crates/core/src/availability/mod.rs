@@ -10,9 +10,11 @@ mod figure;
 mod lock;
 mod raft;
 mod search;
+mod tune;
 mod watch;
 
 pub use figure::{Availability, Figure, Metric, TtlPoint, Value};
+pub use tune::{Proposal, Tuning};
 
 use crate::scenario::{Errors, Node, Scenario, compile};
 use crate::time::{Duration, Instant};
@@ -72,21 +74,38 @@ impl Design {
 
     /// Measures one figure. The value is [`Value::NotKnown`] if that would take too much work.
     pub fn figure(&self, metric: Metric) -> Figure {
-        let runner = &mut Runner::default();
-        let cases = match &self.0 {
-            Kind::Lock(design) => design.measure(metric, runner),
-            Kind::Raft(design) => design.measure(metric, runner),
-        };
+        let cases = self.cases(metric, &mut Runner::default());
         let without_schedule = |value, sentence: &str| Figure {
             metric,
             value,
             sentence: sentence.to_owned(),
+            consequence: sentence.to_owned(),
             schedule: None,
         };
         match cases.map(|cases| cases.into_iter().min_by_key(Figure::merit)) {
             Ok(Some(worst)) => worst,
             Ok(None) => without_schedule(Value::NotApplicable, "No client acquires the lock."),
             Err(Unknown(reason)) => without_schedule(Value::NotKnown, reason),
+        }
+    }
+
+    /// Measures `metric` for each choice of the holder and the successor.
+    fn cases(&self, metric: Metric, runner: &mut Runner) -> search::Result<Vec<Figure>> {
+        match &self.0 {
+            Kind::Lock(design) => design.measure(metric, runner),
+            Kind::Raft(design) => design.measure(metric, runner),
+        }
+    }
+
+    /// Returns whether the figure for `metric` is at least as good as `need`. For a tolerance, this
+    /// takes fewer experiments than measuring it.
+    fn meets(&self, metric: Metric, need: Duration, runner: &mut Runner) -> search::Result<bool> {
+        match &self.0 {
+            Kind::Lock(design) if metric.is_tolerance() => design.survives(metric, need, runner),
+            _ => {
+                let worst = self.cases(metric, runner)?.into_iter().min_by_key(Figure::merit);
+                Ok(worst.is_some_and(|figure| metric.is_met(figure.value, need)))
+            }
         }
     }
 

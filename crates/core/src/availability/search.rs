@@ -101,6 +101,11 @@ impl Threshold {
         Duration::from_micros(millis * 1000 + 500)
     }
 
+    /// Returns the duration that a holder must survive to have a tolerance of `tolerance`.
+    pub(super) const fn shortest_beyond(tolerance: Duration) -> Duration {
+        Self::padded(tolerance.micros().div_ceil(1000))
+    }
+
     /// Returns the shortest fatal duration.
     pub(super) const fn fatal(self) -> Duration {
         Self::padded(self.millis)

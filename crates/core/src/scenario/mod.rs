@@ -32,7 +32,7 @@ mod validate;
 
 pub use crate::codec::closest;
 pub use crate::setting::Keyword;
-pub(crate) use compile::defaults::lease as lease_settings;
+pub(crate) use compile::defaults::{HEARTBEAT, lease as lease_settings};
 pub(crate) use compile::service_fault;
 pub use compile::{Compiled, compile, unmatched_faults};
 pub use coordinator::Coordinator;

@@ -34,7 +34,7 @@ pub(super) struct Usage {
     /// client that never renews, or the longest step of a worker that renews between steps.
     pub(super) busy_for: Duration,
     /// The longest time that the program holds the lock without polling.
-    unpolled_for: Duration,
+    pub(super) unpolled_for: Duration,
     /// The part of the work limit that the program leaves unused. Experiments ignore that limit.
     pub(super) work_slack: Option<Duration>,
 }

@@ -7,7 +7,7 @@ mod tolerance;
 
 use crate::availability::search::{Result, Runner};
 use crate::availability::{Figure, Metric, clear_faults, scaled};
-use crate::protocol::Ttl;
+use crate::protocol::{LeaseSettings, Ttl};
 use crate::scenario::{Client, Network, Plan, Scenario, compile, lease_settings};
 use crate::time::{Duration, Instant};
 
@@ -48,6 +48,43 @@ impl LockDesign {
             }
         }
         Ok(figures)
+    }
+
+    /// Returns whether every kind of holder survives an outage or a pause of the given length.
+    pub(super) fn survives(
+        &self,
+        metric: Metric,
+        length: Duration,
+        runner: &mut Runner,
+    ) -> Result<bool> {
+        for holder in &self.contenders {
+            for successor in &self.contenders {
+                let pair = Pair::new(&self.base, holder, successor, runner)?;
+                if !pair.survives(metric, length, runner)? {
+                    return Ok(false);
+                }
+            }
+        }
+        Ok(!self.contenders.is_empty())
+    }
+
+    /// Returns the lease settings of each kind of client.
+    pub(super) fn leases(&self) -> impl Iterator<Item = LeaseSettings> {
+        self.contenders.iter().map(|contender| lease_settings(&self.base, &contender.client.lease))
+    }
+
+    /// Returns the longest time that a holder works without renewing.
+    pub(super) fn unrenewed_work(&self) -> Duration {
+        self.contenders.iter().map(|contender| contender.usage.busy_for).max().unwrap_or_default()
+    }
+
+    /// Returns the longest time that a holder works without polling.
+    pub(super) fn unpolled_work(&self) -> Duration {
+        self.contenders
+            .iter()
+            .map(|contender| contender.usage.unpolled_for)
+            .max()
+            .unwrap_or_default()
     }
 
     pub(super) fn ttl(&self) -> Option<Duration> {

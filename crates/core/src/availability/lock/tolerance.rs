@@ -40,6 +40,16 @@ struct Failure {
     successor: (Instant, Duration),
 }
 
+impl Disruption {
+    /// Returns the disruptions that a tolerance covers.
+    const fn of(metric: Metric) -> &'static [Self] {
+        match metric {
+            Metric::PauseTolerance => &[Self::Pause],
+            _ => &[Self::Partition, Self::Restart],
+        }
+    }
+}
+
 impl Trial {
     fn end(self) -> Instant {
         self.at + self.offset + self.duration
@@ -71,6 +81,47 @@ impl Pair<'_> {
         Ok(figure)
     }
 
+    /// Returns whether the tolerance is at least `length`, by trying only faults of that length.
+    pub(super) fn survives(
+        &self,
+        metric: Metric,
+        length: Duration,
+        runner: &mut Runner,
+    ) -> Result<bool> {
+        let slack = self.holder.usage.work_slack.filter(|_| metric == Metric::PauseTolerance);
+        if self.lease.renewal.work_limit.is_some()
+            || slack.is_some_and(|slack| slack.saturating_sub(GRAIN) < length)
+            || self.failure(self.calm(), runner)?.is_some()
+            || self.step_down_after_waiting(runner)?.is_some()
+        {
+            return Ok(false);
+        }
+        if length == Duration::ZERO {
+            return Ok(true);
+        }
+        let disruptions = Disruption::of(metric);
+        let duration = Threshold::shortest_beyond(length.min(self.horizon));
+        let endless = Trial { disruption: disruptions[0], duration: self.horizon, ..self.calm() };
+        for phase in self.phases(endless, runner)? {
+            for &disruption in disruptions {
+                if self.failure(Trial { disruption, duration, ..phase }, runner)?.is_some() {
+                    return Ok(false);
+                }
+            }
+        }
+        Ok(true)
+    }
+
+    /// Returns the trial without a disruption.
+    fn calm(&self) -> Trial {
+        Trial {
+            disruption: Disruption::None,
+            at: self.acquired_at + GRAIN,
+            duration: Duration::ZERO,
+            offset: Duration::ZERO,
+        }
+    }
+
     /// Returns the pause tolerance of a holder whose work leaves only `slack` of its work limit.
     fn overlong_pause(&self, slack: Duration) -> Figure {
         let (metric, work) = (Metric::PauseTolerance, self.margin());
@@ -94,12 +145,8 @@ impl Pair<'_> {
 
     /// Finds the longest disruption that the holder's lease survives.
     fn renewal_tolerance(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
-        let disruptions: &[_] = match metric {
-            Metric::PauseTolerance => &[Disruption::Pause],
-            _ => &[Disruption::Partition, Disruption::Restart],
-        };
-        let (at, zero) = (self.acquired_at + GRAIN, Duration::ZERO);
-        let calm = Trial { disruption: Disruption::None, at, duration: zero, offset: zero };
+        let disruptions = Disruption::of(metric);
+        let calm = self.calm();
         if let Some(failure) = self.failure(calm, runner)? {
             let sentence =
                 format!("Even without a fault, {}.{}", consequence(failure.loss), self.work_note());

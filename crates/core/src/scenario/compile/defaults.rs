@@ -10,7 +10,7 @@ use crate::setting::{Setting, SettingType as _, Value};
 use crate::time::Duration;
 
 pub(in crate::scenario) const ELECTION_TIMEOUT: Duration = Duration::from_seconds(1);
-pub(in crate::scenario) const HEARTBEAT: Duration = Duration::from_millis(100);
+pub(crate) const HEARTBEAT: Duration = Duration::from_millis(100);
 /// The clock drift that a leader's lease tolerates, in parts per million.
 pub(super) const DRIFT_ALLOWANCE_PPM: u32 = 100_000;
 /// The time a replica takes to serve a read.
