@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PHONE, currentUrl, idle, ready, useBrowser } from "./support/browser.mjs";
 import { holdFinger, keyboard, mouse, swipe, touch } from "./support/input.mjs";
-import { center, deselect, fill, outcome, period, pointAt, press, seconds, select, verdict } from "./support/leaseline.mjs";
+import { center, deselect, fill, outcome, period, place, pointAt, press, seconds, select, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const OPENING = "?scenario=paused-holder";
@@ -356,4 +356,16 @@ test("each of the four places has a URL, Back works, and edits are kept", async 
     await page.goto(url);
     await assertAt(link);
   }
+});
+
+test("place a clean shutdown, turn it into a crash, and remove it", async (t) => {
+  const page = await open(t, { query: "?scenario=renew-every-third" });
+  await place(page, "shutdown", "A", 3);
+  const timeline = page.getByTestId("timeline");
+  assert.match(await timeline.textContent(), /shuts down/);
+  await select(page, "fault-1");
+  await press(page, "fault-clean");
+  assert.match(await timeline.textContent(), /crashes/);
+  await press(page, "remove");
+  assert.equal(await page.getByTestId("fault-1").count(), 0);
 });

@@ -363,6 +363,7 @@ impl EventKind {
                 Note::RequestFailed { .. } => Self::Messages,
                 Note::StepStarted { .. }
                 | Note::ProgramEnded
+                | Note::ShutdownStarted
                 | Note::Exited { .. }
                 | Note::ProgramRestarted => return None,
                 _ => Self::Lease,

@@ -80,7 +80,7 @@ impl Selection {
             Self::Message(name) => Some(name.client.index()),
             Self::ClockJump { client: process, .. } | Self::Process(process) => Some(process),
             Self::Fault(index) => match scenario.faults.get(index)? {
-                Fault::Crash { process, .. } => find(process),
+                Fault::Crash { process, .. } | Fault::Shutdown { process, .. } => find(process),
                 _ => None,
             },
             Self::Transfer(_) => find(&self.transfer(scenario)?.from),

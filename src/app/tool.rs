@@ -11,6 +11,8 @@ pub(crate) enum Tool {
     #[default]
     Pause,
     Crash,
+    /// Shuts a client down cleanly.
+    Shutdown,
     /// Cuts a client off from the lock service, or a member of a Raft group from everyone.
     Partition,
     Write,
@@ -43,7 +45,7 @@ impl Tool {
             }
             Some(_) => {}
             None => {
-                tools.push(Self::ClockJump);
+                tools.extend([Self::Shutdown, Self::ClockJump]);
                 let faults = scenario.service.system.faults();
                 tools.extend(faults.map(|fault| Self::ServiceFault(fault.keyword)));
             }
@@ -59,6 +61,7 @@ impl Tool {
         match self {
             Self::Pause => "pause",
             Self::Crash => "crash",
+            Self::Shutdown => "shutdown",
             Self::Partition => "partition",
             Self::Write => "write",
             Self::Read => "read",
@@ -74,6 +77,7 @@ impl Tool {
     /// Returns the label of the tool's button.
     pub(crate) fn label(self, shown: &ShownScenario) -> String {
         capitalized(match self {
+            Self::Shutdown => "clean shutdown",
             Self::SlowLink => "slow link",
             Self::ClockJump => "clock jump",
             Self::ForgetFence => "restart that erases the fence",
@@ -122,6 +126,7 @@ impl Tool {
         match self {
             Self::Pause => format!("Drag to pause {name}"),
             Self::Crash => format!("Drag to crash {name}"),
+            Self::Shutdown => format!("Drag to shut {name} down"),
             Self::Partition | Self::CutFromLeader => format!("Drag to cut off {name}"),
             Self::Write => "Click to write here".to_owned(),
             Self::Read => "Click to read here".to_owned(),

@@ -370,7 +370,7 @@ impl<'a> Generator<'a> {
     fn fault(&mut self) -> Value {
         let (at, duration) = (self.instant(), self.maybe(Self::positive_duration));
         let [from, to] = self.two_processes();
-        match self.below(if self.is_group { 7 } else { 10 }) {
+        match self.below(if self.is_group { 7 } else { 11 }) {
             0 => json!({ "delay": { "message": self.message(), "by": self.duration() } }),
             1 => json!({ "drop": { "message": self.message() } }),
             2 => json!({ "duplicate": { "message": self.message(), "after": self.duration() } }),
@@ -392,6 +392,10 @@ impl<'a> Generator<'a> {
             6 => {
                 let restart = duration.filter(|_| !self.is_group || !self.clients.contains(&from));
                 json!({ "at": at, "crash": { "process": from, "restart_after": restart } })
+            }
+            7 => {
+                let client = self.pick(self.clients);
+                json!({ "at": at, "shutdown": { "process": client, "restart_after": duration } })
             }
             _ => {
                 let fault = self.pick(&self.system.faults().collect::<Vec<_>>());

@@ -145,7 +145,7 @@ impl Resolver<'_> {
             capitalized(&info.faults.iter().rfind(|fault| fault.index == index)?.description);
         match keys {
             ["at"] => Some(self.time_slider(name, Target::Start(item), at.micros())),
-            ["for"] | ["crash", "restart_after"] => {
+            ["for"] | ["crash" | "shutdown", "restart_after"] => {
                 Some(self.duration_slider(name + ", end", Target::Length(item), Some(duration?)))
             }
             _ => None,

@@ -129,9 +129,9 @@ pub(super) fn remove(scenario: &mut Scenario, index: usize) -> Result<(), EditEr
             !ends.contains(&name)
         }
         Fault::Partition { cut: Cut::OneWay { from, to }, .. } => *from != name && *to != name,
-        Fault::Partition { cut: Cut::All(process), .. } | Fault::Crash { process, .. } => {
-            *process != name
-        }
+        Fault::Partition { cut: Cut::All(process), .. }
+        | Fault::Crash { process, .. }
+        | Fault::Shutdown { process, .. } => *process != name,
         _ => message_mut(fault).is_none_or(|message| !message.starts_with(&message_prefix)),
     });
     for client in &mut scenario.clients {

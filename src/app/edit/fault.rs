@@ -1,11 +1,11 @@
-//! Edits to the timing of a fault.
+//! Edits to a fault.
 
 use crate::app::edit::pause::{clamp_duration, clamp_instant};
 use crate::app::edit::{EditError, not_found};
 use leaseline::scenario::{Fault, Scenario};
 use leaseline::time::{Duration, Instant, TimeRange};
 
-/// A change to the timing of a fault.
+/// A change to a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum FaultEdit {
     /// Sets the start and keeps the duration.
@@ -14,6 +14,8 @@ pub(crate) enum FaultEdit {
     Duration(Option<Duration>),
     /// Sets the start and the end.
     Range(TimeRange),
+    /// Turns a crash into a clean shutdown (`true`), or back.
+    Clean(bool),
 }
 
 /// Returns a fault's start and duration, or `None` for a message fault.
@@ -23,7 +25,9 @@ pub(crate) fn fault_time(fault: &Fault) -> Option<(Instant, Option<Duration>)> {
         Fault::Partition { at, duration, .. }
         | Fault::Slow { at, duration, .. }
         | Fault::Service { at, duration, .. } => Some((*at, *duration)),
-        Fault::Crash { at, restart_after, .. } => Some((*at, *restart_after)),
+        Fault::Crash { at, restart_after, .. } | Fault::Shutdown { at, restart_after, .. } => {
+            Some((*at, *restart_after))
+        }
         Fault::ForgetFence { at, .. } => Some((*at, None)),
     }
 }
@@ -36,7 +40,9 @@ impl FaultEdit {
             Fault::Partition { at, duration, .. }
             | Fault::Slow { at, duration, .. }
             | Fault::Service { at, duration, .. } => (at, duration),
-            Fault::Crash { at, restart_after, .. } => (at, restart_after),
+            Fault::Crash { at, restart_after, .. } | Fault::Shutdown { at, restart_after, .. } => {
+                (at, restart_after)
+            }
             Fault::ForgetFence { at, .. } => (at, &mut None),
         };
         match self {
@@ -46,8 +52,20 @@ impl FaultEdit {
                 (*at, *duration) =
                     (clamp_instant(range.from), Some(clamp_duration(range.duration())));
             }
+            Self::Clean(is_clean) => set_clean(fault, is_clean),
         }
         Ok(())
+    }
+}
+
+fn set_clean(fault: &mut Fault, is_clean: bool) {
+    if let Fault::Crash { process, restart_after, at }
+    | Fault::Shutdown { process, restart_after, at } = fault.clone()
+    {
+        *fault = match is_clean {
+            true => Fault::Shutdown { process, restart_after, at },
+            false => Fault::Crash { process, restart_after, at },
+        };
     }
 }
 
@@ -57,6 +75,19 @@ mod tests {
 
     fn seconds(n: u64) -> Instant {
         Instant::from_micros(n * 1_000_000)
+    }
+
+    #[test]
+    fn switches_between_a_crash_and_a_shutdown() {
+        let restart_after = Some(Duration::from_seconds(2));
+        let crash = Fault::Crash { process: "A".into(), restart_after, at: seconds(1) };
+        let mut scenario = Scenario { faults: vec![crash], ..Default::default() };
+        FaultEdit::Clean(true).apply(&mut scenario, 0).expect("applies");
+        FaultEdit::Move(seconds(4)).apply(&mut scenario, 0).expect("applies");
+        let at = seconds(4);
+        assert_eq!(scenario.faults, [Fault::Shutdown { process: "A".into(), restart_after, at }]);
+        FaultEdit::Clean(false).apply(&mut scenario, 0).expect("applies");
+        assert_eq!(scenario.faults, [Fault::Crash { process: "A".into(), restart_after, at }]);
     }
 
     #[test]

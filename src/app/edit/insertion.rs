@@ -80,6 +80,9 @@ impl Insertion {
             Tool::Transfer => return add_transfer(scenario, process, self.stroke.to),
             // A client that is only clicked stays down.
             Tool::Crash => Fault::Crash { process: name, restart_after: self.drawn_duration(), at },
+            Tool::Shutdown => {
+                Fault::Shutdown { process: name, restart_after: self.drawn_duration(), at }
+            }
             Tool::Partition => {
                 let cut = match scenario.group {
                     Some(_) => Cut::All(name),

@@ -185,6 +185,8 @@ impl Edit {
                 &describe::message(name_of(target.client.index()), *target),
                 *edit,
             ),
+            Self::Fault(_, FaultEdit::Clean(true)) => "The client shuts down cleanly.".to_owned(),
+            Self::Fault(_, FaultEdit::Clean(false)) => "The client crashes.".to_owned(),
             Self::Fault(index, _) => match scenario.faults.get(*index).and_then(fault_time) {
                 Some((at, Some(duration))) => format!(
                     "The fault lasts from {} to {}.",

@@ -156,6 +156,7 @@ pub(crate) fn new_fault(fault: &str, process: &str) -> Value {
         "duplicate" => r#"{"duplicate":{"message":"$.write#1","after":"1s"}}"#,
         "slow" => r#"{"slow":{"between":["$","service"],"one_way":"1s"},"at":"1s","for":"2s"}"#,
         "crash" => r#"{"crash":{"process":"$","restart_after":"2s"},"at":"1s"}"#,
+        "shutdown" => r#"{"shutdown":{"process":"$","restart_after":"2s"},"at":"1s"}"#,
         "forget_fence" => r#"{"forget_fence":{"resource":"$"},"at":"1s"}"#,
         "isolation" => r#"{"partition":"$","at":"1s","for":"1s"}"#,
         "service" => return new_service_fault("restart"),

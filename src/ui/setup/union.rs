@@ -66,6 +66,7 @@ pub(super) fn fault(context: &FormContext, path: &Path) -> Html {
     let resource = context.scenario.resources.first().map(|resource| resource.name.to_string());
     let mut faults = path.field().variants();
     faults.retain(|fault| *fault != "forget_fence" || resource.is_some());
+    faults.retain(|fault| *fault != "shutdown" || context.scenario.group.is_none());
     let new_fault = move |keyword: &str| match (keyword, &resource) {
         ("forget_fence", Some(resource)) => form::new_fault(keyword, resource),
         _ => form::new_fault(keyword, &client),
@@ -76,7 +77,7 @@ pub(super) fn fault(context: &FormContext, path: &Path) -> Html {
             { payload }
             if is_timed {
                 { text(context, &path.key("at"), "At", FieldKind::Time) }
-                if !matches!(fault, "crash" | "forget_fence") {
+                if !matches!(fault, "crash" | "shutdown" | "forget_fence") {
                     { text(context, &path.key("for"), "For", FieldKind::Time) }
                     { text(context, &path.key("until"), "Until", FieldKind::Time) }
                 }

@@ -73,7 +73,8 @@ const fn topic(fault: &Fault) -> Topic {
         | Fault::Drop { .. }
         | Fault::Duplicate { .. }
         | Fault::Slow { .. }
-        | Fault::Crash { .. } => Topic::Disruption,
+        | Fault::Crash { .. }
+        | Fault::Shutdown { .. } => Topic::Disruption,
         // Only a clock step has a size.
         Fault::Service { by: Some(_), .. } => Topic::Clock,
         Fault::ForgetFence { .. } | Fault::Service { .. } => Topic::Surprise,
@@ -200,6 +201,7 @@ fn describe_fault(
         Fault::Crash { process, restart_after, at } => {
             (*at, name(process), format!("was down{}", duration_suffix(restart_after)))
         }
+        Fault::Shutdown { process, at, .. } => (*at, name(process), "was shut down".to_owned()),
         Fault::ForgetFence { resource, at } => {
             (*at, name(resource), "forgot its fence in a restart".to_owned())
         }

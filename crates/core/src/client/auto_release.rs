@@ -20,15 +20,16 @@ impl Client {
         };
         cx.note(Note::AutoReleaseStarted { grant });
         self.renewal.clear();
+        let name = self.next_auto_release_name(cx);
+        self.send_auto_release(cx, name, payload);
+    }
+
+    /// Names a release that is not a step. The numbers continue after those of the release steps.
+    pub(super) fn next_auto_release_name(&mut self, cx: &Context<'_>) -> MessageName {
         self.auto_release_count = self.auto_release_count.saturating_add(1);
-        // The numbers continue after those of the program's release steps.
         let steps = cx.settings.program.iter().filter(|op| op.kind == OpKind::Release);
         let n = steps.map(|op| op.n).max().unwrap_or(0).saturating_add(self.auto_release_count);
-        self.send_auto_release(
-            cx,
-            MessageName::new(cx.wiring.me, RequestKind::Release, n),
-            payload,
-        );
+        MessageName::new(cx.wiring.me, RequestKind::Release, n)
     }
 
     pub(super) fn handle_auto_release_response(&mut self, cx: &mut Context<'_>, response: Payload) {

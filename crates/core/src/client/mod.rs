@@ -2,12 +2,13 @@
 //!
 //! A client is a state machine that sees only its messages and its own clocks. It has four parts,
 //! each with private state: the `program`, the `acquisition` of the lock, the `lease` as the client
-//! sees it, and its `renewal`. This module, `steps`, `responses`, `retries`, `auto_release`
-//! and `polling` route events between them.
+//! sees it, and its `renewal`. This module, `steps`, `responses`, `retries`, `auto_release`,
+//! `ending` and `polling` route events between them.
 
 mod acquisition;
 mod auto_release;
 mod context;
+mod ending;
 mod lease;
 mod polling;
 mod program;
@@ -101,25 +102,34 @@ impl Client {
             }
             Wake::Timer { slot } => self.handle_timer(cx, slot),
             Wake::Crashed => self.crash(cx),
+            Wake::Shutdown => self.start_shutdown(cx),
             Wake::Restarted => self.recover(cx),
             Wake::Alarm | Wake::ClockStepped | Wake::Fault { .. } => {}
         }
         self.unblock_release(cx);
+        if let Phase::Ending(ending) = self.program.phase() {
+            self.continue_ending(cx, ending);
+        }
         if !self.program.is_alive() {
             self.renewal.stop_reacquiring();
         }
         if settings.reports_disconnect && was_alive && !self.program.is_alive() {
             // The operating system closes the connections of a dead process.
-            self.event_count = self.event_count.saturating_add(1);
-            let name = MessageName::new(wiring.me, RequestKind::Event, self.event_count);
-            cx.send(wiring.service, Thread::Any, name, Payload::Disconnected);
+            self.send_event(cx, Thread::Any, Payload::Disconnected);
         }
+    }
+
+    /// Sends the lock service a message that belongs to no step and expects no response.
+    fn send_event(&mut self, cx: &mut Context<'_>, thread: Thread, payload: Payload) {
+        self.event_count = self.event_count.saturating_add(1);
+        let name = MessageName::new(cx.wiring.me, RequestKind::Event, self.event_count);
+        cx.send(cx.wiring.service, thread, name, payload);
     }
 
     /// Returns whether the client will take no more steps, unless a fault restarts it.
     pub(crate) fn is_finished(&self, settings: &Settings) -> bool {
         match self.program.phase() {
-            Phase::Running | Phase::Stopping => false,
+            Phase::Running | Phase::Stopping | Phase::Ending(_) => false,
             Phase::Exited | Phase::Crashed => true,
             Phase::Idle => settings.lease.loss.action != OnLoss::Restart,
         }
@@ -136,7 +146,7 @@ impl Client {
 
     /// Returns whether the program will advance no matter what the other processes do.
     pub(crate) fn is_advancing(&self, settings: &Settings) -> bool {
-        matches!(self.program.phase(), Phase::Running | Phase::Stopping)
+        matches!(self.program.phase(), Phase::Running | Phase::Stopping | Phase::Ending(_))
             && !self.is_waiting()
             && !self.is_release_blocked
             && !self.program.may_hang(settings)
@@ -275,7 +285,7 @@ impl Client {
                 self.cancel_step(cx);
                 self.program.exit(cx, ExitCause::Loss);
             }
-            Phase::Stopping | Phase::Exited | Phase::Crashed => {}
+            Phase::Stopping | Phase::Ending(_) | Phase::Exited | Phase::Crashed => {}
         }
     }
 
@@ -300,14 +310,19 @@ impl Client {
     fn crash(&mut self, cx: &mut Context<'_>) {
         self.acquisition.stop_waiting(cx);
         self.lease.end_belief(cx, BeliefEnd::Crashed);
-        self.acquisition.take_unanswered();
         self.program.crash();
+        self.forget_process();
+    }
+
+    /// Drops the state that does not outlive the process.
+    fn forget_process(&mut self) {
+        self.acquisition.take_unanswered();
         self.is_release_blocked = false;
         self.polling = Polling::default();
         self.renewal.clear();
     }
 
-    /// Starts over after a crash. Message counters continue, so that names stay unique.
+    /// Starts over after a crash or a shutdown. Message counters continue, so that names stay unique.
     fn recover(&mut self, cx: &mut Context<'_>) {
         self.restart_count = self.restart_count.saturating_add(1);
         self.program.recover();

@@ -8,9 +8,7 @@ use crate::client::program::Phase;
 use crate::client::{Client, OpKind};
 use crate::id::GrantId;
 use crate::kernel::Thread;
-use crate::protocol::{
-    LossSignal, Membership, MessageName, Note, OnLoss, Payload, ReleaseChecks, RequestKind,
-};
+use crate::protocol::{LossSignal, Membership, Note, OnLoss, Payload, ReleaseChecks};
 
 /// The events since the program's last poll.
 #[derive(Clone, Copy, Debug, Default)]
@@ -95,9 +93,7 @@ impl Client {
     /// Stops renewing and sends `payload`, without waiting for a response.
     fn give_up_grant(&mut self, cx: &mut Context<'_>, thread: Thread, payload: Payload) {
         self.renewal.clear();
-        self.event_count = self.event_count.saturating_add(1);
-        let name = MessageName::new(cx.wiring.me, RequestKind::Event, self.event_count);
-        cx.send(cx.wiring.service, thread, name, payload);
+        self.send_event(cx, thread, payload);
     }
 }
 

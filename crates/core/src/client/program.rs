@@ -20,10 +20,19 @@ pub(super) enum Phase {
     Running,
     /// The lease was lost, and the program exits after the current step.
     Stopping,
+    /// The program takes no more steps, and ends after any release.
+    Ending(Ending),
     /// All steps are done, but the process is alive and may still renew.
     Idle,
     Exited,
     Crashed,
+}
+
+/// An orderly end of the program, at which the client may release the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Ending {
+    ExitStep,
+    Shutdown,
 }
 
 /// The versions of a resource that the program has seen; 0 until it sees one.
@@ -47,6 +56,8 @@ pub(super) struct Program {
     is_busy: bool,
     restarts_after_step: bool,
     request: Option<Request>,
+    /// The last message of the final release, which runs like a step but is not in the program.
+    final_release: Option<MessageName>,
     /// The index in [`Settings::pinned_pauses`] of the next pause to start.
     next_pinned_pause: u16,
     /// The number of attempts so far, by step.
@@ -64,6 +75,7 @@ clone_in_place!(Program {
     is_busy,
     restarts_after_step,
     request,
+    final_release,
     next_pinned_pause,
     attempts,
     versions,
@@ -107,6 +119,9 @@ impl Program {
 
     /// Returns the current or next operation.
     pub(super) fn op<'a>(&self, cx: &Context<'a>) -> Option<&'a OpKind> {
+        if self.final_release.is_some() {
+            return Some(&OpKind::Release);
+        }
         cx.settings.program.get(usize::from(self.pc)).map(|op| &op.kind)
     }
 
@@ -153,6 +168,7 @@ impl Program {
     pub(super) fn complete_step(&mut self, cx: &mut Context<'_>) {
         self.is_busy = false;
         self.request = None;
+        self.final_release = None;
         match self.phase {
             Phase::Stopping => self.exit(cx, ExitCause::Loss),
             Phase::Running if self.restarts_after_step => {
@@ -164,7 +180,7 @@ impl Program {
                 self.pc += 1;
                 cx.out.push(Effect::Step);
             }
-            Phase::Idle | Phase::Exited | Phase::Crashed => {}
+            Phase::Ending(_) | Phase::Idle | Phase::Exited | Phase::Crashed => {}
         }
     }
 
@@ -180,6 +196,7 @@ impl Program {
 
     pub(super) fn cancel_step(&mut self, cx: &mut Context<'_>) {
         self.is_busy = false;
+        self.final_release = None;
         if self.request.take().is_some() {
             cx.cancel_timer(slot::REQUEST_TIMEOUT);
         }
@@ -196,6 +213,21 @@ impl Program {
     pub(super) fn is_acquiring(&self, cx: &Context<'_>) -> bool {
         self.is_busy
             && matches!(self.op(cx), Some(OpKind::Acquire { .. } | OpKind::TryAcquire { .. }))
+    }
+
+    /// Returns whether a release step or the final release is in progress.
+    pub(super) fn is_releasing(&self, cx: &Context<'_>) -> bool {
+        self.is_busy && self.op(cx) == Some(&OpKind::Release)
+    }
+
+    pub(super) fn start_ending(&mut self, ending: Ending) {
+        self.phase = Phase::Ending(ending);
+    }
+
+    /// Makes a release the current step. Its first message is called `name`.
+    pub(super) fn start_final_release(&mut self, name: MessageName) {
+        self.is_busy = true;
+        self.final_release = Some(MessageName { attempt: 0, ..name });
     }
 
     pub(super) fn stop_after_step(&mut self) {
@@ -238,6 +270,7 @@ impl Program {
     pub(super) fn crash(&mut self) {
         self.phase = Phase::Crashed;
         self.request = None;
+        self.final_release = None;
     }
 
     pub(super) fn recover(&mut self) {
@@ -300,6 +333,10 @@ impl Program {
 
     /// Names the next attempt of the current step. Fetching a token does not count as an attempt.
     pub(super) fn next_message_name(&mut self, cx: &Context<'_>, kind: RequestKind) -> MessageName {
+        if let Some(name) = &mut self.final_release {
+            name.attempt = name.attempt.saturating_add(1);
+            return *name;
+        }
         let pc = usize::from(self.pc);
         if kind != RequestKind::Token {
             self.attempts[pc] = self.attempts[pc].saturating_add(1);

@@ -26,6 +26,8 @@ pub struct Settings {
     pub reports_disconnect: bool,
     /// Whether a lock request opens a session, which needs renewals before the response arrives.
     pub opens_session: bool,
+    /// Whether the client releases the lock at a clean shutdown.
+    pub releases_at_shutdown: bool,
     /// The program, with repeats unrolled.
     pub program: Vec<Op>,
     /// Pauses that start after a step, as sorted `(index in program, pause index)` pairs.

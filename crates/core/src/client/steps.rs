@@ -2,6 +2,7 @@
 
 use crate::client::acquisition::roll_back;
 use crate::client::context::Context;
+use crate::client::program::{Ending, Phase};
 use crate::client::request::Request;
 use crate::client::{Client, Else, OpKind, TokenChoice, WriteElse, WriteOp};
 use crate::id::{ProcessId, ResourceId};
@@ -95,7 +96,10 @@ impl Client {
                 self.fence_out(cx, Request::new(cx, name), client, from);
             }
             OpKind::Release => self.release(cx),
-            OpKind::Exit => self.exit(cx, ExitCause::Step),
+            OpKind::Exit => {
+                self.program.start_ending(Ending::ExitStep);
+                self.program.complete_step(cx);
+            }
             OpKind::RepeatStart { slot } => self.program.start_repeat(cx, slot),
             OpKind::AwaitIteration { slot, after } => self.program.await_iteration(cx, slot, after),
         }
@@ -106,7 +110,7 @@ impl Client {
     }
 
     /// Releases the client's grant, and any lock that an unanswered request may have created.
-    fn release(&mut self, cx: &mut Context<'_>) {
+    pub(super) fn release(&mut self, cx: &mut Context<'_>) {
         if self.lease.release_nested_hold() {
             return self.program.complete_step(cx);
         }
@@ -143,6 +147,10 @@ impl Client {
 
     fn send_release(&mut self, cx: &mut Context<'_>) {
         self.renewal.stop_at(cx, RenewsUntil::Release);
+        if matches!(self.program.phase(), Phase::Ending(_)) {
+            // A renewal could acquire the lock again, which would call for another release.
+            self.renewal.clear();
+        }
         self.lease.end_belief(cx, BeliefEnd::Released);
         self.send_request(cx, RequestKind::Release);
     }

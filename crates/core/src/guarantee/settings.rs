@@ -51,6 +51,7 @@ impl Library {
             fanout: _,
             reports_disconnect: _,
             opens_session: _,
+            releases_at_shutdown: _,
             starts_at: _,
             seed: _,
             pinned_pauses: _,

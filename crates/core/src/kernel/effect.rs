@@ -47,6 +47,8 @@ pub(crate) enum Effect<P, N> {
     CancelAlarm,
     /// Schedules the next program step, after the messages and timers that are due now.
     Step,
+    /// Takes the process down, in response to [`Wake::Shutdown`].
+    Exit,
     /// Pauses the process.
     StartPause {
         /// An index into [`Setup::pauses`](super::Setup::pauses).
@@ -89,7 +91,9 @@ pub(crate) enum Wake<P> {
     ClockStepped,
     /// The process crashed. Its handler should only record the consequences of the crash.
     Crashed,
-    /// The process restarted after a crash.
+    /// The process is asked to exit, as by SIGTERM. It does so with [`Effect::Exit`].
+    Shutdown,
+    /// The process restarted after a crash or a shutdown.
     Restarted,
     /// A fault occurred that the process implements itself.
     Fault {

@@ -74,6 +74,8 @@ pub(crate) struct Process {
     /// kernel can drop those from before the last crash.
     pub(crate) incarnation: u16,
     pub(crate) is_down: bool,
+    /// The earliest time at which the process restarts after the shutdown in progress.
+    pub(crate) restarts_at: Option<Instant>,
     /// See [`ProcessSetup::hosted_by`].
     pub(crate) host: Option<ProcessId>,
     /// The end of each thread's pause.
@@ -97,6 +99,7 @@ impl Process {
     const INITIAL: Self = Self {
         incarnation: 0,
         is_down: false,
+        restarts_at: None,
         host: None,
         worker_paused_until: Instant::ZERO,
         renewer_paused_until: Instant::ZERO,
@@ -122,6 +125,7 @@ impl Process {
         let Self {
             incarnation,
             is_down,
+            restarts_at,
             host,
             worker_paused_until,
             renewer_paused_until,
@@ -136,6 +140,7 @@ impl Process {
         } = self;
         *incarnation = 0;
         *is_down = false;
+        *restarts_at = None;
         *host = setup.hosted_by;
         (*worker_paused_until, *renewer_paused_until) = (Instant::ZERO, Instant::ZERO);
         throttles.clear();

@@ -39,6 +39,7 @@ pub(crate) enum Event {
     Step { process: ProcessId, incarnation: u16, cause: Option<RecordId> },
     PauseStart { pause: u16 },
     FaultStart { fault: u16 },
+    Shutdown { process: ProcessId, incarnation: u16, cause: RecordId },
 }
 
 /// The sort key of an event, packed into one integer for fast comparison.

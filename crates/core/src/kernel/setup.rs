@@ -141,6 +141,9 @@ pub enum FaultKind {
     Slow(Vec<(ProcessId, ProcessId)>, Duration),
     /// Crashes a process and restarts it after the given delay, if any.
     Crash(ProcessId, Option<Duration>),
+    /// Asks a process to exit. If the fault has a duration, the process restarts when that has
+    /// passed and it has exited.
+    Shutdown(ProcessId),
     /// Pauses a process while its clocks keep running.
     Stall(ProcessId),
     /// Steps a process's wall clock.

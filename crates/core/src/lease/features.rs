@@ -44,6 +44,8 @@ pub(crate) struct Features {
     pub(crate) release_checks: &'static [ReleaseChecks],
     /// Whether a former holder's release reports success, which hides the loss from that client.
     pub(crate) confirms_stale_release: bool,
+    /// Whether a release marks the work as done, so that nobody is granted the lock again.
+    pub(crate) release_completes_job: bool,
     /// A system-specific setting that the server caps, as its key and its effective value.
     pub(crate) capped_setting: Option<(&'static str, Duration)>,
 }

@@ -108,7 +108,12 @@ struct Delivery {
 
 impl Machine for Job {
     fn features(&self, _: &Settings) -> Features {
-        Features { has_ttl: true, confirms_stale_release: true, ..Features::default() }
+        Features {
+            has_ttl: true,
+            confirms_stale_release: true,
+            release_completes_job: true,
+            ..Features::default()
+        }
     }
 
     fn reset(&mut self, _: &Node<'_>, _: &mut Effects) {

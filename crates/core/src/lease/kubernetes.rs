@@ -191,7 +191,8 @@ mod tests {
     #[test]
     fn candidate_waits_a_full_lease_regardless_of_record_age() {
         let clients = format!(
-            r#"{{ "name": "A", "steps": [ {{ "acquire": {{}} }}, {{ "exit": {{}} }} ] }},
+            r#"{{ "name": "A", "lease": {{ "auto_release": "off" }},
+                  "steps": [ {{ "acquire": {{}} }}, {{ "exit": {{}} }} ] }},
                {{ "name": "B", "starts": "50s", "steps": [ {LEADER_STEPS} ] }}"#
         );
         insta::assert_snapshot!(run("", &clients), @r"
@@ -207,7 +208,8 @@ mod tests {
     #[test]
     fn same_identity_reacquires_with_the_same_token() {
         let clients = format!(
-            r#"{{ "name": "A", "identity": "pod", "steps": [ {{ "acquire": {{}} }}, {{ "exit": {{}} }} ] }},
+            r#"{{ "name": "A", "identity": "pod", "lease": {{ "auto_release": "off" }},
+                  "steps": [ {{ "acquire": {{}} }}, {{ "exit": {{}} }} ] }},
                {{ "name": "B", "identity": "pod", "starts": "3s", "steps": [ {LEADER_STEPS} ] }}"#
         );
         insta::assert_snapshot!(run("", &clients), @r"

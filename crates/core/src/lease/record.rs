@@ -307,6 +307,7 @@ impl Machine for Record {
             Wake::Restarted
             | Wake::Timer { .. }
             | Wake::Step { .. }
+            | Wake::Shutdown
             | Wake::ConnectionRefused { .. } => {}
         }
     }

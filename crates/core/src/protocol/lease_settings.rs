@@ -263,8 +263,8 @@ lease_settings! {
         release_checks => release_checks: ReleaseChecks = ReleaseChecks::Owner,
             Kind::Keyword(ReleaseChecks::keywords);
         /// Whether the client releases the lock by itself: `off`, or `on-stop`, which means at a
-        /// clean shutdown and at its deadline. It keeps working until that release ends or times
-        /// out
+        /// clean shutdown, at an `exit` step and at its deadline. At the deadline, it keeps
+        /// working until that release ends or times out
         auto_release => auto_release: AutoRelease = AutoRelease::Off,
             Kind::Keyword(AutoRelease::keywords);
         /// The handling of a lock request that timed out and may have been granted: `ignore` it,
@@ -503,7 +503,8 @@ keyword_enums! {
     pub enum AutoRelease {
         /// Only a release step releases the lock.
         Off = "off",
-        /// A clean shutdown, and the client's deadline. The client reports the loss afterward.
+        /// A clean shutdown, an exit step, and the client's deadline. At the deadline, the client
+        /// reports the loss afterward.
         OnStop = "on-stop",
     }
 }

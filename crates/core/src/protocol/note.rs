@@ -183,6 +183,8 @@ pub enum Note {
     },
     /// A transaction that had blocked a lock request ended.
     Unblocked,
+    /// A client stopped its work because it was asked to shut down. It exits after any release.
+    ShutdownStarted,
 }
 
 /// A resource's decision about one read or write.
@@ -288,6 +290,8 @@ pub enum ExitCause {
     ReadFailed,
     /// The lock service reported that the work is already done.
     NoWork,
+    /// The process was asked to shut down.
+    Shutdown,
 }
 
 keyword_enums! {

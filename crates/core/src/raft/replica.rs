@@ -241,6 +241,7 @@ impl Replica {
             Wake::Crashed => self.volatile = VolatileState::default(),
             Wake::Alarm
             | Wake::Step { .. }
+            | Wake::Shutdown
             | Wake::ConnectionRefused { .. }
             | Wake::ClockStepped
             | Wake::Fault { .. } => {}

@@ -95,10 +95,16 @@ impl PendingWork {
         for (id, settings) in plan.run_info.clients().zip(&plan.clients) {
             let client = &simulator.clients[id.index()];
             let will_restart = plan.kernel.faults.iter().any(|fault| {
-                matches!(fault.kind, FaultKind::Crash(process, Some(_)) if process == id)
-                    && fault_end(fault) > now
+                let restarts = match fault.kind {
+                    FaultKind::Crash(process, downtime) => process == id && downtime.is_some(),
+                    FaultKind::Shutdown(process) => process == id && fault.duration.is_some(),
+                    _ => false,
+                };
+                restarts && fault_end(fault) > now
             });
-            let ops = if will_restart { &settings.program } else { client.remaining_ops(settings) };
+            // A pause or a slow release can delay the restart after a shutdown.
+            let may_restart = will_restart || simulator.kernel.is_restart_pending(id);
+            let ops = if may_restart { &settings.program } else { client.remaining_ops(settings) };
             let is_writing = writers.contains(&id);
             pending.is_advancing |= will_restart || is_writing || client.is_advancing(settings);
             if is_writing || ops.iter().any(is_relevant) {
@@ -207,7 +213,10 @@ fn longest_wait(plan: &Plan) -> Duration {
     let clock_errors =
         clock_errors.map(|error| Duration::from_micros(error.micros().unsigned_abs()));
     // A clock may run at half speed, and each crashed waiter may be granted the lock in turn.
-    let crashes = kernel.faults.iter().filter(|fault| matches!(fault.kind, FaultKind::Crash(..)));
+    let crashes = kernel
+        .faults
+        .iter()
+        .filter(|fault| matches!(fault.kind, FaultKind::Crash(..) | FaultKind::Shutdown(_)));
     let handover = plan.coordinator.failover_time(plan.ttl) + attempts.max().unwrap_or_default();
     (pauses.map(|pause| pause.duration).chain(delays).chain(clock_errors))
         .fold(handover.times(2 + crashes.count() as u64), |sum, duration| sum + duration)

@@ -151,8 +151,10 @@ pub struct FaultInfo {
     pub duration: Option<Duration>,
     /// Whether the fault takes no time, like a clock step or a lost lock record.
     pub is_instantaneous: bool,
-    /// The process that it crashes, if any.
+    /// The process that it crashes or shuts down, if any.
     pub crashed: Option<ProcessId>,
+    /// Whether it is a clean shutdown.
+    pub is_shutdown: bool,
     /// The directed links that it cuts, as `(from, to)`.
     pub cuts: Vec<(ProcessId, ProcessId)>,
     /// Whether it resets the lock service's token counter.

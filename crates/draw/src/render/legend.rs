@@ -66,6 +66,7 @@ const SIMPLE_LOCK: &[Entry] = &[
     ("skipped as a duplicate", &[Symbol(Sign::Deduplicated)]),
     ("outage", &[Path("fault", BAR)]),
     ("crash or lost message", &[Path("lost", "M8 2l10 10M18 2 8 12")]),
+    ("clean shutdown", &[Path("shutdown", "M8 2h10v10H8z")]),
 ];
 
 const RAFT: &[Entry] = &[

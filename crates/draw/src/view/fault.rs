@@ -1,4 +1,4 @@
-//! Scheduled faults: partitions, slow links, crashes, and failures of the lock service.
+//! Scheduled faults: partitions, slow links, crashes, shutdowns, and failures of the lock service.
 
 use leaseline::id::{ProcessId, RecordId};
 use leaseline::time::TimeRange;
@@ -6,7 +6,7 @@ use leaseline::trace::history::FaultSpan;
 use leaseline::trace::{FaultInfo, Role, describe};
 
 use super::gesture::TimelineItem;
-use super::{Area, Canvas, Depth, Figure, Handle, Priority, Shape, Site, Tone, px};
+use super::{Area, Canvas, Depth, Figure, Handle, Point, Priority, Px, Shape, Site, Tone, px};
 
 /// A fault that occurred in the run.
 pub(super) struct Fault<'a> {
@@ -54,7 +54,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
             frame.area(fault.range, across)
         };
         let Some(area) = area else { continue };
-        // A client's crash is already labeled on the client's line, so its bar needs no label.
+        // A client's crash or shutdown is labeled on the client's line, so its bar needs no label.
         if info.crashed.is_none_or(|process| canvas.info.role(process) != Role::Client) {
             canvas.queue_label(
                 Priority::Fault,
@@ -67,6 +67,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
         }
         fault.draw(canvas, Shape::rect(area, "fault"), area);
     }
+}
+
+/// Returns the mark of a clean shutdown: a square, as on a stop button.
+pub(super) fn stop_sign(center: Point, radius: Px) -> Shape {
+    Shape::rounded(Area::around(center, radius), px(2), "shutdown")
 }
 
 impl Fault<'_> {

@@ -39,7 +39,7 @@ pub(super) struct Oracle {
 impl Observer<Payload, Note> for Oracle {
     fn observe(&mut self, record: &Record) {
         match record.kind {
-            RecordKind::Crashed | RecordKind::Note { note: Note::ProgramRestarted, .. } => {
+            RecordKind::Restarted | RecordKind::Note { note: Note::ProgramRestarted, .. } => {
                 *self.restarts.entry(record.process).or_default() += 1;
             }
             RecordKind::Sent { label, payload: Payload::Write(_), .. } => {

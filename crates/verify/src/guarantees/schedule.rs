@@ -276,7 +276,13 @@ impl Attacker<'_> {
                 let can_restart =
                     self.scenario.group.is_none() || process >= self.scenario.clients.len();
                 let restart_after = duration.filter(|_| can_restart && !one_in(self.rng, 5));
-                Fault::Crash { process: from, restart_after, at }
+                let can_shut_down =
+                    self.scenario.group.is_none() && process < self.scenario.clients.len();
+                if can_shut_down && self.rng.bool() {
+                    Fault::Shutdown { process: from, restart_after, at }
+                } else {
+                    Fault::Crash { process: from, restart_after, at }
+                }
             }
             26 => self.forget_fence(at)?,
             _ if self.scenario.group.is_some() => return self.add_transfer(at),

@@ -4,7 +4,8 @@ use super::{Fields, moment, text_field};
 use crate::app::edit::{Moment, Period, fault_time};
 use crate::app::{App, Command, Edit, FaultEdit, Path, ShownScenario};
 use crate::ui::control::{TimeField, time_field};
-use leaseline::scenario::print;
+use crate::ui::panel::click;
+use leaseline::scenario::{Fault, print};
 use yew::prelude::*;
 
 pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index: usize) -> Fields {
@@ -25,8 +26,31 @@ pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index:
         ..TimeField::new("for", "fault-length", duration)
     };
     Fields {
-        usual: html! { <>{ start("from") }{ time_field(duration, preview, dispatch) }</> },
+        usual: html! {
+            <>{ start("from") }{ time_field(duration, preview, dispatch) }{ clean_switch(shown, dispatch, index) }</>
+        },
         more: moment::field(shown, dispatch, ("Ends at", "fault-end"), Moment::End(period)),
+    }
+}
+
+/// Renders the choice between a crash and a clean shutdown, if the fault can be either.
+fn clean_switch(shown: &ShownScenario, dispatch: &Callback<Command>, index: usize) -> Html {
+    let scenario = &shown.scenario;
+    let is_client = |name: &str| scenario.clients.iter().any(|client| client.name == name);
+    let is_clean = match scenario.faults.get(index) {
+        Some(Fault::Crash { process, .. }) if is_client(process) && scenario.group.is_none() => {
+            false
+        }
+        Some(Fault::Shutdown { .. }) => true,
+        _ => return Html::default(),
+    };
+    let toggle = Command::Edit(Edit::Fault(index, FaultEdit::Clean(!is_clean)));
+    html! {
+        <button type="button" class="switch" role="switch" data-testid="fault-clean"
+            aria-checked={is_clean.to_string()} onclick={click(dispatch, toggle)}>
+            <span class="track" aria-hidden="true"><i /></span>
+            <span>{ "Clean shutdown" }</span>
+        </button>
     }
 }
 

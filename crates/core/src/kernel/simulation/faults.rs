@@ -1,6 +1,6 @@
-//! Pauses, crashes, clock steps and link faults.
+//! Pauses, crashes, shutdowns, clock steps and link faults.
 
-use crate::id::ProcessId;
+use crate::id::{ProcessId, RecordId};
 use crate::kernel::queue::{Class, Event};
 use crate::kernel::{
     FaultKind, Kernel, Observer, PauseSetup, RecordKind, Setup, Thread, Wake, When,
@@ -75,6 +75,10 @@ impl<P: Copy> Kernel<P> {
             FaultKind::Crash(_, restart_after) => {
                 return self.crash(process, restart_after, observer);
             }
+            FaultKind::Shutdown(_) => {
+                self.request_shutdown(process, ends_at, number);
+                return None;
+            }
             FaultKind::Custom(_) => return Some((process, Wake::Fault { fault })),
             FaultKind::Stall(_) => {
                 self.processes[process.index()]
@@ -94,14 +98,12 @@ impl<P: Copy> Kernel<P> {
         restart_after: Option<Duration>,
         observer: &mut O,
     ) -> Option<(ProcessId, Wake<P>)> {
-        let state = &mut self.processes[process.index()];
-        if state.is_down {
+        if self.processes[process.index()].is_down {
             return None;
         }
-        state.is_down = true;
-        state.incarnation += 1;
-        state.cancel_timers();
-        self.network.disconnect(process);
+        // The crash replaces any shutdown in progress.
+        self.processes[process.index()].restarts_at = None;
+        self.take_down(process);
         let number = self.record(process, RecordKind::Crashed, observer);
         self.cause = Some(number);
         if let Some(downtime) = restart_after {
@@ -109,6 +111,42 @@ impl<P: Copy> Kernel<P> {
             self.queue.push(self.now + downtime, Class::Resume, event);
         }
         Some((process, Wake::Crashed))
+    }
+
+    /// Queues the signal as an event of its own, so that a pause can defer it.
+    fn request_shutdown(
+        &mut self,
+        process: ProcessId,
+        restarts_at: Option<Instant>,
+        cause: RecordId,
+    ) {
+        let state = &mut self.processes[process.index()];
+        if !state.is_down {
+            state.restarts_at = restarts_at;
+            let event = Event::Shutdown { process, incarnation: state.incarnation, cause };
+            self.queue.push(self.now, Class::Start, event);
+        }
+    }
+
+    /// Completes a shutdown.
+    pub(super) fn exit(&mut self, process: ProcessId) {
+        self.take_down(process);
+        if let (Some(at), Some(cause)) = (self.processes[process.index()].restarts_at, self.cause) {
+            self.queue.push(at.max(self.now), Class::Resume, Event::Restart { process, cause });
+        }
+    }
+
+    /// Returns whether a process has been asked to shut down, and has yet to restart.
+    pub(crate) fn is_restart_pending(&self, process: ProcessId) -> bool {
+        self.processes[process.index()].restarts_at.is_some()
+    }
+
+    fn take_down(&mut self, process: ProcessId) {
+        let state = &mut self.processes[process.index()];
+        state.is_down = true;
+        state.incarnation += 1;
+        state.cancel_timers();
+        self.network.disconnect(process);
     }
 }
 
@@ -119,6 +157,7 @@ pub(super) fn affected_process(kind: &FaultKind) -> ProcessId {
             links.first().map_or(ProcessId(0), |link| link.0)
         }
         FaultKind::Crash(process, _)
+        | FaultKind::Shutdown(process)
         | FaultKind::Stall(process)
         | FaultKind::ClockStep(process, _)
         | FaultKind::Custom(process) => *process,

@@ -111,9 +111,10 @@ impl<P: Copy> Kernel<P> {
         self.now
     }
 
-    /// Returns whether no message is in flight and no process is paused.
+    /// Returns whether no message is in flight, and no process is paused or about to restart.
     pub(crate) fn is_idle(&self) -> bool {
-        let is_running = |process: &Process| process.is_running(self.now);
+        let is_running =
+            |process: &Process| process.is_running(self.now) && process.restarts_at.is_none();
         self.messages.len() == self.free_slots.len() && self.processes.iter().all(is_running)
     }
 
@@ -177,16 +178,12 @@ impl<P: Copy> Kernel<P> {
             Event::Timer { process, slot, generation } => {
                 self.fire_timer(key, process, slot, generation)
             }
-            Event::Step { process, incarnation, cause } => {
-                if self.processes[process.index()].incarnation != incarnation {
-                    return None;
-                }
-                if self.defer_if_paused(key, process, Thread::Worker, event) {
-                    return None;
-                }
-                self.cause = self.cause_of_deferred(key, process).or(cause);
-                Some((process, Wake::Step { scheduled_at: key.original_time() }))
-            }
+            Event::Step { process, incarnation, cause } => self
+                .reaches_worker(key, event, process, incarnation, cause)
+                .then(|| (process, Wake::Step { scheduled_at: key.original_time() })),
+            Event::Shutdown { process, incarnation, cause } => self
+                .reaches_worker(key, event, process, incarnation, Some(cause))
+                .then_some((process, Wake::Shutdown)),
             Event::Alarm { process, generation } => {
                 let state = &mut self.processes[process.index()];
                 if state.alarm.generation != generation || !state.alarm.is_set {
@@ -227,12 +224,33 @@ impl<P: Copy> Kernel<P> {
             }
             Event::Restart { process, cause } => {
                 self.processes[process.index()].is_down = false;
+                self.processes[process.index()].restarts_at = None;
                 let number =
                     self.record_with_cause(process, Some(cause), RecordKind::Restarted, observer);
                 self.cause = Some(number);
                 Some((process, Wake::Restarted))
             }
         }
+    }
+
+    /// Returns whether the worker of `process` handles `event` now. A pause defers the event, and
+    /// an event for an earlier `incarnation` is dropped.
+    #[inline(always)]
+    fn reaches_worker(
+        &mut self,
+        key: Key,
+        event: Event,
+        process: ProcessId,
+        incarnation: u16,
+        cause: Option<RecordId>,
+    ) -> bool {
+        if self.processes[process.index()].incarnation != incarnation
+            || self.defer_if_paused(key, process, Thread::Worker, event)
+        {
+            return false;
+        }
+        self.cause = self.cause_of_deferred(key, process).or(cause);
+        true
     }
 
     /// Applies and drains the effects of `process`.
@@ -285,6 +303,7 @@ impl<P: Copy> Kernel<P> {
                     let event = Event::Step { process, incarnation, cause: self.cause };
                     self.queue.push_step(self.now, self.current_event, event);
                 }
+                Effect::Exit => self.exit(process),
                 Effect::StartPause { pause } => {
                     self.start_pause(setup, pause, observer);
                     // Keep the next step from inheriting a deferred event's original time.

@@ -261,7 +261,9 @@ impl Machine for Sessions {
                 self.apply_fault(node, node.settings.fault_keyword(fault), out)
             }
             Wake::ClockStepped => return self.rules.hooks.on_clock_step(self, node.now, out),
-            Wake::Alarm | Wake::Step { .. } | Wake::ConnectionRefused { .. } => return,
+            Wake::Alarm | Wake::Step { .. } | Wake::Shutdown | Wake::ConnectionRefused { .. } => {
+                return;
+            }
         }
         self.set_expiry_timer(out);
     }

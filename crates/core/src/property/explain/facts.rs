@@ -45,7 +45,7 @@ pub(crate) struct StepDown {
 #[derive(Clone, Copy)]
 pub(crate) struct Termination {
     pub(crate) record: RecordId,
-    /// "crashed", "exited" or "finished".
+    /// "crashed", "shut down", "exited" or "finished".
     pub(crate) verb: &'static str,
 }
 
@@ -432,7 +432,8 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Explains an early exit. Returns `None` for any other record, including an `exit` step.
+    /// Explains an early exit. Returns `None` for any other record, including an `exit` step
+    /// and a shutdown.
     pub(crate) fn exit_reason(&self, record: RecordId) -> Option<String> {
         let exit = self.trace.get(record);
         let RecordKind::Note { note: Note::Exited { reason }, .. } = exit.kind else { return None };
@@ -443,7 +444,7 @@ impl<'a> Facts<'a> {
             _ => None,
         });
         match (reason, signals.last()) {
-            (ExitCause::Step, _) => None,
+            (ExitCause::Step | ExitCause::Shutdown, _) => None,
             (ExitCause::Loss, Some(signal)) => Some(self.loss_reason(exit.process, signal)),
             _ => Some(describe::exit_cause(reason).to_owned()),
         }
@@ -515,21 +516,25 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Returns a client's crashes, exits and completions in `from..=to`.
+    /// Returns a client's crashes, shutdowns, exits and completions in `from..=to`.
     pub(crate) fn terminations(
         &self,
         client: ProcessId,
         from: Instant,
         to: Instant,
     ) -> impl Iterator<Item = Termination> {
-        let crashes = self
+        let outages = self
             .history
             .outages_of(client)
             .filter(move |outage| from <= outage.range.from && outage.range.from <= to)
-            .map(|outage| Termination { record: outage.start_record, verb: "crashed" });
+            .map(|outage| {
+                let verb = if outage.is_shutdown { "shut down" } else { "crashed" };
+                Termination { record: outage.start_record, verb }
+            });
         let has_no_ttl = self.config.ttl.is_none();
-        crashes.chain(self.notes_between(client, from, to).filter_map(move |entry| {
+        outages.chain(self.notes_between(client, from, to).filter_map(move |entry| {
             let verb = match entry.note {
+                Note::Exited { reason: ExitCause::Shutdown } => return None,
                 Note::Exited { .. } => "exited",
                 Note::ProgramEnded if has_no_ttl => "finished",
                 _ => return None,

@@ -326,6 +326,9 @@ impl Facts<'_> {
         };
         let record = self.run_info.clients().flat_map(exits).min()?;
         let client = self.name(self.trace.get(record).process);
-        Some(format!("{client} exited because {}", self.exit_reason(record)?))
+        Some(match self.exit_reason(record) {
+            Some(reason) => format!("{client} exited because {reason}"),
+            None => format!("{client} was shut down"),
+        })
     }
 }

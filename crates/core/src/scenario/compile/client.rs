@@ -4,7 +4,7 @@ use crate::client::{Else, Op, OpKind, Settings, TokenChoice, WriteElse, WriteOp}
 use crate::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
 use crate::kernel::{PauseSetup, Thread};
 use crate::lease::Owner;
-use crate::protocol::AfterRestart;
+use crate::protocol::{AfterRestart, AutoRelease};
 use crate::scenario::compile::{Compiler, defaults};
 use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
 use crate::scenario::{
@@ -61,6 +61,10 @@ impl<'a> Compiler<'a> {
             reports_disconnect: self.scenario.service.system.releases_on_disconnect
                 || features.has_transactions,
             opens_session: features.has_sessions,
+            // A worker does not acknowledge a job that it abandons.
+            releases_at_shutdown: !features.release_completes_job
+                && (lease.ownership.auto_release == AutoRelease::OnStop
+                    || program.iter().any(|op| op.kind == OpKind::Release)),
             program,
             pinned_pauses,
         }

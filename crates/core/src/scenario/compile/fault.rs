@@ -58,6 +58,11 @@ impl<'a> Compiler<'a> {
                     let kind = FaultKind::Crash(crashed, *restart_after);
                     self.add_timed_fault(index, *at, None, kind, format!("crash of {process}"));
                 }
+                Fault::Shutdown { process, restart_after, at } => {
+                    let kind = FaultKind::Shutdown(self.process_id(process));
+                    let description = format!("clean shutdown of {process}");
+                    self.add_timed_fault(index, *at, *restart_after, kind, description);
+                }
                 Fault::ForgetFence { resource, at } => {
                     let kind = FaultKind::Custom(self.process_id(resource));
                     let description = format!("restart of {resource} without its fence");
@@ -98,6 +103,12 @@ impl<'a> Compiler<'a> {
         }
     }
 
+    /// Returns whether a fault shuts a client down.
+    pub(super) fn is_shut_down(&self, client: &str) -> bool {
+        let mut faults = self.scenario.faults.iter();
+        faults.any(|fault| matches!(fault, Fault::Shutdown { process, .. } if *process == *client))
+    }
+
     fn add_message_fault(
         &mut self,
         index: usize,
@@ -117,11 +128,11 @@ impl<'a> Compiler<'a> {
             (RequestKind::Read, OpKind::Read { cached, .. }) => !cached,
             _ => false,
         };
+        let may_release_without_step = client.lease.ownership.auto_release != AutoRelease::Off
+            || client.releases_at_shutdown && self.is_shut_down(&sender);
         let is_never_sent = match name.kind {
             RequestKind::Renew => client.lease.renew_every.is_none(),
-            RequestKind::Release if client.lease.ownership.auto_release != AutoRelease::Off => {
-                false
-            }
+            RequestKind::Release if may_release_without_step => false,
             _ => !client.program.iter().any(|op| op.n == name.n && sends(&op.kind)),
         };
         if is_never_sent {
@@ -187,7 +198,7 @@ impl<'a> Compiler<'a> {
             _ => (duration, false),
         };
         let crashed = match kind {
-            FaultKind::Crash(process, _) => Some(process),
+            FaultKind::Crash(process, _) | FaultKind::Shutdown(process) => Some(process),
             _ => None,
         };
         let cuts = match &kind {
@@ -203,6 +214,7 @@ impl<'a> Compiler<'a> {
             duration: reported_duration,
             is_instantaneous,
             crashed,
+            is_shutdown: matches!(kind, FaultKind::Shutdown(_)),
             forgets_tokens: false,
         });
         self.kernel.faults.push(FaultSetup { at, duration, kind });

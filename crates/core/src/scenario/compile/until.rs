@@ -101,6 +101,7 @@ fn fault_start(fault: &Fault) -> Option<Instant> {
         Fault::Partition { at, .. }
         | Fault::Slow { at, .. }
         | Fault::Crash { at, .. }
+        | Fault::Shutdown { at, .. }
         | Fault::ForgetFence { at, .. }
         | Fault::Service { at, .. } => Some(*at),
     }

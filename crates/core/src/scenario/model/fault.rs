@@ -63,6 +63,15 @@ pub enum Fault {
         /// The time of the crash.
         at: Instant,
     },
+    /// Shuts a client down cleanly.
+    Shutdown {
+        /// The client.
+        process: ProcessName,
+        /// The time from the signal to the restart, or `None` if it never restarts.
+        restart_after: Option<Duration>,
+        /// The time of the signal.
+        at: Instant,
+    },
     /// Restarts a resource, which keeps its data but forgets its fence.
     ForgetFence {
         /// The resource.
@@ -91,7 +100,7 @@ pub enum Fault {
 #[serde(deny_unknown_fields)]
 #[schemars(inline, extend("dependentRequired" = {
     "partition": ["at"], "slow": ["at"], "crash": ["at"], "service": ["at"],
-    "forget_fence": ["at"], "for": ["at"], "until": ["at"],
+    "shutdown": ["at"], "forget_fence": ["at"], "for": ["at"], "until": ["at"],
     "by": ["service"], "node": ["service"],
 }))]
 struct FaultKeys {
@@ -153,6 +162,15 @@ enum Kind {
         #[serde(skip_serializing_if = "Option::is_none")]
         restart_after: Option<Duration>,
     },
+    /// Shuts a client down cleanly. It releases the lock if its program has a `release` step or
+    /// `auto_release` is `on-stop`.
+    Shutdown {
+        /// The client.
+        process: ProcessName,
+        /// The time from the signal to the restart (default: it never restarts).
+        #[serde(skip_serializing_if = "Option::is_none")]
+        restart_after: Option<Duration>,
+    },
     /// Restarts a resource, which keeps its data but forgets its fence.
     ForgetFence {
         /// The resource.
@@ -173,7 +191,7 @@ impl Kind {
         match self {
             Self::Delay { .. } | Self::Drop { .. } | Self::Duplicate { .. } => &[],
             Self::Partition(_) | Self::Slow(_) => &["at", "for", "until"],
-            Self::Crash { .. } | Self::ForgetFence { .. } => &["at"],
+            Self::Crash { .. } | Self::Shutdown { .. } | Self::ForgetFence { .. } => &["at"],
             Self::Service(name) => match effect(name) {
                 Some(FaultEffect::Stall | FaultEffect::Restart) => &["at", "for", "until", "node"],
                 Some(FaultEffect::StepClock) => &["at", "by", "node"],
@@ -218,6 +236,9 @@ impl<'de> Deserialize<'de> for Fault {
             Kind::Crash { process, restart_after } => {
                 Self::Crash { process, restart_after, at: at? }
             }
+            Kind::Shutdown { process, restart_after } => {
+                Self::Shutdown { process, restart_after, at: at? }
+            }
             Kind::ForgetFence { resource } => Self::ForgetFence { resource, at: at? },
             Kind::Service(fault)
                 if by.is_none() && effect(&fault) == Some(FaultEffect::StepClock) =>
@@ -244,6 +265,9 @@ impl From<Fault> for FaultKeys {
             }
             Fault::Crash { process, restart_after, at } => {
                 timed(at, None, Kind::Crash { process, restart_after })
+            }
+            Fault::Shutdown { process, restart_after, at } => {
+                timed(at, None, Kind::Shutdown { process, restart_after })
             }
             Fault::ForgetFence { resource, at } => timed(at, None, Kind::ForgetFence { resource }),
             Fault::Service { fault, node, at, duration, by } => {

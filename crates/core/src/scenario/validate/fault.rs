@@ -42,6 +42,20 @@ impl Validator<'_> {
                     self.errors.add(path.key("restart_after"), message);
                 }
             }
+            Fault::Shutdown { .. } if self.has_group => {
+                let message =
+                    "requires a lock service; in a Raft group, use a leader transfer and a crash";
+                self.errors.add(path.key("shutdown"), message);
+            }
+            Fault::Shutdown { process, restart_after, at } => {
+                self.check_timing(path, *at, None);
+                let path = path.key("shutdown");
+                if self.names.client(process).is_none() {
+                    let clients: Vec<_> = self.names.clients().collect();
+                    self.report_unknown(&path.key("process"), process, "client", &clients);
+                }
+                self.check_positive(&path.key("restart_after"), *restart_after);
+            }
             Fault::ForgetFence { resource, at } => {
                 self.check_timing(path, *at, None);
                 self.check_resource_name(&path.key("forget_fence"), "resource", Some(resource));

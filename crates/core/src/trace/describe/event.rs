@@ -270,6 +270,7 @@ impl EventFormatter<'_> {
                 )
             }
             Note::InDoubt { .. } => format!("{subject} is no longer sure that it holds the lease"),
+            Note::ShutdownStarted => format!("{subject} begins to shut down"),
             Note::AutoReleaseStarted { .. } => {
                 format!("{subject} gives up renewing, but keeps working until its release ends")
             }
@@ -318,7 +319,9 @@ impl EventFormatter<'_> {
                 )
             }
             // The event before it already says how the lease was lost.
-            Note::Exited { reason: ExitCause::Loss } => format!("{subject} exits"),
+            Note::Exited { reason: ExitCause::Loss | ExitCause::Shutdown } => {
+                format!("{subject} exits")
+            }
             Note::Exited { reason } => format!("{subject} exits: {}", exit_cause(*reason)),
             Note::ProgramRestarted => format!("{subject} restarts its program"),
             Note::WriteSkipped => format!("{subject} skips its write because its read failed"),

@@ -249,6 +249,7 @@ pub const fn exit_cause(cause: ExitCause) -> &'static str {
         ExitCause::WriteRejected => "its write was rejected",
         ExitCause::ReadFailed => "its read failed",
         ExitCause::NoWork => "the job was already done",
+        ExitCause::Shutdown => "it was shut down",
         ExitCause::Loss => "it had learned that its lease was gone",
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::id::{FencingToken, GrantId, ProcessId, RecordId};
 use crate::kernel::{Label, LossCause};
-use crate::protocol::{Decision, GrantEnd, MessageName, Note, Outcome, RequestKind};
+use crate::protocol::{Decision, ExitCause, GrantEnd, MessageName, Note, Outcome, RequestKind};
 use crate::resource::Kind;
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::activity::ActivityTracker;
@@ -128,19 +128,20 @@ impl Builder<'_> {
                 }
             }
             RecordKind::Crashed => {
-                let range = TimeRange::new(at, end);
-                self.history.outages.push(Outage {
-                    process,
-                    range,
-                    start_record: record_id,
-                    has_ended: false,
-                });
+                self.start_outage(record, false);
                 self.stop_believing(record);
                 self.stop_waiting(record);
             }
             RecordKind::Restarted => self.on_restart(process, at),
             RecordKind::ClockStepped { by } => {
                 self.history.clock_steps.push(ClockStep { process, at, by, record: record_id });
+            }
+            RecordKind::Note {
+                note: ref note @ Note::Exited { reason: ExitCause::Shutdown },
+                ..
+            } => {
+                self.start_outage(record, true);
+                self.on_client_note(record, note);
             }
             RecordKind::Note { note: ref note @ Note::WorkLimitExceeded { grant }, .. } => {
                 self.abandoned_grants.push(grant);
@@ -154,6 +155,16 @@ impl Builder<'_> {
             _ => {}
         }
         self.track_activity(record);
+    }
+
+    fn start_outage(&mut self, record: &Record, is_shutdown: bool) {
+        self.history.outages.push(Outage {
+            process: record.process,
+            range: TimeRange::new(record.at, self.history.end),
+            start_record: record.number,
+            has_ended: false,
+            is_shutdown,
+        });
     }
 
     fn on_restart(&mut self, process: ProcessId, at: Instant) {
@@ -349,12 +360,15 @@ impl Builder<'_> {
                 self.history.reads.push(read);
             }
             Note::ProgramEnded => client.program_end = Some(at),
+            Note::ShutdownStarted => client.program_end = client.program_end.or(Some(at)),
             Note::ProgramRestarted => client.program_end = None,
             _ => {}
         }
         client.notes.push(ClientNote { at, note: *note, record: record_id });
         match note {
             Note::BeliefEnded { .. } => self.stop_believing(record),
+            // The program ended when the shutdown started.
+            Note::Exited { reason: ExitCause::Shutdown } => {}
             Note::Exited { .. } => {
                 client.program_end = Some(at);
                 self.stop_waiting(record);

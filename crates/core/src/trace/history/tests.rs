@@ -96,6 +96,7 @@ fn losing_the_lock_record_clears_the_newest_token() {
         duration: Some(Duration::ZERO),
         is_instantaneous: true,
         crashed: None,
+        is_shutdown: false,
         forgets_tokens: true,
     };
     builder.run_info.faults = vec![info];

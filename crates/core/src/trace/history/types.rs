@@ -362,14 +362,16 @@ pub struct FaultSpan {
 /// A period in which a process was down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outage {
-    /// The crashed process.
+    /// The process that was down.
     pub(crate) process: ProcessId,
-    /// From the crash to the restart, or to the end of the run.
+    /// From the crash or exit to the restart, or to the end of the run.
     pub range: TimeRange,
-    /// The record of the crash.
+    /// The record of the crash or exit.
     pub(crate) start_record: RecordId,
     /// Whether the process restarted.
     pub has_ended: bool,
+    /// Whether the process shut down cleanly.
+    pub is_shutdown: bool,
 }
 
 /// A sudden jump (a "step") of a process's wall clock.

@@ -44,7 +44,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span
     canvas.add(Depth::Marks, Shape::lines(dots, "sends"));
     draw_activity(canvas, track);
     for outage in history.outages_of(client).filter(|outage| frame.shows(outage.range.from)) {
-        canvas.add(Depth::Marks, Shape::cross(frame.point(outage.range.from, line), px(5), "lost"));
+        let at = frame.point(outage.range.from, line);
+        let mark = match outage.is_shutdown {
+            true => fault::stop_sign(at, px(4)),
+            false => Shape::cross(at, px(5), "lost"),
+        };
+        canvas.add(Depth::Marks, mark);
     }
     let local_reads = history.reads.iter().filter(|read| read.sent_record.is_none());
     for read in local_reads.filter(|read| read.client == client && frame.shows(read.decided_at)) {

@@ -30,7 +30,9 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     }
     label_denials(canvas, track);
     for outage in history.outages_of(client) {
-        label(canvas, track, Priority::Fault, outage.range.from, texts!["crashes"]);
+        if !outage.is_shutdown {
+            label(canvas, track, Priority::Fault, outage.range.from, texts!["crashes"]);
+        }
         if outage.has_ended {
             label(canvas, track, Priority::Event, outage.range.to, texts!["restarts"]);
         }
@@ -46,6 +48,7 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
                 continue;
             }
             Note::RequestFailed { .. } => Priority::Repetition,
+            Note::ShutdownStarted => Priority::Fault,
             _ => Priority::Event,
         };
         let texts = note_texts(canvas, client, &entry.note);
@@ -167,8 +170,10 @@ fn note_texts(canvas: &Canvas<'_>, client: ProcessId, note: &Note) -> Vec<String
         }
         Note::Checked { holds: true, .. } => texts!["check: still the holder", "check: yes"],
         Note::Checked { .. } => texts!["check: no longer the holder", "check: no"],
+        Note::ShutdownStarted => texts!["shuts down"],
+        Note::Exited { reason: ExitCause::Shutdown } => Vec::new(),
         Note::Exited { .. } if !layers.remarks => Vec::new(),
-        Note::Exited { reason: ExitCause::Step } => texts!["exits"],
+        Note::Exited { reason: ExitCause::Step | ExitCause::Loss } => texts!["exits"],
         Note::Exited { reason } => {
             vec![format!("exits: {}", describe::exit_cause(reason)), "exits".into()]
         }

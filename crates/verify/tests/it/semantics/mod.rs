@@ -13,6 +13,7 @@ mod findings;
 mod ordering;
 mod resources;
 mod sessions;
+mod shutdowns;
 mod transactions;
 
 use leaseline::Run;

@@ -3,6 +3,7 @@
 mod lease;
 mod operation;
 mod raft;
+mod shutdown;
 mod step_down;
 mod waiting;
 
@@ -53,6 +54,9 @@ pub(super) fn explain(facts: Facts<'_>, subject: Subject<'_>) -> Vec<ChainLink> 
         (None, Some(finding)) => chain.add_wait(finding),
         (None, None) => chain.add_all_grants(),
     }
+    let is_uneventful = matches!(subject, Subject::Nothing);
+    let last_link = chain.links.iter().map(|(_, link)| link.at).max().filter(|_| !is_uneventful);
+    chain.add_shutdowns(last_link.unwrap_or(Instant::MAX));
     let mut links: Vec<_> = chain.links.into_iter().enumerate().collect();
     links.sort_by_key(|(_, (priority, _))| *priority);
     links.truncate(MAX_LINKS);

@@ -46,7 +46,11 @@ impl Compiler<'_> {
                 .any(|check| check.compares_tokens() || *check == Check::LockKey)
         });
         let has_hosted_resource = self.scenario.resources.iter().any(is_hosted);
-        let usage = LeaseUsage { has_fenced_resource, ..LeaseUsage::new(settings, features) };
+        let usage = LeaseUsage {
+            has_fenced_resource,
+            is_shut_down: self.is_shut_down(&client.name),
+            ..LeaseUsage::new(settings, features)
+        };
         if client.identity.is_some() && !usage.acquires() {
             self.warn_no_effect(path.key("identity"), NEVER_ACQUIRES);
         } else if client.identity.is_some() && !usage.uses_identity() {
@@ -85,12 +89,20 @@ pub(super) struct LeaseUsage<'a> {
     lease: &'a LeaseSettings,
     features: Features,
     has_fenced_resource: bool,
+    /// Whether a fault shuts the client down.
+    is_shut_down: bool,
 }
 
 impl<'a> LeaseUsage<'a> {
     /// Returns the usage of a client whose resources have no fence.
     pub(super) const fn new(settings: &'a Settings, features: Features) -> Self {
-        Self { settings, lease: &settings.lease, features, has_fenced_resource: false }
+        Self {
+            settings,
+            lease: &settings.lease,
+            features,
+            has_fenced_resource: false,
+            is_shut_down: false,
+        }
     }
 
     fn has_step(&self, predicate: fn(&OpKind) -> bool) -> bool {
@@ -298,6 +310,7 @@ impl<'a> LeaseUsage<'a> {
             && renew_every.is_none()
             && deadline.on_doubt == OnDoubt::Ignore
             && loss.stop_delay == Duration::ZERO;
+        let stops_cleanly = self.is_shut_down || self.has_step(|op| matches!(op, OpKind::Exit));
         let is_never_told = self.features.confirms_stale_release
             && loss.detection <= LossDetection::Reply
             && renew_every.is_none()
@@ -307,7 +320,7 @@ impl<'a> LeaseUsage<'a> {
             "learns_of_loss" | "on_loss" if is_never_told => {
                 "only a renewal would reveal a loss; set renew_every"
             }
-            "auto_release" if !self.stops_at_deadline() => {
+            "auto_release" if !self.stops_at_deadline() && !stops_cleanly => {
                 "affects only the failover after a shutdown, because no deadline stops the client"
             }
             "retry_every" | "retry_jitter" if retries_at_expiry(self.lease, self.features) => {

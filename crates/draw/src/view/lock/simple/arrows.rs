@@ -258,7 +258,7 @@ impl Link<'_> {
         is_shown && op.is_some_and(|op| op.outcome == Outcome::Accepted)
     }
 
-    /// Draws the outline of each write that the client was working toward when it crashed.
+    /// Draws the outline of each write that the client was working toward when it went down.
     fn draw_unsent_writes(&self, canvas: &mut Canvas<'_>) {
         let Canvas { frame, history, .. } = *canvas;
         let ProgramTrack { client, line, .. } = *self.program;

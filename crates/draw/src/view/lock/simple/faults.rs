@@ -1,4 +1,4 @@
-//! Crashes, network outages and failures of the lock service.
+//! Crashes, shutdowns, network outages and failures of the lock service.
 
 use leaseline::id::ProcessId;
 use leaseline::time::{Duration, Instant};
@@ -65,19 +65,26 @@ pub(super) fn draw_for_client(canvas: &mut Canvas<'_>, track: &ProgramTrack, is_
     }
 }
 
-/// Draws a cross on a client's line.
+/// Draws a crash or a shutdown on a client's line.
 fn draw_crash(canvas: &mut Canvas<'_>, fault: &Fault<'_>, track: &ProgramTrack) {
     let frame = canvas.frame;
     if !frame.shows(fault.info.at) {
         return;
     }
     let at = frame.point(fault.info.at, track.line);
-    let cross = Area::around(at, px(10));
+    let mark = Area::around(at, px(10));
     let downtime =
-        fault.info.duration.and_then(|_| frame.area(fault.range, (cross.y, cross.bottom())));
-    fault.draw(canvas, Shape::cross(at, px(9), "lost crash"), downtime.unwrap_or(cross));
-    canvas.placer.block(cross);
-    canvas.queue_label(Priority::Fault, Site::Around(cross), Tone::BadStrong, texts!["crashes"]);
+        fault.info.duration.and_then(|_| frame.area(fault.range, (mark.y, mark.bottom())));
+    let is_paused =
+        canvas.history.pauses_of(track.client).any(|pause| pause.range.contains(fault.info.at));
+    let (shape, texts) = match fault.info.is_shutdown {
+        false => (Shape::cross(at, px(9), "lost crash"), texts!["crashes"]),
+        true if is_paused => (fault::stop_sign(at, px(7)), texts!["told to shut down", "shutdown"]),
+        true => (fault::stop_sign(at, px(7)), texts!["shuts down"]),
+    };
+    fault.draw(canvas, shape, downtime.unwrap_or(mark));
+    canvas.placer.block(mark);
+    canvas.queue_label(Priority::Fault, Site::Around(mark), Tone::BadStrong, texts);
 }
 
 /// Draws a fault that takes no time as a line across the lane.

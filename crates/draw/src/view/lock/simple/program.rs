@@ -212,7 +212,7 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
                     if is_late { texts!["past its deadline"] } else { texts!["deadline"] },
                 )
             }
-            Note::Exited { reason: ExitCause::Step } => continue,
+            Note::Exited { reason: ExitCause::Step | ExitCause::Shutdown } => continue,
             Note::Exited { .. } if is_releasing(canvas, track, entry.at) => continue,
             Note::Exited { reason } => {
                 let stop = frame.line_at(entry.at, (area.y, area.bottom()));
