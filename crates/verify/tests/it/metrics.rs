@@ -47,8 +47,8 @@ proptest! {
         prop_assert_eq!(report.metrics, expected.metrics);
         // The reference does not model late expiry, lock delays or step-downs.
         let is_supported = |finding: &Finding| {
-            use FindingId::{ExpiredLate, LockDelay, NeedlessStepDown};
-            !matches!(finding.id, ExpiredLate | LockDelay | NeedlessStepDown)
+            use FindingId::{ExpiredLate, LockDelay, NeedlessStepDown, WorkStopped};
+            !matches!(finding.id, ExpiredLate | LockDelay | NeedlessStepDown | WorkStopped)
         };
         if report.findings.iter().all(is_supported) {
             prop_assert_eq!(report.verdict, expected.verdict);

@@ -169,3 +169,49 @@ fn a_remedy_makes_no_claim_about_data_that_the_scenario_lacks() {
     assert!(!remedies.is_empty());
     assert!(remedies.iter().all(|remedy| remedy.sentence.is_empty()), "{remedies:?}");
 }
+
+#[test]
+fn an_outage_that_ends_the_only_holder_is_degraded_however_long_it_lasts() {
+    let lease = json!({ "renew_every": "3s", "learns_of_loss": "deadline", "on_loss": "stop" });
+    for system in ["generic", "etcd", "zookeeper", "consul", "redis", "kubernetes", "dynamodb"] {
+        for duration in [json!("35s"), json!("2m"), Value::Null] {
+            for mut fault in [
+                json!({ "service": "stall" }),
+                json!({ "service": "restart" }),
+                json!({ "partition": "A" }),
+                json!({ "partition": { "from": "service", "to": "A" } }),
+            ] {
+                if fault["service"] == "restart" && duration.is_null() {
+                    fault = json!({ "crash": { "process": "service" } });
+                }
+                fault["at"] = json!("5s");
+                if !duration.is_null() {
+                    fault["for"] = duration.clone();
+                }
+                let file = leader(system, &lease, &json!([fault]));
+                assert!(has(&file, FindingId::WorkStopped), "{file}");
+            }
+        }
+    }
+}
+
+#[test]
+fn work_has_not_stopped_if_a_successor_takes_over_or_no_outage_is_to_blame() {
+    let lease = json!({ "renew_every": "3s", "learns_of_loss": "deadline", "on_loss": "stop" });
+    let partition = json!([{ "at": "5s", "partition": "A" }]);
+    let with_successor = |starts: &str| {
+        let mut file = leader("generic", &lease, &partition);
+        let successor = json!({ "name": "B", "starts": starts, "steps": [{ "acquire": {} }] });
+        file["clients"].as_array_mut().expect("a list").push(successor);
+        file
+    };
+    assert!(!has(&with_successor("1s"), FindingId::WorkStopped));
+    assert!(has(&with_successor("50s"), FindingId::WorkStopped));
+
+    let mut paused = leader("generic", &lease, &json!([]));
+    paused["clients"][0]["pauses"] = json!([{ "at": "5s", "for": "20s" }]);
+    assert!(!has(&paused, FindingId::WorkStopped));
+
+    let never_renews = json!({ "learns_of_loss": "deadline", "on_loss": "stop" });
+    assert!(!has(&leader("generic", &never_renews, &partition), FindingId::WorkStopped));
+}

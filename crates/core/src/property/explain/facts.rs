@@ -4,12 +4,12 @@ use std::cell::OnceCell;
 
 use crate::id::{GrantId, ProcessId, RecordId};
 use crate::kernel::Thread;
-use crate::property::{ClientSet, Monitors, RawFinding};
+use crate::property::{ClientSet, FindingId, Monitors, RawFinding};
 use crate::protocol::{
     BeliefEnd, Decision, ExitCause, LossSignal, Note, Outcome, Payload, Reason, RequestKind,
 };
 use crate::resource::Check;
-use crate::time::{Instant, TimeRange};
+use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::history::{
     Belief, ClientNote, Grant, History, Message, Operation, PauseSpan, RegisterOperation,
 };
@@ -419,6 +419,36 @@ impl<'a> Facts<'a> {
     pub(crate) fn gave_up(&self, finding: &RawFinding) -> bool {
         finding.records[1]
             .is_some_and(|record| finding.clients.contains(self.trace.get(record).process))
+    }
+
+    /// Explains why the holder in a `work-stopped` finding stopped.
+    pub(crate) fn stop_reason(&self, finding: &RawFinding) -> String {
+        let Some(record) = finding.records[0] else { return String::new() };
+        match self.trace.get(record).kind {
+            RecordKind::Note {
+                note: Note::BeliefEnded { reason: BeliefEnd::Lost(LossSignal::Event), .. },
+                ..
+            } => "the lock service had ended its lease".to_owned(),
+            _ => self.belief_end_reason(record),
+        }
+    }
+
+    /// Returns the time from a `work-stopped` finding to the takeover, if there was one.
+    pub(crate) fn time_to_takeover(&self, finding: &RawFinding) -> Option<Duration> {
+        Some(self.trace.get(finding.records[1]?).at.since(finding.at))
+    }
+
+    /// Returns the whole period without work that a wait belongs to. It can outlast the lease,
+    /// because of a lock delay or the time between a waiter's attempts.
+    pub(crate) fn whole_wait(&self, finding: &RawFinding) -> TimeRange {
+        let mut periods = self.monitors.unavailable().iter().map(|interval| interval.range);
+        periods.find(|period| period.contains(finding.at)).unwrap_or(finding.range())
+    }
+
+    /// Returns the lock delay that kept clients waiting during `wait`.
+    pub(crate) fn lock_delay_during(&self, wait: TimeRange) -> Option<&'a RawFinding> {
+        let mut findings = self.monitors.findings().iter();
+        findings.find(|other| other.id == FindingId::LockDelay && other.range().overlaps(wait))
     }
 
     /// Explains why a client considered its lease lost, in its library's terms if there are any.

@@ -93,6 +93,7 @@ impl FindingFormatter<'_> {
             ),
             (FindingId::Unavailability, _) => self.unavailability(finding),
             (FindingId::NeedlessStepDown, _) => self.needless_step_down(finding),
+            (FindingId::WorkStopped, _) => self.work_stopped(finding),
             (FindingId::HeldByTheDead, _) => self.held_by_the_dead(finding),
             (FindingId::HeldByAStuckWorker, _) => format!(
                 "{names}'s worker was paused while {names} held the lease, and others waited for \
@@ -293,6 +294,16 @@ impl FindingFormatter<'_> {
                 "{name} lost its lease{at}, although it was running and {service} was reachable"
             )
         }
+    }
+
+    fn work_stopped(&self, finding: &RawFinding) -> String {
+        let facts = &self.facts;
+        let name = facts.names(finding.clients);
+        let at = self.at(finding.at);
+        let reason = facts.stop_reason(finding);
+        let gap = facts.time_to_takeover(finding).map(describe::duration);
+        let gap = gap.unwrap_or_else(|| "the rest of the run".to_owned());
+        format!("{name} gave up{at} because {reason}, and nobody took the lock for {gap}")
     }
 
     fn held_by_the_dead(&self, finding: &RawFinding) -> String {

@@ -11,6 +11,7 @@ use crate::property::explain::verdict::Subject;
 use crate::property::{FindingId, RawFinding, Topic};
 use crate::protocol::{ExitCause, Note, Outcome, Reason};
 use crate::resource::Check;
+use crate::time::TimeRange;
 use crate::trace::describe::{self, short_duration};
 use crate::trace::history::Operation;
 
@@ -212,7 +213,7 @@ impl Facts<'_> {
         let clients = describe::clients(&names);
         let duration = short_duration(finding.range().duration());
         let is_stuck = self.stuck_grant(finding).is_some();
-        let unused_lease = format!("an unused lease blocked others for {duration}");
+
         match finding.id {
             FindingId::Overlap => {
                 let all = if names.len() == 2 { "both" } else { "each" };
@@ -225,6 +226,15 @@ impl Facts<'_> {
                 Draft::new(format!("{clients} {verb} its lease needlessly"))
                     .because(format!("{service} was reachable before the lease ran out"))
             }
+            FindingId::WorkStopped => {
+                let reason = match self.time_to_takeover(finding) {
+                    Some(gap) => format!("nobody took the lock for {}", short_duration(gap)),
+                    None => "nobody took over".to_owned(),
+                };
+                Draft::new(format!("{clients} gave up: {}", self.stop_reason(finding)))
+                    .because(reason)
+                    .ranked_as(Topic::Flaw)
+            }
             FindingId::HeldByTheDead => {
                 let verb = self.last_termination(finding);
                 if is_stuck {
@@ -232,13 +242,15 @@ impl Facts<'_> {
                         .because(format!("{clients} {verb} while holding it, and it has no TTL"))
                         .ranked_as(Topic::Flaw)
                 } else {
-                    Draft::new(unused_lease)
-                        .because(format!("{clients} {verb} without releasing it"))
+                    let (draft, lease) = self.unused_lease(finding);
+                    draft
+                        .because(format!("{clients} {verb} without releasing {lease}"))
                         .ranked_as(Topic::Pause)
                 }
             }
             FindingId::HeldByAStuckWorker => {
-                Draft::new(unused_lease).because(format!("{clients} held it while paused"))
+                let (draft, lease) = self.unused_lease(finding);
+                draft.because(format!("{clients} held {lease} while paused"))
             }
             FindingId::HeldWithoutKnowing => {
                 let idle = format!("the lock sat unused for {duration}");
@@ -263,9 +275,29 @@ impl Facts<'_> {
         }
     }
 
-    fn unavailability(&self, finding: &RawFinding, waiters: &str) -> Draft {
+    /// Describes the wait for an idle holder. Also returns the words with which the reason can
+    /// refer to its lease.
+    fn unused_lease(&self, finding: &RawFinding) -> (Draft, &'static str) {
         let duration = short_duration(finding.range().duration());
-        let draft = Draft::new(format!("no client could work for {duration}"));
+        let wait = self.whole_wait(finding);
+        if short_duration(wait.duration()) == duration {
+            (Draft::new(format!("an unused lease blocked others for {duration}")), "it")
+        } else {
+            (self.no_work(wait), "the lock")
+        }
+    }
+
+    fn no_work(&self, wait: TimeRange) -> Draft {
+        let delay = self.lock_delay_during(wait).map_or(String::new(), |delay| {
+            let range = delay.range();
+            let shared = range.to.min(wait.to).since(range.from.max(wait.from));
+            format!(", including {} of lock delay", short_duration(shared))
+        });
+        Draft::new(format!("no client could work for {}{delay}", short_duration(wait.duration())))
+    }
+
+    fn unavailability(&self, finding: &RawFinding, waiters: &str) -> Draft {
+        let draft = self.no_work(finding.range());
         match self.wait_cause(finding) {
             WaitCause::Holder => draft.because("the lock's holder had stopped"),
             WaitCause::WaiterPaused(client) => {
@@ -277,6 +309,9 @@ impl Facts<'_> {
                     self.name(client)
                 ))
                 .ranked_as(Topic::Flaw),
+            WaitCause::NotGranted if self.lock_delay_during(finding.range()).is_some() => {
+                draft.because("the lock had not been released")
+            }
             WaitCause::NotGranted => draft.because(format!("{waiters} could not get the lock")),
         }
     }

@@ -116,6 +116,7 @@ const fn plural(id: FindingId) -> &'static str {
         FindingId::WriteSwallowed => "writes were mistaken for duplicates",
         FindingId::RightfulWriteRefused => "rightful writes were rejected",
         FindingId::NeedlessStepDown => "leases ended needlessly",
+        FindingId::WorkStopped => "such stops occurred",
         _ => "such waits occurred",
     }
 }
@@ -129,7 +130,7 @@ fn select_subject<'a>(
     use FindingId::{
         ExpiredLate, HeldByAStuckWorker, HeldByTheDead, HeldWithoutKnowing, LateWriteAccepted,
         LockDelay, NeedlessStepDown, Overlap, RightfulWriteRefused, StaleWriteRejected,
-        Unavailability, WriteSwallowed,
+        Unavailability, WorkStopped, WriteSwallowed,
     };
     let first = |id: &FindingId| findings.iter().find(|raw| raw.id == *id);
     let finding = |ids: &[FindingId]| ids.iter().find_map(first).map(Subject::Finding);
@@ -160,15 +161,19 @@ fn select_subject<'a>(
                 |write: &&Operation| write.outcome == Outcome::Rejected && write.late;
             let rejected =
                 || facts.history.writes.iter().find(is_late_rejection).map(Subject::Write);
+            let final_stop =
+                findings.iter().find(|raw| raw.id == WorkStopped && raw.records[1].is_none());
             // A step-down explains the wait that follows it.
             let is_stepped_down = |dead: &RawFinding| {
-                first(&NeedlessStepDown).is_some_and(|step_down| step_down.at <= dead.at)
+                let step_down = first(&NeedlessStepDown).or(final_stop);
+                step_down.is_some_and(|step_down| step_down.at <= dead.at)
             };
             (first(&HeldByTheDead).filter(|dead| !is_stepped_down(dead)).map(Subject::Finding))
                 .or_else(|| finding(&[WriteSwallowed, RightfulWriteRefused, NeedlessStepDown]))
+                .or_else(|| final_stop.map(Subject::Finding))
                 .or_else(rejected)
                 .or_else(|| finding(&[LateWriteAccepted, HeldByAStuckWorker, HeldWithoutKnowing]))
-                .or_else(|| finding(&[Unavailability, ExpiredLate, LockDelay]))
+                .or_else(|| finding(&[Unavailability, ExpiredLate, LockDelay, WorkStopped]))
         }
         Verdict::Safe => finding(&[StaleWriteRejected])
             .or_else(|| write(Outcome::Rejected))

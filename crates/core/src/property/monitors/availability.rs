@@ -11,7 +11,7 @@ use crate::time::{Duration, Instant};
 use crate::trace::{PauseInfo, Record, RecordKind, RunInfo};
 
 /// The longest acceptable wait for an unused lock that has no TTL.
-const MAX_WAIT_WITHOUT_TTL: Duration = Duration::from_seconds(10);
+pub(super) const MAX_WAIT_WITHOUT_TTL: Duration = Duration::from_seconds(10);
 
 #[derive(Debug, Default)]
 pub(crate) struct Availability {

@@ -2,11 +2,12 @@
 
 use crate::copy::clone_in_place;
 use crate::id::GrantId;
-use crate::property::monitors::availability::Availability;
+use crate::property::monitors::availability::{Availability, MAX_WAIT_WITHOUT_TTL};
 use crate::property::monitors::beliefs::Beliefs;
 use crate::property::monitors::grants::GrantTable;
 use crate::property::monitors::handover::Handover;
 use crate::property::monitors::step_downs::StepDowns;
+use crate::property::monitors::succession::Succession;
 use crate::property::{ClientSet, FindingId, RawFinding};
 use crate::protocol::{Note, Payload};
 use crate::time::{Duration, Instant};
@@ -20,9 +21,18 @@ pub(super) struct LockMonitor {
     pub(super) availability: Availability,
     handover: Handover,
     step_downs: StepDowns,
+    succession: Succession,
 }
 
-clone_in_place!(LockMonitor { ttl, grants, beliefs, availability, handover, step_downs });
+clone_in_place!(LockMonitor {
+    ttl,
+    grants,
+    beliefs,
+    availability,
+    handover,
+    step_downs,
+    succession
+});
 
 impl LockMonitor {
     pub(super) fn reset(&mut self, run_info: &RunInfo, ttl: Option<Duration>) {
@@ -32,6 +42,7 @@ impl LockMonitor {
         self.availability.reset(run_info);
         self.step_downs.reset(run_info);
         self.handover = Handover::default();
+        self.succession = Succession::new(ttl.unwrap_or(MAX_WAIT_WITHOUT_TTL));
     }
 
     #[inline]
@@ -41,6 +52,7 @@ impl LockMonitor {
             RecordKind::Note { note, refers_to } => {
                 self.on_note(record, note, *refers_to, findings);
                 self.step_downs.on_note(record, note, *refers_to, &self.grants, findings);
+                self.succession.on_note(record, note, &self.step_downs, findings);
             }
             RecordKind::PauseStarted { until, .. } => {
                 self.step_downs.on_paused(record.process, *until)
@@ -57,6 +69,7 @@ impl LockMonitor {
     pub(super) fn finish(&mut self, end: Instant, findings: &mut Vec<RawFinding>) {
         self.beliefs.finish(end, &self.grants, findings);
         self.handover.finish(end, self.availability.clients.waiting, findings);
+        self.succession.finish(end, self.availability.clients.waiting, findings);
         self.availability.finish(end, self.ttl, findings);
     }
 

@@ -17,6 +17,7 @@ mod lock;
 mod register;
 mod resources;
 mod step_downs;
+mod succession;
 #[cfg(test)]
 mod tests;
 mod updates;

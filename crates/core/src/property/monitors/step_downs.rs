@@ -128,6 +128,22 @@ impl StepDowns {
         }
     }
 
+    /// Returns whether a client that stops `now` does so because of trouble with the lock service,
+    /// rather than because it was paused or has used up a lease that it never renews.
+    pub(super) fn is_service_to_blame(
+        &self,
+        client: ProcessId,
+        now: Instant,
+        has_service_lost_grant: bool,
+    ) -> bool {
+        let holder = &self.holders[client.index()];
+        let is_cut_off = !self.is_reachable(client, now);
+        match holder.lease.renew_every {
+            Some(_) => is_cut_off || !holder.was_paused(now),
+            None => now < holder.expires_at && (is_cut_off || has_service_lost_grant),
+        }
+    }
+
     /// Returns the client whose latest grant is `grant`.
     fn client_of(&self, grant: GrantId, grants: &GrantTable) -> Option<ProcessId> {
         let client = grants.get(grant)?.client;

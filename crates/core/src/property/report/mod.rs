@@ -77,6 +77,8 @@ keyword_enums! {
         /// A running holder gave up or lost its lease, although the lock service was reachable
         /// before the lease would have expired.
         NeedlessStepDown = "needless-step-down",
+        /// A holder stopped because an outage cost it its lease, and nobody took over.
+        WorkStopped = "work-stopped",
         /// A lease lasted more than half a TTL past its expiry while clients waited.
         ExpiredLate = "expired-late",
         /// Clients waited during a lock-delay.
@@ -126,6 +128,7 @@ impl FindingId {
             | Self::HeldByAStuckWorker
             | Self::HeldWithoutKnowing
             | Self::NeedlessStepDown
+            | Self::WorkStopped
             | Self::ExpiredLate
             | Self::LockDelay => Severity::Hindrance,
             Self::Overlap

@@ -48,7 +48,9 @@ pub(super) fn explain(facts: Facts<'_>, subject: Subject<'_>) -> Vec<ChainLink> 
         (Some(raft), _) => chain.add_raft(raft, operation),
         _ if operation.is_some() => {}
         (None, Some(finding)) if finding.id == FindingId::Overlap => chain.add_overlap(finding),
-        (None, Some(finding)) if finding.id == FindingId::NeedlessStepDown => {
+        (None, Some(finding))
+            if matches!(finding.id, FindingId::NeedlessStepDown | FindingId::WorkStopped) =>
+        {
             chain.add_step_down(finding)
         }
         (None, Some(finding)) => chain.add_wait(finding),

@@ -35,6 +35,12 @@ impl Chain<'_> {
             );
             self.add(Essential, record, clause);
         }
+        if let Some(delay) = facts.lock_delay_during(facts.whole_wait(finding))
+            && let Some(record) = delay.records[0]
+        {
+            let duration = describe::duration(delay.range().duration());
+            self.add(Essential, record, format!("a lock delay of {duration} started"));
+        }
         self.add_wait_faults(range);
         let waits = history.clients.iter().flat_map(|client| &client.waits);
         let first =
