@@ -9,9 +9,9 @@ use crate::id::ProcessId;
 use crate::lease::Tokens;
 use crate::property::{Cause, CauseKind, FindingId, RawFinding, Topic};
 use crate::protocol::{
-    AfterRestart, AutoRelease, ClockKind, CountedFrom, GrantEnd, InFlight, LocalCheck,
-    LossDetection, Note, OnDeniedRenewal, OnDoubt, OnLoss, ReadMode, ReleaseChecks, RenewAs,
-    RenewedBy, RenewsUntil, SafetyRule, TakeoverTtl, Ttl,
+    AfterRestart, AutoRelease, ClockKind, CountedFrom, GrantEnd, InFlight, LeaseSettings,
+    LocalCheck, LossDetection, Note, OnDeniedRenewal, OnDoubt, OnLoss, ReadMode, ReleaseChecks,
+    RenewAs, RenewedBy, RenewsUntil, SafetyRule, TakeoverTtl, Ttl,
 };
 use crate::scenario::{FenceOn, Plan, Run, Scenario, compile};
 use crate::setting::SettingType;
@@ -41,7 +41,7 @@ pub(super) fn suspects(
         suspects.topic = if finding.duration.is_some() { Topic::Flaw } else { Topic::LeaseSetting };
         match finding.duration {
             _ if !has_held_lock(&client) => {}
-            _ if finding.id == FindingId::NeedlessStepDown => {
+            _ if matches!(finding.id, FindingId::NeedlessStepDown | FindingId::WorkStopped) => {
                 if finding.clients.contains(client) {
                     suspects.add_step_down_settings(client);
                 }
@@ -64,6 +64,15 @@ pub(super) fn suspects(
         suspects.add_slow_links();
     }
     suspects.list
+}
+
+/// A limit on the time that a job may take.
+struct Limit {
+    /// The general setting.
+    key: &'static str,
+    value: Duration,
+    /// What to call the limit if no library has a name for it.
+    noun: String,
 }
 
 struct Suspects<'a> {
@@ -183,35 +192,83 @@ impl Suspects<'_> {
     fn add_renewal_interval(&mut self, client: ProcessId, is_fault_free: bool) {
         let lease = self.run.plan.clients[client.index()].lease;
         let idle_timeout = self.run.plan.coordinator.lock().and_then(|lock| lock.idle_timeout());
-        if let Some(ttl) = idle_timeout.or(lease.ttl.duration()) {
-            let third_of_ttl = Duration::from_micros(ttl.micros() / 3);
-            let predicate = match lease.renew_every {
-                None if is_fault_free && idle_timeout.is_some() => {
-                    Some(format!("left its connection idle for {}", duration(ttl)))
-                }
-                None if is_fault_free => Some(match self.scenario.service.setting_name("ttl") {
-                    Some(name) => format!("took longer than {name} ({})", duration(ttl)),
-                    None => format!("did not renew its {} lease", duration(ttl)),
-                }),
-                Some(interval) if interval.times(2) > ttl => {
-                    Some(format!("renewed only every {}", duration(interval)))
-                }
-                _ => None,
-            };
-            if let Some(predicate) = predicate {
+        let Some(ttl) = idle_timeout.or(lease.ttl.duration()) else { return };
+        let third_of_ttl = ttl.divided_by(3);
+        match lease.renew_every {
+            None if is_fault_free => {
+                let key = if idle_timeout.is_some() { "idle_timeout" } else { "ttl" };
+                let is_alike =
+                    |other: &LeaseSettings| other.renew_every.is_none() && other.ttl == lease.ttl;
+                let limit = Limit { key, value: ttl, noun: self.ttl_noun() };
+                // Renewing removes the limit, however long the job takes.
+                self.add_long_job(client, &limit, is_alike, "renew_every", third_of_ttl);
+            }
+            Some(interval) if interval.times(2) > ttl => {
+                let predicate = format!("renewed only every {}", duration(interval));
                 self.add_lease_setting(client, "renew_every", third_of_ttl, &predicate);
             }
+            _ => {}
+        }
+    }
+
+    /// Returns the lock service's own term for the TTL, with an article unless it is an identifier.
+    fn ttl_noun(&self) -> String {
+        match self.scenario.service.system.vocabulary.ttl {
+            None | Some("TTL") => "the lease".to_owned(),
+            Some(term) if term.contains(' ') => format!("the {term}"),
+            Some(identifier) => identifier.to_owned(),
         }
     }
 
     /// Adds the work limit, if the client exceeded it.
     fn add_work_limit(&mut self, client: ProcessId) {
         let mut notes = self.run.report.history.clients[client.index()].notes.iter();
-        if let Some(limit) = self.run.plan.clients[client.index()].lease.renewal.work_limit
+        if let Some(value) = self.run.plan.clients[client.index()].lease.renewal.work_limit
             && notes.any(|entry| matches!(entry.note, Note::WorkLimitExceeded { .. }))
         {
-            let predicate = format!("did not poll for {}", duration(limit));
-            self.add_lease_setting(client, "work_limit", None::<Duration>, &predicate);
+            let limit = Limit { key: "work_limit", value, noun: "the work limit".to_owned() };
+            let is_alike = |other: &LeaseSettings| other.renewal.work_limit == Some(value);
+            self.add_long_job(client, &limit, is_alike, "work_limit", None::<Duration>);
+        }
+    }
+
+    /// Adds a limit that the job exceeded, and the lease setting that lifts it. The setting changes
+    /// for all clients that are alike, because each of them can do the same harm.
+    fn add_long_job(
+        &mut self,
+        client: ProcessId,
+        limit: &Limit,
+        is_alike: impl Fn(&LeaseSettings) -> bool,
+        key: &'static str,
+        safer_value: impl SettingType,
+    ) {
+        let name = self.scenario.service.setting_name(limit.key).unwrap_or(&limit.noun);
+        let predicate = format!("took longer than {name} ({})", duration(limit.value));
+        if self.list.iter().any(|suspect| suspect.cause.predicate == predicate) {
+            return;
+        }
+        let clients = self.run.plan.clients.iter().enumerate();
+        let alike = clients.filter(|(_, other)| is_alike(&other.lease));
+        let indexes: Vec<usize> = alike.map(|(index, _)| index).collect();
+        let value = safer_value.to_value();
+        self.add(self.path_of(client, limit.key), "the job", &predicate, move |scenario| {
+            for index in &indexes {
+                scenario.clients[*index].lease.set(key, value);
+            }
+        });
+    }
+
+    /// Returns the place in the scenario that determines a client's setting.
+    fn path_of(&self, client: ProcessId, key: &str) -> String {
+        let service = &self.scenario.service;
+        let client_path = format!("clients[{}].lease.{key}", client.index());
+        let is_set_by_service = key == "ttl" && service.ttl.is_some()
+            || service.settings.iter().any(|(other, _)| *other == key);
+        match service.setting_name(key) {
+            _ if self.scenario.clients[client.index()].lease.get(key).is_some() => client_path,
+            Some(name) if !is_set_by_service => format!("service.preset.{name}"),
+            _ if key == "work_limit" => client_path,
+            _ => format!("service.{key}"),
         }
     }
 

@@ -62,7 +62,7 @@ fn a_pause_is_not_blamed_if_the_work_outlasts_the_lease_anyway() {
     scenario["clients"][0]["steps"][1] = json!({ "work": "14s" });
     scenario["clients"][0]["pauses"][0]["for"] = json!("1s");
     let run = explain(scenario);
-    assert_eq!(paths(&run), ["clients[0].lease.renew_every"]);
+    assert_eq!(paths(&run), ["service.ttl"]);
     assert_says(&run, "even without faults");
 }
 

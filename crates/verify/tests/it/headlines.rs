@@ -87,3 +87,48 @@ fn the_outcome_comes_first_and_names_keep_their_spelling() {
         "cron-1's late write overwrote newer data. cron-1 was paused for 15 s."
     );
 }
+
+fn headline(file: Value) -> String {
+    let scenario = Document::from_value(file).expect("a valid file").scenario;
+    plain(&scenario.explain().expect("a valid scenario").report.headline.to_string())
+}
+
+#[test]
+fn a_long_job_is_blamed_on_the_limit_as_its_library_calls_it() {
+    let preset =
+        |name: &str, key: &str| (json!({ "preset": { "name": name, key: "20s" } }), key.to_owned());
+    let system =
+        |name: &str, noun: &str| (json!({ "system": name, "ttl": "20s" }), noun.to_owned());
+    for (service, limit) in [
+        preset("azure-storage-blob", "lease_duration"),
+        preset("kafka-consumer", "max.poll.interval.ms"),
+        preset("psycopg", "idle_session_timeout"),
+        preset("redis-py", "timeout"),
+        preset("redisson", "leaseTime"),
+        preset("redsync", "WithExpiry"),
+        preset("shedlock", "lockAtMostFor"),
+        preset("sqs", "VisibilityTimeout"),
+        system("generic", "the lease"),
+        system("job-queue", "the visibility timeout"),
+    ] {
+        // With three clients, changing only one of them would not prevent the harm.
+        let clients = [("A", "0s"), ("B", "25s"), ("C", "50s")].map(|(name, starts)| {
+            json!({ "name": name, "starts": starts, "steps": [{ "try_acquire": {} }, { "read": {} },
+                { "work": "1m" }, { "write": { "add": 1 } }, { "release": {} }] })
+        });
+        let text = headline(json!({ "leaseline": 1, "service": service, "clients": clients,
+            "resources": [{ "name": "storage", "initial": 0 }] }));
+        assert!(text.ends_with(&format!(". The job took longer than {limit} (20 s).")), "{text}");
+    }
+}
+
+#[test]
+fn a_wait_lasts_until_the_successor_has_the_lock() {
+    // The lease expires at 12.5 s, because the service's clock is slow, but B asks only every 25 s.
+    let service = json!({ "ttl": "10s", "clock": { "rate_ppm": -200_000 } });
+    let text = headline(json!({ "leaseline": 1, "service": service, "clients": [
+        { "name": "A", "steps": [{ "acquire": {} }, { "work": "1m" }] },
+        { "name": "B", "starts": "1s", "steps": [{ "acquire": { "retry_every": "25s" } }] }
+    ], "faults": [{ "at": "1s", "crash": { "process": "A" } }] }));
+    assert!(text.starts_with("No client could work for 25 s."), "{text}");
+}
