@@ -33,7 +33,7 @@ test("the view survives a reload and carries over to links, images and embeds", 
 test("the summary follows an edit", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder" });
   await press(page, "open-story");
-  assert.match(await page.getByTestId("data-summary").textContent(), /A’s write was rejected/);
+  assert.match(await page.getByTestId("data-summary").textContent(), /1 write accepted, 1 rejected/);
   await press(page, "fencing");
   assert.equal(await page.getByTestId("data-cost").count(), 1);
 });

@@ -23,7 +23,7 @@ const LINE_HEIGHT: i32 = 26;
 /// The state of one resource, or of a Raft group's register.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Summary {
-    /// The words before the value, such as "Final balance".
+    /// The words before the value, such as "Final balance". May be empty.
     pub prefix: String,
     /// The value, such as "$150".
     pub value: String,
@@ -55,10 +55,14 @@ impl Summary {
             let mut summary = match info.numeric(id) {
                 Some(numeric) => resource.balance(numeric)?,
                 None if info.has_effects(id) => resource.effects(),
-                None => resource.text(),
+                None if info.keeps_one_value(id) => resource.text(),
+                None => resource.log(),
             };
             if info.resources().any(|other| other != id && kind(other) == kind(id)) {
-                summary.prefix += &format!(" in {}", info.name(id));
+                summary.prefix = match summary.prefix.as_str() {
+                    "" => format!("In {}:", info.name(id)),
+                    prefix => format!("{prefix} in {}", info.name(id)),
+                };
             }
             (has_balance_or_effects(id) || !has_counts || summary.cost.is_some()).then_some(summary)
         };
@@ -134,17 +138,31 @@ impl Resource<'_> {
         }
     }
 
-    /// Summarizes a log, or a register that holds text.
+    /// Summarizes a register that holds text.
     fn text(&self) -> Summary {
-        let accepted = self.with_outcome(Outcome::Accepted);
-        let (prefix, value) = if self.run.plan.run_info.keeps_one_value(self.id) {
-            (self.prefix("value"), shortened(accepted.last().map_or("", |op| &op.value)))
-        } else {
-            ("Writes accepted".to_owned(), accepted.count().to_string())
+        let last = self.with_outcome(Outcome::Accepted).last();
+        Summary {
+            prefix: self.prefix("value"),
+            value: shortened(last.map_or("", |op| &op.value)),
+            note: self.describe_rejections().unwrap_or_default(),
+            cost: self.harm(),
+        }
+    }
+
+    /// Summarizes a log: "1 write accepted, 1 rejected".
+    fn log(&self) -> Summary {
+        let accepted = self.with_outcome(Outcome::Accepted).count();
+        let noun = if accepted == 1 { "write" } else { "writes" };
+        let detail = match self.rejections().count() {
+            0 => self.describe_writers().map_or(String::new(), |writers| format!(" {writers}")),
+            rejected => format!(", {rejected} rejected"),
         };
-        let note =
-            self.describe_rejections().or_else(|| self.describe_writers()).unwrap_or_default();
-        Summary { prefix, value, note, cost: self.harm() }
+        Summary {
+            prefix: String::new(),
+            value: accepted.to_string(),
+            note: format!("{noun} accepted{detail}"),
+            cost: self.harm(),
+        }
     }
 
     /// Returns "(4 from A and 1 from B)" for a log with a few writers.
@@ -156,16 +174,21 @@ impl Resource<'_> {
             (count > 0).then(|| format!("{count} from {}", info.name(client)))
         };
         let shares: Vec<_> = info.clients().filter_map(share).collect();
-        (!info.keeps_one_value(self.id) && (2..=3).contains(&shares.len()))
-            .then(|| format!("({})", describe::list(&shares)))
+        (2..=3).contains(&shares.len()).then(|| format!("({})", describe::list(&shares)))
     }
 
-    /// Names the rejected writes, except for those that succeeded in another attempt.
-    fn describe_rejections(&self) -> Option<String> {
-        let (info, history) = (&self.run.plan.run_info, &self.run.report.history);
+    /// Returns the rejected writes, except for those that succeeded in another attempt.
+    fn rejections(&self) -> impl Iterator<Item = &Operation> {
+        let history = &self.run.report.history;
         let step = |op: &Operation| Some((op.client, history.message(op.sent_record?)?.name.n));
         let mut seen: BTreeSet<_> = self.with_outcome(Outcome::Accepted).map(step).collect();
-        let mut rejected = self.with_outcome(Outcome::Rejected).filter(|op| seen.insert(step(op)));
+        self.with_outcome(Outcome::Rejected).filter(move |op| seen.insert(step(op)))
+    }
+
+    /// Names the rejected writes.
+    fn describe_rejections(&self) -> Option<String> {
+        let info = &self.run.plan.run_info;
+        let mut rejected = self.rejections();
         let first = rejected.next()?;
         let subject = match info.numeric(self.id).zip(first.addition) {
             Some((numeric, addition)) => numeric.format(addition.amount),
