@@ -36,6 +36,7 @@ mod questionnaire;
 mod random_designs;
 mod reference;
 mod remedies;
+mod reported_runs;
 mod schema;
 mod semantics;
 mod settings;
