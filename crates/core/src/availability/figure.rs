@@ -81,18 +81,25 @@ impl Metric {
         matches!(self, Self::OutageTolerance | Self::PauseTolerance)
     }
 
-    /// Formats a time, rounded so that the text never promises more than was measured.
-    pub(super) fn format(self, time: Duration) -> String {
+    /// Rounds a time for display, so that it never promises more than was measured.
+    pub(super) const fn round(self, time: Duration) -> Duration {
         let micros = time.micros();
         let unit = match micros {
-            0 => return "0\u{a0}s".to_owned(),
-            1..100_000 => 1000,
+            0..100_000 => 1000,
             100_000..1_000_000 => 10_000,
             1_000_000..120_000_000 => 100_000,
             _ => 1_000_000,
         };
         let count = if self.is_tolerance() { micros / unit } else { micros.div_ceil(unit) };
-        describe::duration(Duration::from_micros(count * unit))
+        Duration::from_micros(count * unit)
+    }
+
+    /// Formats a time as [`Self::round`] rounds it.
+    pub(super) fn format(self, time: Duration) -> String {
+        match time {
+            Duration::ZERO => "0\u{a0}s".to_owned(),
+            _ => describe::duration(self.round(time)),
+        }
     }
 }
 
@@ -145,24 +152,32 @@ pub struct Figure {
     pub metric: Metric,
     /// The answer.
     pub value: Value,
-    /// An explanation of the answer.
+    /// The reason for the answer, in Markdown. It names the settings that determine the answer.
     pub sentence: String,
-    /// A sentence that states the answer and can stand alone.
+    /// A sentence in Markdown that states the answer and can stand alone.
     pub consequence: String,
     /// The worst schedule. For a finite tolerance, the schedule's fault is just too long.
     pub schedule: Option<Scenario>,
 }
 
+/// The texts of a [`Figure`].
+pub(super) struct Wording {
+    pub(super) sentence: String,
+    pub(super) consequence: String,
+}
+
+/// Returns a sentence as plain text.
+fn without_markup(sentence: &str) -> String {
+    describe::plain(sentence).replace('`', "")
+}
+
 impl Figure {
-    pub(super) fn new(metric: Metric, value: Value, sentence: String, schedule: Scenario) -> Self {
-        let (title, summary) = (metric.title().to_owned(), describe::plain(&sentence));
-        Self {
-            metric,
-            value,
-            consequence: sentence.clone(),
-            sentence,
-            schedule: Some(Scenario { title, summary, ..schedule }),
-        }
+    pub(super) fn new(metric: Metric, value: Value, wording: Wording, schedule: Scenario) -> Self {
+        let Wording { sentence, consequence } = wording;
+        let title = metric.title().to_owned();
+        let summary = without_markup(&format!("{consequence} {sentence}"));
+        let schedule = Some(Scenario { title, summary, ..schedule });
+        Self { metric, value, sentence, consequence, schedule }
     }
 
     /// Returns the value for display after [`Metric::label`], such as "up to 23.9 s" or "No".
@@ -235,7 +250,7 @@ impl Figure {
             None => Value::No.keyword().to_owned(),
         };
         let found = time.map_or_else(|| self.text().to_lowercase(), |time| time.to_string());
-        let (key, sentence) = (self.metric.keyword(), describe::plain(&self.sentence));
+        let (key, sentence) = (self.metric.keyword(), without_markup(&self.sentence));
         (!is_met)
             .then(|| format!("availability.{key}: expected {expected}, found {found}. {sentence}"))
     }

@@ -10,6 +10,7 @@ mod figure;
 mod lock;
 mod raft;
 mod search;
+mod switch;
 mod tune;
 mod watch;
 
@@ -102,10 +103,20 @@ impl Design {
     fn meets(&self, metric: Metric, need: Duration, runner: &mut Runner) -> search::Result<bool> {
         match &self.0 {
             Kind::Lock(design) if metric.is_tolerance() => design.survives(metric, need, runner),
+            _ if self.expiry_wait(metric) > Some(need) => Ok(false),
             _ => {
                 let worst = self.cases(metric, runner)?.into_iter().min_by_key(Figure::merit);
                 Ok(worst.is_some_and(|figure| metric.is_met(figure.value, need)))
             }
+        }
+    }
+
+    /// Returns the part of a failover time that a successor spends waiting for a timeout, if any.
+    fn expiry_wait(&self, metric: Metric) -> Option<Duration> {
+        match &self.0 {
+            _ if metric.is_tolerance() => None,
+            Kind::Lock(design) => design.expiry_wait(metric),
+            Kind::Raft(design) => (metric == Metric::Failover).then_some(design.election_timeout),
         }
     }
 

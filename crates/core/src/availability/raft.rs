@@ -1,5 +1,6 @@
 //! The availability of a Raft group, whose leader plays the part of the holder.
 
+use crate::availability::figure::Wording;
 use crate::availability::search::{
     GRAIN, Result, Runner, Threshold, Unknown, around, peak, upper_bound,
 };
@@ -183,16 +184,24 @@ impl Leadership<'_> {
         }
         let (schedule, takeover) = self.slowest(experiments, runner)?;
         if metric == Metric::StuckLock {
-            let sentence = "The other replicas elect a new leader after a crash.".to_owned();
-            return Ok(Figure::new(metric, Value::No, sentence, schedule));
+            let wording = Wording {
+                sentence: "Any follower starts an election after `election_timeout`.".to_owned(),
+                consequence: "The other replicas elect a new leader after a crash.".to_owned(),
+            };
+            return Ok(Figure::new(metric, Value::No, wording, schedule));
         }
         let time = upper_bound(takeover.since(at));
-        let sentence = format!(
-            "The leader crashes, and a new leader takes over up to {} later. Each split vote adds \
-             up to two election timeouts.",
-            metric.format(time)
-        );
-        Ok(Figure::new(metric, Value::Time(time), sentence, schedule))
+        let wording = Wording {
+            sentence: "A follower waits for up to twice `election_timeout`. Each \
+                split vote adds as much again."
+                .to_owned(),
+            consequence: format!(
+                "If the leader crashes, a new leader takes over within {}, \
+                 unless the vote splits.",
+                metric.format(time)
+            ),
+        };
+        Ok(Figure::new(metric, Value::Time(time), wording, schedule))
     }
 
     fn transfer(&self, runner: &mut Runner) -> Result<Figure> {
@@ -207,11 +216,14 @@ impl Leadership<'_> {
         let (schedule, takeover) =
             self.slowest(self.followers().map(transfer_to).collect(), runner)?;
         let time = upper_bound(takeover.since(at));
-        let sentence = format!(
-            "The leader transfers its leadership before it exits, which takes up to {}.",
-            metric.format(time)
-        );
-        Ok(Figure::new(metric, Value::Time(time), sentence, schedule))
+        let wording = Wording {
+            sentence: "The leader transfers its leadership before it exits.".to_owned(),
+            consequence: format!(
+                "If the leader shuts down, a new leader takes over within {}.",
+                metric.format(time)
+            ),
+        };
+        Ok(Figure::new(metric, Value::Time(time), wording, schedule))
     }
 
     fn disrupted(
@@ -239,8 +251,12 @@ impl Leadership<'_> {
         let &RaftDesign { election_timeout, heartbeat, .. } = self.design;
         let baseline = self.baseline(runner)?;
         if let Some((at, _)) = baseline.loss {
-            let sentence = "Even without a fault, the leader can lose its leadership.".to_owned();
-            return Ok(Figure::new(metric, Value::Never, sentence, self.ending(self.eager(0), at)));
+            let wording = Wording {
+                sentence: "Heartbeats and their responses take longer than `election_timeout`."
+                    .to_owned(),
+                consequence: "The leader can lose its leadership even without a fault.".to_owned(),
+            };
+            return Ok(Figure::new(metric, Value::Never, wording, self.ending(self.eager(0), at)));
         }
         // Followers treat all heartbeats alike, but the leader is closest to failing a quorum
         // check if it misses the first responses after the previous check.
@@ -263,10 +279,14 @@ impl Leadership<'_> {
             worst.ok_or(Unknown("No new leader emerged within four election timeouts."))?;
         let fault = if metric == Metric::OutageTolerance { "is cut off" } else { "pauses" };
         let time = threshold.tolerance();
-        let sentence = format!(
-            "If the leader {fault} for more than {}, it can lose its leadership.",
-            metric.format(time)
-        );
-        Ok(Figure::new(metric, Value::Time(time), sentence, schedule))
+        let wording = Wording {
+            sentence: "The silence and one `heartbeat` must fit into `election_timeout`."
+                .to_owned(),
+            consequence: format!(
+                "The leader can lose its leadership if it {fault} for more than {}.",
+                metric.format(time)
+            ),
+        };
+        Ok(Figure::new(metric, Value::Time(time), wording, schedule))
     }
 }

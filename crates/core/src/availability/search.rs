@@ -7,6 +7,9 @@ use crate::time::{Duration, Instant};
 /// The distance at which a fault is placed just before or just after an event.
 pub(super) const GRAIN: Duration = Duration::from_micros(100);
 
+/// The time that an experiment continues after its outcome, for the messages in flight.
+const AFTERMATH: Duration = Duration::from_millis(100);
+
 /// The work allowed for one figure, in simulated records.
 const BUDGET: u64 = 1_000_000;
 /// The work of compiling an experiment, in simulated records.
@@ -36,12 +39,9 @@ impl Runner {
         let plan = compile(scenario).map_err(|_| invalid)?.plan;
         let mut watch = Watch::new(&plan);
         self.simulator.reset(&plan, &mut watch);
-        let mut records = 0;
-        while watch.now < plan.until() && !watch.is_truncated && !is_done(&watch) {
-            let slice = watch.now.since(Instant::ZERO).divided_by(4) + Duration::from_millis(100);
-            watch.now = (watch.now + slice).min(plan.until());
-            records = self.simulator.run_until(&plan, watch.now, None, &mut watch);
-        }
+        let done_at = self.simulator.run_until_done(&plan, &mut watch, is_done);
+        watch.now = done_at.map_or(plan.until(), |at| (at + AFTERMATH).min(plan.until()));
+        let records = self.simulator.run_until(&plan, watch.now, None, &mut watch);
         self.work += COMPILE_COST + u64::from(records);
         if self.work > BUDGET || watch.is_truncated && !is_done(&watch) {
             return Err(Unknown("Measuring this design would take too many simulated events."));

@@ -2,7 +2,9 @@
 
 use crate::id::ProcessId;
 use crate::kernel::Observer;
-use crate::protocol::{BeliefEnd, GrantEnd, Note, OnLoss, Payload, RaftNote, ReplicaRole};
+use crate::protocol::{
+    BeliefEnd, GrantEnd, LossSignal, Note, OnLoss, Payload, RaftNote, ReplicaRole,
+};
 use crate::scenario::Plan;
 use crate::time::{Duration, Instant};
 use crate::trace::{Record, RecordKind};
@@ -10,10 +12,10 @@ use crate::trace::{Record, RecordKind};
 /// The way in which a holder lost its lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Loss {
-    /// The holder gave up.
-    StepDown,
-    /// The lock service ended the grant.
-    Ended,
+    /// The holder gave up, because of this signal.
+    StepDown(LossSignal),
+    /// The lock service ended the grant, for this reason.
+    Ended(GrantEnd),
     /// A successor took over.
     Takeover,
 }
@@ -37,6 +39,8 @@ pub(super) struct Watch {
     confirmations: Vec<Instant>,
     /// The times at which the lock service granted or extended the holder's lease.
     extensions: Vec<Instant>,
+    /// The time at which the holder last heard from the lock service before any loss.
+    responded_at: Option<Instant>,
     /// The time at which the holder learned that it had the lock.
     pub(super) acquired_at: Option<Instant>,
     /// The time at which the holder crashed or sent its release.
@@ -74,6 +78,12 @@ impl Watch {
         self.loss.is_some() || self.stopped_at.is_some() || has_recovered
     }
 
+    /// Returns whether the lock service responded after `fault_end` without confirming a renewal.
+    pub(super) fn was_denied_after(&self, fault_end: Instant) -> bool {
+        self.responded_at > Some(fault_end)
+            && self.responded_at > self.confirmations.last().copied()
+    }
+
     /// Returns the times at which the messages of one renewal leave and arrive, in order.
     pub(super) fn round_times(&self, round: usize) -> Vec<Instant> {
         /// A renewal that is never confirmed includes all of its retries.
@@ -104,8 +114,8 @@ impl Watch {
         match note {
             Note::BeliefStarted { .. } if is_holder && self.acquired_at.is_none() => {
                 self.acquired_at = Some(at);
-                if self.freed.is_some() {
-                    self.lose(at, Loss::Ended);
+                if let Some((_, by)) = self.freed {
+                    self.lose(at, Loss::Ended(by));
                 }
             }
             Note::BeliefStarted { .. } | Note::Raft(RaftNote::RoundAcked { .. }) if !is_holder => {
@@ -121,13 +131,13 @@ impl Watch {
             Note::BeliefEnded { reason: BeliefEnd::Released, .. } if is_holder => {
                 self.stopped_at.get_or_insert(at);
             }
-            Note::LossDetected { .. } if is_holder && !self.ignores_loss => {
+            Note::LossDetected { signal, .. } if is_holder && !self.ignores_loss => {
                 self.loss_detected_at.get_or_insert(at);
-                self.lose(at, Loss::StepDown);
+                self.lose(at, Loss::StepDown(signal));
             }
             Note::AutoReleaseStarted { .. } if is_holder => {
                 self.loss_detected_at.get_or_insert(at);
-                self.lose(at, Loss::StepDown);
+                self.lose(at, Loss::StepDown(LossSignal::Deadline));
             }
             Note::Granted { client, .. } if client.index() != self.holder => {
                 self.lose(at, Loss::Takeover);
@@ -139,12 +149,14 @@ impl Watch {
             Note::GrantEnded { by: GrantEnd::Reacquired | GrantEnd::Takeover, .. } => {}
             Note::GrantEnded { by, .. } => {
                 self.freed = Some((at, by));
-                self.lose(at, Loss::Ended);
+                self.lose(at, Loss::Ended(by));
             }
             Note::Raft(RaftNote::RoleChanged { role, term }) => {
                 self.term = self.term.max(term);
                 match (is_holder, role == ReplicaRole::Leader) {
-                    (true, false) if at > Instant::ZERO => self.lose(at, Loss::StepDown),
+                    (true, false) if at > Instant::ZERO => {
+                        self.lose(at, Loss::StepDown(LossSignal::Silence))
+                    }
                     (false, true) => self.lose(at, Loss::Takeover),
                     _ => {}
                 }
@@ -162,6 +174,9 @@ impl Observer<Payload, Note> for Watch {
             RecordKind::Sent { to, arrives_at: Some(arrives_at), .. }
                 if self.acquired_at.is_some() && (is_holder || to.index() == self.holder) =>
             {
+                if !is_holder && self.loss.is_none() {
+                    self.responded_at = Some(arrives_at);
+                }
                 let round = self.confirmations.len();
                 self.messages.push(Message { round, sent_at: record.at, arrives_at });
             }

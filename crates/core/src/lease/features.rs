@@ -10,6 +10,8 @@ pub(crate) struct Features {
     pub(crate) has_ttl: bool,
     /// Whether clients, rather than the server, decide that a lock has expired.
     pub(crate) has_client_side_expiry: bool,
+    /// Whether the server waits for twice the TTL.
+    pub(crate) doubles_ttl: bool,
     /// Whether grants carry a token.
     pub(crate) has_tokens: bool,
     /// Whether the tokens start at a value that the scenario cannot choose.

@@ -115,10 +115,10 @@ pub(super) const DESCRIPTION: Description = Description {
         own_store_advice: "Write to Kafka in a transaction, so that Kafka fences the old producer",
         token: None,
         can_check: false,
+        holder: "producer",
         tolerance_limits: Some(
-            "This holds only between transactions, and until the idle id expires. By default, a \
-             transaction times out after 60\u{a0}s, which can stop the producer. That is not \
-             simulated.",
+            "This holds only between transactions, which time out after 60\u{a0}s by default, and \
+             until the idle id expires.",
         ),
         ..Vocabulary::DEFAULT
     },

@@ -94,6 +94,9 @@ pub(super) const DESCRIPTION: Description = Description {
     },
     vocabulary: Vocabulary {
         ttl: Some("LeaseDuration"),
+        holder: "leader",
+        successor: "candidate",
+        endpoint: Some("the API server"),
         version: "resourceVersion",
         ..Vocabulary::with_token(
             "the Lease's resourceVersion at acquisition",

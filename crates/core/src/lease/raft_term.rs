@@ -60,6 +60,7 @@ pub(super) const DESCRIPTION: Description = Description {
     machine: || Record::machine(|_| Rules { at_expiry: AtExpiry::Preemptible, ..Rules::DEFAULT }),
     vocabulary: Vocabulary {
         ttl: Some("election timeout"),
+        holder: "leader",
         own_store_advice: "Write through the Raft log",
         ..Vocabulary::with_token("the term", &[])
     },

@@ -5,6 +5,12 @@
 pub(crate) struct Vocabulary {
     /// The name of the TTL, or `None` if locks cannot be made to expire.
     pub(crate) ttl: Option<&'static str>,
+    /// The word for the client that has the lock.
+    pub(crate) holder: &'static str,
+    /// The word for a client that waits for the lock.
+    pub(crate) successor: &'static str,
+    /// The name of the process that clients talk to, if the system's name is too vague.
+    pub(crate) endpoint: Option<&'static str>,
     /// The advice to renew, which is followed by the interval.
     pub(crate) renew: &'static str,
     /// Whether the real system has a request that tells a client if it still holds the lock.
@@ -19,7 +25,7 @@ pub(crate) struct Vocabulary {
     pub(crate) server_clock_settings: &'static [(&'static str, &'static str)],
     /// The name of the value that compare-and-set compares.
     pub(crate) version: &'static str,
-    /// Full sentences that qualify an unlimited tolerance with limits the experiments do not reach.
+    /// A sentence that qualifies an unlimited tolerance with limits the experiments do not reach.
     pub(crate) tolerance_limits: Option<&'static str>,
 }
 
@@ -36,6 +42,9 @@ impl Vocabulary {
     /// The textbook vocabulary.
     pub(crate) const DEFAULT: Self = Self {
         ttl: Some("TTL"),
+        holder: "holder",
+        successor: "successor",
+        endpoint: None,
         renew: "Renew",
         can_check: true,
         token: Some(BestToken { name: None, settings: &[] }),

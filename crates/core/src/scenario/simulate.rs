@@ -83,6 +83,22 @@ impl Simulator {
         self.kernel.record_count()
     }
 
+    /// Continues the current run until the observer satisfies `is_done`. Returns the time of the
+    /// event that satisfied it, or `None` if the run ended first.
+    pub(crate) fn run_until_done<O: Observer<Payload, Note>>(
+        &mut self,
+        plan: &Plan,
+        observer: &mut O,
+        is_done: &dyn Fn(&O) -> bool,
+    ) -> Option<Instant> {
+        while !is_done(observer) {
+            let (process, wake) = self.kernel.next_event(&plan.kernel, plan.until(), observer)?;
+            self.wake(plan, process, wake);
+            self.kernel.apply(&plan.kernel, process, &mut self.effects, observer);
+        }
+        Some(self.kernel.now())
+    }
+
     fn is_quiescent(
         &mut self,
         plan: &Plan,

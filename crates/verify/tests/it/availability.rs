@@ -3,10 +3,11 @@
 use leaseline::availability::{Design, Figure, Metric, Value};
 use leaseline::lease::System;
 use leaseline::protocol::{BeliefEnd, Note, RaftNote, ReplicaRole};
-use leaseline::scenario::{compile, print, simulate};
+use leaseline::scenario::{Preset, compile, parse_duration, print, simulate};
 use leaseline::time::{Duration, Instant};
 use leaseline::trace::{Record, RecordKind};
 use leaseline::{Document, Scenario};
+use leaseline_verify::files;
 use serde_json::{Value as Json, json};
 
 const PHASES: u64 = 23;
@@ -197,7 +198,7 @@ fn each_failover_time_is_reached_but_never_exceeded() {
                     file["clients"][0]["steps"][1] = json!({ "wait_until": at });
                 }
                 if file["service"]["system"] == "dynamodb" {
-                    assert!(figure.sentence.contains("assumes that it keeps waiting"), "{file}");
+                    assert!(figure.sentence.contains("Assumes that it keeps trying"), "{file}");
                     file["clients"][1]["lease"]["acquire_timeout"] = json!("never");
                 }
                 let time = failover(&parse(&file));
@@ -262,7 +263,7 @@ fn a_stuck_lock_comes_with_its_cause() {
         (json!({}), leaked_renewals, Value::Yes, "release is lost"),
     ] {
         let figure = design(&lock(&service, &lease)).figure(Metric::StuckLock);
-        assert!(figure.value == value && figure.sentence.contains(cause), "{figure:?}");
+        assert!(figure.value == value && figure.consequence.contains(cause), "{figure:?}");
         assert_eq!(events(&schedule(&figure)).takeover.is_none(), value == Value::Yes);
     }
 }
@@ -337,5 +338,148 @@ fn a_longer_ttl_trades_failover_time_for_tolerance() {
             assert!(pair[0].failover.duration() < pair[1].failover.duration());
             assert!(pair[0].pause_tolerance.duration() < pair[1].pause_tolerance.duration());
         }
+    }
+}
+
+/// Returns a design in which a client of a library works once.
+pub(crate) fn library(preset: &Json, work: &str) -> Json {
+    let name = preset.get("name").unwrap_or(preset).as_str().expect("a name");
+    let description = Preset::named(name).expect("a preset");
+    let acquire = if description.tries_once { "try_acquire" } else { "acquire" };
+    let mut steps = vec![json!({ acquire: {} }), json!({ "work": work })];
+    steps.extend((!description.keeps_lock).then(|| json!({ "release": {} })));
+    json!({ "leaseline": 1, "service": { "preset": preset }, "clients": [{ "name": "A", "steps": steps }] })
+}
+
+fn sentence(file: &Json, metric: Metric) -> String {
+    design(file).figure(metric).sentence.replace('\u{a0}', " ")
+}
+
+/// Adds up the durations in a text, as a reader would.
+fn displayed_total(text: &str) -> Duration {
+    let words: Vec<_> = text.split([' ', '\u{a0}']).collect();
+    let part = |pair: &[&str]| match pair[1] {
+        "min" => parse_duration(&format!("{}m", pair[0])).ok(),
+        "d" => Some(parse_duration(&format!("{}h", pair[0])).ok()?.times(24)),
+        unit => parse_duration(&format!("{}{unit}", pair[0])).ok(),
+    };
+    words.windows(2).filter_map(part).fold(Duration::ZERO, |sum, part| sum + part)
+}
+
+#[test]
+fn the_displayed_parts_of_a_failover_time_add_up() {
+    let defaults = Preset::names().into_iter().map(|name| json!(name));
+    let others = [
+        json!({ "name": "client-go", "LeaseDuration": 137, "RenewDeadline": 107, "RetryPeriod": 26 }),
+        json!({ "name": "consul-session", "SessionTTL": "70s", "LockDelay": "1500ms" }),
+        json!({ "name": "curator", "sessionTimeoutMs": "5m" }),
+        json!({ "name": "etcd-concurrency", "WithTTL": "2500ms" }),
+        json!({ "name": "redis-py", "timeout": "0.75s" }),
+        json!({ "name": "redisson", "leaseTime": "24h" }),
+        json!({ "name": "azure-storage-blob", "lease_duration": 15 }),
+        json!({ "name": "sqs", "VisibilityTimeout": "1h1s" }),
+    ];
+    let mut without_sum = Vec::new();
+    for preset in defaults.chain(others) {
+        let figure = design(&library(&preset, "4s")).figure(Metric::Failover);
+        let sum = figure.sentence.split(". ").next().expect("a sentence");
+        if !sum.contains(" of `") {
+            without_sum.push(preset);
+            continue;
+        }
+        let part =
+            |text: &str| displayed_total(text).times(if text.starts_with("Twice") { 2 } else { 1 });
+        let total = sum.split(", plus ").map(part).fold(Duration::ZERO, |sum, part| sum + part);
+        assert_eq!(total, displayed_total(&figure.text()), "{sum}");
+    }
+    let without_ttl =
+        ["redis-py", "psycopg", "kafka-producer", "azure-storage-blob", "terraform-s3"];
+    assert_eq!(without_sum, without_ttl);
+}
+
+#[test]
+fn no_sum_is_shown_if_rounding_or_clocks_would_make_it_wrong() {
+    let odd = library(&json!({ "name": "redis-py", "timeout": "10.04s" }), "4s");
+    let mut drifting = library(&json!({ "name": "redis-py", "timeout": "10s" }), "4s");
+    drifting["service"]["clock"] = json!({ "rate_ppm": -100_000 });
+    for file in [odd, drifting] {
+        let sentence = sentence(&file, Metric::Failover);
+        assert!(sentence.starts_with("A successor waits for `timeout`"), "{sentence}");
+    }
+}
+
+#[test]
+fn a_figure_names_the_setting_that_limits_it() {
+    for (preset, metric, setting) in [
+        (json!("controller-runtime"), Metric::OutageTolerance, "`RenewDeadline`"),
+        (json!("controller-runtime"), Metric::CleanFailover, "`LeaderElectionReleaseOnCancel`"),
+        (json!("curator"), Metric::OutageTolerance, "`connectionStateErrorPolicy`"),
+        (json!("redis-py"), Metric::StuckLock, "`timeout`"),
+        (json!("dynamodb-lock-client"), Metric::OutageTolerance, "`leaseDuration`"),
+        (
+            json!({ "name": "dynamodb-lock-client", "leaseDuration": "2m" }),
+            Metric::OutageTolerance,
+            "`socketTimeout`",
+        ),
+    ] {
+        let sentence = sentence(&library(&preset, "4s"), metric);
+        assert!(sentence.contains(setting), "{sentence}");
+    }
+    let mut overridden = library(&json!("redsync"), "4s");
+    overridden["service"]["ttl"] = json!("20s");
+    assert!(sentence(&overridden, Metric::Failover).starts_with("20 s of TTL"));
+}
+
+#[test]
+fn a_job_that_outlasts_its_lock_is_named_as_the_cause() {
+    for (preset, work, limit) in [
+        (json!({ "name": "shedlock", "lockAtMostFor": "PT2H" }), "2h10m", "`lockAtMostFor` (2 h)"),
+        (json!("kafka-consumer"), "7m", "`max.poll.interval.ms` (5 min)"),
+        (json!({ "name": "redisson", "leaseTime": 10 }), "20s", "`leaseTime` (10 s)"),
+    ] {
+        for metric in [Metric::OutageTolerance, Metric::PauseTolerance] {
+            let expected = format!("The job takes longer than {limit}.");
+            assert_eq!(sentence(&library(&preset, work), metric), expected);
+        }
+    }
+}
+
+#[test]
+fn every_figure_is_known_for_a_lease_of_hours() {
+    for preset in [
+        json!({ "name": "shedlock", "lockAtMostFor": "PT2H", "KeepAliveLockProvider": true }),
+        json!({ "name": "client-go", "LeaseDuration": "24h" }),
+        json!({ "name": "etcd-concurrency", "WithTTL": "24h" }),
+        json!({ "name": "dynamodb-lock-client", "leaseDuration": "24h" }),
+    ] {
+        for figure in design(&library(&preset, "2h10m")).measure().figures {
+            assert_ne!(figure.value, Value::NotKnown, "{:?} {preset}", figure.metric);
+        }
+    }
+}
+
+#[test]
+fn callers_that_never_watch_a_whole_lease_leave_the_lock_stuck() {
+    let report = files::read("crates/verify/tests/it/reports/single-attempts-never-take-over.json");
+    let report: Json = serde_json::from_str(&report).expect("JSON");
+    let mut remembers = report.clone();
+    remembers["clients"][1]["steps"] = report["variants"]["fixed"]["patch"][2]["value"].clone();
+    remembers["variants"] = json!({});
+    let impatient = lock(&json!({ "system": "kubernetes" }), &json!({ "acquire_timeout": "10s" }));
+    let mut with_patient_client = impatient.clone();
+    with_patient_client["clients"][1]["lease"] = json!({ "retry_every": "3s" });
+    let skips = json!({ "name": "dynamodb-lock-client", "shouldSkipBlockingWait": true });
+    for (file, is_stuck) in [
+        (report, true),
+        (remembers, false),
+        (library(&skips, "4s"), true),
+        (impatient, true),
+        (with_patient_client, false),
+        (lock(&json!({ "system": "redis" }), &json!({ "acquire_attempts": 1 })), false),
+    ] {
+        let figure = design(&file).figure(Metric::StuckLock);
+        assert_eq!(figure.value == Value::Yes, is_stuck, "{file}");
+        assert_eq!(events(&schedule(&figure)).takeover.is_none(), is_stuck, "{file}");
+        assert_eq!(design(&file).figure(Metric::Failover).value == Value::Never, is_stuck);
     }
 }

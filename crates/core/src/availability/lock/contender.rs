@@ -1,9 +1,9 @@
 //! Reduces clients to the facts that affect availability.
 
-use crate::client::{MAX_REPEAT_DEPTH, OpKind};
+use crate::client::{Else, MAX_REPEAT_DEPTH, OpKind};
 use crate::id::ProcessId;
-use crate::protocol::RenewedBy;
-use crate::scenario::{Client, Clock, Plan, ProcessName, Scenario};
+use crate::protocol::{AutoRelease, LeaseSettings, RenewedBy};
+use crate::scenario::{Client, Clock, Plan, ProcessName, Scenario, lease_settings};
 use crate::time::{Duration, Instant};
 
 /// A kind of client that acquires the lock.
@@ -21,12 +21,11 @@ pub(super) struct Contender {
 pub(super) struct Usage {
     /// The longest interval between attempts to acquire the lock, without jitter.
     pub(super) retry_every: Duration,
-    /// Whether the program can stop trying before it gets the lock.
+    /// Whether the program has a step that can give up before it gets the lock.
     pub(super) gives_up: bool,
-    /// The shortest acquire timeout that applies to the program. Experiments ignore it.
-    pub(super) acquire_timeout: Option<Duration>,
-    /// The lowest limit on the attempts of an acquire step. Experiments ignore it.
-    pub(super) acquire_attempts: Option<u16>,
+    /// The longest time from the program's first attempt to its last, or `None` if it never stops
+    /// trying. Experiments ignore it, unless a successor must watch the lock for longer.
+    pub(super) patience: Option<Duration>,
     /// Whether the program makes single attempts, so that the service cannot queue or notify it.
     pub(super) polls: bool,
     pub(super) releases: bool,
@@ -73,10 +72,9 @@ impl Contender {
                 Some(Self { usage: known, .. }) => {
                     known.retry_every = known.retry_every.max(usage.retry_every);
                     known.gives_up |= usage.gives_up;
-                    known.acquire_timeout =
-                        known.acquire_timeout.into_iter().chain(usage.acquire_timeout).min();
-                    known.acquire_attempts =
-                        known.acquire_attempts.into_iter().chain(usage.acquire_attempts).min();
+                    // One patient client is enough to replace a dead holder.
+                    known.patience = known.patience.zip(usage.patience).map(|(a, b)| a.max(b));
+                    known.unpolled_for = known.unpolled_for.max(usage.unpolled_for);
                     known.work_slack = known.work_slack.into_iter().chain(usage.work_slack).min();
                     known.polls |= usage.polls;
                     known.releases &= usage.releases;
@@ -86,6 +84,38 @@ impl Contender {
             }
         }
         contenders
+    }
+
+    /// Returns a holder that retries less often, with its retry interval, if this holder would
+    /// retry more often during an outage than a run can hold.
+    pub(super) fn with_fewer_retries(&self, base: &Scenario) -> Option<(Self, Duration)> {
+        const MAX_RETRIES: u64 = 1200;
+        const FEWER_RETRIES: u64 = 300;
+        let lease = lease_settings(base, &self.client.lease);
+        let retry = lease.retry;
+        let ttl = base.service.granted_ttl(lease.ttl).duration();
+        let span = lease.renew_every.and(ttl.into_iter().chain(lease.deadline.limit).min())?;
+        if span <= retry.renewal_timeout.unwrap_or(retry.interval).times(MAX_RETRIES) {
+            return None;
+        }
+        let interval =
+            Duration::from_seconds(span.divided_by(FEWER_RETRIES).micros().div_ceil(1_000_000));
+        // Such a client already waits for its timeout, even if its connection is refused.
+        let waits = retry.renewal_timeout.is_none() && retry.connect_attempts == 0;
+        if waits && retry.timeout.is_none_or(|timeout| timeout >= interval) {
+            return None;
+        }
+        let mut holder = self.clone();
+        match retry.renewal_timeout {
+            Some(_) => holder.client.lease.renew_retry = Some(Some(interval)),
+            None => holder.client.lease.retry_every = Some(interval),
+        }
+        Some((holder, interval))
+    }
+
+    /// Returns whether the client, whose settings are `lease`, releases the lock at a shutdown.
+    pub(super) fn releases(&self, lease: &LeaseSettings) -> bool {
+        self.usage.releases || lease.ownership.auto_release == AutoRelease::OnStop
     }
 
     /// Returns the one-way delay to the most distant node.
@@ -111,11 +141,6 @@ impl Usage {
                     usage.retry_every =
                         usage.retry_every.max(retry_every.unwrap_or(lease.retry.interval));
                     usage.gives_up |= give_up_after.is_some();
-                    usage.acquire_attempts =
-                        Some(lease.retry.acquire_attempts).filter(|limit| *limit > 0);
-                    if give_up_after.is_none() {
-                        usage.acquire_timeout = lease.retry.acquire_timeout;
-                    }
                     held_since = Some(now);
                 }
                 OpKind::TryAcquire { .. } => {
@@ -152,8 +177,49 @@ impl Usage {
             };
             usage.busy_for = usage.busy_for.max(now.since(busy_since.unwrap_or(now)));
         }
+        usage.patience = patience(plan, client);
         (usage.retry_every > Duration::ZERO).then_some(usage)
     }
+}
+
+/// Returns how long a client keeps trying if every attempt is denied, or `None` if it never stops.
+fn patience(plan: &Plan, client: ProcessId) -> Option<Duration> {
+    let settings = &plan.clients[client.index()];
+    let retry = &settings.lease.retry;
+    let round_trip = one_way(plan, client, settings.node).times(2);
+    let mut now = settings.starts_at;
+    let mut repeat_starts = [Instant::ZERO; MAX_REPEAT_DEPTH];
+    let mut first = None;
+    let mut patience = Duration::ZERO;
+    for op in &settings.program {
+        match op.kind {
+            OpKind::Acquire { retry_every, give_up_after } => {
+                let period = retry_every.unwrap_or(retry.interval) + retry.jitter + round_trip;
+                let retries = retry.acquire_attempts.checked_sub(1);
+                let limits = [
+                    give_up_after.or(retry.acquire_timeout),
+                    retries.map(|count| period.times(count.into())),
+                ];
+                return Some(now.since(first.unwrap_or(now)) + limits.into_iter().flatten().min()?);
+            }
+            OpKind::TryAcquire { on_failure } => {
+                patience = now.since(*first.get_or_insert(now));
+                if on_failure == Else::Exit {
+                    break;
+                }
+                now += round_trip;
+            }
+            OpKind::Work(duration) | OpKind::Wait(duration) => now += duration,
+            OpKind::WaitUntil(at) => now = now.max(at),
+            OpKind::RepeatStart { slot } => repeat_starts[usize::from(slot)] = now,
+            OpKind::AwaitIteration { slot, after } => {
+                now = now.max(repeat_starts[usize::from(slot)] + after)
+            }
+            OpKind::Exit => break,
+            _ => {}
+        }
+    }
+    Some(patience)
 }
 
 fn one_way(plan: &Plan, from: ProcessId, to: ProcessId) -> Duration {

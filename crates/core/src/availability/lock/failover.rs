@@ -1,17 +1,27 @@
 //! Experiments in which the holder stops: failover times and stuck locks.
 
-use crate::availability::lock::pair::{HOLDER, Pair, open_ended, repeat};
+use crate::availability::lock::pair::{HOLDER, MAX_ATTEMPTS, Pair, open_ended, repeat};
 use crate::availability::search::{GRAIN, Result, Runner, peak, upper_bound};
 use crate::availability::watch::Watch;
 use crate::availability::{Figure, Metric, Value};
 use crate::client::Else;
-use crate::protocol::{AutoRelease, GrantEnd, RenewsUntil};
+use crate::protocol::{GrantEnd, RenewsUntil, TakeoverTtl};
 use crate::scenario::{Action, Cut, Fault, Scenario};
 use crate::time::{Duration, Instant};
-use crate::trace::describe;
 
-/// The number of attempts that may be added to a schedule without making it hard to read.
-const MAX_ATTEMPTS: u64 = 100;
+/// A single fault that might leave the lock held for good.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Mishap {
+    Crash,
+    /// The holder's machine dies without closing its connection.
+    DeadMachine,
+    /// A client's machine dies before it commits its lock request.
+    OpenTransaction,
+    LostGrant,
+    /// A client locks again after a lost response, but unlocks only once.
+    RepeatedGrant,
+    LostRelease,
+}
 
 /// An experiment in which a successor waits for a holder that has stopped.
 struct Handover {
@@ -34,10 +44,51 @@ impl Handover {
 }
 
 impl Pair<'_> {
+    /// Returns whether the holder releases the lock in the experiments for `metric`.
+    pub(super) fn releases(&self, metric: Metric) -> bool {
+        metric == Metric::CleanFailover && self.holder.releases(&self.lease)
+    }
+
+    /// Returns the figure for successors that must time the lease themselves, but give up before
+    /// it has passed. Each of them starts counting again, so none replaces a holder that has
+    /// stopped.
+    pub(super) fn abandoned(&self, metric: Metric, runner: &mut Runner) -> Result<Option<Figure>> {
+        let Some((patience, ttl)) = self.successor.usage.patience.zip(self.awaited_ttl()) else {
+            return Ok(None);
+        };
+        let is_too_short =
+            self.has_client_side_expiry && patience <= ttl + self.successor.one_way().times(2);
+        if !is_too_short || metric.is_tolerance() || self.releases(metric) {
+            return Ok(None);
+        }
+        let acquire = match patience {
+            Duration::ZERO => Action::TryAcquire { on_failure: None },
+            _ => {
+                let interval =
+                    self.successor.usage.retry_every.max(patience.divided_by(MAX_ATTEMPTS));
+                Action::Acquire { retry_every: Some(interval), give_up_after: Some(patience) }
+            }
+        };
+        let crashed = self.stopping(Duration::ZERO, self.margin(), false);
+        let first = self.acquired_at + self.margin().times(2);
+        let schedule = self.with_callers(&crashed, &acquire, first, ttl + patience);
+        if runner.run(&schedule, &|watch| watch.takeover_at.is_some())?.takeover_at.is_some() {
+            return Ok(None);
+        }
+        let value = if metric == Metric::StuckLock { Value::Yes } else { Value::Never };
+        Ok(Some(Figure::new(metric, value, self.explain_abandoned(metric, patience), schedule)))
+    }
+
+    /// Returns the granted TTL that must pass before the successor can take over.
+    pub(super) fn awaited_ttl(&self) -> Option<Duration> {
+        let uses_own = self.has_client_side_expiry
+            && self.successor_lease.ownership.takeover_ttl == TakeoverTtl::Own;
+        let requested = if uses_own { self.successor_lease.ttl } else { self.lease.ttl };
+        self.ttl.and(self.base.service.granted_ttl(requested).duration())
+    }
+
     pub(super) fn failover(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
-        let releases = metric == Metric::CleanFailover
-            && (self.holder.usage.releases
-                || self.lease.ownership.auto_release == AutoRelease::OnStop);
+        let releases = self.releases(metric);
         // A lease has the most time left just after it was renewed or granted.
         let renewed = self.baseline.round_times(1).first().map(|at| at.since(self.acquired_at));
         let mut worst = self.slowest_handover(GRAIN, releases, runner)?;
@@ -48,66 +99,18 @@ impl Pair<'_> {
                 worst = later;
             }
         }
-        let stop = match metric {
-            _ if releases => "The holder releases the lock",
-            Metric::CleanFailover => "The holder exits without releasing the lock",
-            _ => "The holder's process crashes",
+        let value = match worst.time {
+            Some(time) => Value::Time(upper_bound(time)),
+            None if worst.is_unnecessary() => Value::NotApplicable,
+            None => Value::Never,
         };
-        let (value, mut sentence) = match worst.time.map(upper_bound) {
-            Some(time) => {
-                let (time_text, reason) = (metric.format(time), self.explain(&worst.alone));
-                let sentence =
-                    format!("{stop}, and a successor takes over up to {time_text} later.{reason}");
-                (Value::Time(time), sentence)
-            }
-            None if worst.is_unnecessary() => {
-                (Value::NotApplicable, format!("{stop}, which leaves nothing to take over."))
-            }
-            None => (Value::Never, format!("{stop}, and no successor ever takes over.")),
-        };
+        let mut wording = self.explain_failover(metric, value, &worst.alone);
         if metric == Metric::Failover && self.base.service.system.releases_on_disconnect {
             let dead = runner.run(&self.dying(GRAIN.times(2)), &|watch| watch.freed.is_some())?;
-            let length = match dead.freed {
-                Some((at, _)) => format!("for {}", describe::duration(at.since(self.acquired_at))),
-                None => "indefinitely".to_owned(),
-            };
-            sentence =
-                format!("{sentence} If its whole machine dies, the lock stays held {length}.");
+            let held_for = dead.freed.map(|(at, _)| at.since(self.acquired_at));
+            wording.sentence = self.explain_disconnect(held_for);
         }
-        Ok(Figure::new(metric, value, sentence, open_ended(worst.scenario)))
-    }
-
-    /// Returns sentences about the parts of a failover time, each with a leading space.
-    fn explain(&self, alone: &Watch) -> String {
-        let retry = describe::duration(self.slowest_retry());
-        let wait = match alone.freed.zip(alone.stopped_at) {
-            Some(((at, GrantEnd::Expiry), stop)) => {
-                format!(" The lease takes {} to expire.", describe::duration(at.since(stop)))
-            }
-            None if self.has_client_side_expiry => format!(
-                " The successor must see no renewal for a full TTL, and its attempts are up to {retry} apart."
-            ),
-            None if self.ttl.is_none() => {
-                " This assumes that the successor starts immediately.".to_owned()
-            }
-            _ => String::new(),
-        };
-        let attempts =
-            self.successor.usage.acquire_attempts.map(|count| format!("attempt {count}"));
-        if let Some(limit) =
-            self.successor.usage.acquire_timeout.map(describe::duration).or(attempts)
-        {
-            return format!(
-                "{wait} A client here gives up after {limit}; this time assumes that it keeps \
-                 waiting."
-            );
-        }
-        if self.successor.usage.gives_up {
-            return format!(
-                "{wait} A client here can give up; this time assumes a new attempt every {retry}."
-            );
-        }
-        wait
+        Ok(Figure::new(metric, value, wording, open_ended(worst.scenario)))
     }
 
     /// Returns an experiment in which the holder releases the lock or crashes after `held_for`.
@@ -211,7 +214,7 @@ impl Pair<'_> {
     }
 
     /// Returns the longest time between two of the successor's requests.
-    fn retry_period(&self) -> Duration {
+    pub(super) fn retry_period(&self) -> Duration {
         self.slowest_retry() + self.successor.one_way().times(2)
     }
 
@@ -269,69 +272,86 @@ impl Pair<'_> {
             let wait = Action::Wait(self.slowest_retry().saturating_sub(round_trip).max(GRAIN));
             prelude.extend([attempt, wait]);
         }
+        if self.has_client_side_expiry && alone.freed.is_none() {
+            prelude.extend(self.shortcut());
+        }
         let scenario = self.with_successor(scenario, starts, prelude, self.slowest_retry());
         let takeover = runner.run(&scenario, &|watch| watch.takeover_at.is_some())?.takeover_at;
         let time = takeover.map(|at| at.since(alone.stopped_at.unwrap_or(at)));
         Ok(Handover { scenario, alone: alone.clone(), time })
     }
 
+    /// Returns steps that replace most attempts during a long TTL with one sleep. A successor that
+    /// times the lease itself learns nothing from those attempts.
+    fn shortcut(&self) -> Vec<Action> {
+        /// The number of attempts after which a successor has seen the last renewal.
+        const FIRST_ATTEMPTS: u64 = 3;
+        let attempts =
+            self.awaited_ttl().unwrap_or_default().micros() / self.retry_period().micros();
+        // The other steps of the successor may make as many attempts as a schedule can show.
+        let skipped = attempts.saturating_sub(MAX_ATTEMPTS + 2 * FIRST_ATTEMPTS);
+        if skipped == 0 {
+            return Vec::new();
+        }
+        let attempt = Action::TryAcquire { on_failure: Some(Else::Continue) };
+        let first = repeat(FIRST_ATTEMPTS, vec![attempt, Action::Wait(self.slowest_retry())]);
+        vec![first, Action::Wait(self.retry_period().times(skipped))]
+    }
+
     pub(super) fn stuck_lock(&self, runner: &mut Runner) -> Result<Figure> {
         let mut recovery = None;
-        for (cause, scenario) in self.single_faults() {
+        for (mishap, scenario) in self.single_faults() {
             let alone = runner.run(&scenario, &|_| false)?;
             let earliest = self.acquired_at + self.margin();
             let starts = self.successor_starts(&alone).0.max(earliest);
             let handover = self.handover(&scenario, &alone, starts, Vec::new(), runner)?;
             if handover.time.is_none() && !handover.is_unnecessary() {
-                let sentence =
-                    format!("If {cause}, nobody gets the lock until an operator steps in.");
-                return Ok(Figure::new(Metric::StuckLock, Value::Yes, sentence, handover.scenario));
+                let wording = self.explain_stuck(mishap);
+                return Ok(Figure::new(Metric::StuckLock, Value::Yes, wording, handover.scenario));
             }
             recovery.get_or_insert(handover.scenario);
         }
-        let sentence = "Work resumes without an operator after a crash or a lost message.";
+
         let schedule = open_ended(recovery.unwrap_or_default());
-        Ok(Figure::new(Metric::StuckLock, Value::No, sentence.to_owned(), schedule))
+        Ok(Figure::new(Metric::StuckLock, Value::No, self.explain_recovery(), schedule))
     }
 
-    /// Returns an experiment for each fault that might orphan the lock, with a clause about it.
-    fn single_faults(&self) -> Vec<(&'static str, Scenario)> {
+    /// Returns an experiment for each fault that might orphan the lock.
+    fn single_faults(&self) -> Vec<(Mishap, Scenario)> {
         let crashed = self.stopping(Duration::ZERO, self.margin(), false);
-        let mut experiments = vec![
-            ("the holder crashes", crashed),
-            ("the holder's machine dies without closing its connection", self.dying(self.margin())),
-        ];
+        let mut experiments =
+            vec![(Mishap::Crash, crashed), (Mishap::DeadMachine, self.dying(self.margin()))];
         let has_transactions = self.base.service.features().has_transactions;
         if has_transactions {
-            let cause = "a client's machine dies before it commits its lock request";
             let commit = Fault::Drop { message: format!("{HOLDER}.acquire#1.try2") };
             let at = Instant::ZERO + self.holder.one_way().times(2) + GRAIN;
             let cut = Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None };
             let faults = vec![commit, cut, crash(at + GRAIN)];
             let holding = self.holding(Duration::ZERO, self.margin(), false);
-            experiments.push((cause, Scenario { faults, ..holding }));
+            experiments.push((Mishap::OpenTransaction, Scenario { faults, ..holding }));
         }
         // A client that times the lease itself reads the lock record before it writes the record.
         let has_two_steps = self.has_client_side_expiry || has_transactions;
         let grant = if has_two_steps { "acquire#1.try2.reply" } else { "acquire#1.reply" };
         let lost_grant = if self.holder.usage.gives_up || self.lease.retry.timeout.is_none() {
-            "the response to a lock request is lost"
+            Mishap::LostGrant
         } else {
-            "a client locks again after a lost response but unlocks only once"
+            Mishap::RepeatedGrant
         };
-        let losses = [(lost_grant, grant), ("a release is lost", "release#1")];
-        for (cause, message) in losses.into_iter().filter(|_| self.holder.usage.releases) {
+        let losses = [(lost_grant, grant), (Mishap::LostRelease, "release#1")];
+        for (mishap, message) in losses.into_iter().filter(|_| self.holder.usage.releases) {
             let mut scenario = self.holding(Duration::ZERO, self.margin(), true);
             scenario.clients[0].steps[0].action = if self.holder.usage.gives_up {
                 Action::TryAcquire { on_failure: None }
             } else {
                 // More frequent attempts would only make the run longer.
-                Action::Acquire { retry_every: Some(self.margin()), give_up_after: None }
+                let interval = self.margin().max(self.ttl.unwrap_or_default().divided_by(5));
+                Action::Acquire { retry_every: Some(interval), give_up_after: None }
             };
             // The holder may have to wait for its own orphaned lease before it can work.
             scenario.until = scenario.until.map(|until| until + self.horizon);
             scenario.faults.push(Fault::Drop { message: format!("{HOLDER}.{message}") });
-            experiments.push((cause, scenario));
+            experiments.push((mishap, scenario));
         }
         experiments
     }

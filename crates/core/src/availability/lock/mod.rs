@@ -1,8 +1,10 @@
 //! The availability of a lock service and its clients.
 
 mod contender;
+mod explain;
 mod failover;
 mod pair;
+mod terms;
 mod tolerance;
 
 use crate::availability::search::{Result, Runner};
@@ -36,16 +38,57 @@ impl LockDesign {
     pub(super) fn measure(&self, metric: Metric, runner: &mut Runner) -> Result<Vec<Figure>> {
         let mut figures = Vec::new();
         for holder in &self.contenders {
-            for successor in &self.contenders {
-                let pair = Pair::new(&self.base, holder, successor, runner)?;
-                figures.push(match metric {
-                    Metric::Failover | Metric::CleanFailover => pair.failover(metric, runner)?,
-                    Metric::OutageTolerance | Metric::PauseTolerance => {
-                        pair.tolerance(metric, runner)?
-                    }
-                    Metric::StuckLock => pair.stuck_lock(runner)?,
-                });
+            if metric.is_tolerance() {
+                figures.extend(self.tolerances(metric, holder, runner)?);
+            } else {
+                figures.extend(self.handovers(metric, holder, runner)?);
             }
+        }
+        Ok(figures)
+    }
+
+    /// Measures a failover time, or whether the lock can get stuck, with each kind of successor.
+    fn handovers(
+        &self,
+        metric: Metric,
+        holder: &Contender,
+        runner: &mut Runner,
+    ) -> Result<Vec<Figure>> {
+        let mut figures = Vec::new();
+        let mut abandoned = Vec::new();
+        for successor in &self.contenders {
+            let pair = Pair::new(&self.base, holder, successor, runner)?;
+            match pair.abandoned(metric, runner)? {
+                Some(figure) => abandoned.push(figure),
+                None if metric == Metric::StuckLock => figures.push(pair.stuck_lock(runner)?),
+                None => figures.push(pair.failover(metric, runner)?),
+            }
+        }
+        // Clients that give up too soon matter only if no other client takes over.
+        Ok(if figures.is_empty() { abandoned } else { figures })
+    }
+
+    /// Measures a tolerance with each kind of successor.
+    fn tolerances(
+        &self,
+        metric: Metric,
+        holder: &Contender,
+        runner: &mut Runner,
+    ) -> Result<Vec<Figure>> {
+        let slower = holder.with_fewer_retries(&self.base);
+        let holder = slower.as_ref().map_or(holder, |(holder, _)| holder);
+        let mut figures = Vec::new();
+        for successor in &self.contenders {
+            let mut figure =
+                Pair::new(&self.base, holder, successor, runner)?.tolerance(metric, runner)?;
+            if let Some((_, interval)) = slower
+                && metric == Metric::OutageTolerance
+                && figure.value.duration() > Some(interval)
+            {
+                figure.sentence +=
+                    &format!(" Measured with retries {} apart.", terms::amount(interval));
+            }
+            figures.push(figure);
         }
         Ok(figures)
     }
@@ -58,6 +101,8 @@ impl LockDesign {
         runner: &mut Runner,
     ) -> Result<bool> {
         for holder in &self.contenders {
+            let slower = holder.with_fewer_retries(&self.base);
+            let holder = slower.as_ref().map_or(holder, |(holder, _)| holder);
             for successor in &self.contenders {
                 let pair = Pair::new(&self.base, holder, successor, runner)?;
                 if !pair.survives(metric, length, runner)? {
@@ -66,6 +111,25 @@ impl LockDesign {
             }
         }
         Ok(!self.contenders.is_empty())
+    }
+
+    /// Returns the time that the lock stays unavailable after the stop that `metric` is about,
+    /// without any delays. Returns `None` if a successor does not wait for a lease to expire.
+    pub(super) fn expiry_wait(&self, metric: Metric) -> Option<Duration> {
+        let releases = |contender: &Contender| {
+            contender.releases(&lease_settings(&self.base, &contender.client.lease))
+        };
+        if metric == Metric::CleanFailover && self.contenders.iter().all(releases) {
+            return None;
+        }
+        let features = self.base.service.features();
+        let ttl = self
+            .leases()
+            .filter_map(|lease| self.base.service.granted_ttl(lease.ttl).duration())
+            .min();
+        let lifetime =
+            ttl.filter(|_| features.has_ttl)?.times(if features.doubles_ttl { 2 } else { 1 });
+        Some(lifetime + features.capped_setting.map_or(Duration::ZERO, |(_, delay)| delay))
     }
 
     /// Returns the lease settings of each kind of client.

@@ -10,6 +10,9 @@ use crate::time::{Duration, HORIZON, Instant};
 pub(super) const HOLDER: &str = "holder";
 const SUCCESSOR: &str = "successor";
 
+/// The number of attempts or renewals that a schedule can show without becoming hard to read.
+pub(super) const MAX_ATTEMPTS: u64 = 100;
+
 /// A holder, a successor, and the time scales of their experiments.
 pub(super) struct Pair<'a> {
     pub(super) base: &'a Scenario,
@@ -17,6 +20,8 @@ pub(super) struct Pair<'a> {
     pub(super) successor: &'a Contender,
     /// The holder's lease settings.
     pub(super) lease: LeaseSettings,
+    /// The successor's lease settings.
+    pub(super) successor_lease: LeaseSettings,
     /// The successor's maximum retry jitter.
     pub(super) jitter: Duration,
     /// The shorter of the two clients' granted TTLs, or `None` if the lock never expires.
@@ -69,6 +74,7 @@ impl<'a> Pair<'a> {
             holder,
             successor,
             lease: leases[0],
+            successor_lease: leases[1],
             jitter: leases[1].retry.jitter,
             ttl: ttls().min(),
             has_client_side_expiry: features.has_client_side_expiry,
@@ -143,6 +149,31 @@ impl<'a> Pair<'a> {
         scenario
     }
 
+    /// Adds three successors that each run `acquire` once, starting `interval` apart.
+    pub(super) fn with_callers(
+        &self,
+        scenario: &Scenario,
+        acquire: &Action,
+        first: Instant,
+        interval: Duration,
+    ) -> Scenario {
+        const CALLERS: u64 = 3;
+        let mut scenario = scenario.clone();
+        for index in 0..CALLERS {
+            let name = format!("{SUCCESSOR}-{}", index + 1);
+            let actions = vec![acquire.clone(), Action::Work(self.margin()), Action::Release];
+            add_client(
+                &mut scenario,
+                &name,
+                self.successor,
+                first + interval.times(index),
+                actions,
+            );
+        }
+        scenario.until = Some(first + interval.times(CALLERS));
+        scenario
+    }
+
     /// Returns the successor's longest interval between attempts.
     pub(super) fn slowest_retry(&self) -> Duration {
         self.successor.usage.retry_every + self.jitter
@@ -150,7 +181,10 @@ impl<'a> Pair<'a> {
 
     /// Returns a duration that is short, but visible on the timeline of an experiment.
     pub(super) fn margin(&self) -> Duration {
-        self.ttl.map_or(Duration::from_seconds(1), |ttl| ttl.divided_by(5).max(GRAIN))
+        let margin = self.ttl.map_or(Duration::from_seconds(1), |ttl| ttl.divided_by(5).max(GRAIN));
+        self.lease
+            .renew_every
+            .map_or(margin, |interval| margin.min(interval.times(MAX_ATTEMPTS / 5)))
     }
 }
 

@@ -1,16 +1,15 @@
 //! Experiments in which the holder tries to keep its lease through an outage or a pause.
 
-use crate::availability::lock::pair::{HOLDER, Pair, open_ended};
+use crate::availability::lock::pair::{HOLDER, MAX_ATTEMPTS, Pair, open_ended};
 use crate::availability::search::{GRAIN, Result, Runner, Threshold, around, peak};
 use crate::availability::watch::{Loss, Watch};
 use crate::availability::{Figure, Metric, Value};
 use crate::protocol::CountedFrom;
 use crate::scenario::{Action, Cut, Fault, Pause, PauseStart, SERVICE, Scenario};
 use crate::time::{Duration, Instant};
-use crate::trace::describe;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Disruption {
+pub(super) enum Disruption {
     None,
     /// The holder's process pauses while its clocks keep running.
     Pause,
@@ -33,9 +32,11 @@ struct Trial {
 
 /// The outcome of an experiment in which the holder lost its lease.
 #[derive(Clone, Copy, Debug)]
-struct Failure {
+pub(super) struct Failure {
     at: Instant,
-    loss: Loss,
+    pub(super) loss: Loss,
+    /// Whether a renewal was denied after the disruption had ended.
+    pub(super) was_denied: bool,
     /// The start time and retry interval of a successor that takes advantage of the loss.
     successor: (Instant, Duration),
 }
@@ -69,13 +70,7 @@ impl Pair<'_> {
         };
         match self.holder.usage.work_slack.filter(is_tighter) {
             Some(slack) if metric == Metric::PauseTolerance => figure = self.overlong_pause(slack),
-            Some(slack) => {
-                figure.sentence += &format!(
-                    " This does not cover a write that waits through the outage. After {}, that \
-                     wait exceeds the work limit.",
-                    describe::duration(slack)
-                );
-            }
+            Some(slack) => figure.sentence = self.explain_blocked_write(&figure.sentence, slack),
             None => {}
         }
         Ok(figure)
@@ -135,12 +130,12 @@ impl Pair<'_> {
             duration: slack + work.divided_by(2),
             ..Pause::default()
         });
-        let sentence = format!(
-            "If the holder pauses for more than {} while it works, it polls too late and loses the \
-             lock.",
-            metric.format(time)
-        );
-        Figure::new(metric, Value::Time(time), sentence, open_ended(schedule))
+        Figure::new(
+            metric,
+            Value::Time(time),
+            self.explain_work_slack(slack, time),
+            open_ended(schedule),
+        )
     }
 
     /// Finds the longest disruption that the holder's lease survives.
@@ -148,19 +143,21 @@ impl Pair<'_> {
         let disruptions = Disruption::of(metric);
         let calm = self.calm();
         if let Some(failure) = self.failure(calm, runner)? {
-            let sentence =
-                format!("Even without a fault, {}.{}", consequence(failure.loss), self.work_note());
+            let schedule = self.schedule(calm, Some(failure));
             return Ok(Figure::new(
                 metric,
                 Value::Never,
-                sentence,
-                self.schedule(calm, Some(failure)),
+                self.explain_calm_loss(failure.loss),
+                schedule,
             ));
         }
         if let Some(schedule) = self.step_down_after_waiting(runner)? {
-            let sentence = "A holder that had to wait for the lock can step down without a fault, \
-                because its deadline counts from its first request.";
-            return Ok(Figure::new(metric, Value::Never, sentence.to_owned(), schedule));
+            return Ok(Figure::new(
+                metric,
+                Value::Never,
+                self.explain_used_up_deadline(),
+                schedule,
+            ));
         }
         let endless = Trial { disruption: disruptions[0], duration: self.horizon, ..calm };
         let phases = self.phases(endless, runner)?;
@@ -179,56 +176,26 @@ impl Pair<'_> {
             }
         }
         let failure = self.failure(worst, runner)?;
-        let (value, sentence) = match failure {
-            Some(Failure { loss, .. }) => {
-                let time = threshold.tolerance();
-                let condition = match worst.disruption {
-                    Disruption::Partition => "the lock service does not respond",
-                    Disruption::Restart => "the lock service restarts and is down",
-                    Disruption::Pause | Disruption::None => "the holder pauses",
-                };
-                let length = match time {
-                    Duration::ZERO => "even briefly".to_owned(),
-                    _ => format!("for more than {}", metric.format(time)),
-                };
-                let aside = match without_restart.filter(|other| *other > time) {
-                    Some(other) => {
-                        format!(" The holder survives a partition of {}.", metric.format(other))
-                    }
-                    None => String::new(),
-                };
-                (
-                    Value::Time(time),
-                    format!(
-                        "If {condition} {length}, {}.{aside}{}",
-                        consequence(loss),
-                        self.work_note()
-                    ),
-                )
-            }
-            None => (Value::Unlimited, self.describe_unlimited(metric)),
+        let schedule = self.schedule(worst, failure);
+        let Some(failure) = failure else {
+            return Ok(Figure::new(
+                metric,
+                Value::Unlimited,
+                self.explain_unlimited(metric),
+                schedule,
+            ));
         };
-        Ok(Figure::new(metric, value, sentence, self.schedule(worst, failure)))
-    }
-
-    fn describe_unlimited(&self, metric: Metric) -> String {
-        let reason = match metric {
-            Metric::PauseTolerance => "The lock does not expire while its holder is paused.",
-            _ => "The holder can keep working without the lock service.",
-        };
-        let limits = self.base.service.system.vocabulary.tolerance_limits;
-        limits.map_or_else(|| reason.to_owned(), |limits| format!("{reason} {limits}"))
+        let time = threshold.tolerance();
+        let partition = without_restart.filter(|other| metric.round(*other) > metric.round(time));
+        let wording = self.explain_tolerance(worst.disruption, failure, time, partition);
+        Ok(Figure::new(metric, Value::Time(time), wording, schedule))
     }
 
     /// Returns the figure of a holder whose program exceeds its work limit.
     fn overwork(&self, metric: Metric) -> Option<Figure> {
         let limit = self.lease.renewal.work_limit?;
-        let sentence = format!(
-            "Even without a fault, the lock is lost. The holder works for {} without polling.",
-            describe::duration(limit)
-        );
         let schedule = self.holding(Duration::ZERO, limit + self.margin(), false);
-        Some(Figure::new(metric, Value::Never, sentence, open_ended(schedule)))
+        Some(Figure::new(metric, Value::Never, self.explain_overwork(limit), open_ended(schedule)))
     }
 
     /// Returns an experiment, if any, in which waiting for the lock uses up the holder's deadline.
@@ -242,16 +209,7 @@ impl Pair<'_> {
         let mut scenario = self.with_successor(&waiting, Instant::ZERO, Vec::new(), ttl);
         scenario.clients[1].steps[1].action = Action::Work(ttl);
         let watch = runner.run(&scenario, &|watch| watch.loss.is_some())?;
-        Ok(matches!(watch.loss, Some((_, Loss::StepDown))).then_some(scenario))
-    }
-
-    /// Returns a sentence, with a leading space, if the holder's work counts against its lease.
-    fn work_note(&self) -> String {
-        let busy_for = self.holder.usage.busy_for;
-        if busy_for == Duration::ZERO {
-            return String::new();
-        }
-        format!(" The holder works for {} without renewing.", describe::duration(busy_for))
+        Ok(matches!(watch.loss, Some((_, Loss::StepDown(_)))).then_some(scenario))
     }
 
     /// Returns the candidates for the worst start of a disruption. Between two messages, a later
@@ -327,18 +285,27 @@ impl Pair<'_> {
     fn failure(&self, trial: Trial, runner: &mut Runner) -> Result<Option<Failure>> {
         let (scenario, alone) = self.run_alone(trial, runner)?;
         let (since, silence) = alone.longest_silence().unwrap_or_default();
+
         if let Some((at, loss)) = alone.loss {
+            let was_denied = alone.was_denied_after(trial.end());
             let starts = if self.has_client_side_expiry { since.min(at) } else { at };
-            return Ok(Some(Failure { at, loss, successor: (starts, self.slowest_retry()) }));
+            // A successor that times the lease itself must watch it for a full TTL.
+            let watched = self.ttl.filter(|_| self.has_client_side_expiry).unwrap_or_default();
+            let interval = self.slowest_retry().max(watched.divided_by(MAX_ATTEMPTS));
+            return Ok(Some(Failure { at, loss, was_denied, successor: (starts, interval) }));
         }
         // No clock is fast enough to mistake half a TTL for a full TTL.
         if self.ttl.is_none_or(|ttl| silence + self.skew < ttl.divided_by(2)) {
             return Ok(None);
         }
         let successor @ (starts, interval) = self.best_timed_successor(since, silence);
-        let contested = self.with_successor(&scenario, starts, Vec::new(), interval);
+        let mut contested = self.with_successor(&scenario, starts, Vec::new(), interval);
+        // Once the holder has renewed, further attempts are denied.
+        let last = since + silence + self.retry_period() + self.holder.one_way().times(8);
+        contested.until = contested.until.min(Some(last));
         let watch = runner.run(&contested, &|watch| watch.is_settled(trial.end()))?;
-        Ok(watch.loss.map(|(at, loss)| Failure { at, loss, successor }))
+        let was_denied = watch.was_denied_after(trial.end());
+        Ok(watch.loss.map(|(at, loss)| Failure { at, loss, was_denied, successor }))
     }
 
     /// Returns the start time and retry interval with which the successor makes an attempt as late
@@ -359,7 +326,11 @@ impl Pair<'_> {
         let attempts = span.micros().div_ceil((slowest + round_trip).micros()).max(1);
         let interval = span.divided_by(attempts).saturating_sub(round_trip);
         let is_possible = interval >= self.successor.usage.retry_every;
-        (since + GRAIN - one_way, if is_possible { interval } else { slowest })
+        let interval = if is_possible { interval } else { slowest };
+        // Of many attempts, only the first and the last matter.
+        let period = interval + round_trip;
+        let skipped = if attempts > MAX_ATTEMPTS { span.micros() / period.micros() - 1 } else { 0 };
+        (since + GRAIN - one_way, interval + period.times(skipped))
     }
 
     /// Returns the experiment for display, in which the holder's work ends soon after the outcome.
@@ -374,13 +345,5 @@ impl Pair<'_> {
             scenario = self.with_successor(&scenario, starts, Vec::new(), interval);
         }
         open_ended(scenario)
-    }
-}
-
-const fn consequence(loss: Loss) -> &'static str {
-    match loss {
-        Loss::StepDown => "the holder can step down",
-        Loss::Ended => "the lock can be lost",
-        Loss::Takeover => "a successor can take over",
     }
 }

@@ -2,9 +2,9 @@
 
 use crate::availability::{Design, Kind};
 use crate::protocol::{CountedFrom, LeaseSettings, Ttl};
-use crate::scenario::Scenario;
+use crate::scenario::{Scenario, Service};
 use crate::time::{Duration, Instant};
-use crate::trace::describe::{self, short_duration};
+use crate::trace::describe::short_duration;
 
 /// The number of renewals that must fit into a TTL, so that one of them may fail.
 pub(super) const RENEWALS_PER_TTL: u64 = 3;
@@ -16,13 +16,8 @@ pub(super) enum Refusal {
     Limit(String),
     /// A sentence about settings that do not fit together.
     Mismatch(String),
-}
-
-impl Refusal {
-    pub(super) fn into_sentence(self) -> String {
-        let (Self::Limit(sentence) | Self::Mismatch(sentence)) = self;
-        sentence
-    }
+    /// The lock service or the simulator rejects the settings.
+    Invalid,
 }
 
 /// The design before any change, whose good properties a change must keep.
@@ -43,9 +38,8 @@ impl Limits {
             return Err(Refusal::Mismatch(format!("The library requires `{}`.", rule.requires)));
         }
         let name = service.setting_name("ttl").unwrap_or("ttl");
-        let server = describe::capitalized(service.system.server.unwrap_or("the lock service"));
-        let design = Design::of(scenario)
-            .map_err(|_| Refusal::Mismatch(format!("{server} accepts no `{name}` beyond that.")))?;
+        let server = server_subject(service);
+        let design = Design::of(scenario).map_err(|_| Refusal::Invalid)?;
         if let (Kind::Lock(before), Kind::Lock(after)) = (&self.design.0, &design.0) {
             if let Some(ttl) = after.ttl().filter(|ttl| Some(*ttl) != before.ttl()) {
                 let granted = service.granted_ttl(Ttl::After(ttl)).duration().unwrap_or(ttl);
@@ -87,6 +81,12 @@ impl Limits {
     pub(super) fn keeps_protection(&self, scenario: &Scenario) -> bool {
         !self.is_covered || is_covered(scenario)
     }
+}
+
+/// Returns the name of the server for the start of a sentence.
+pub(super) fn server_subject(service: &Service) -> String {
+    let name = service.system.server.unwrap_or("the lock service");
+    name.strip_prefix("the ").map_or_else(|| name.to_owned(), |noun| format!("The {noun}"))
 }
 
 fn is_covered(scenario: &Scenario) -> bool {

@@ -63,7 +63,8 @@ impl Scenario {
         // Tolerances come first, because testing them is cheaper.
         let need = |metric: Metric| Some(Need { metric, time: metric.need(needs)? });
         let needs: Vec<_> = Metric::ALL.into_iter().rev().filter_map(need).collect();
-        let mut tuner = Tuner { original: self, figures, solver: Solver::new(self, design) };
+        let mut tuner =
+            Tuner { original: self, figures, solver: Solver::new(self, design, &needs) };
         for &need in &needs {
             let is_met = need.is_met_by(figures);
             tuner.solver.assume(need, is_met);
@@ -73,6 +74,17 @@ impl Scenario {
 }
 
 impl Need {
+    /// Returns a need that is easier by about the distance between two round values.
+    fn loosened(self) -> Self {
+        let slack = self.time.divided_by(4);
+        let time = if self.metric.is_tolerance() {
+            self.time.saturating_sub(slack)
+        } else {
+            self.time + slack
+        };
+        Self { time, ..self }
+    }
+
     fn is_met_by(self, figures: &Availability) -> bool {
         self.metric.is_met(figures.value(self.metric), self.time)
     }
@@ -117,12 +129,8 @@ impl Tuner<'_> {
             }
         }
         // Round values may be all that stands between the two sides.
-        let is_near_miss = |figures: &Availability| {
-            let is_close = |need: &Need| {
-                Need { time: need.time.times(3).divided_by(2), ..*need }.is_met_by(figures)
-            };
-            tolerances.iter().all(|need| need.is_met_by(figures)) && failovers.iter().all(is_close)
-        };
+        let is_near_miss =
+            |figures: &Availability| needs.iter().all(|need| need.loosened().is_met_by(figures));
         let has_near_miss = is_near_miss(self.figures)
             || closest.iter().any(|proposal| is_near_miss(&proposal.figures));
         if limit.is_none() && has_near_miss {
@@ -131,7 +139,8 @@ impl Tuner<'_> {
                 return Tuning::Found(proposal);
             }
         }
-        let sentence = limit.unwrap_or_else(|| wording::conflict(&failovers, &tolerances));
+        let sentence =
+            limit.unwrap_or_else(|| wording::conflict(self.original, &failovers, &tolerances));
         Tuning::Conflict { sentence, closest }
     }
 
@@ -152,7 +161,8 @@ impl Tuner<'_> {
             return None;
         }
         let effect = wording::effect(needs, self.figures, &figures);
-        Some(Proposal { title: wording::title(&changes), effect, scenario, figures })
+        let title = wording::title(&changes, scenario.clients != self.original.clients);
+        Some(Proposal { title, effect, scenario, figures })
     }
 
     /// Explains why no settings meet `needs`, which pull in one direction, and returns the change
@@ -167,10 +177,10 @@ impl Tuner<'_> {
             .filter(|_| extreme.scenario != *self.original);
         let mut reachable = Vec::new();
         let mut sentence = None;
-        for &need in needs {
+        for &need in needs.iter().rev() {
             let before = self.figures.figures.iter().find(|figure| figure.metric == need.metric);
             let Some(before) = before else { continue };
-            if self.solver.is_incomplete {
+            if self.solver.could_not_test(need) {
                 return (wording::not_measurable(need), None);
             }
             let best =
@@ -181,11 +191,10 @@ impl Tuner<'_> {
                 continue;
             }
             if let Some(time) = best.value.duration().filter(|_| improves) {
-                reachable.push(Need { time, ..need });
+                reachable.push(Need { time: need.metric.round(time), ..need });
             }
-            let limit = extreme.end.clone().map(limits::Refusal::into_sentence);
-            sentence
-                .get_or_insert_with(|| wording::out_of_reach(need, self.original, &best, limit));
+
+            sentence.get_or_insert_with(|| wording::out_of_reach(need, &extreme, &best));
         }
         let is_progress = reachable.iter().any(|need| !need.is_met_by(self.figures));
         let nearest = if is_progress { self.propose(&reachable) } else { None };

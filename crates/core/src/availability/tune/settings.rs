@@ -2,9 +2,9 @@
 //! setting that the preset maps it to.
 
 use crate::availability::tune::ladder::with_one_unit;
-use crate::availability::{Design, Metric, scaled};
+use crate::availability::{Design, scaled};
 use crate::protocol::Ttl;
-use crate::scenario::{Library, PresetSetting, Scenario};
+use crate::scenario::{HEARTBEAT, Library, PresetSetting, Scenario, lease_settings};
 use crate::setting::Value;
 use crate::time::Duration;
 
@@ -19,11 +19,15 @@ pub(super) enum Role {
     Limit,
     /// The interval between renewals. A shorter one tolerates more.
     Renewal,
+    /// A setting of the server that caps the TTL. It changes only if the TTL must.
+    Ceiling,
+    /// The timeout of a request. With a longer one, a renewal can outlast an outage.
+    Timeout,
     /// A wait of the successor. A shorter one speeds up failover.
     Wait,
 }
 
-const ROLES: [(&str, Role); 7] = [
+const ROLES: [(&str, Role); 9] = [
     ("ttl", Role::Ttl),
     ("renew_deadline", Role::Limit),
     ("work_limit", Role::Limit),
@@ -31,6 +35,8 @@ const ROLES: [(&str, Role); 7] = [
     ("renew_every", Role::Renewal),
     ("retry_every", Role::Wait),
     ("lock_delay", Role::Wait),
+    ("tick", Role::Ceiling),
+    ("request_timeout", Role::Timeout),
 ];
 
 /// A duration that the solver may change.
@@ -62,10 +68,15 @@ impl Knob {
                 continue;
             }
             let original = library.general_value(key).and_then(duration);
-            // Many libraries accept only whole seconds.
-            let has_fractions =
-                original.is_some_and(|value| Duration::ZERO < value && value < SECOND);
-            let shortest = if has_fractions { Duration::ZERO } else { SECOND };
+            // Many libraries accept a TTL or a bare number only in whole seconds.
+            let is_interval = matches!(role, Role::Renewal | Role::Wait);
+            let shortest = match original {
+                Some(value) if Duration::ZERO < value && value < SECOND => Duration::ZERO,
+                _ if is_interval && (!setting.is_number || setting.unit.is_some()) => {
+                    SECOND.divided_by(10)
+                }
+                _ => SECOND,
+            };
             knobs.push(Self { name: &setting.name, role, original, shortest });
         }
         knobs
@@ -99,7 +110,7 @@ impl Knob {
         let mut scenario = original.clone();
         if let Some(group) = &mut scenario.group {
             group.election_timeout = Some(ttl);
-            scale(group.heartbeat.get_or_insert(crate::scenario::HEARTBEAT));
+            scale(group.heartbeat.get_or_insert(HEARTBEAT));
             group
                 .start
                 .followers
@@ -110,8 +121,18 @@ impl Knob {
             return scenario;
         }
         scenario.service.ttl = Some(Ttl::After(ttl));
-        for client in &mut scenario.clients {
+        for client in scenario.clients.iter_mut().filter(|client| client.acquires()) {
             let lease = &mut client.lease;
+            let old = lease_settings(original, lease);
+            // A renew deadline does not follow the TTL by itself, and the retries must fit into it.
+            if old.deadline.limit.is_some() {
+                lease.renew_deadline = Some(old.deadline.limit);
+                lease.learns_of_loss = Some(old.loss.detection);
+                lease.renew_every = Some(old.renew_every);
+                lease.retry_every = Some(old.retry.interval);
+                lease.retry_jitter = Some(old.retry.jitter);
+                lease.retry_every.iter_mut().chain(&mut lease.retry_jitter).for_each(scale);
+            }
             match &mut lease.ttl {
                 Some(Ttl::After(own)) if self.original.is_some() => scale(own),
                 own => *own = None,
@@ -133,53 +154,6 @@ impl Knob {
     }
 }
 
-/// A choice, or the removal of an optional duration, that can improve a figure.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::availability) struct Switch {
-    pub(in crate::availability) name: &'static str,
-    pub(in crate::availability) value: Value,
-    /// The figures that the switch can improve.
-    pub(super) helps: &'static [Metric],
-}
-
-impl Switch {
-    /// Returns the switches that the library has not turned on yet.
-    pub(super) fn all(library: &Library) -> Vec<Self> {
-        let mut switches = Vec::new();
-        for setting in &library.preset.settings {
-            let choices = setting.choices.iter().map(|choice| Value::Keyword(choice));
-            let removal = Some(setting.default_value()).filter(|value| *value == Value::Never);
-            for value in choices.chain(removal) {
-                let mut changed = library.clone();
-                changed.replace(&setting.name, Some(value));
-                let starts = |key, is_on: fn(Option<Value>) -> bool| {
-                    !is_on(library.general_value(key)) && is_on(changed.general_value(key))
-                };
-                let helps: &[Metric] =
-                    if starts("auto_release", |value| value == Some(Value::Keyword("on-stop"))) {
-                        &[Metric::CleanFailover]
-                    } else if starts("on_doubt", |value| value == Some(Value::Keyword("ignore"))) {
-                        &[Metric::OutageTolerance, Metric::PauseTolerance]
-                    } else if starts("acquire_attempts", |value| value.is_none()) {
-                        &[Metric::Failover, Metric::CleanFailover]
-                    } else if starts("renew_every", |value| value.and_then(duration).is_some()) {
-                        &Metric::ALL
-                    } else {
-                        continue;
-                    };
-                switches.push(Self { name: &setting.name, value, helps });
-            }
-        }
-        switches
-    }
-
-    pub(super) fn turn_on(self, scenario: &mut Scenario) {
-        if let Some(library) = &mut scenario.service.preset {
-            library.replace(self.name, Some(self.value).filter(|value| *value != Value::Never));
-        }
-    }
-}
-
 /// Returns the library's setting that stands for the general setting `key`.
 fn setting_for(library: &Library, key: &str) -> Option<&'static PresetSetting> {
     // A value such as 0 can stand for the default, which hides the setting from the formulas.
@@ -194,12 +168,18 @@ fn setting_for(library: &Library, key: &str) -> Option<&'static PresetSetting> {
 fn is_overridden(scenario: &Scenario, key: &str) -> bool {
     scenario.service.settings.iter().any(|(other, _)| *other == key)
         || key == "ttl" && scenario.service.ttl.is_some()
-        || scenario.clients.iter().all(|client| client.lease.get(key).is_some())
+        || scenario
+            .clients
+            .iter()
+            .filter(|client| client.acquires())
+            .all(|client| client.lease.get(key).is_some())
 }
 
-/// Returns the library's name for a setting that the solver would change, but the scenario overrides.
+/// Returns the library's name for a setting that the solver would change, but the scenario
+/// overrides.
 pub(super) fn overridden(scenario: &Scenario) -> Option<&'static str> {
-    let mut keys = ROLES.into_iter().map(|(key, _)| key).filter(|key| is_overridden(scenario, key));
+    let limits = ROLES.into_iter().filter(|(_, role)| matches!(role, Role::Ttl | Role::Limit));
+    let mut keys = limits.map(|(key, _)| key).filter(|key| is_overridden(scenario, key));
     keys.find_map(|key| scenario.service.setting_name(key))
 }
 
@@ -215,6 +195,8 @@ pub(super) struct Change {
     pub(super) name: &'static str,
     /// The new value as the library takes it, or `None` if the setting is dropped.
     pub(super) text: Option<String>,
+    /// Whether the setting belongs to the server rather than the library.
+    pub(super) is_on_server: bool,
 }
 
 /// Returns the settings that the solver has changed.
@@ -227,8 +209,11 @@ pub(super) fn changes(before: &Scenario, after: &Scenario) -> Vec<Change> {
             }
             None => vec![("ttl", after.service.effective_ttl().duration())],
         };
-        let change =
-            |(name, value): (_, Option<_>)| Change { name, text: value.map(with_one_unit) };
+        let change = |(name, value): (_, Option<_>)| Change {
+            name,
+            text: value.map(with_one_unit),
+            is_on_server: false,
+        };
         return durations.into_iter().map(change).collect();
     };
     let change = |setting: &'static PresetSetting| {
@@ -244,7 +229,9 @@ pub(super) fn changes(before: &Scenario, after: &Scenario) -> Vec<Change> {
             Value::Duration(time) => Some(time.seconds().to_string()),
             other => Some(other.to_string()),
         };
-        Some(Change { name, text })
+        let is_ceiling =
+            |(key, role): &(&str, Role)| *role == Role::Ceiling && new.name_of(key) == Some(name);
+        Some(Change { name, text, is_on_server: ROLES.iter().any(is_ceiling) })
     };
     new.preset.settings.iter().filter_map(change).collect()
 }

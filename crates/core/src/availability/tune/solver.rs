@@ -1,13 +1,14 @@
 //! The search for the smallest change of settings that meets a set of needs.
 //!
 //! The TTL and the other limits trade tolerance for failover time, so the search moves them only as
-//! far as a need demands. Switches and shorter intervals are *aids*, which improve that trade. The
+//! far as a need demands. Switches and other durations are *aids*, which improve that trade. The
 //! search tries ever larger sets of aids, and then moves each setting back as far as it can.
 
 use crate::availability::search::Runner;
+use crate::availability::switch::Switch;
 use crate::availability::tune::ladder::{Ladder, first_passing};
 use crate::availability::tune::limits::{Limits, RENEWALS_PER_TTL, Refusal};
-use crate::availability::tune::settings::{Knob, Role, Switch, changes};
+use crate::availability::tune::settings::{Knob, Role, changes};
 use crate::availability::{Design, Kind, Metric};
 use crate::scenario::Scenario;
 use crate::time::Duration;
@@ -28,7 +29,7 @@ pub(super) struct Need {
 #[derive(Clone, Copy, Debug)]
 enum Aid {
     Switch(Switch),
-    Shorten(Knob, Duration),
+    Set(Knob, Duration),
 }
 
 /// A changed scenario and the current values of its knobs.
@@ -58,13 +59,16 @@ pub(super) struct Extreme {
     pub(super) scenario: Scenario,
     /// The reason that the settings go no further.
     pub(super) end: Option<Refusal>,
+    /// Whether the limits were lengthened, rather than the TTL shortened.
+    pub(super) is_longer: bool,
 }
 
 /// The result of one test, kept because searches often return to a design.
 struct Outcome {
     design: Design,
     need: Need,
-    is_met: bool,
+    /// Whether the need is met, or `None` if the test exceeded a limit of the simulator.
+    is_met: Option<bool>,
 }
 
 pub(super) struct Solver<'a> {
@@ -72,61 +76,68 @@ pub(super) struct Solver<'a> {
     design: Design,
     pub(super) limits: Limits,
     pub(super) ladder: Ladder,
+    shortest_need: Duration,
     /// All tests share one budget.
     runner: Runner,
     outcomes: Vec<Outcome>,
-    /// Whether a test has ended without a result.
-    pub(super) is_incomplete: bool,
 }
 
 impl<'a> Solver<'a> {
-    pub(super) fn new(original: &'a Scenario, design: Design) -> Self {
+    pub(super) fn new(original: &'a Scenario, design: Design, needs: &[Need]) -> Self {
         Self {
             original,
             limits: Limits::new(original, &design),
             design,
             ladder: Ladder::Round,
+            shortest_need: needs.iter().map(|need| need.time).min().unwrap_or_default(),
             runner: Runner::default(),
             outcomes: Vec::new(),
-            is_incomplete: false,
         }
     }
 
     /// Records a result that is already known for the original design.
     pub(super) fn assume(&mut self, need: Need, is_met: bool) {
-        self.outcomes.push(Outcome { design: self.design.clone(), need, is_met });
+        self.outcomes.push(Outcome { design: self.design.clone(), need, is_met: Some(is_met) });
+    }
+
+    /// Returns whether a test of `need` has ended without a result.
+    pub(super) fn could_not_test(&self, need: Need) -> bool {
+        self.outcomes.iter().any(|outcome| outcome.need == need && outcome.is_met.is_none())
     }
 
     /// Returns the scenario with the fewest changes that meets all `needs`.
     pub(super) fn solve(&mut self, needs: &[Need]) -> Option<Scenario> {
         let aids = self.aids(needs);
+        // A switch beats any other single change, because it leaves the timing alone.
+        for aid in aids.iter().filter(|aid| matches!(aid, Aid::Switch(_))) {
+            let switched = self.start(&[*aid]);
+            if self.meets(&switched, needs) && self.limits.keeps_protection(&switched.scenario) {
+                return Some(switched.scenario);
+            }
+        }
         let mut subsets: Vec<usize> = (0..1 << aids.len()).collect();
         subsets.sort_by_key(|subset| subset.count_ones());
-        let mut best: Option<Scenario> = None;
+        let mut best = None;
+        let mut fewest = usize::MAX;
         for subset in subsets {
-            let chosen: Vec<_> =
-                (0..aids.len()).filter(|bit| subset >> bit & 1 == 1).map(|bit| aids[bit]).collect();
-            let fewest =
-                best.as_ref().map_or(usize::MAX, |best| changes(self.original, best).len());
-            // A switch wins a tie, because it leaves the timing alone.
-            let wins_tie = chosen.iter().all(|aid| matches!(aid, Aid::Switch(_)));
-            if chosen.len() > fewest || chosen.len() == fewest && !wins_tie {
-                continue;
+            let bits = (0..aids.len()).filter(|bit| (subset >> bit) & 1 == 1);
+            let chosen: Vec<_> = bits.map(|bit| aids[bit]).collect();
+            if chosen.len() >= fewest {
+                break;
             }
             let start = self.start(&chosen);
-            let found = if chosen.len() + 1 >= fewest {
+            // Adjusting would change at least one more setting.
+            let found = if chosen.len() + 1 == fewest {
                 self.meets(&start, needs).then_some(start)
             } else {
                 self.adjust(start, needs)
             };
-            let Some(found) = found.map(|found| self.relax(found, needs).scenario) else {
-                continue;
-            };
-            let count = changes(self.original, &found).len();
-            if (count < fewest || count == fewest && wins_tie)
-                && self.limits.keeps_protection(&found)
-            {
-                best = Some(found);
+            let Some(found) = found else { continue };
+            let scenario = self.relax(found, needs).scenario;
+            let count = changes(self.original, &scenario).len();
+            if count < fewest && self.limits.keeps_protection(&scenario) {
+                best = Some(scenario);
+                fewest = count;
             }
         }
         best
@@ -134,28 +145,47 @@ impl<'a> Solver<'a> {
 
     /// Returns the settings that do the most for `needs`, which must pull in one direction.
     pub(super) fn extreme(&self, needs: &[Need]) -> Extreme {
-        let start = self.start(&self.aids(needs));
         let is_longer = needs.iter().any(|need| need.metric.is_tolerance());
-        let Path { steps, end } = self.path(&start, needs, is_longer);
+        let mut aids = self.aids(needs);
+        let mut start = self.start(&aids);
+        let mut path = self.path(&start, needs, is_longer);
+        // A switch can come with a minimum TTL of its own.
+        aids.retain(|aid| !matches!(aid, Aid::Switch(_)));
+        let unswitched = self.start(&aids);
+        let other = self.path(&unswitched, needs, is_longer);
+        if !is_longer
+            && path.steps.last().zip(other.steps.last()).is_some_and(|(own, other)| other < own)
+        {
+            start = unswitched;
+            path = other;
+        }
+        let Path { steps, end } = path;
         let moved = steps.last().and_then(|time| self.moved(&start, *time, is_longer).ok());
-        Extreme { scenario: moved.unwrap_or(start).scenario, end }
+        Extreme { scenario: moved.unwrap_or(start).scenario, end, is_longer }
     }
 
     fn aids(&self, needs: &[Need]) -> Vec<Aid> {
         let helps = |switch: &Switch| needs.iter().any(|need| switch.helps.contains(&need.metric));
         let switches = self.original.service.preset.iter().flat_map(Switch::all).filter(helps);
-        let shortest = needs.iter().map(|need| need.time).min().unwrap_or_default();
+
         let wants_failover = needs.iter().any(|need| !need.metric.is_tolerance());
-        let shorten = |knob: Knob| {
-            let is_interval =
-                knob.role == Role::Renewal || knob.role == Role::Wait && wants_failover;
-            let rungs = Ladder::Round.rungs(knob.shortest);
-            let time = rungs.into_iter().find(|rung| *rung >= shortest.divided_by(MAX_SQUEEZE))?;
-            let is_shorter = knob.original.is_none_or(|original| time < original);
-            (is_interval && is_shorter).then_some(Aid::Shorten(knob, time))
+        let outage = needs.iter().find(|need| need.metric == Metric::OutageTolerance);
+        let set = |knob: Knob| {
+            let at_least =
+                |time| Ladder::Round.rungs(knob.shortest).into_iter().find(|rung| *rung >= time);
+            let time = match knob.role {
+                Role::Wait if !wants_failover => return None,
+                Role::Renewal | Role::Wait => at_least(self.shortest_need.divided_by(MAX_SQUEEZE))
+                    .filter(|time| knob.original.is_none_or(|original| *time < original)),
+                // TCP's backoff can delay a request for twice the length of the outage.
+                Role::Timeout => at_least(outage?.time.times(3))
+                    .filter(|time| knob.original.is_some_and(|original| *time > original)),
+                Role::Ttl | Role::Limit | Role::Ceiling => None,
+            };
+            Some(Aid::Set(knob, time?))
         };
-        let intervals = Knob::all(self.original, &self.design).into_iter().filter_map(shorten);
-        switches.map(Aid::Switch).chain(intervals).collect()
+        let durations = Knob::all(self.original, &self.design).into_iter().filter_map(set);
+        switches.map(Aid::Switch).chain(durations).collect()
     }
 
     /// Returns the original scenario with some aids.
@@ -171,7 +201,7 @@ impl<'a> Solver<'a> {
         let values = knobs.iter().map(|knob| knob.original).collect();
         let mut candidate = Candidate { scenario, knobs, values };
         for aid in aids {
-            if let Aid::Shorten(knob, time) = aid
+            if let Aid::Set(knob, time) = aid
                 && let Some(index) = candidate.knobs.iter().position(|other| other == knob)
             {
                 candidate = self.with(&candidate, index, Some(*time));
@@ -200,13 +230,19 @@ impl<'a> Solver<'a> {
                 continue;
             }
             let steps = self.path(&candidate, &side, is_longer).steps;
-            let times = side.iter().map(|need| need.time);
             let guess = if is_longer {
-                let target = times.max()?.times(4).divided_by(3) + self.work();
+                let longest = side.iter().map(|need| need.time).max()?;
+                let target = longest.times(4).divided_by(3) + self.work();
                 steps.partition_point(|step| *step < target)
             } else {
-                let target = times.min()?;
-                steps.partition_point(|step| *step >= target)
+                steps.partition_point(|step| {
+                    let design = self
+                        .moved(&candidate, *step, false)
+                        .and_then(|moved| self.limits.check(&moved.scenario));
+                    design.is_ok_and(|design| {
+                        side.iter().any(|need| design.expiry_wait(need.metric) >= Some(need.time))
+                    })
+                })
             };
             let index = first_passing(steps.len(), guess, &mut |index| {
                 self.moved(&candidate, steps[index], is_longer)
@@ -232,6 +268,15 @@ impl<'a> Solver<'a> {
 
     /// Returns the times to which the limits may be lengthened, or the TTL shortened.
     fn path(&self, candidate: &Candidate, needs: &[Need], is_longer: bool) -> Path {
+        // The TTL plays no part in a handover after a release.
+        let is_released = |design: Design| {
+            needs.iter().all(|need| need.metric == Metric::CleanFailover)
+                && design.ttl().is_some()
+                && design.expiry_wait(Metric::CleanFailover).is_none()
+        };
+        if Design::of(&candidate.scenario).is_ok_and(is_released) {
+            return Path::default();
+        }
         let mut indexes = candidate.indexes(Role::Ttl);
         if is_longer {
             indexes.extend(candidate.indexes(Role::Limit));
@@ -279,7 +324,7 @@ impl<'a> Solver<'a> {
             let moves = match knob.role {
                 Role::Ttl => !is_longer || is_shorter,
                 Role::Limit => is_longer && is_shorter,
-                Role::Renewal | Role::Wait => false,
+                Role::Renewal | Role::Wait | Role::Ceiling | Role::Timeout => false,
             };
             if moves {
                 moved = self.with(&moved, index, Some(time));
@@ -287,6 +332,11 @@ impl<'a> Solver<'a> {
         }
         let refusal = match self.limits.check(&moved.scenario) {
             Ok(_) => return Ok(moved),
+            Err(refusal @ Refusal::Limit(_)) if is_longer => {
+                return self
+                    .repair(&moved, Role::Ceiling, time.divided_by(40)..time.divided_by(10))
+                    .ok_or(refusal);
+            }
             Err(refusal @ Refusal::Limit(_)) => return Err(refusal),
             Err(refusal) => refusal,
         };
@@ -349,10 +399,16 @@ impl<'a> Solver<'a> {
             }
             let mut options: Vec<_> = knob.original.into_iter().chain(steps).collect();
             options.push(value);
-            let nearest = first_passing(options.len(), options.len(), &mut |option| {
+            let mut passes = |option: usize| {
                 let relaxed = self.with(&candidate, index, Some(options[option]));
                 self.meets(&relaxed, needs)
-            });
+            };
+            // A setting tends to be either unnecessary or close to its final value.
+            let nearest = if passes(0) {
+                Some(0)
+            } else {
+                first_passing(options.len(), options.len(), &mut passes)
+            };
             candidate =
                 self.with(&candidate, index, Some(nearest.map_or(value, |option| options[option])));
         }
@@ -365,18 +421,16 @@ impl<'a> Solver<'a> {
         let known = |outcomes: &[Outcome], need: Need| {
             let outcome =
                 outcomes.iter().find(|outcome| outcome.need == need && outcome.design == design);
-            outcome.map(|outcome| outcome.is_met)
+            outcome.map(|outcome| outcome.is_met == Some(true))
         };
         if needs.iter().any(|need| known(&self.outcomes, *need) == Some(false)) {
             return false;
         }
         needs.iter().all(|&need| {
             known(&self.outcomes, need).unwrap_or_else(|| {
-                let result = design.meets(need.metric, need.time, &mut self.runner);
-                self.is_incomplete |= result.is_err();
-                let is_met = result.unwrap_or(false);
+                let is_met = design.meets(need.metric, need.time, &mut self.runner).ok();
                 self.outcomes.push(Outcome { design: design.clone(), need, is_met });
-                is_met
+                is_met == Some(true)
             })
         })
     }

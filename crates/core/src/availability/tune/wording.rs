@@ -1,18 +1,28 @@
 //! The sentences of proposals and conflicts.
 
+use crate::availability::tune::limits::{Refusal, server_subject};
 use crate::availability::tune::settings::{Change, overridden};
-use crate::availability::tune::solver::Need;
+use crate::availability::tune::solver::{Extreme, Need};
 use crate::availability::{Availability, Figure, Metric, Value};
 use crate::scenario::Scenario;
+use crate::time::Duration;
 use crate::trace::describe::{capitalized, list, short_duration};
 
-pub(super) fn title(changes: &[Change]) -> String {
+/// States a change. `scales_clients` says whether the clients' own settings have changed along with
+/// the TTL.
+pub(super) fn title(changes: &[Change], scales_clients: bool) -> String {
     let dropped = changes.iter().filter(|change| change.text.is_none());
     let mut clauses: Vec<_> = dropped.map(|change| format!("drop `{}`", change.name)).collect();
-    let assignment = |change: &Change| Some(format!("`{}={}`", change.name, change.text.as_ref()?));
+    let assignment = |change: &Change| {
+        let place = if change.is_on_server { "the server's " } else { "" };
+        Some(format!("{place}`{}={}`", change.name, change.text.as_ref()?))
+    };
     let assignments: Vec<_> = changes.iter().filter_map(assignment).collect();
     if !assignments.is_empty() {
         clauses.push(format!("set {}", list(&assignments)));
+    }
+    if scales_clients {
+        clauses.push("scale the clients' intervals and deadlines with it".to_owned());
     }
     capitalized(&list(&clauses))
 }
@@ -25,7 +35,13 @@ pub(super) fn effect(needs: &[Need], before: &Availability, after: &Availability
     let worse = pairs.filter(|(new, old)| {
         !is_needed(new) && new.merit() < old.merit() && new.text() != old.text()
     });
-    let worse: Vec<_> = worse.map(|(new, _)| new).collect();
+    // Without a release, the two failover times are one and the same.
+    let repeats = |figure: &&Figure| {
+        figure.metric == Metric::CleanFailover
+            && figure.value == after.value(Metric::Failover)
+            && needed.iter().any(|other| other.metric == Metric::Failover)
+    };
+    let worse: Vec<_> = worse.map(|(new, _)| new).filter(|figure| !repeats(figure)).collect();
     let sentences = [
         failovers(&needed, "takes"),
         tolerances(&needed).map(|faults| format!("Survives {faults}.")),
@@ -68,14 +84,16 @@ fn goal(needs: &[Need]) -> String {
             metric => format!("survive {} of {time}", fault(metric)),
         }
     };
-    list(&needs.iter().map(phrase).collect::<Vec<_>>())
+    list(&needs.iter().rev().map(phrase).collect::<Vec<_>>())
 }
 
-pub(super) fn conflict(failovers: &[Need], tolerances: &[Need]) -> String {
+pub(super) fn conflict(scenario: &Scenario, failovers: &[Need], tolerances: &[Need]) -> String {
+    let general = if scenario.group.is_some() { "election_timeout" } else { "ttl" };
     format!(
-        "No settings {} and also {}. A successor cannot tell a silent holder from a dead one.",
+        "No settings {} and also {}. A longer `{}` tolerates more, but slows failover.",
         goal(failovers),
-        goal(tolerances)
+        goal(tolerances),
+        scenario.service.setting_name("ttl").unwrap_or(general)
     )
 }
 
@@ -87,23 +105,29 @@ pub(super) fn harmful(needs: &[Need]) -> String {
     format!("No settings {} without breaking the lock in another way.", goal(needs))
 }
 
-/// Explains a need that even the `best` figure misses. `limit` is the rule that ended the search.
-pub(super) fn out_of_reach(
-    need: Need,
-    scenario: &Scenario,
-    best: &Figure,
-    limit: Option<String>,
-) -> String {
-    let service = &scenario.service;
-    let lacks_ttl = service.preset.is_some() && service.setting_name("ttl").is_none();
-    // A tolerance of zero has a cause that no duration affects.
-    let limit = limit.filter(|_| !(best.is_bad() && best.value != Value::Never));
-    let reason = match overridden(scenario) {
-        Some(name) => format!("The scenario overrides `{name}`."),
-        None if best.value == Value::Never && lacks_ttl => {
+/// Explains a need that is missed even by `best`, which is the figure of the `extreme` settings.
+pub(super) fn out_of_reach(need: Need, extreme: &Extreme, best: &Figure) -> String {
+    let service = &extreme.scenario.service;
+    let name = service.setting_name("ttl");
+    let reason = match (overridden(&extreme.scenario), &extreme.end) {
+        (Some(name), _) => format!("The scenario overrides `{name}`."),
+        _ if best.value == Value::Never && service.preset.is_some() && name.is_none() => {
             "The library has no setting that makes the lock expire.".to_owned()
         }
-        None => limit.unwrap_or_else(|| best.consequence.clone()),
+        // No duration affects a tolerance of zero.
+        _ if best.value == Value::Time(Duration::ZERO) => best.consequence.clone(),
+        (_, Some(Refusal::Limit(sentence) | Refusal::Mismatch(sentence))) => sentence.clone(),
+        (_, Some(Refusal::Invalid)) if extreme.scenario.group.is_none() => format!(
+            "{} accepts no `{}` {} than {}.",
+            server_subject(service),
+            name.unwrap_or("ttl"),
+            if extreme.is_longer { "longer" } else { "shorter" },
+            short_duration(service.effective_ttl().duration().unwrap_or_default())
+        ),
+        _ if best.value.duration().is_some() => {
+            format!("The best that was found is {}.", best.text().trim_start_matches("up to "))
+        }
+        _ => best.sentence.clone(),
     };
     format!("No settings {}. {reason}", goal(&[need]))
 }

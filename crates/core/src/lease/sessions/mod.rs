@@ -218,6 +218,7 @@ impl Machine for Sessions {
         let rules = (self.make_rules)(settings);
         Features {
             has_ttl: true,
+            doubles_ttl: rules.ttl_multiplier == 2,
             has_tokens: true,
             has_fixed_first_token: rules.has_fixed_first_token,
             recognizes_holder: true,

@@ -2,7 +2,7 @@
 
 use super::Library;
 use crate::protocol::Ttl;
-use crate::scenario::{Action, Scenario, Service, Step};
+use crate::scenario::{Action, Client, Scenario, Service, Step};
 use crate::setting::{SettingType as _, Value};
 
 impl From<Library> for Service {
@@ -44,7 +44,7 @@ impl Scenario {
                 self.service.ttl = None;
             } else {
                 self.service.settings.retain(|(other, _)| *other != key);
-                let holders = self.clients.iter_mut().filter(|client| acquires(&client.steps));
+                let holders = self.clients.iter_mut().filter(|client| client.acquires());
                 holders.for_each(|client| client.lease.clear(key));
             }
         }
@@ -60,7 +60,7 @@ impl Scenario {
         if let Some((_, value)) = self.service.settings.iter().find(|(other, _)| *other == key) {
             return Some(*value);
         }
-        let mut holders = self.clients.iter().filter(|client| acquires(&client.steps));
+        let mut holders = self.clients.iter().filter(|client| client.acquires());
         let first = holders.next()?.lease.get(key);
         first.filter(|_| holders.all(|client| client.lease.get(key) == first))
     }
@@ -79,6 +79,13 @@ impl Library {
             changed.set(name, &text).ok()?;
             (changed.general_value(key) == Some(value)).then_some((name, changed))
         })
+    }
+}
+
+impl Client {
+    /// Returns whether the client's program has a step that requests the lock.
+    pub(crate) fn acquires(&self) -> bool {
+        acquires(&self.steps)
     }
 }
 

@@ -39,6 +39,8 @@ pub struct Preset {
     pub title: String,
     /// The lock service that the library uses.
     pub system: System,
+    /// The library's word for the holder, if it differs from that of the lock service.
+    pub holder: Option<String>,
     /// The version of the library that the defaults come from.
     pub version: String,
     /// The source of the defaults.

@@ -1,0 +1,4 @@
+//! Explains each figure by the settings that determine it.
+
+mod failover;
+mod tolerance;
