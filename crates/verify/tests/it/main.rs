@@ -29,6 +29,7 @@ mod links;
 mod metrics;
 mod model_check;
 mod names;
+mod needs;
 mod observed;
 mod outages;
 mod presets;

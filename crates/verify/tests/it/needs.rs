@@ -1,0 +1,166 @@
+//! Checks the settings that are proposed for limits on availability.
+
+use leaseline::availability::{Availability, Design, Metric, Proposal, Tuning, Value};
+use leaseline::property::AvailabilityLimits;
+use leaseline::scenario::{Preset, print};
+use leaseline::{Document, Scenario};
+use serde_json::{Value as Json, json};
+
+use crate::availability::library;
+
+/// A scenario and its figures.
+struct Measured {
+    scenario: Scenario,
+    figures: Availability,
+}
+
+impl Measured {
+    fn new(file: &Json) -> Self {
+        let scenario = Document::parse(&file.to_string()).expect("a valid scenario").scenario;
+        let figures = scenario.availability().expect("a valid scenario");
+        Self { scenario, figures }
+    }
+
+    fn tune(&self, needs: &Json) -> Tuning {
+        self.scenario.tune(&limits(needs), &self.figures).expect("a valid scenario")
+    }
+
+    /// Returns the title of the proposal, or the sentence and the titles of a conflict.
+    fn answer(&self, needs: &Json) -> Vec<String> {
+        let texts = match self.tune(needs) {
+            Tuning::Met => Vec::new(),
+            Tuning::Found(proposal) => vec![proposal.title],
+            Tuning::Conflict { sentence, closest } => [sentence]
+                .into_iter()
+                .chain(closest.into_iter().map(|option| option.title))
+                .collect(),
+        };
+        texts.iter().map(|text| text.replace('\u{a0}', " ")).collect()
+    }
+}
+
+fn limits(needs: &Json) -> AvailabilityLimits {
+    serde_json::from_value(needs.clone()).expect("valid limits")
+}
+
+/// Checks a proposal as a user would: by saving it, opening it again and measuring it.
+fn confirm(before: &Measured, proposal: &Proposal, needs: &AvailabilityLimits) {
+    let Proposal { title, effect, figures, .. } = proposal;
+    let saved = Document::parse(&print(&proposal.scenario).to_string()).expect("valid settings");
+    let design = Design::of(&saved.scenario).expect("valid settings");
+    for metric in Metric::ALL.into_iter().filter(|metric| metric.need(needs).is_some()) {
+        let figure = design.figure(metric);
+        assert_eq!(figure.meets(needs), Some(true), "{title}");
+        assert!(effect.contains(&figure.text()), "{effect}");
+    }
+    for (old, new) in before.figures.figures.iter().zip(&figures.figures) {
+        assert!(old.is_bad() || !new.is_bad(), "{title}: {new:?}");
+        let mut as_before = AvailabilityLimits::default();
+        old.metric.set_need(&mut as_before, old.value.duration());
+        if new.meets(&as_before) == Some(false) && new.text() != old.text() {
+            assert!(effect.contains(&new.text()), "{effect} omits {new:?}");
+        }
+    }
+    let mut restored = saved.scenario;
+    restored.service.preset.clone_from(&before.scenario.service.preset);
+    assert_eq!(restored, before.scenario, "{title}");
+}
+
+#[test]
+fn every_library_gets_confirmed_settings_or_a_limit() {
+    let mut conflicts = Vec::new();
+    for name in Preset::names() {
+        let design = Measured::new(&library(&json!(name), "4s"));
+        assert!(
+            design.figures.figures.iter().all(|figure| figure.value != Value::NotKnown),
+            "{name}"
+        );
+        for needs in [json!({ "failover": "22s" }), json!({ "pause_tolerance": "45s" })] {
+            match design.tune(&needs) {
+                Tuning::Met => assert_eq!(design.figures.shortfalls(&limits(&needs)), [""; 0]),
+                Tuning::Found(proposal) => confirm(&design, &proposal, &limits(&needs)),
+                Tuning::Conflict { .. } => conflicts.push(name),
+            }
+        }
+    }
+    assert_eq!(conflicts, ["consul-session", "kafka-controller", "terraform-s3"]);
+}
+
+#[test]
+fn the_proposal_is_the_fix_of_the_public_report() {
+    let openshift = json!({ "name": "controller-runtime", "LeaseDuration": 137, "RenewDeadline": 107, "RetryPeriod": 26 });
+    let spilo = json!({ "name": "patroni", "ttl": 120, "loop_wait": 20, "retry_timeout": 10 });
+    for (preset, work, needs, title) in [
+        (
+            openshift,
+            "4s",
+            json!({ "clean_failover": "60s" }),
+            "Set `LeaderElectionReleaseOnCancel=true`",
+        ),
+        (spilo, "4s", json!({ "outage_tolerance": "40s" }), "Set `retry_timeout=45`"),
+        (
+            json!("kafka-consumer"),
+            "7m",
+            json!({ "pause_tolerance": "30s" }),
+            "Set `max.poll.interval.ms=480000`",
+        ),
+        (
+            json!({ "name": "redisson", "leaseTime": 10 }),
+            "20s",
+            json!({ "pause_tolerance": "5s" }),
+            "Drop `leaseTime`",
+        ),
+    ] {
+        assert_eq!(Measured::new(&library(&preset, work)).answer(&needs), [title]);
+    }
+}
+
+#[test]
+fn conflicting_needs_get_an_option_for_each_side() {
+    let design = Measured::new(&library(&json!("controller-runtime"), "4s"));
+    let needs = json!({ "failover": "20s", "outage_tolerance": "60s" });
+    assert_eq!(
+        design.answer(&needs)[1..],
+        ["Set `RetryPeriod=1s`", "Set `LeaseDuration=80s` and `RenewDeadline=70s`"]
+    );
+}
+
+#[test]
+fn needs_that_leave_little_room_get_a_value_that_is_not_round() {
+    let design = Measured::new(&library(&json!("etcd-concurrency"), "4s"));
+    let needs = json!({ "failover": "39s", "pause_tolerance": "25s" });
+    assert_eq!(design.answer(&needs), ["Set `WithTTL=38`"]);
+}
+
+#[test]
+fn an_impossible_need_gets_the_limit_and_the_closest_settings() {
+    let azure = Measured::new(&library(&json!("azure-storage-blob"), "4s"));
+    let expected = [
+        "No settings fail over within 0 s. Azure accepts no `lease_duration` shorter than 15 s.",
+        "Set `lease_duration=15`",
+    ];
+    assert_eq!(azure.answer(&json!({ "failover": "0s" })), expected);
+    let long_job = Measured::new(&library(&json!("azure-storage-blob"), "2m"));
+    assert_eq!(
+        long_job.answer(&json!({ "failover": "20s" })),
+        ["Set `lease_duration=15` and `renew=5s`"]
+    );
+    let bare = json!({ "leaseline": 1, "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "4s" }] }] });
+    let bare = Measured::new(&bare);
+    assert!(bare.answer(&json!({ "failover": "3s" }))[0].ends_with("longer than the job (4 s)."));
+    assert!(bare.answer(&json!({ "pause_tolerance": "720h" }))[0].contains("beyond what"));
+}
+
+#[test]
+fn without_a_preset_the_ttl_or_the_election_timeout_changes() {
+    let clients = json!([{ "name": "A", "steps": [{ "acquire": {} }] }]);
+    let lock = json!({ "leaseline": 1, "service": { "system": "kubernetes" }, "clients": clients });
+    let replicas = ["A", "B", "C"].map(|name| json!({ "name": name }));
+    let group = json!({ "leaseline": 1, "clients": [{ "name": "reader" }], "group": { "replicas": replicas } });
+    for (file, title) in [
+        (lock, "Set `ttl=35s` and scale the clients' intervals and deadlines with it"),
+        (group, "Set `election_timeout=25s` and `heartbeat=2500ms`"),
+    ] {
+        assert_eq!(Measured::new(&file).answer(&json!({ "pause_tolerance": "21s" })), [title]);
+    }
+}
