@@ -172,7 +172,8 @@ fn a_remedy_makes_no_claim_about_data_that_the_scenario_lacks() {
 
 #[test]
 fn an_outage_that_ends_the_only_holder_is_degraded_however_long_it_lasts() {
-    let lease = json!({ "renew_every": "3s", "learns_of_loss": "deadline", "on_loss": "stop" });
+    let lease = json!({ "renew_every": "3s", "renew_deadline": "10s", "learns_of_loss": "deadline",
+        "on_loss": "stop" });
     for system in ["generic", "etcd", "zookeeper", "consul", "redis", "kubernetes", "dynamodb"] {
         for duration in [json!("35s"), json!("2m"), Value::Null] {
             for mut fault in [
