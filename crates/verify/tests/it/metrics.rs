@@ -34,6 +34,18 @@ fn a_lock_regranted_at_the_last_instant_is_held_unknowingly() {
     assert!(report.findings.iter().any(|finding| finding.id == FindingId::HeldWithoutKnowing));
 }
 
+#[test]
+fn an_addition_after_a_shutdown_is_a_new_update() {
+    let text = r#"{ "leaseline": 1, "network": { "one_way": "5s" },
+        "resources": [ { "name": "storage", "initial": 100 } ],
+        "clients": [ { "name": "A", "steps": [ { "write": { "add": 20 } } ] } ],
+        "faults": [ { "at": "100ms", "shutdown": { "process": "A", "restart_after": "1s" } } ] }"#;
+    let scenario = Document::parse(text).expect("a valid scenario").scenario;
+    let Run { plan, trace, report, .. } = run(&scenario);
+    assert_eq!(report.metrics.lost_updates, 1);
+    assert_eq!(report.metrics, reference(&plan, &trace).metrics);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { max_shrink_iters: 500, ..Default::default() })]
 

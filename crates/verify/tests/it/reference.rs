@@ -256,7 +256,8 @@ impl<'a> Checker<'a> {
         let is_restart = |record: &&Record| {
             matches!(
                 record.kind,
-                RecordKind::Crashed | RecordKind::Note { note: Note::ProgramRestarted, .. }
+                RecordKind::Crashed
+                    | RecordKind::Note { note: Note::ProgramRestarted | Note::Exited { .. }, .. }
             )
         };
         before.filter(is_restart).count()
