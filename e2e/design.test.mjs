@@ -30,7 +30,7 @@ test("with a fence the design is protected; without it a remedy is applied in on
   await press(page, "answer");
   const remedy = page.locator("[data-testid^=remedy-][data-answer=protected]").first();
   await remedy.waitFor();
-  await remedy.getByRole("button").click();
+  await remedy.getByRole("button", { name: "Apply" }).click();
   await idle(page);
   assert.equal(await runVerdict(page), "safe");
   await waitForAnswer(page, "protected");
@@ -59,20 +59,21 @@ test("both answers fit a laptop screen without scrolling", async (t) => {
   assert.ok(y > 0 && y + height <= viewport.height, `they end at ${y + height}`);
 });
 
-test("a protected design offers a CI check", async (t) => {
+test("a fix links to its tested code, and a protected design exports a check", async (t) => {
   const page = await open(t, { query: UNFENCED });
-  await waitForAnswer(page, "unsafe");
-  assert.equal(await page.getByTestId("to-ci").count(), 0, "a check that expects harm would pass on an unsafe design");
-  await inPlayground(page, () => press(page, "fencing"));
+  await page.getByTestId("remedy-token").getByRole("button", { name: "Code" }).click();
+  await page.locator("system-card pre").first().waitFor();
+  await page.keyboard.press("Escape");
+  await page.getByTestId("remedy-token").getByRole("button", { name: "Apply" }).click();
   await waitForAnswer(page, "protected");
   await press(page, "to-ci");
+  await page.getByTestId("about-check").getByText("must stay protected").waitFor();
   assert.match(await page.getByTestId("about-check").innerText(), /leaseline check paused-holder\S*-check.json/);
 });
 
 test("the pause is not blamed for harm that also occurs without it", async (t) => {
   const page = await open(t, { query: "?scenario=billing-twice&variant=never%20asks&page=check" });
-  await waitForAnswer(page, "unsafe");
-  await page.getByTestId("answer").getByText("The pause is not the cause").waitFor();
+  await waitForAnswer(page, "broken");
   await page.getByTestId("remedy-idempotency-key").waitFor();
 });
 
@@ -91,7 +92,7 @@ test("a search that fails to start or crashes is reported and can be retried", a
   await page.workers()[0].evaluate(() => void setTimeout(() => { throw new Error("a crash"); }));
   await retry.click();
   await inPlayground(page, () => press(page, "fencing"));
-  await waitForAnswer(page, "unsafe");
+  await waitForAnswer(page, "lucky");
   assert.equal(await retry.count(), 0);
 });
 
@@ -149,7 +150,7 @@ test("the checklist links to the events that support it", async (t) => {
 
 test("an assumption is one click away from the run that breaks it", async (t) => {
   const page = await open(t, { query: FENCED });
-  await page.getByTestId("tried").getByText(/Cross-checked against [\d,]+ schedules/).waitFor({ state: "attached" });
+  await page.getByTestId("tried").getByText(/[\d,]+ schedules: none does harm/).waitFor({ state: "attached" });
   await page.getByTestId("assumption-durable-fence").getByRole("button").click();
   await waitForAnswer(page, "unsafe");
   assert.match(await page.getByTestId("timeline").textContent(), /restart/i);

@@ -5,6 +5,26 @@ import { PHONE, idle, useBrowser } from "./support/browser.mjs";
 import { press } from "./support/leaseline.mjs";
 
 const open = useBrowser({ searches: true });
+const finished = (page) => page.locator("[data-testid=results][aria-busy=false]").waitFor();
+
+test("a new visitor gets settings that survive a 60 s outage, and hands the report on", async (t) => {
+  const page = await open(t, { firstVisit: true, permissions: ["clipboard-read", "clipboard-write"] });
+  await press(page, "check-design");
+  const outage = page.getByTestId("figure-outage_tolerance");
+  await outage.getByRole("textbox").pressSequentially("60");
+  await page.getByTestId("work-answer").getByText("You need 60").waitFor();
+  await page.getByTestId("apply-settings").click();
+  await outage.getByLabel("meets your need").waitFor();
+  assert.notEqual(await page.getByLabel("RenewDeadline").inputValue(), "10s");
+
+  await finished(page);
+  await press(page, "copy-markdown");
+  const markdown = await page.evaluate(() => navigator.clipboard.readText());
+  assert.match(markdown, /\| 60 s \(met\) \|/);
+  const { search, hash } = new URL(/\(<(.*)>\)/.exec(markdown)[1]);
+  const colleague = await open(t, { query: search, hash });
+  assert.equal(await colleague.getByTestId("need-outage_tolerance").inputValue(), "60");
+});
 
 test("a new visitor gets both answers for their own settings, and the schedule behind a figure", async (t) => {
   const page = await open(t, { firstVisit: true, viewport: PHONE });
@@ -18,10 +38,10 @@ test("a new visitor gets both answers for their own settings, and the schedule b
 
   await page.locator("[data-testid=answer][data-answer=protected]").waitFor();
   const show = page.getByTestId("figure-failover").getByRole("button");
-  await show.waitFor();
+  await finished(page);
   const figures = page.getByTestId("availability").locator("ul");
   const before = await figures.textContent();
-  assert.match(await page.getByTestId("figure-failover").innerText(), /up to \d/);
+  assert.match(await page.getByTestId("figure-failover").innerText(), /LeaseDuration/);
 
   await show.click();
   await idle(page);
@@ -32,7 +52,7 @@ test("a new visitor gets both answers for their own settings, and the schedule b
   await show.click();
   // The report is about the user's design again, even without "Back to my scenario".
   await press(page, "check-design");
-  await show.and(page.locator(":enabled")).waitFor();
+  await finished(page);
   assert.equal(await figures.textContent(), before);
   assert.match(await page.getByLabel("LeaseDuration").inputValue(), /^137/);
 

@@ -45,20 +45,17 @@ try {
   await page.goto(`${server.url}?scenario=paused-holder&page=check`);
   await ready(page);
   const answerSelector = (answer) => `[data-testid=answer][data-answer=${answer}]`;
-  const searchedSelector = (answer) => `[data-testid=results]:has(${answerSelector(answer)}) [data-testid=tried]`;
+  const finished = "[data-testid=results][aria-busy=false]";
   report("after loading, including worker startup", [await page.evaluate(timeUntil, [answerSelector("protected"), false])]);
-  const [unsafe, cause, remedies, exhaustive] = [[], [], [], []];
+  const [answers, fixes, assumptions] = [[], [], []];
   for (let n = 0; n < RUNS; n++) {
-    unsafe.push(await page.evaluate(timeUntil, [answerSelector("unsafe"), true]));
-    // The schedule count appears when the search finishes.
-    cause.push(unsafe.at(-1) + (await page.evaluate(timeUntil, [searchedSelector("unsafe"), false])));
-    remedies.push(cause.at(-1) + (await page.evaluate(timeUntil, ["[data-testid=results][aria-busy=false]", false])));
-    exhaustive.push(await page.evaluate(timeUntil, [searchedSelector("protected"), true]));
+    answers.push(await page.evaluate(timeUntil, [answerSelector("lucky"), true]));
+    fixes.push(answers.at(-1) + (await page.evaluate(timeUntil, [finished, false])));
+    assumptions.push(await page.evaluate(timeUntil, [`${finished}:has(${answerSelector("protected")})`, true]));
   }
-  report("fence off: harm is found", unsafe);
-  report("fence off: its cause is known", cause);
-  report("fence off: every remedy was tried", remedies);
-  report("fence on: the cross-check is done", exhaustive);
+  report("fence off: both answers", answers);
+  report("fence off: every fix was tried", fixes);
+  report("fence on: every assumption was tested", assumptions);
 } finally {
   await browser.close();
   await server.close();

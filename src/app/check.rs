@@ -1,25 +1,45 @@
-//! Exports a scenario as a regression check that expects its current outcome.
+//! Exports a scenario as a check for `leaseline check`.
 
 use std::collections::BTreeSet;
 
 use crate::app::Version;
 use leaseline::property::Protection;
-use leaseline::scenario::write_outcome;
+use leaseline::scenario::json::pretty_print;
+use leaseline::scenario::{print, write_outcome};
+use serde_json::Value;
 
 impl Version {
-    /// Serializes the scenario with its current outcome in `expect`. With `is_protected`, the check
-    /// also requires the design to stay protected without any new assumption.
+    /// Serializes the scenario with its current outcome in `expect`, in addition to the
+    /// [requirements on its design](Self::to_design_check).
     pub(crate) fn to_regression_check(&self, is_protected: bool) -> Option<String> {
-        let mut value = self.to_json();
+        let value = self.with_requirements(self.to_json(), is_protected)?;
+        // The scenario is known to run, so this fails only if the file exceeds the size limit.
+        write_outcome(&serde_json::to_string_pretty(&value).ok()?).ok()
+    }
+
+    /// Serializes the scenario with its needs as limits on its availability. With `is_protected`,
+    /// the design must also stay protected without any new assumption. The check allows every other
+    /// change, so without either requirement it falls back to the current outcome.
+    pub(crate) fn to_design_check(&self, is_protected: bool) -> Option<String> {
+        if !is_protected && self.scenario.needs.is_empty() {
+            return self.to_regression_check(false);
+        }
+        let value = self.with_requirements(print(&self.scenario), is_protected)?;
+        Some(pretty_print(&value, 0, 0) + "\n")
+    }
+
+    fn with_requirements(&self, mut file: Value, is_protected: bool) -> Option<Value> {
         if is_protected {
             let assumptions = self.scenario.guarantee().ok()?.assumptions;
             let ids: BTreeSet<_> = assumptions.iter().map(|assumption| assumption.id).collect();
             let assumes = Some(ids.into_iter().map(str::to_owned).collect());
             let protection = Protection { assumes, ..Protection::default() };
-            value["expect"]["protected"] = serde_json::to_value(protection).ok()?;
+            file["expect"]["protected"] = serde_json::to_value(protection).ok()?;
         }
-        // The scenario is known to run, so this fails only if the file exceeds the size limit.
-        write_outcome(&serde_json::to_string_pretty(&value).ok()?).ok()
+        for (key, limit) in serde_json::to_value(self.scenario.needs).ok()?.as_object()? {
+            file["expect"]["availability"][key] = limit.clone();
+        }
+        Some(file)
     }
 
     /// Returns the file name without an extension.
@@ -43,8 +63,12 @@ impl Version {
 
 #[cfg(test)]
 mod tests {
-    use crate::app::{Command, page};
+    use crate::app::{Command, DesignForm, page};
+    use leaseline::availability::Metric;
+    use leaseline::questionnaire::Work;
     use leaseline::scenario::Document;
+    use leaseline::time::Duration;
+    use std::rc::Rc;
 
     #[test]
     fn protected_design_is_expected_to_stay_protected() {
@@ -57,6 +81,20 @@ mod tests {
         assert_eq!((protection.moves, protection.within), (None, None));
         assert!(protection.assumes.expect("a list").contains(&"durable-fence".to_owned()));
         assert_eq!(expect(false).protected, None);
+    }
+
+    #[test]
+    fn needs_survive_a_change_of_design_and_become_the_limits_of_the_check() {
+        let mut app = page("paused-holder");
+        app.apply(Command::Answer(Rc::default()));
+        let minute = Some(Duration::from_seconds(60));
+        app.apply(Command::Edit(app.need_edit(Metric::OutageTolerance, minute)));
+        let form = DesignForm { work: Work::Failover, ..DesignForm::default() };
+        app.apply(Command::Answer(Rc::new(form)));
+        let text = app.document.version().to_design_check(false).expect("serializable");
+        let expect = Document::parse(&text).expect("valid scenario").expect.expect("has `expect`");
+        assert_eq!(expect.availability.outage_tolerance, minute);
+        assert_eq!(expect.grants, None, "other settings may change the run");
     }
 
     #[test]

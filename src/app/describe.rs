@@ -103,23 +103,9 @@ pub(crate) const fn scope(scope: Thread) -> &'static str {
     }
 }
 
-/// Returns the menu label for a check.
-pub(crate) const fn check(check: Check) -> &'static str {
-    match check {
-        Check::None => "Unchecked",
-        Check::Token => "Fenced by token",
-        Check::TokenEqual => "Token equality",
-        Check::Version => "Compare-and-set",
-        Check::IdempotencyKey => "Idempotency key",
-        Check::TokenOneWriter => "Token, one writer",
-        Check::LockKey => "Lock key",
-        Check::External => "External API",
-    }
-}
-
 /// Lists a resource's checks in prose.
 pub(crate) fn checks(checks: &[Check]) -> String {
-    let names: Vec<&str> = checks.iter().map(|kind| check(*kind)).collect();
+    let names: Vec<&str> = checks.iter().map(|kind| kind.label()).collect();
     list(&names)
 }
 

@@ -36,6 +36,17 @@ pub(crate) struct Draft {
     /// The place's keyword, unless it is the playground or a lesson.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     page: Option<String>,
+    /// The way back, if the report opened this document to demonstrate something.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    origin: Option<Box<Origin>>,
+}
+
+/// The saved form of a [`WorstCase`](crate::app::design::WorstCase).
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+struct Origin {
+    caption: String,
+    /// The user's own scenario.
+    draft: Draft,
 }
 
 impl Draft {
@@ -53,8 +64,18 @@ impl Draft {
     }
 
     fn with_edits(app: &App, edited: Option<&Scenario>) -> Self {
-        let Version { source, variant, .. } = app.document.version();
         let step = app.lesson().map(|lesson| lesson.index() + 1);
+        let page = app.place().parameter().map(str::to_owned);
+        Self { page, ..Self::of_version(app.document.version(), step, edited) }
+    }
+
+    fn of_version(version: &Version, step: Option<usize>, edited: Option<&Scenario>) -> Self {
+        let Version { source, variant, .. } = version;
+        let origin = source.worst_case.as_ref().map(|case| {
+            let edits = case.origin.edited.then_some(&*case.origin.scenario);
+            let draft = Self::of_version(&case.origin, None, edits);
+            Box::new(Origin { caption: case.caption.clone(), draft })
+        });
         Self {
             format_version: 1,
             gallery: source.name.clone().filter(|_| step.is_none()),
@@ -63,7 +84,8 @@ impl Draft {
             variant: variant.clone().filter(|_| step.is_none()),
             step,
             scenario: edited.map(scenario::print),
-            page: app.place().parameter().map(str::to_owned),
+            page: None,
+            origin,
         }
     }
 
@@ -102,6 +124,10 @@ impl Draft {
     fn version(&self) -> Option<Version> {
         let parse = |value: &Option<Value>| Document::from_value(value.clone()?).ok();
         let original = match (&self.gallery, &self.lesson) {
+            _ if let Some(origin) = &self.origin => {
+                let schedule = parse(&self.base)?.scenario;
+                origin.draft.version()?.worst_case(&schedule, origin.caption.clone()).ok()?
+            }
             (Some(name), _) => Version::gallery(name).ok()?,
             (None, Some(name)) => Version::lesson(name).ok()?,
             (None, None) => Version::from_document(parse(&self.base)?).ok()?,

@@ -57,9 +57,7 @@ pub(crate) use checklist::Advice;
 pub(crate) use command::{Command, Direction};
 pub(crate) use compare::{ComparedRun, differing_writes};
 pub(crate) use control::Switch;
-pub(crate) use design::{
-    DesignForm, Lock, MapAxes, MapPosition, MeasuredDesign, SafetyMap, pause_limit,
-};
+pub(crate) use design::{DesignForm, Lock, MapAxes, MapPosition, SafetyMap, pause_limit};
 pub(crate) use draft::{Draft, Navigation};
 pub(crate) use edit::{Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
 pub(crate) use event::EventKind;

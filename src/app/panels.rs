@@ -203,6 +203,12 @@ pub(crate) enum Card {
     Grade,
     /// The description of the lock service.
     SystemInfo,
+    /// The download of a check for continuous integration.
+    CiCheck,
+    /// The report as Markdown, for when it cannot be copied to the clipboard.
+    Markdown,
+    /// The tested code for the fix at this index in the report.
+    FixCode(usize),
 }
 
 /// The options for an embed snippet.

@@ -3,9 +3,10 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use crate::explore::finish_phase;
+use crate::explore::run_in_parallel;
 use crate::input::{self, Input};
 use crate::output::{Output, write_file};
+use crate::progress::Progress;
 use crate::{Error, Result, try_map_all};
 use leaseline::explore::{Explorer, Phase, format_count};
 use leaseline::guarantee::assumption_ids;
@@ -113,9 +114,13 @@ fn explore(input: &Input<'_>, scenario: &Scenario, expected: &Protection) -> Res
     }
     let defaults = Options::default();
     let moves = expected.moves.unwrap_or(defaults.moves);
-    let options = Options { max_duration: expected.within, moves, remedies: false, ..defaults };
+    let options = Options { max_duration: expected.within, moves, ..defaults };
     let mut explorer = Explorer::new(scenario, options).map_err(|errors| input.invalid(&errors))?;
-    Ok(finish_phase(&mut explorer, Phase::Search))
+    let progress = Progress::new("Trying other schedules");
+    while explorer.phase() == Phase::Search {
+        explorer.step_with(|tasks| run_in_parallel(tasks, &progress));
+    }
+    Ok(explorer.conclusion())
 }
 
 /// Describes the guarantee of a design, or returns the ways in which it falls short of `expected`.
@@ -127,7 +132,7 @@ fn expect_protected(conclusion: &Conclusion, expected: &Protection) -> Result<St
     }
     let (mut lines, mut unlisted) = (vec![format!("Protected. {sentence}")], Vec::new());
     for assumed in &conclusion.assumes {
-        let (id, clause) = (assumed.id, describe::plain(&assumed.sentence));
+        let (id, clause) = (&assumed.id, describe::plain(&assumed.sentence));
         lines.push(format!("Assumes that {clause} ({id})."));
         if expected.assumes.as_ref().is_some_and(|ids| ids.iter().all(|allowed| allowed != id)) {
             unlisted.push(format!(
@@ -179,9 +184,11 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
                 Err(shortfalls) => differences.extend(shortfalls),
             }
         }
-        if let Some(expect) = expect.filter(|expect| !expect.availability.is_empty()) {
+        let limits =
+            expect.map(|expect| expect.availability).unwrap_or_default().or(scenario.needs);
+        if !limits.is_empty() {
             let availability = scenario.availability().map_err(|errors| input.invalid(&errors))?;
-            differences.extend(availability.shortfalls(&expect.availability));
+            differences.extend(availability.shortfalls(&limits));
         }
         if !differences.is_empty() {
             result.failures.push((label.to_owned(), differences));

@@ -1,28 +1,36 @@
-//! `leaseline explore`: decides whether a design is protected, and whether work continues.
+//! `leaseline explore`: prints the report on a design.
 
-use std::fmt::Write as _;
 use std::io::ErrorKind;
 
 use rayon::prelude::*;
 use serde::Serialize;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::input::ScenarioArgs;
 use crate::output::Output;
 use crate::progress::Progress;
-use crate::{Error, Result, availability};
-use leaseline::availability::{Availability, Design, Metric};
-use leaseline::explore::{Budget, Clocks, Explorer, Phase, RemedyKind};
-use leaseline::property::Verdict;
+use crate::{Error, Result};
+use leaseline::assessment::{Assessor, DesignReport, Detail, Fix, Stage};
+use leaseline::availability::{Design, Figure, Metric, Proposal, Tuning};
+use leaseline::explore::{Budget, Clocks, Coverage, Rating, Safety, Task};
+use leaseline::property::AvailabilityLimits;
 use leaseline::scenario::{Keyword as _, parse_duration};
 use leaseline::time::Duration;
-use leaseline::trace::describe;
-use leaseline::{Answer, Conclusion, Options, Scenario};
+use leaseline::trace::describe::plain;
+use leaseline::{Options, Scenario};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
     #[command(flatten)]
     input: ScenarioArgs,
+
+    /// Also print how the design breaks, its assumptions, every change that was tried, and the
+    /// extent of the search.
+    #[arg(short, long, conflicts_with_all = ["json", "markdown", "why"])]
+    verbose: bool,
+    /// Print the report as Markdown.
+    #[arg(long, conflicts_with_all = ["json", "why"])]
+    markdown: bool,
     /// The longest pause or delay to try, such as 60s. Defaults to three times the longest TTL, or
     /// more if the scenario has longer durations.
     #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
@@ -41,216 +49,259 @@ pub(crate) struct Arguments {
     /// the length of the search.
     #[arg(long)]
     thorough: bool,
-    /// Print a scenario that shows what happens if the assumption with this id does not hold,
-    /// or the schedule behind an availability figure, such as failover.
+    /// Print a schedule as a scenario: `harm` for the smallest harmful one, the id of an assumption
+    /// to see it broken, or the name of an availability figure, such as `failover`.
     #[arg(long, value_name = "ID", conflicts_with = "json")]
     why: Option<String>,
     /// Print the result as a JSON object.
     #[arg(long)]
     json: bool,
+    #[command(flatten)]
+    needs: NeedArgs,
+}
+
+/// The availability that the design must reach. Each option overrides the scenario's own need.
+#[derive(Debug, clap::Args)]
+#[command(next_help_heading = "Needs (the report proposes settings that meet them)")]
+struct NeedArgs {
+    /// The longest acceptable failover after a crash, such as 30s.
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
+    failover: Option<Duration>,
+    /// The longest acceptable failover after a clean shutdown.
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
+    clean_failover: Option<Duration>,
+    /// An outage of the lock service that the holder must survive.
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration, alias = "outage-tolerance")]
+    outage: Option<Duration>,
+    /// A pause that the holder must survive.
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration, alias = "pause-tolerance")]
+    pause: Option<Duration>,
+}
+
+impl From<&NeedArgs> for AvailabilityLimits {
+    fn from(needs: &NeedArgs) -> Self {
+        Self {
+            failover: needs.failover,
+            clean_failover: needs.clean_failover,
+            outage_tolerance: needs.outage,
+            pause_tolerance: needs.pause,
+            stuck_lock: None,
+        }
+    }
 }
 
 /// The number of records simulated between progress updates: a fraction of a second's work.
 const RECORDS_PER_UPDATE: u64 = 1_000_000;
 
-#[derive(Serialize)]
-struct ConclusionJson {
-    answer: Answer,
-    tried: u64,
-    moves: u8,
-    within_us: u64,
-    sentence: String,
-    nearest: Option<Scenario>,
-    remedies: Vec<RemedyJson>,
-    assumes: Vec<AssumptionJson>,
-    availability: Value,
-}
-
-#[derive(Serialize)]
-struct AssumptionJson {
-    id: &'static str,
-    sentence: String,
-    simulated: bool,
-    consequence: Option<String>,
-    counterexample: Option<Scenario>,
-}
-
-#[derive(Serialize)]
-struct RemedyJson {
-    id: &'static str,
-    kind: &'static str,
-    answer: Answer,
-    sentence: String,
-    availability: String,
-    patch: Value,
-}
-
 pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
     let input = arguments.input.load()?;
-    let scenario = &input.document.scenario;
-    let options = Options {
-        max_duration: arguments.within,
-        moves: arguments.moves,
-        resets_tokens: arguments.token_resets,
-        clocks: arguments.bad_clocks.then_some(Clocks::BAD),
-        budget: if arguments.thorough { Budget::THOROUGH } else { Budget::QUICK },
-        safeguards: false,
-        ..Options::default()
-    };
+    let original = &input.document.scenario;
+    let limits = input.document.expect.as_ref().map(|expect| expect.availability);
+    let needs = AvailabilityLimits::from(&arguments.needs)
+        .or(original.needs)
+        .or(AvailabilityLimits { stuck_lock: None, ..limits.unwrap_or_default() });
+    let scenario = Scenario { needs, ..original.clone() };
     let mut output = Output::default();
-    let run = input.run(scenario)?;
-    output.warn(input.name, &run.warnings);
-    let design = Design::of(scenario).map_err(|errors| input.invalid(&errors))?;
+    output.warn(input.name, &input.run(&scenario)?.warnings);
     if let Some(metric) = arguments.why.as_deref().and_then(Metric::from_keyword) {
+        let design = Design::of(&scenario).map_err(|errors| input.invalid(&errors))?;
         let figure = design.figure(metric);
         let missing = || input.error(format!("there is no schedule to show. {}", figure.sentence));
         let schedule = figure.schedule.as_ref().ok_or_else(missing)?;
         return Ok(Output { stderr: output.stderr, ..Output::json(schedule) });
     }
-    let mut explorer = Explorer::new(scenario, options).map_err(|errors| input.invalid(&errors))?;
+    let wants_evidence = arguments.verbose || arguments.json || arguments.why.is_some();
+    let detail = if wants_evidence { Detail::Full } else { Detail::Brief };
+    let mut assessor = Assessor::new(&scenario, arguments.options(), detail)
+        .map_err(|errors| input.invalid(&errors))?;
     if let Some(id) = &arguments.why {
-        let conclusion = finish_phase(&mut explorer, Phase::Assumptions);
-        let example = counterexample(&conclusion, id).map_err(|message| input.error(message))?;
+        let report = finish(&mut assessor, Stage::Assumptions);
+        let example = counterexample(&report.safety, id).map_err(|message| input.error(message))?;
         return Ok(Output { stderr: output.stderr, ..Output::json(example) });
     }
-    let conclusion = finish_phase(&mut explorer, Phase::Search);
-    let needs_remedies =
-        conclusion.answer != Answer::Protected || run.report.verdict == Verdict::Degraded;
     if arguments.json {
-        let last_phase = if needs_remedies { Phase::Remedies } else { Phase::Assumptions };
-        let json = to_json(scenario, &finish_phase(&mut explorer, last_phase), &design.measure());
+        let report = finish(&mut assessor, Stage::Needs);
+        let json = ReportJson::new(original, &report, assessor.explorer().coverage());
         return Ok(Output { stderr: output.stderr, ..Output::json(&json) });
     }
-    output.stdout = describe::plain(&answer_text(&conclusion, &design.measure()));
-    if !needs_remedies {
+    if arguments.markdown {
+        output.stdout = finish(&mut assessor, Stage::Needs).to_markdown(None);
         return Ok(output);
     }
-    // The remedies take most of the time, so the answer does not wait for them.
+    // The fixes take most of the time, so the answers do not wait for them.
+    output.stdout = finish(&mut assessor, Stage::Figures).answers_text();
     match output.print() {
         Ok(()) => {}
         Err(error) if error.kind() == ErrorKind::BrokenPipe => return Ok(Output::default()),
         Err(error) => return Err(Error(format!("leaseline: cannot write: {error}"))),
     }
-    let conclusion = finish_phase(&mut explorer, Phase::Remedies);
-    Ok(Output::text(describe::plain(&remedies_text(&conclusion))))
+    let report = finish(&mut assessor, Stage::Needs);
+    Ok(Output::text(report.details_text(detail) + hint(&report, detail)))
 }
 
-/// Advances the explorer to the end of `last_phase`, using all cores and reporting progress.
-pub(crate) fn finish_phase(explorer: &mut Explorer, last_phase: Phase) -> Conclusion {
-    for (phase, label) in [
-        (Phase::Search, "Trying other schedules"),
-        (Phase::Assumptions, "Testing the assumptions"),
-        (Phase::Remedies, "Trying remedies"),
-    ] {
-        let progress = Progress::new(label);
-        while explorer.phase() == phase && phase <= last_phase {
-            explorer.step_with(|tasks| {
-                // Tasks vary widely in cost, so rayon must not batch them.
-                tasks.par_iter_mut().with_max_len(1).for_each(|task| {
-                    while !task.is_done() {
-                        let before = task.schedules();
-                        task.step(RECORDS_PER_UPDATE);
-                        progress.add(task.schedules().saturating_sub(before));
-                    }
-                });
-            });
+impl Arguments {
+    fn options(&self) -> Options {
+        Options {
+            max_duration: self.within,
+            moves: self.moves,
+            resets_tokens: self.token_resets,
+            clocks: self.bad_clocks.then_some(Clocks::BAD),
+            budget: if self.thorough { Budget::THOROUGH } else { Budget::QUICK },
         }
     }
-    explorer.conclusion()
 }
 
-/// Returns the scenario that breaks the assumption `id`, or an error message.
-fn counterexample<'a>(conclusion: &'a Conclusion, id: &str) -> Result<&'a Scenario, String> {
-    let ids: Vec<_> = conclusion.assumes.iter().map(|assumed| assumed.id).collect();
-    let mut matching = conclusion.assumes.iter().filter(|assumed| assumed.id == id);
-    matching.find_map(|assumed| assumed.counterexample.as_ref()).ok_or_else(|| {
-        let figures = Metric::keywords().join(", ");
-        if conclusion.assumes.iter().any(|assumed| assumed.id == id && !assumed.is_simulated) {
-            format!("there is no counterexample for {id:?}, because it is not simulated")
-        } else if ids.contains(&id) {
-            format!("the search found no counterexample for {id:?}; try --thorough")
-        } else if ids.is_empty() {
-            format!(
-                "the answer is {} and rests on no assumptions; --why also accepts {figures}",
-                conclusion.answer.title()
-            )
-        } else {
-            format!("--why must be one of {}, {figures} (found {id:?})", ids.join(", "))
+/// Returns the closing line, which says how to get more.
+fn hint(report: &DesignReport, detail: Detail) -> &'static str {
+    match detail {
+        _ if report.safety.rating == Rating::NotKnown => {
+            "Use --thorough or --within to search further, and --verbose for details.\n"
         }
+        Detail::Brief if report.needs.is_empty() => {
+            "Use --verbose for details, or state a need such as --outage 60s or --failover 30s.\n"
+        }
+        Detail::Brief => "Use --verbose for details.\n",
+        Detail::Full => {
+            "\nUse --why harm, or --why with a figure such as failover, to get its schedule.\n"
+        }
+    }
+}
+
+/// Advances the assessor to the end of `last_stage`, and returns the results so far.
+fn finish(assessor: &mut Assessor, last_stage: Stage) -> DesignReport {
+    while assessor.stage() <= last_stage {
+        let stage = assessor.stage();
+        let progress = Progress::new(match stage {
+            Stage::Safety => "Trying other schedules",
+            Stage::Assumptions => "Testing the assumptions",
+            _ => "Trying fixes",
+        });
+        while assessor.stage() == stage {
+            assessor.step_with(|tasks| run_in_parallel(tasks, &progress));
+        }
+    }
+    assessor.report()
+}
+
+/// Finishes the tasks, using all cores and reporting progress.
+pub(crate) fn run_in_parallel(tasks: &mut [&mut dyn Task], progress: &Progress) {
+    // Tasks vary widely in cost, so rayon must not batch them.
+    tasks.par_iter_mut().with_max_len(1).for_each(|task| {
+        while !task.is_done() {
+            let before = task.schedules();
+            task.step(RECORDS_PER_UPDATE);
+            progress.add(task.schedules().saturating_sub(before));
+        }
+    });
+}
+
+/// Returns the harmful schedule, or the scenario that breaks the assumption `id`, or an error
+/// message.
+fn counterexample<'a>(safety: &'a Safety, id: &str) -> Result<&'a Scenario, String> {
+    let ids: Vec<_> = safety.assumes.iter().map(|assumed| assumed.id.as_str()).collect();
+    let mut matching = safety.assumes.iter().filter(|assumed| assumed.id == id);
+    let harm = safety.counterexample.as_ref().filter(|_| id == "harm");
+    harm.or_else(|| matching.find_map(|assumed| assumed.counterexample.as_ref())).ok_or_else(|| {
+        if safety.assumes.iter().any(|assumed| assumed.id == id && !assumed.is_simulated) {
+            return format!("there is no counterexample for {id:?}, because it is not simulated");
+        }
+        if ids.contains(&id) {
+            return format!("the search found no counterexample for {id:?}; try --thorough");
+        }
+        let harm = safety.counterexample.as_ref().map(|_| "harm");
+        let allowed: Vec<_> = harm.into_iter().chain(ids).chain(Metric::keywords()).collect();
+        format!("for this design, --why must be one of {} (found {id:?})", allowed.join(", "))
     })
 }
 
-fn to_json(scenario: &Scenario, conclusion: &Conclusion, figures: &Availability) -> ConclusionJson {
-    let remedies = conclusion.remedies.iter().map(|remedy| RemedyJson {
-        id: remedy.id,
-        kind: remedy.kind.keyword(),
-        answer: remedy.answer,
-        sentence: format!("{}. {}", remedy.title, describe::plain(&remedy.sentence)),
-        availability: describe::plain(&remedy.availability),
-        patch: remedy.patch(scenario),
-    });
-    let assumes = conclusion.assumes.iter().map(|assumed| AssumptionJson {
-        id: assumed.id,
-        sentence: describe::plain(&assumed.sentence),
-        simulated: assumed.is_simulated,
-        consequence: assumed.consequence.as_deref().map(describe::plain),
-        counterexample: assumed.counterexample.clone(),
-    });
-    ConclusionJson {
-        answer: conclusion.answer,
-        tried: conclusion.coverage.schedules,
-        moves: conclusion.coverage.moves,
-        within_us: conclusion.coverage.bounds.max_duration.micros(),
-        sentence: describe::plain(&conclusion.sentence),
-        nearest: conclusion.counterexample.clone(),
-        remedies: remedies.collect(),
-        assumes: assumes.collect(),
-        availability: availability::to_json(figures),
+#[derive(Serialize)]
+struct ReportJson {
+    answer: Rating,
+    tried: u64,
+    moves: u8,
+    within_us: u64,
+    sentence: String,
+    nearest: Option<Scenario>,
+    remedies: Vec<Value>,
+    limits: Vec<String>,
+    assumes: Vec<Value>,
+    availability: Value,
+    needs: Option<Value>,
+}
+
+impl ReportJson {
+    fn new(scenario: &Scenario, report: &DesignReport, coverage: Coverage) -> Self {
+        let advice = report.advice.clone().unwrap_or_default();
+        let groups = [
+            ("fix", &advice.fixes),
+            ("alternative", &advice.alternatives),
+            ("not-enough", &advice.insufficient),
+        ];
+        let remedies = groups
+            .into_iter()
+            .flat_map(|(kind, fixes)| fixes.iter().map(move |fix| fix_json(kind, fix, scenario)));
+        let assumes = report.safety.assumes.iter().map(|assumed| {
+            json!({
+                "id": assumed.id,
+                "sentence": plain(&assumed.sentence),
+                "simulated": assumed.is_simulated,
+                "consequence": assumed.consequence.as_deref().map(plain),
+                "counterexample": assumed.counterexample,
+            })
+        });
+        let figure =
+            |figure: &Figure| (figure.metric.keyword(), figure_json(figure, &report.needs));
+        Self {
+            answer: report.safety.rating,
+            tried: coverage.schedules,
+            moves: coverage.moves,
+            within_us: coverage.bounds.max_duration.micros(),
+            sentence: plain(&report.safety.sentence),
+            nearest: report.safety.counterexample.clone(),
+            remedies: remedies.collect(),
+            limits: advice.limits.iter().map(|limit| plain(limit)).collect(),
+            assumes: assumes.collect(),
+            availability: report.figures.iter().map(figure).collect(),
+            needs: report.tuning.as_ref().map(|tuning| tuning_json(tuning, scenario)),
+        }
     }
 }
 
-fn answer_text(conclusion: &Conclusion, figures: &Availability) -> String {
-    let mut text = format!("{}: {}\n", conclusion.answer.title(), conclusion.sentence);
-    if !conclusion.assumes.is_empty() {
-        let _ = writeln!(text, "\nAssumes that");
-        for assumed in &conclusion.assumes {
-            let (sentence, id) = (&assumed.sentence, assumed.id);
-            let _ = if assumed.is_simulated {
-                writeln!(text, "  {sentence} (--why {id})")
-            } else {
-                writeln!(text, "  {sentence} ({id}, not simulated)")
-            };
-        }
-    }
-    let _ = writeln!(text, "\nWhat was tried");
-    for line in conclusion.coverage.lines() {
-        let _ = writeln!(text, "  {line}");
-    }
-    if conclusion.answer == Answer::NotKnown {
-        let _ = writeln!(text, "  Use --thorough or --within to search further.");
-    }
-    text + &availability::text(figures)
+fn fix_json(kind: &str, fix: &Fix, scenario: &Scenario) -> Value {
+    json!({
+        "id": fix.id,
+        "kind": kind,
+        "answer": fix.rating,
+        "title": plain(&fix.title),
+        "sentence": plain(&format!("{}. {}", fix.title, fix.explanation())),
+        "patch": scenario.patch_to(&fix.scenario),
+    })
 }
 
-fn remedies_text(conclusion: &Conclusion) -> String {
-    let mut text = String::new();
-    let mut has_outage = false;
-    for remedies in conclusion.remedies.chunk_by(|left, right| left.kind == right.kind) {
-        let heading = match remedies[0].kind {
-            RemedyKind::Availability => "What would prevent the outage?",
-            _ if has_outage => "What would protect the data?",
-            _ => "What would prevent it?",
-        };
-        has_outage |= remedies[0].kind == RemedyKind::Availability;
-        let _ = writeln!(text, "\n{heading}");
-        for remedy in remedies {
-            let _ = writeln!(text, "  {:<9}  {}", remedy.answer.title(), remedy.title);
-            let _ = writeln!(text, "  {:<9}  {}", "", remedy.sentence);
-            let _ = writeln!(text, "  {:<9}  {}", "", remedy.availability);
+fn figure_json(figure: &Figure, needs: &AvailabilityLimits) -> Value {
+    json!({
+        "value": figure.value.keyword(),
+        "time_us": figure.value.duration().map(Duration::micros),
+        "meets_need": figure.meets(needs),
+        "sentence": plain(&figure.sentence),
+        "schedule": figure.schedule,
+    })
+}
+
+fn tuning_json(tuning: &Tuning, scenario: &Scenario) -> Value {
+    let option = |option: &Proposal| {
+        json!({
+            "title": plain(&option.title),
+            "effect": plain(&option.effect),
+            "patch": scenario.patch_to(&option.scenario),
+        })
+    };
+    match tuning {
+        Tuning::Met => json!({ "result": "met", "options": [] }),
+        Tuning::Found(proposal) => json!({ "result": "found", "options": [option(proposal)] }),
+        Tuning::Conflict { sentence, closest } => {
+            let options: Vec<_> = closest.iter().map(option).collect();
+            json!({ "result": "conflict", "sentence": plain(sentence), "options": options })
         }
     }
-    if conclusion.counterexample.is_some() {
-        let _ = writeln!(text, "\nUse --json to get the closest harmful schedule as a scenario.");
-    }
-    text
 }

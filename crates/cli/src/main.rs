@@ -3,7 +3,6 @@
 //! A command prints its result to standard output when it is complete, and everything else to
 //! standard error. The exit code is 0 on success, 1 if an expectation fails, and 2 for bad input.
 
-mod availability;
 mod check;
 mod explore;
 mod grade;
@@ -36,6 +35,7 @@ Examples:
   leaseline check scenarios/*.json
   leaseline grade exercise.json submissions.txt --csv
   leaseline explore billing-twice
+  leaseline new client-go --work failover | leaseline explore - --outage 60s
   leaseline sweep paused-holder --over ttl=5s..60s --over pause=0s..90s
   leaseline svg paused-holder -o paused-holder.svg
   leaseline link my-scenario.json --base https://example.org/v1/
@@ -60,7 +60,7 @@ enum Command {
     Check(check::Arguments),
     /// Rerun students' solution links against an exercise, and print a row for each.
     Grade(grade::Arguments),
-    /// Search a scenario's other schedules for harm, and suggest remedies.
+    /// Report whether a design keeps its data safe and its work going, and what would fix it.
     Explore(explore::Arguments),
     /// Vary a scenario's durations to see where its outcome changes.
     Sweep(sweep::Arguments),

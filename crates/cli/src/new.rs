@@ -22,7 +22,8 @@ pub(crate) struct Arguments {
     /// Settings under the library's own names, such as LeaseDuration=30s.
     #[arg(value_name = "SETTING=VALUE")]
     settings: Vec<String>,
-    /// What does the holder do? An effect sends or charges something.
+    /// What does the holder do? An effect sends or charges something. With `failover`, only
+    /// availability matters.
     #[arg(long, default_value = "overwrite", value_parser = keyword::<Work>(), requires = "lock")]
     work: Work,
     /// How long does the work take?

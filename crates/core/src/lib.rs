@@ -31,7 +31,8 @@
 //! # Ok::<(), leaseline::Errors>(())
 //! ```
 //!
-//! Most programs need only [`Document::parse`], [`Scenario::run`] and [`Scenario::explore`].
+//! Most programs need only [`Document::parse`], [`Scenario::run`], [`Scenario::explore`] and
+//! [`Scenario::assess`].
 //!
 //! # Modules
 //!
@@ -46,7 +47,8 @@
 //! | [`guarantee`] | The analysis that decides whether a design is safe under any timing |
 //! | [`availability`] | Failover time, outage and pause tolerance, and stuck locks |
 //! | [`cause`] | Reruns that find the faults and settings behind a harmful run |
-//! | [`explore`] | The search for harmful schedules and for remedies |
+//! | [`explore`] | The search for harmful schedules |
+//! | [`assessment`] | The report on a design: both answers, the fixes, and settings that meet a need |
 //! | [`questionnaire`] | Building a scenario from three answers about a design |
 //! | [`judge`] | Judging attempts at a lesson's tasks, and verifying lessons |
 //! | [`csv`] | CSV fields that a spreadsheet cannot run as formulas |
@@ -54,6 +56,7 @@
 
 #![warn(clippy::missing_errors_doc)]
 
+pub mod assessment;
 pub mod availability;
 pub mod cause;
 pub mod client;

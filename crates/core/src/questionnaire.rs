@@ -1,13 +1,13 @@
 //! Builds a scenario from three answers: the lock, the holder's work, and the target's check.
 
-use crate::explore::{Explorer, Options};
+use crate::explore::{Explorer, Options, without_faults};
 use crate::id::ProcessId;
 use crate::lease::System;
-use crate::property::{Answer, Verdict};
+use crate::property::{Answer, AvailabilityLimits, Verdict};
 use crate::resource::{Check, Kind};
 use crate::scenario::{
     Action, Client, Errors, Fault, FenceOn, Pause, PauseStart, Preset, Resource, Run, Scenario,
-    Service, Step, Write,
+    Service, Step, Write, print,
 };
 use crate::setting::keyword_enums;
 use crate::time::{Duration, Instant};
@@ -38,6 +38,8 @@ keyword_enums! {
         Update = "read-modify-write",
         /// Does something that must happen at most once.
         Effect = "effect",
+        /// Anything. Only the availability of the lock matters.
+        Failover = "failover",
     }
 
     /// The check that the target of the work applies.
@@ -64,6 +66,7 @@ impl Work {
             Self::Overwrite => "overwrites data",
             Self::Update => "reads, modifies and writes data",
             Self::Effect => "sends or charges something",
+            Self::Failover => "I only care about failover",
         }
     }
 }
@@ -74,7 +77,9 @@ impl Guard {
     pub fn choices(system: System, work: Work) -> Vec<Self> {
         let has_tokens = system.vocabulary.token.is_some();
         let is_possible = |guard: &Self| match guard {
-            Self::None | Self::IdempotencyKey => true,
+            Self::None => true,
+            _ if work == Work::Failover => false,
+            Self::IdempotencyKey => true,
             Self::Token => has_tokens,
             Self::TokenOnReads => has_tokens && work == Work::Update,
             Self::Version => work != Work::Effect,
@@ -116,16 +121,81 @@ impl Questionnaire {
     ///
     /// Fails if the library or the lock service rejects the settings.
     pub fn design(&self) -> Result<Scenario, Errors> {
+        self.fit_rival(self.draft())
+    }
+
+    /// Returns the answers that produce a scenario's design, if there are any. Pauses, faults, needs
+    /// and titles are not part of the design.
+    pub fn describing(scenario: &Scenario) -> Option<Self> {
+        let [holder, _rival] = &scenario.clients[..] else { return None };
+        let duration = work_duration(holder)?;
+        let work = match scenario.resources.first() {
+            None => Work::Failover,
+            Some(resource) if resource.initial.is_some() => Work::Update,
+            Some(resource) if resource.kind == Some(Kind::Effects) => Work::Effect,
+            Some(_) => Work::Overwrite,
+        };
+        let Service { system, ttl, .. } = scenario.service;
+        let service = match scenario.service.preset.clone() {
+            Some(library) => library.into(),
+            None => Service { system, ttl, ..Service::default() },
+        };
+        // A fix can make the lock service's own check stricter than it is by default.
+        let mut strict = Self { service: service.clone(), work, duration, guard: Guard::LockKey };
+        let has_strict_check = strict.service.configure(system.vocabulary.own_store_settings);
+        let wanted = bare_design(scenario);
+        Guard::choices(system, work)
+            .into_iter()
+            .map(|guard| Self { service: service.clone(), work, duration, guard })
+            .chain(has_strict_check.then_some(strict))
+            .find(|answers| answers.design().is_ok_and(|design| bare_design(&design) == wanted))
+    }
+
+    /// Brings a modified copy of [`Questionnaire::design`] into the form that other answers would
+    /// give it, as far as possible.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the modified design is invalid.
+    pub(crate) fn refit(&self, mut design: Scenario) -> Result<Scenario, Errors> {
+        let is_computed = |step: &Step| matches!(&step.action, Action::Write(write) if write.depends_on_read == Some(true));
+        let update = Self { work: Work::Update, guard: Guard::Version, ..self.clone() };
+        let has_version_check = design
+            .resources
+            .first()
+            .is_some_and(|resource| resource.check == Some(Check::Version.into()));
+        // An overwrite that is computed from a read has become another kind of work.
+        if has_version_check && design.clients[HOLDER.index()].steps.iter().any(is_computed) {
+            let draft = update.draft();
+            design.resources = draft.resources;
+            for (client, model) in design.clients.iter_mut().zip(draft.clients) {
+                client.steps = model.steps;
+            }
+            return update.fit_rival(design);
+        }
+        self.fit_rival(design)
+    }
+
+    /// Sets the rival's start time and job. They are not answers, but follow from the lock's
+    /// settings.
+    fn fit_rival(&self, mut design: Scenario) -> Result<Scenario, Errors> {
+        design.clients[RIVAL.index()].starts = Some(self.rival_start(&design.service));
         if self.work == Work::Effect {
             // The rival repeats the holder's job only if a takeover means that the job is
             // unfinished. Otherwise every run would have a duplicate, whatever the lock does.
-            let unguarded = Self { guard: Guard::None, ..self.clone() };
-            let metrics = unguarded.with_jobs([1, 1]).run()?.report.metrics;
-            if metrics.duplicate_effects == 0 || metrics.late_writes_accepted > 0 {
-                return validated(self.with_jobs([1, 1]));
+            assign_orders(&mut design, 1);
+            let mut unguarded = without_faults(&design);
+            unguarded.resources[0].check = Some(Check::None.into());
+            let metrics = unguarded.run()?.report.metrics;
+            if metrics.duplicate_effects > 0 && metrics.late_writes_accepted == 0 {
+                assign_orders(&mut design, 2);
             }
         }
-        validated(self.with_jobs([1, 2]))
+        crate::scenario::compile(&design)?;
+        if let Some(answers) = self.with_check_of(&design) {
+            design.summary = answers.summary();
+        }
+        Ok(design)
     }
 
     /// Returns the design at its [most instructive](most_instructive) schedule.
@@ -141,42 +211,66 @@ impl Questionnaire {
         self.service.preset.as_ref().map(|library| library.preset)
     }
 
-    /// Returns the design in which the two clients work on the jobs with these numbers.
-    fn with_jobs(&self, [first, second]: [u8; 2]) -> Scenario {
-        let (mut service, system) = (self.service.clone(), self.service.system);
+    /// Returns these answers with the check that a design's target has, if that is one of the
+    /// choices.
+    fn with_check_of(&self, design: &Scenario) -> Option<Self> {
+        Guard::choices(self.service.system, self.work)
+            .into_iter()
+            .map(|guard| Self { guard, ..self.clone() })
+            .find(|answers| answers.resources() == design.resources)
+    }
+
+    /// Returns the design before its rival has been fitted.
+    fn draft(&self) -> Scenario {
+        let mut service = self.service.clone();
+        let system = service.system;
         if let (Check::Token, Some(token)) = (self.guard.check(), system.vocabulary.token) {
             service.configure(token.settings);
         }
-        let gives_up = service.default_client(service.effective_ttl()).retry.acquire_attempts > 0;
-        let starts = if gives_up || self.preset().is_some_and(|preset| preset.tries_once) {
-            // A rival that does not keep waiting must arrive when the lock is free.
-            service.effective_ttl().duration().unwrap_or(self.duration) + SECOND
-        } else {
-            SECOND.min(self.duration.divided_by(4))
-        };
-        let rival = Client { starts: Some(Instant::ZERO + starts), ..self.client("B", second) };
         let lock = self.preset().map_or(system.name, |preset| preset.title.as_str());
-        let (work, guard) = (self.work.label(), self.guard.label(system));
         Scenario {
             title: format!("My design ({lock})"),
-            summary: format!("The holder {work}. The target checks {guard}."),
+            summary: self.summary(),
             service,
-            resources: vec![self.resource()],
-            clients: vec![self.client("A", first), rival],
+            resources: self.resources(),
+            clients: vec![self.client("A", 1), self.client("B", 2)],
             ..Scenario::default()
         }
     }
 
-    fn resource(&self) -> Resource {
+    fn summary(&self) -> String {
+        if self.work == Work::Failover {
+            return "Two clients compete for the lock. Only failover matters.".to_owned();
+        }
+        let guard = self.guard.label(self.service.system);
+        format!("The holder {}. The target checks {guard}.", self.work.label())
+    }
+
+    fn rival_start(&self, service: &Service) -> Instant {
+        let ttl = service.effective_ttl();
+        let gives_up = service.default_client(ttl).retry.acquire_attempts > 0;
+        let delay = if gives_up || self.preset().is_some_and(|preset| preset.tries_once) {
+            // A rival that does not keep waiting must arrive when the lock is free.
+            ttl.duration().unwrap_or(self.duration) + SECOND
+        } else {
+            SECOND.min(self.duration.divided_by(4))
+        };
+        Instant::ZERO + delay
+    }
+
+    fn resources(&self) -> Vec<Resource> {
+        if self.work == Work::Failover {
+            return Vec::new();
+        }
         let is_effect = self.work == Work::Effect;
-        Resource {
+        vec![Resource {
             name: if is_effect { "api" } else { "storage" }.into(),
             check: Some(self.guard.check().into()),
             kind: Some(if is_effect { Kind::Effects } else { Kind::Register }),
             initial: (self.work == Work::Update).then_some(100),
             fence_on: (self.guard == Guard::TokenOnReads).then_some(FenceOn::ReadsAndWrites),
             ..Resource::default()
-        }
+        }]
     }
 
     fn client(&self, name: &str, job: u8) -> Client {
@@ -185,6 +279,7 @@ impl Questionnaire {
             Work::Overwrite => write.value = format!("from {name}"),
             Work::Update => write.add = Some(10 * i64::from(job)),
             Work::Effect => write.value = format!("order {job}"),
+            Work::Failover => {}
         }
         write.idempotency_key = (self.guard == Guard::IdempotencyKey).then(|| format!("job {job}"));
         let mut actions = vec![if self.preset().is_some_and(|preset| preset.tries_once) {
@@ -195,7 +290,10 @@ impl Questionnaire {
         if self.work == Work::Update || self.guard == Guard::Version {
             actions.push(Action::Read { from: None, served_by: None });
         }
-        actions.extend([Action::Work(self.duration), Action::Write(write)]);
+        actions.push(Action::Work(self.duration));
+        if self.work != Work::Failover {
+            actions.push(Action::Write(write));
+        }
         if !self.preset().is_some_and(|preset| preset.keeps_lock) {
             actions.push(Action::Release);
         }
@@ -204,9 +302,42 @@ impl Questionnaire {
     }
 }
 
+/// Lets the holder send order 1, and the rival the order with the given number.
+fn assign_orders(design: &mut Scenario, rival_order: u8) {
+    for (client, order) in design.clients.iter_mut().zip([1, rival_order]) {
+        for step in &mut client.steps {
+            if let Action::Write(write) = &mut step.action {
+                write.value = format!("order {order}");
+                if let Some(key) = &mut write.idempotency_key {
+                    *key = format!("job {order}");
+                }
+            }
+        }
+    }
+}
+
+fn work_duration(client: &Client) -> Option<Duration> {
+    client.steps.iter().find_map(|step| match step.action {
+        Action::Work(duration) => Some(duration),
+        _ => None,
+    })
+}
+
+/// Serializes a scenario without its schedule, its needs and its texts.
+fn bare_design(scenario: &Scenario) -> serde_json::Value {
+    print(&Scenario {
+        title: String::new(),
+        summary: String::new(),
+        until: None,
+        needs: AvailabilityLimits::default(),
+        ..without_faults(scenario)
+    })
+}
+
 /// Adds a schedule to the result of [`Questionnaire::design`]: the simplest schedule that does harm,
 /// or else a schedule in which the target's check prevents harm. If a crash leaves the lock stuck,
-/// the holder crashes instead. A design that does harm without faults is returned unchanged.
+/// or there is no target, the holder crashes instead. A design that does harm without faults is
+/// returned unchanged.
 pub fn most_instructive(design: &Scenario) -> Scenario {
     find_schedule(design).unwrap_or_else(|| design.clone())
 }
@@ -214,14 +345,14 @@ pub fn most_instructive(design: &Scenario) -> Scenario {
 fn find_schedule(design: &Scenario) -> Option<Scenario> {
     let run = design.run().ok().filter(|run| run.report.verdict != Verdict::Violated)?;
     let granted = grant_time(&run, HOLDER)?;
-    let work = design.clients[HOLDER.index()].steps.iter().find_map(|step| match step.action {
-        Action::Work(duration) => Some(duration),
-        _ => None,
-    })?;
+    let work = work_duration(&design.clients[HOLDER.index()])?;
     // Rounding gives the reader a time such as 2 s instead of 2.001 s.
     let midway = granted + work.divided_by(2);
     let rounded = Instant::from_micros(midway.micros() / 100_000 * 100_000);
     let midway = if rounded > granted { rounded } else { midway };
+    if design.resources.is_empty() {
+        return Some(with_crash(design, midway, None));
+    }
     let mut schedules: Vec<_> =
         [(PauseStart::At(midway), midway), (PauseStart::After("work".into()), granted + work)]
             .into_iter()
@@ -268,10 +399,6 @@ fn with_pause(
     (takeover < duration).then_some(scenario)
 }
 
-fn validated(scenario: Scenario) -> Result<Scenario, Errors> {
-    crate::scenario::compile(&scenario).map(|_| scenario)
-}
-
 fn with_crash(design: &Scenario, at: Instant, restart_after: Option<Duration>) -> Scenario {
     let process = design.clients[HOLDER.index()].name.clone();
     Scenario { faults: vec![Fault::Crash { process, restart_after, at }], ..design.clone() }
@@ -297,7 +424,7 @@ fn counterexample(design: &Scenario) -> Option<Scenario> {
     if design.guarantee().ok()?.is_covered() {
         return None;
     }
-    let options = Options { moves: 1, remedies: false, ..Options::default() };
+    let options = Options { moves: 1, ..Options::default() };
     let mut explorer = Explorer::new(design, options).ok()?;
     while explorer.answer() != Answer::Lucky && explorer.step(10_000) {}
     let (title, summary) = (design.title.clone(), design.summary.clone());

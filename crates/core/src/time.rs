@@ -110,6 +110,18 @@ impl Duration {
     pub const fn times(self, factor: u64) -> Self {
         Self(self.0.saturating_mul(factor))
     }
+
+    /// Formats the duration with a single unit, which every library's parser accepts: "150s", "3m".
+    pub fn with_one_unit(self) -> String {
+        const SECOND: u64 = 1_000_000;
+        let micros = self.micros();
+        let units = [(3600 * SECOND, "h"), (60 * SECOND, "m"), (SECOND, "s"), (1000, "ms")];
+        let fits = |unit| micros.is_multiple_of(unit) && (micros > unit || unit <= SECOND);
+        match units.into_iter().find(|(unit, _)| fits(*unit)) {
+            Some((unit, symbol)) => format!("{}{symbol}", micros / unit),
+            None => self.to_string(),
+        }
+    }
 }
 
 impl LocalTime {

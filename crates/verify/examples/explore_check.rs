@@ -42,7 +42,7 @@ fn main() -> Result<(), Errors> {
 
 fn compare(scenario: &Scenario, sample_size: Option<usize>) -> Result<String, Errors> {
     let budget = Budget { singles: BUDGET, pairs: BUDGET, shards: 1 };
-    let conclusion = scenario.explore(Options { budget, remedies: false, ..Options::default() })?;
+    let conclusion = scenario.explore(Options { budget, ..Options::default() })?;
     let title = conclusion.answer.title();
     let mut search = BruteForce::default();
     if let Some(counterexample) = &conclusion.counterexample {

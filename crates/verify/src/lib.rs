@@ -1,5 +1,6 @@
 //! Test support shared by the workspace: input generators and reference implementations.
 
+pub mod advice;
 pub mod brute_force;
 pub mod conformance;
 pub mod files;

@@ -6,6 +6,7 @@
 mod availability;
 mod exercise;
 mod message;
+mod report;
 
 use std::rc::Rc;
 
@@ -13,11 +14,11 @@ use leaseline::explore::{Explorer, Phase, safety_map};
 use leaseline::questionnaire::most_instructive;
 use leaseline::{Answer, Conclusion, Options, Scenario};
 
-use availability::{Measurement, TtlSweep};
+use availability::TtlSweep;
+use report::ReportJob;
 
 pub use message::{
-    Assumption, DesignState, MapRequest, Proposal, RequestId, SearchSummary, WorkerRequest,
-    WorkerResponse, decode, encode,
+    DesignState, MapRequest, RequestId, WorkerRequest, WorkerResponse, decode, encode,
 };
 
 /// The number of records simulated per step. A step takes less than a millisecond.
@@ -29,7 +30,7 @@ pub struct Worker {
     options: Options,
     map: Option<(RequestId, MapRequest)>,
     job: Option<Job>,
-    measurement: Option<Measurement>,
+    report: Option<ReportJob>,
     sweep: Option<TtlSweep>,
     unscheduled: Option<(RequestId, Rc<Scenario>)>,
     unverified: Option<(RequestId, String)>,
@@ -43,8 +44,6 @@ struct Job {
     explorer: Explorer,
     /// The phase in which the latest update was sent.
     reported_phase: Option<Phase>,
-    /// Whether the page has received an answer.
-    is_answered: bool,
 }
 
 impl Worker {
@@ -53,8 +52,8 @@ impl Worker {
         match request {
             WorkerRequest::SetPaused(is_paused) => self.is_paused = is_paused,
             WorkerRequest::Map(id, map) => self.map = Some((id, map)),
-            WorkerRequest::Availability(id, scenario) => {
-                self.measurement = Measurement::new(id, &scenario)
+            WorkerRequest::Report(id, scenario) => {
+                self.report = ReportJob::new(id, &scenario, self.options, self.report.take());
             }
             WorkerRequest::TtlSeries(id, scenario) => self.sweep = TtlSweep::new(id, &scenario),
             WorkerRequest::Schedule(id, design) => {
@@ -66,12 +65,7 @@ impl Worker {
             }
             WorkerRequest::Design(id, scenario) => {
                 let explorer = Explorer::new(&scenario, self.options).ok();
-                self.job = explorer.map(|explorer| Job {
-                    id,
-                    explorer,
-                    reported_phase: None,
-                    is_answered: false,
-                });
+                self.job = explorer.map(|explorer| Job { id, explorer, reported_phase: None });
             }
         }
     }
@@ -83,7 +77,7 @@ impl Worker {
             || self.grading.is_some()
             || self.unscheduled.is_some()
             || !self.is_paused
-                && (self.job.is_some() || self.measurement.is_some() || self.sweep.is_some())
+                && (self.job.is_some() || self.open_report_id().is_some() || self.sweep.is_some())
     }
 
     /// Does a small amount of work and passes any responses to `send`.
@@ -98,21 +92,12 @@ impl Worker {
         if let Some((id, design)) = self.unscheduled.take() {
             send(WorkerResponse::Schedule(id, Rc::new(most_instructive(&design))));
         }
-        // The second answer must not delay the first.
-        let may_measure = !self.is_paused && self.job.as_ref().is_none_or(|job| job.is_answered);
-        if may_measure && let Some(response) = self.measure() {
+        // Explore before computing the map: the first response is faster to produce, and the page
+        // needs it sooner.
+        if !self.is_paused
+            && let Some(response) = self.explore()
+        {
             send(response);
-        }
-        // The remedies wait for the second answer, because each remedy needs its own measurement.
-        let may_explore = !(self.is_paused || may_measure && self.measurement.is_some());
-        // Explore before computing the map: the first `Design` response is faster to produce, and
-        // the page needs it sooner.
-        if let Some(job) = self.job.as_mut().filter(|_| may_explore) {
-            if let Some(state) = job.step() {
-                job.is_answered = state.answer.is_some();
-                send(WorkerResponse::Design(job.id, state));
-            }
-            self.job.take_if(|job| job.explorer.phase() == Phase::Done);
         }
         if let Some((id, map)) = self.map.take()
             && let Some(cells) = safety_map(&map.scenario, &map.target, map.max, map.size)
@@ -121,12 +106,22 @@ impl Worker {
         }
     }
 
-    /// Advances the measurement of the figures or, once those are complete, of the TTL chart.
-    fn measure(&mut self) -> Option<WorkerResponse> {
-        match &mut self.measurement {
-            Some(measurement) => measurement.step().inspect(|_| self.measurement = None),
-            None => self.sweep.as_mut()?.step().inspect(|_| self.sweep = None),
+    /// Returns the number of the request for a report, until that report is complete.
+    fn open_report_id(&self) -> Option<RequestId> {
+        self.report.as_ref().filter(|report| !report.is_done()).map(|report| report.id)
+    }
+
+    /// Advances the exploration or the report, whichever was requested last, or else the TTL chart.
+    fn explore(&mut self) -> Option<WorkerResponse> {
+        if self.open_report_id() > self.job.as_ref().map(|job| job.id) {
+            return self.report.as_mut()?.step();
         }
+        let Some(job) = &mut self.job else {
+            return self.sweep.as_mut()?.step().inspect(|_| self.sweep = None);
+        };
+        let response = job.step().map(|state| WorkerResponse::Design(job.id, state));
+        self.job.take_if(|job| job.explorer.phase() == Phase::Done);
+        response
     }
 }
 
@@ -142,40 +137,18 @@ impl Job {
 
 impl From<&Explorer> for DesignState {
     fn from(explorer: &Explorer) -> Self {
-        let Conclusion { answer, sentence, assumes, coverage, counterexample, remedies, .. } =
-            explorer.conclusion();
+        let Conclusion { answer, sentence, assumes, counterexample, .. } = explorer.conclusion();
         let is_searching = explorer.phase() == Phase::Search;
         // Protected comes from the analysis. Every other explanation depends on the search.
         if is_searching && answer != Answer::Protected {
             return Self::default();
         }
-        let assumes = assumes.into_iter().map(|assumed| Assumption {
-            id: assumed.id.to_owned(),
-            sentence: assumed.sentence,
-            is_simulated: assumed.is_simulated,
-            consequence: assumed.consequence,
-            counterexample: assumed.counterexample.map(Rc::new),
-        });
-        let remedies = remedies.into_iter().map(|remedy| Proposal {
-            id: remedy.id.to_owned(),
-            title: remedy.title,
-            answer: remedy.answer,
-            kind: remedy.kind,
-            sentence: remedy.sentence,
-            availability: remedy.availability,
-            scenario: Rc::new(remedy.scenario),
-        });
         Self {
             answer: Some(answer),
             sentence,
-            assumes: assumes.collect(),
-            search: (!is_searching).then(|| SearchSummary {
-                schedules: coverage.schedules,
-                harmful: coverage.harmful,
-                coverage: coverage.lines(),
-            }),
+            assumes,
+            is_searched: !is_searching,
             counterexample: counterexample.map(Rc::new),
-            remedies: (explorer.phase() == Phase::Done).then(|| remedies.collect()),
         }
     }
 }

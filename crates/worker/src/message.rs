@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
-use leaseline::availability::{Figure, TtlPoint};
-use leaseline::explore::{Cell, MapTarget, RemedyKind};
+use leaseline::assessment::DesignReport;
+use leaseline::availability::TtlPoint;
+use leaseline::explore::{Cell, MapTarget, TestedAssumption};
 use leaseline::judge::Grade;
 use leaseline::time::{Duration, Instant};
 use leaseline::{Answer, Scenario};
@@ -18,8 +19,8 @@ pub type RequestId = u32;
 pub enum WorkerRequest {
     /// Explores a scenario.
     Design(RequestId, Rc<Scenario>),
-    /// Measures the availability of a scenario's design.
-    Availability(RequestId, Rc<Scenario>),
+    /// Builds the report on a scenario's design.
+    Report(RequestId, Rc<Scenario>),
     /// Measures a scenario's design at several TTLs.
     TtlSeries(RequestId, Rc<Scenario>),
     /// Finds the most instructive schedule for a new design, even while paused. `None` only cancels
@@ -47,8 +48,8 @@ pub enum WorkerRequest {
 pub enum WorkerResponse {
     /// The results so far. Updates follow until the exploration ends.
     Design(RequestId, DesignState),
-    /// A figure for each availability metric.
-    Availability(RequestId, Vec<Figure>),
+    /// The report so far, which has at least both answers. Updates follow until it is complete.
+    Report(RequestId, Rc<DesignReport>),
     /// The availability at several TTLs, shortest first.
     TtlSeries(RequestId, Vec<TtlPoint>),
     /// A new design at its most instructive schedule.
@@ -79,8 +80,8 @@ pub struct MapRequest {
 
 /// The state of an exploration, ready for display.
 ///
-/// Each part is sent only when it is complete, so the page never reorders rows. The exception is an
-/// early Protected, which the search can still overturn, for example by finding a blocked client.
+/// An answer is sent only when it is final. The exception is an early Protected, which the search
+/// can still overturn, for example by finding a blocked client.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct DesignState {
     /// The answer, or `None` if there is none yet.
@@ -88,58 +89,11 @@ pub struct DesignState {
     /// The reason for the answer.
     pub sentence: String,
     /// The assumptions of a protected design.
-    pub assumes: Vec<Assumption>,
-    /// The extent of the search, once the search has ended.
-    pub search: Option<SearchSummary>,
+    pub assumes: Vec<TestedAssumption>,
+    /// Whether the search has ended, so that the answer is final.
+    pub is_searched: bool,
     /// The harmful schedule closest to the scenario.
     pub counterexample: Option<Rc<Scenario>>,
-    /// The remedies, most effective first, once all of them have been evaluated.
-    pub remedies: Option<Vec<Proposal>>,
-}
-
-/// A condition that a protected design relies on.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Assumption {
-    /// A stable identifier, such as `durable-fence`.
-    pub id: String,
-    /// The condition, as a clause that follows "Assumes that".
-    pub sentence: String,
-    /// Whether the simulator can break the assumption.
-    pub is_simulated: bool,
-    /// A description of the harm in the counterexample.
-    pub consequence: Option<String>,
-    /// A scenario that breaks the assumption and does harm, if the search has found one.
-    pub counterexample: Option<Rc<Scenario>>,
-}
-
-/// The extent of a finished search.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SearchSummary {
-    /// The number of schedules checked.
-    pub schedules: u64,
-    /// The number of schedules that do harm.
-    pub harmful: u64,
-    /// A list of what the search did and did not cover.
-    pub coverage: Vec<String>,
-}
-
-/// A [`Remedy`](leaseline::explore::Remedy) that the page offers to apply.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Proposal {
-    /// A stable identifier, such as `token`.
-    pub id: String,
-    /// A short description of the change.
-    pub title: String,
-    /// The answer for the changed scenario.
-    pub answer: Answer,
-    /// The purpose of the change.
-    pub kind: RemedyKind,
-    /// The effect of the change on the data.
-    pub sentence: String,
-    /// The effect of the change on availability. It is empty for a safeguard.
-    pub availability: String,
-    /// The changed scenario.
-    pub scenario: Rc<Scenario>,
 }
 
 // Both directions go through `serde_json::Value`, as scenario files do, so the WebAssembly needs

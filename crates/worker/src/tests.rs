@@ -1,3 +1,4 @@
+use leaseline::assessment::Detail;
 use leaseline::explore::{Cell, MapTarget};
 use leaseline::scenario::{self, gallery_entry};
 use leaseline::time::Duration;
@@ -54,10 +55,7 @@ fn a_new_request_supersedes_the_old_one() {
     page.receive();
     page.send(WorkerRequest::Design(2, gallery("paused-holder", Some("fencing off"))));
     assert!(matches!(page.receive(), WorkerResponse::Design(2, _)));
-    let state = page.wait_for(|state| state.remedies.is_some());
-    assert_eq!(state.answer, Some(Answer::Unsafe));
-    assert_eq!(state.remedies.unwrap()[0].answer, Answer::Protected);
-    assert!(!page.worker.is_busy());
+    assert_eq!(page.wait_for(|state| state.is_searched).answer, Some(Answer::Unsafe));
 }
 
 #[test]
@@ -79,17 +77,21 @@ fn pausing_stops_the_search_but_not_the_map() {
 }
 
 #[test]
-fn availability_follows_the_first_answer_and_waits_for_a_drag_to_end() {
+fn a_report_has_both_answers_before_its_fixes_and_a_need_repeats_neither() {
     let scenario = gallery("paused-holder", Some("fencing off"));
-    let mut page = Page::exploring(scenario.clone());
-    page.send(WorkerRequest::Availability(2, scenario.clone()));
-    page.wait_for(|state| state.answer.is_some());
-    page.worker.job = None;
-    page.send(WorkerRequest::SetPaused(true));
+    let mut page = Page::default();
+    page.send(WorkerRequest::Report(1, scenario.clone()));
+    let WorkerResponse::Report(1, first) = page.receive() else { panic!("expected a report") };
+    let WorkerResponse::Report(1, last) = page.receive() else { panic!("expected a report") };
+    assert_eq!((first.cards(), first.advice.is_none()), (last.cards(), true));
+    assert_eq!(*last, scenario.assess(Options::default(), Detail::Full).unwrap());
     assert!(!page.worker.is_busy());
-    page.send(WorkerRequest::SetPaused(false));
-    let figures = scenario.availability().unwrap().figures;
-    assert_eq!(page.receive(), WorkerResponse::Availability(2, figures));
+
+    let mut with_need = Scenario::clone(&scenario);
+    with_need.needs.failover = Some(Duration::from_seconds(8));
+    page.send(WorkerRequest::Report(2, with_need.into()));
+    let WorkerResponse::Report(2, tuned) = page.receive() else { panic!("expected a report") };
+    assert!(tuned.tuning.is_some() && tuned.advice == last.advice);
     assert!(!page.worker.is_busy());
 }
 
@@ -97,8 +99,9 @@ fn availability_follows_the_first_answer_and_waits_for_a_drag_to_end() {
 fn a_protected_design_is_answered_first_and_later_results_only_add_to_it() {
     let mut page = Page::exploring(gallery("paused-holder", None));
     let first = page.wait_for(|_| true);
-    assert_eq!((first.answer, first.search, first.remedies), (Some(Answer::Protected), None, None));
-    let last = page.wait_for(|state| state.remedies.is_some());
+    assert_eq!((first.answer, first.is_searched), (Some(Answer::Protected), false));
+    let last =
+        page.wait_for(|state| state.assumes.iter().all(|assumed| assumed.counterexample.is_some()));
     assert_eq!((first.sentence, first.assumes.len()), (last.sentence, last.assumes.len()));
     assert!(!last.assumes.is_empty());
     for (early, late) in first.assumes.into_iter().zip(last.assumes) {
@@ -106,7 +109,6 @@ fn a_protected_design_is_answered_first_and_later_results_only_add_to_it() {
         let run = late.counterexample.expect(&late.id).run().unwrap();
         assert_eq!(run.report.verdict, Verdict::Violated, "{}", late.id);
     }
-    assert!(last.remedies.unwrap().iter().any(|safeguard| safeguard.id == "token"));
 }
 
 /// `leaseline explore` uses the default options and does the work in much larger steps. The budget
@@ -115,17 +117,17 @@ fn a_protected_design_is_answered_first_and_later_results_only_add_to_it() {
 fn the_page_agrees_with_the_command_line_on_the_whole_gallery() {
     assert_eq!(Worker::default().options, Options::default());
     let budget = Options::default().budget.divided_by(40);
-    let options = Options { budget, remedies: false, ..Options::default() };
+    let options = Options { budget, ..Options::default() };
     for name in scenario::gallery().iter().map(|entry| entry.name) {
         let scenario = gallery(name, None);
         let cli = scenario.explore(options).unwrap();
         let mut page = Page { worker: Worker { options, ..Worker::default() } };
         page.send(WorkerRequest::Design(1, scenario));
-        let page = page.wait_for(|state| state.search.is_some());
+        let page = page.wait_for(|state| state.is_searched);
         assert_eq!((page.answer, page.sentence), (Some(cli.answer), cli.sentence), "{name}");
         assert_eq!(page.counterexample.as_deref(), cli.counterexample.as_ref(), "{name}");
-        assert_eq!(page.search.unwrap().schedules, cli.coverage.schedules, "{name}");
-        let ids = page.assumes.iter().map(|assumption| assumption.id.as_str());
-        assert!(ids.eq(cli.assumes.iter().map(|assumed| assumed.id)), "{name}");
+
+        let ids = page.assumes.iter().map(|assumption| &assumption.id);
+        assert!(ids.eq(cli.assumes.iter().map(|assumed| &assumed.id)), "{name}");
     }
 }

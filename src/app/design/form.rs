@@ -4,9 +4,9 @@ use crate::app::describe::parse_seconds;
 use leaseline::lease::System;
 use leaseline::protocol::Ttl;
 use leaseline::questionnaire::{Guard, Questionnaire, Work};
-use leaseline::resource::Kind;
-use leaseline::scenario::{Action, Library, Preset, Scenario, Service, parse_duration, print};
-use leaseline::setting::SettingType as _;
+
+use leaseline::scenario::{Library, Preset, Scenario, Service, parse_duration};
+use leaseline::setting::{SettingType as _, Value};
 use leaseline::time::Duration;
 
 /// The answer to "What do you lock with?".
@@ -65,6 +65,8 @@ pub(crate) struct DesignForm {
     pub duration: String,
     /// The check that was chosen last. [`DesignForm::guard`] returns the check in effect.
     pub chosen_guard: Guard,
+    /// The settings of the lock service that a fix has added to the check of the lock.
+    pub lock_check_settings: Vec<(&'static str, Value)>,
 }
 
 /// An invalid answer.
@@ -91,6 +93,7 @@ impl Default for DesignForm {
             work: Work::Update,
             duration: Questionnaire::DEFAULT_DURATION.to_string(),
             chosen_guard: Guard::None,
+            lock_check_settings: Vec::new(),
         }
     }
 }
@@ -104,46 +107,32 @@ impl DesignForm {
     /// Returns the answers that produce a scenario's design, if there are any. Pauses, faults and
     /// titles are not part of the design.
     pub(crate) fn describing(scenario: &Scenario) -> Option<Self> {
-        let [holder, _rival] = &scenario.clients[..] else { return None };
-        let duration = holder.steps.iter().find_map(|step| match step.action {
-            Action::Work(duration) => Some(duration.to_string()),
-            _ => None,
-        })?;
-        let service = &scenario.service;
-        let lock = service
-            .preset
-            .as_ref()
-            .map_or(Lock::Service(service.system), |library| Lock::Library(library.preset));
-        let settings: Vec<_> = match &service.preset {
-            Some(library) => {
-                library.preset.settings.iter().map(|setting| library.get(&setting.name)).collect()
-            }
-            None => vec![service.ttl.map(Ttl::to_value)],
+        let Questionnaire { service, work, duration, guard } = Questionnaire::describing(scenario)?;
+        let text = |value: Option<Value>| match value {
+            Some(Value::Duration(duration)) => duration.with_one_unit(),
+            Some(value) => value.to_string(),
+            None => String::new(),
         };
-        let settings: Vec<_> = settings
-            .iter()
-            .map(|value| value.map(|value| value.to_string()).unwrap_or_default())
-            .collect();
-        let work = match scenario.resources.first()? {
-            resource if resource.initial.is_some() => Work::Update,
-            resource if resource.kind == Some(Kind::Effects) => Work::Effect,
-            _ => Work::Overwrite,
-        };
-        let wanted = bare_design(scenario);
-        let guards = Guard::choices(service.system, work).into_iter();
-        let mut forms = guards.map(|chosen_guard| Self {
-            lock,
-            settings: settings.clone(),
-            work,
-            duration: duration.clone(),
-            chosen_guard,
-        });
-        forms.find(|form| form.design().is_ok_and(|design| bare_design(&design) == wanted))
+        let mut form =
+            Self { work, duration: duration.to_string(), chosen_guard: guard, ..Self::default() };
+        form.lock_check_settings.clone_from(&service.settings);
+        if let Some(library) = &service.preset {
+            let settings = library.preset.settings.iter();
+            form.lock = Lock::Library(library.preset);
+            form.settings =
+                settings.map(|setting| text(library.get_or_default(&setting.name))).collect();
+        } else {
+            form.lock = Lock::Service(service.system);
+            form.settings = vec![text(service.ttl.map(Ttl::to_value))];
+        }
+        Some(form)
     }
 
     /// Switches to another lock, with its default settings.
     pub(crate) fn choose(&mut self, lock: Lock) {
-        (self.lock, self.settings) = (lock, lock.defaults());
+        self.lock = lock;
+        self.settings = lock.defaults();
+        self.lock_check_settings.clear();
     }
 
     /// Returns the checks that are possible with the first two answers.
@@ -158,7 +147,10 @@ impl DesignForm {
 
     /// Returns the design as a scenario without faults, or the first invalid answer.
     pub(crate) fn design(&self) -> Result<Scenario, InvalidAnswer> {
-        let service = self.service()?;
+        let mut service = self.service()?;
+        if self.guard() == Guard::LockKey {
+            service.settings.clone_from(&self.lock_check_settings);
+        }
         let duration = match self.duration.trim() {
             "" => Questionnaire::DEFAULT_DURATION,
             text => duration(text).map_err(InvalidAnswer::at(Self::DURATION))?,
@@ -210,20 +202,6 @@ impl DesignForm {
             }
         }
     }
-}
-
-/// Serializes a scenario without its schedule and its texts.
-fn bare_design(scenario: &Scenario) -> serde_json::Value {
-    let mut clients = scenario.clients.clone();
-    clients.iter_mut().for_each(|client| client.pauses.clear());
-    print(&Scenario {
-        title: String::new(),
-        summary: String::new(),
-        until: None,
-        faults: Vec::new(),
-        clients,
-        ..scenario.clone()
-    })
 }
 
 /// Parses a number of seconds, or a duration with units.

@@ -1,9 +1,8 @@
 //! Relates the results of the explorer, which runs in a web worker, to the scenario on display.
 
-mod availability;
-mod facts;
 mod form;
 mod safety_map;
+mod worst_case;
 
 use crate::app::edit::PauseRef;
 use leaseline::explore::Cell;
@@ -11,9 +10,9 @@ use leaseline::time::Duration;
 use leaseline::{Answer, Scenario};
 use leaseline_worker::{DesignState, MapRequest};
 
-pub(crate) use availability::{MeasuredDesign, WorstCase};
 pub(crate) use form::{DesignForm, Lock};
 pub(crate) use safety_map::{MapAxes, MapPosition};
+pub(crate) use worst_case::WorstCase;
 
 /// A computed safety map.
 #[derive(Clone, Debug, PartialEq)]
@@ -57,7 +56,7 @@ mod tests {
         let document = Document::parse(gallery_entry("paused-holder").unwrap().json).unwrap();
         let mut scenario = document.variant("fencing off").unwrap().scenario;
         scenario.clients[0].pauses[0].duration = Duration::from_seconds(7);
-        let options = Options { remedies: false, ..Options::default() };
+        let options = Options { ..Options::default() };
         let mut explorer = Explorer::new(&scenario, options).unwrap();
         while explorer.step(u64::MAX) {}
         let design = DesignState::from(&explorer);

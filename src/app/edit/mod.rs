@@ -207,7 +207,7 @@ impl Edit {
             Self::Check { resource, check } => {
                 let name =
                     scenario.resources.get(*resource).map_or("", |resource| resource.name.as_str());
-                format!("{}: {}.", describe::leading_name(name), describe::check(*check))
+                format!("{}: {}.", describe::leading_name(name), check.label())
             }
             Self::Fencing(true) => "Fencing is on.".to_owned(),
             Self::Fencing(false) => "Fencing is off.".to_owned(),

@@ -3,8 +3,10 @@
 
 use std::rc::Rc;
 
+use leaseline::availability::Metric;
 use leaseline::client::OpKind;
 use leaseline::scenario::{self, DEFAULT_SCENARIO, Scenario};
+use leaseline::time::Duration;
 
 use crate::app::document::OpenDocument;
 use crate::app::panels::TypedForm;
@@ -90,9 +92,22 @@ impl App {
             && editable_processes(scenario).all(|process| scenario.pauses(process).is_empty())
     }
 
+    /// Returns a scenario from the report with the user's current needs.
+    pub(crate) fn with_own_needs(&self, scenario: &Scenario) -> Rc<Scenario> {
+        Rc::new(Scenario { needs: self.scenario().needs, ..scenario.clone() })
+    }
+
+    /// Returns the edit that sets or clears the need for one metric.
+    pub(crate) fn need_edit(&self, metric: Metric, need: Option<Duration>) -> Edit {
+        let mut scenario = Scenario::clone(self.scenario());
+        metric.set_need(&mut scenario.needs, need);
+        Edit::Replace(Rc::new(scenario), "Your needs were changed".to_owned())
+    }
+
     /// Returns the command that opens a harmful schedule without losing the user's own schedule.
-    pub(crate) fn opening_of(&self, harmful: &Rc<Scenario>) -> Command {
+    pub(crate) fn opening_of(&self, harmful: &Scenario) -> Command {
         let own = self.scenario();
+        let harmful = &self.with_own_needs(harmful);
         if (Scenario { until: own.until, ..Scenario::clone(harmful) }) == **own {
             Command::GoTo(Place::Playground)
         } else if self.is_calm() {
@@ -136,8 +151,9 @@ impl App {
     }
 }
 
-/// Gives a new design the pauses and faults of the old one, if they still apply.
-fn with_schedule_of(design: Scenario, old: &Scenario) -> Scenario {
+/// Gives a new design the needs of the old one, and its pauses and faults if they still apply.
+fn with_schedule_of(mut design: Scenario, old: &Scenario) -> Scenario {
+    design.needs = old.needs;
     let mut scheduled = Scenario { faults: old.faults.clone(), ..design.clone() };
     for (client, old) in scheduled.clients.iter_mut().zip(&old.clients) {
         client.pauses.clone_from(&old.pauses);

@@ -293,7 +293,7 @@ fn search_result(state: &DesignState) -> SearchResult {
     let assumes = state.assumes.iter().map(|assumption| judge::Assumption {
         id: assumption.id.clone(),
         sentence: assumption.sentence.clone(),
-        counterexample: assumption.counterexample.as_deref().cloned(),
+        counterexample: assumption.counterexample.clone(),
     });
     SearchResult {
         answer: state.answer.unwrap_or(Answer::NotKnown),

@@ -4,7 +4,9 @@ use crate::app::{App, Command, Version};
 use crate::ui::control::dialog;
 use crate::ui::control::figure::FigureExport;
 use crate::ui::control::standalone::standalone_form;
+use leaseline::availability::Metric;
 use leaseline::explore::Answer;
+use leaseline::trace::describe::short_duration;
 use yew::prelude::*;
 
 /// The repository URL from `Cargo.toml`. May be empty.
@@ -25,39 +27,15 @@ pub(crate) fn export_card(
     let run = app.shown().run();
     let name = file.0.strip_suffix(".json").unwrap_or(&file.0).to_owned();
     let check = app.document.version().to_regression_check(answer == Some(Answer::Protected));
-    let explanation = match answer {
-        Some(Answer::Protected) => {
-            "The design must stay protected, without any new assumption, or the check fails."
-        }
-        None => {
-            "The search is still running. Wait for its result if the check should cover other \
-             schedules. For now, it only detects changes in this run’s outcome."
-        }
-        _ => {
-            "This design is not known to be protected. The check only detects changes in this \
-             run’s outcome."
-        }
-    };
-    let repository_url = if REPOSITORY.is_empty() { "REPO_URL" } else { REPOSITORY };
     let children = html! {
-        <div data-export={name.clone()} data-title={title(app.document.version())} data-desc={run.report.description()}>
+        <div data-export={name} data-title={title(app.document.version())} data-desc={run.report.description()}>
             <p class="row">
                 <a class="button" data-testid="export-json" download={&file.0} href={&file.1}>{ "Scenario (JSON)" }</a>
-                { for check.map(|text| data_url(&text)).map(|href| html! {
-                    <a class="button" data-testid="export-check" download={format!("{name}-check.json")} {href}
-                        title="Saves the current outcome under “expect”. “leaseline check” fails if it changes.">
-                        { "As a check (JSON)" }
-                    </a>
-                }) }
+                { check_link(app, check, "As a check (JSON)") }
             </p>
-            <p class="about-check" data-testid="about-check"><b>{ "As a check: " }</b>{ explanation }{ " Commit the file with your code and have CI run " }
-                <code>{ format!("leaseline check {name}-check.json") }</code>
-                { ". It checks the scenario, not your code. Install the CLI from source: " }
-                <code>{ format!("cargo install --locked --git {repository_url} leaseline-cli") }</code>
-                if REPOSITORY.is_empty() {
-                    { ". Replace REPO_URL with the Leaseline repository’s URL, which this site’s owner can give you" }
-                }
-                { "." }</p>
+            <p class="about-check" data-testid="about-check">
+                <b>{ "As a check: " }</b>{ check_scope(app, answer) }{ " " }{ check_usage(app) }
+            </p>
             <FigureExport shown={app.shown().clone()} view={app.settings.view} {dispatch} />
         </div>
     };
@@ -68,6 +46,86 @@ pub(crate) fn export_card(
         app.panels.layout.update(|panels| panels.card = None),
         html! { <>{ standalone_form(app, dispatch) }{ children }</> },
     )
+}
+
+/// Renders the dialog that exports only the check.
+pub(crate) fn ci_card(app: &App, answer: Option<Answer>, dispatch: &Callback<Command>) -> Html {
+    let check = app.document.version().to_design_check(answer == Some(Answer::Protected));
+    let children = html! {
+        <div class="about-check" data-testid="about-check">
+            <p class="row">{ check_link(app, check, "Download the check (JSON)") }</p>
+            <p>{ check_scope(app, answer) }</p>
+            <p>{ check_usage(app) }</p>
+        </div>
+    };
+    let close = app.panels.layout.update(|panels| panels.card = None);
+    dialog("Check it in CI", "sheet", dispatch, close, children)
+}
+
+fn check_file_name(app: &App) -> String {
+    format!("{}-check.json", app.document.version().file_name())
+}
+
+fn check_link(app: &App, check: Option<String>, label: &'static str) -> Html {
+    let link = check.map(|text| html! {
+        <a class="button" data-testid="export-check" download={check_file_name(app)} href={data_url(&text)}>{ label }</a>
+    });
+    link.unwrap_or_default()
+}
+
+/// Says what makes the exported check fail.
+fn check_scope(app: &App, answer: Option<Answer>) -> String {
+    let safety = match answer {
+        _ if !app.has_accesses() => None,
+        Some(Answer::Protected) => {
+            Some("The design must stay protected, without any new assumption, or the check fails.")
+        }
+        None => {
+            Some("The search is still running. Wait for it if the check should require protection.")
+        }
+        Some(Answer::Blocked) => {
+            Some("The check cannot require protection while a client can be blocked.")
+        }
+        Some(_) => {
+            Some("The check cannot require protection, because this design does not have it.")
+        }
+    };
+    let needs = app.scenario().needs;
+    let need = |metric: Metric| {
+        let time = short_duration(metric.need(&needs)?);
+        Some(match metric {
+            Metric::Failover => format!("failover within {time}"),
+            Metric::CleanFailover => format!("failover within {time} of a shutdown"),
+            Metric::OutageTolerance => format!("surviving an outage of {time}"),
+            _ => format!("surviving a pause of {time}"),
+        })
+    };
+    let needs: Vec<_> = Metric::ALL.into_iter().filter_map(need).collect();
+    let scope = match (needs.is_empty(), answer) {
+        (false, _) => Some(format!(
+            "The check fails unless the design meets your needs: {}.",
+            needs.join(", ")
+        )),
+        (true, Some(Answer::Protected)) if app.has_accesses() => None,
+        (true, _) => Some("The check only detects changes in the scenario’s outcome.".to_owned()),
+    };
+    scope.as_deref().into_iter().chain(safety).collect::<Vec<_>>().join(" ")
+}
+
+fn check_usage(app: &App) -> Html {
+    let repository_url = if REPOSITORY.is_empty() { "REPO_URL" } else { REPOSITORY };
+    html! {
+        <>
+            { "Commit the file with your code and have CI run " }
+            <code>{ format!("leaseline check {}", check_file_name(app)) }</code>
+            { ". It checks the scenario, not your code. Install the CLI from source: " }
+            <code>{ format!("cargo install --locked --git {repository_url} leaseline-cli") }</code>
+            if REPOSITORY.is_empty() {
+                { ". Replace REPO_URL with the Leaseline repository’s URL, which this site’s owner can give you" }
+            }
+            { "." }
+        </>
+    }
 }
 
 fn title(version: &Version) -> String {

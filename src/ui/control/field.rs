@@ -21,6 +21,9 @@ pub(crate) struct TimeField {
     pub step: Duration,
     /// The edit to apply when the field is emptied. With `None`, the field keeps its value.
     pub on_clear: Option<Edit>,
+    /// Whether `on_clear` applies as soon as the text is empty or invalid, because `onpreview` has
+    /// already applied the digits that came before.
+    pub clears_live: bool,
 }
 
 impl TimeField {
@@ -40,6 +43,7 @@ impl Default for TimeField {
             min: Duration::ZERO,
             step: Duration::from_millis(100),
             on_clear: None,
+            clears_live: false,
         }
     }
 }
@@ -52,7 +56,7 @@ pub(crate) fn time_field(
     onpreview: Callback<Duration>,
     dispatch: &Callback<Command>,
 ) -> Html {
-    let TimeField { label, testid, value, placeholder, min, step, on_clear } = field;
+    let TimeField { label, testid, value, placeholder, min, step, on_clear, clears_live } = field;
     let input_text = focused_text(&testid);
     let parse_valid = move |text: &str| {
         parse_typed_duration(text).filter(|time| min <= *time && *time <= HORIZON)
@@ -81,6 +85,8 @@ pub(crate) fn time_field(
             dispatch.emit(Command::Commit);
         })
     };
+    let live_clear = on_clear.clone().filter(|_| clears_live && value.is_some());
+    let on_invalid = dispatch.clone();
     let oninput = Callback::from(move |event: InputEvent| {
         let input = event.target_unchecked_into::<HtmlInputElement>();
         let value = parse_valid(&input.value());
@@ -90,8 +96,10 @@ pub(crate) fn time_field(
             None if is_empty(&input) => input.remove_attribute("aria-invalid"),
             None => input.set_attribute("aria-invalid", "true"),
         };
-        if let Some(value) = value {
-            onpreview.emit(value);
+        match (value, &live_clear) {
+            (Some(value), _) => onpreview.emit(value),
+            (None, Some(edit)) => on_invalid.emit(Command::Edit(edit.clone())),
+            (None, None) => {}
         }
     });
     let onchange = dispatch.reform(move |event: Event| {

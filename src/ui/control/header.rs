@@ -15,12 +15,14 @@ pub(crate) struct HeaderProps {
     pub app: Shared<App>,
     /// Whether to use the phone layout, which moves more controls into the menu.
     pub phone: bool,
+    /// Buttons that belong to the current place.
+    pub actions: Html,
     pub dispatch: Callback<Command>,
 }
 
 /// Renders the header.
 pub(crate) fn header(props: &HeaderProps) -> Html {
-    let HeaderProps { app, phone, dispatch } = props;
+    let HeaderProps { app, phone, actions, dispatch } = props;
     let has_document = app.place() != Place::Examples;
     let can_edit = has_document && app.settings.edit;
     let undo = app.document.can_undo().then(|| click(dispatch, Command::Undo));
@@ -30,6 +32,7 @@ pub(crate) fn header(props: &HeaderProps) -> Html {
             { places(app.place(), dispatch) }
             if can_edit { { icon_button("undo", "Undo", "Undo (Ctrl+Z)", Icon::UNDO, undo) } }
             if can_edit && !phone { { icon_button("redo", "Redo", "Redo (Ctrl+Shift+Z)", Icon::REDO, redo) } }
+            { actions.clone() }
             if has_document && !phone {
                 <button type="button" class="button" data-testid="share"
                     onclick={click(dispatch, open_card(app, Card::Share))}>{ "Share" }</button>
@@ -65,7 +68,7 @@ impl HeaderProps {
 }
 
 fn document_items(props: &HeaderProps) -> Html {
-    let HeaderProps { app, phone, dispatch } = props;
+    let HeaderProps { app, phone, dispatch, .. } = props;
     let dispatch = dispatch.clone();
     let onchange = Callback::from(move |event: Event| open_selected_file(&event, &dispatch));
     let all_settings = app.panels.layout.update(|panels| panels.settings = Some(Path::default()));
@@ -101,7 +104,7 @@ fn sharing_items(props: &HeaderProps) -> Html {
 }
 
 fn timeline_items(props: &HeaderProps) -> Html {
-    let HeaderProps { app, phone, dispatch } = props;
+    let HeaderProps { app, phone, dispatch, .. } = props;
     let help = app.panels.layout.update(|panels| panels.help = true);
     html! {
         <>

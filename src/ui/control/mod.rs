@@ -17,7 +17,7 @@ mod systems;
 mod text;
 
 pub(crate) use dialog::{CLOSE_BUTTON_ID, dialog};
-pub(crate) use export::{data_url, export_card};
+pub(crate) use export::{ci_card, data_url, export_card};
 pub(crate) use field::{TimeField, focused_text, restore_on_blur, time_field};
 pub(crate) use filter::event_filter;
 pub(crate) use header::{HeaderProps, header};
@@ -30,5 +30,5 @@ pub(crate) use playback::{
 pub(crate) use share::{copy, embed_card, select_on_focus, share_card, student_link_card};
 pub(crate) use standalone::standalone_card;
 pub(crate) use switch::{fencing_switch, option_switch, view_switch};
-pub(crate) use systems::{preset_notes, system_card, system_comparison};
+pub(crate) use systems::{preset_notes, system_card, system_comparison, with_code};
 pub(crate) use text::{TEXT_FIELD_ID, problem_item, text_editor};

@@ -74,10 +74,10 @@ pub(crate) fn preset_notes(preset: &Preset) -> Html {
 }
 
 /// Renders the text between backticks as code.
-fn with_code(text: &str) -> Html {
+pub(crate) fn with_code(text: &str) -> Html {
     let spans = text.split('`').zip([false, true].into_iter().cycle());
     spans
-        .map(|(span, is_code)| html! { if is_code { <code>{ span }</code> } else { { span } } })
+        .map(|(span, is_code)| html! { if is_code { <code>{ span }</code> } else { { describe::typeset(span) } } })
         .collect()
 }
 

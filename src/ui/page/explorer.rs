@@ -1,10 +1,9 @@
 //! Connects the page to the worker that explores the current scenario.
 
-use crate::app::{App, MapPosition, MeasuredDesign, OpenLesson, Place, SafetyMap};
-use crate::ui::report::AvailabilityResults;
+use crate::app::{App, Card, MapPosition, OpenLesson, Place, SafetyMap};
 use crate::ui::worker::{self, Listener};
 use js_sys::Function;
-use leaseline::availability::Figure;
+use leaseline::assessment::DesignReport;
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
 use leaseline_worker::{
@@ -19,14 +18,38 @@ use yew::prelude::*;
 pub(crate) struct ExplorerResults {
     /// The state of the current scenario's exploration, once the first update has arrived.
     pub design: Option<Rc<DesignState>>,
-    /// The latest exploration that has finished, which may be of an earlier scenario.
-    pub finished: Option<Rc<DesignState>>,
+
     /// The latest safety map. It may lag behind during a drag.
     pub map: Option<Shared<SafetyMap>>,
-    /// The measurement of the current design.
-    pub availability: AvailabilityResults,
+    /// The reports that have arrived while "Check my design" was open.
+    pub reports: Reports,
     /// Restarts the worker. Present only after a failure.
     pub retry: Option<Callback<()>>,
+}
+
+/// The latest reports. While the worker is busy, they may describe an earlier design.
+#[derive(Clone, Default)]
+pub(crate) struct Reports {
+    /// The latest report, which has at least both answers.
+    pub latest: Option<ShownReport>,
+    /// The latest report that has its fixes.
+    pub complete: Option<ShownReport>,
+}
+
+/// A report with the user's current needs.
+#[derive(Clone, PartialEq)]
+pub(crate) struct ShownReport {
+    pub report: Shared<DesignReport>,
+    /// Whether the design has changed since the report was requested.
+    pub is_outdated: bool,
+}
+
+impl Reports {
+    /// Returns the report on the current design, once nothing is missing from it.
+    pub(crate) fn finished(&self) -> Option<&Shared<DesignReport>> {
+        let ShownReport { report, is_outdated } = self.complete.as_ref()?;
+        (!is_outdated && (report.needs.is_empty() || report.tuning.is_some())).then_some(report)
+    }
 }
 
 /// The connection to the worker, with the latest request of each kind.
@@ -39,18 +62,91 @@ struct Connection {
     last_id: RequestId,
     design: Option<(RequestId, Rc<Scenario>)>,
     map: Option<(RequestId, MapRequest)>,
-    measured: Option<(RequestId, MeasuredDesign)>,
+    report: Option<(RequestId, Rc<Scenario>)>,
     is_paused: bool,
     /// An update that is held back during a drag or playback, so that the layout does not shift
     /// under the pointer.
     deferred: Option<DesignUpdate>,
 }
 
-/// A scenario to explore, a map to compute and a design to measure.
-type Query = (Rc<Scenario>, Option<MapRequest>, Option<MeasuredDesign>);
+/// The results that the page currently needs.
+#[derive(Clone, PartialEq)]
+struct Query {
+    scenario: Rc<Scenario>,
+    /// Whether to explore the scenario's own run.
+    wants_answer: bool,
+    wants_report: bool,
+    map: Option<MapRequest>,
+}
 
-/// A design and its availability figures.
-type Measurement = (MeasuredDesign, Shared<Vec<Rc<Figure>>>);
+impl Query {
+    /// Returns `None` if nothing on display depends on the worker.
+    fn of(app: &App) -> Option<Self> {
+        let panels = &app.panels.layout;
+        let is_full_page = !app.settings.is_embedded() && !panels.presenting;
+        let wants_report = is_full_page && app.place() == Place::Check;
+        let exports_check = matches!(panels.card, Some(Card::Export | Card::CiCheck));
+        let wants_answer = is_full_page && app.place() == Place::Playground
+            || wants_report && exports_check
+            || app.lesson().is_some_and(OpenLesson::is_searching);
+        let position = (wants_report && panels.safety_map).then(|| MapPosition::new(app));
+        (wants_answer || wants_report).then(|| Self {
+            scenario: app.document.version().scenario.clone(),
+            wants_answer,
+            wants_report,
+            map: position.flatten().map(|position| position.request),
+        })
+    }
+}
+
+/// A report and the scenario that it was requested for.
+#[derive(Clone, PartialEq)]
+struct ReportUpdate {
+    scenario: Rc<Scenario>,
+    report: Shared<DesignReport>,
+}
+
+impl ReportUpdate {
+    /// Adapts the report to the current scenario. Only its tuning depends on the needs.
+    fn shown_for(&self, current: &Scenario) -> ShownReport {
+        let needs = current.needs;
+        let is_outdated = *current != Scenario { needs, ..Scenario::clone(&self.scenario) };
+        let report = match self.report.needs == needs {
+            true => self.report.clone(),
+            false => Shared::new(DesignReport {
+                needs,
+                tuning: None,
+                ..DesignReport::clone(&self.report)
+            }),
+        };
+        ShownReport { report, is_outdated }
+    }
+}
+
+/// Returns the latest reports. They are forgotten when the user leaves, unless they are current.
+#[hook]
+fn use_reports(update: Option<ReportUpdate>, scenario: &Rc<Scenario>, is_open: bool) -> Reports {
+    let kept = use_mut_ref(Reports::default);
+    let complete = use_mut_ref(|| None::<ReportUpdate>);
+    let reports = use_memo((update, scenario.clone(), is_open), |(update, scenario, is_open)| {
+        if !is_open {
+            kept.take();
+            complete.take();
+            return Reports::default();
+        }
+        let latest = update.as_ref().map(|update| update.shown_for(scenario));
+        // An outdated report only holds the place of the next one while the user edits the design.
+        let was_shown = kept.borrow().latest.is_some();
+        let latest = latest.filter(|latest| !latest.is_outdated || was_shown);
+        if latest.as_ref().is_some_and(|latest| latest.report.advice.is_some()) {
+            complete.replace(update.clone());
+        }
+        let complete = complete.borrow().as_ref().map(|update| update.shown_for(scenario));
+        kept.replace(Reports { latest, complete });
+        kept.borrow().clone()
+    });
+    Reports::clone(&reports)
+}
 
 /// A scenario and the state of its exploration.
 type DesignUpdate = (Rc<Scenario>, Rc<DesignState>);
@@ -60,37 +156,26 @@ type DesignUpdate = (Rc<Scenario>, Rc<DesignState>);
 pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let connection = use_mut_ref(Connection::default);
     let design = use_state(|| None::<DesignUpdate>);
-    let finished = use_mut_ref(|| None::<Rc<DesignState>>);
+
     let map = use_state(|| None::<Shared<SafetyMap>>);
-    let measurement = use_state(|| None::<Measurement>);
+    let report = use_state(|| None::<ReportUpdate>);
     let failed_scenario = use_state(|| None::<Rc<Scenario>>);
     let scenario = app.document.version().scenario.clone();
-    let is_full_page = !app.settings.is_embedded() && !app.panels.layout.presenting;
-    let is_report = is_full_page && app.place() == Place::Check;
-    let is_visible = is_report || is_full_page && app.place() == Place::Playground;
-    let version = is_report.then(|| app.document.version().clone());
-    let measured =
-        Option::clone(&*use_memo(version, |version| version.as_ref()?.measured_design()));
-    let query = if is_visible {
-        let position = (is_report && app.panels.layout.safety_map).then(|| MapPosition::new(app));
-        let map = position.flatten().map(|position| position.request);
-        Some((scenario.clone(), map, measured.clone()))
-    } else {
-        app.lesson().is_some_and(OpenLesson::is_searching).then(|| (scenario.clone(), None, None))
-    };
+    let query = Query::of(app);
+    let is_report = query.as_ref().is_some_and(|query| query.wants_report);
     let is_paused = app.document.is_previewing() || app.viewport.playback.playing;
     // Send requests now instead of in an effect, so that the worker searches during this render.
     connection.borrow_mut().sync(query.as_ref(), is_paused);
     let setters = Setters {
         design: design.setter(),
         map: map.setter(),
-        measurement: measurement.setter(),
+        report: report.setter(),
         failed_scenario: failed_scenario.setter(),
     };
     use_effect_with(
         (query, is_paused, failed_scenario.clone()),
         move |(query, is_paused, failed_scenario)| {
-            let Some((scenario, ..)) = query else { return };
+            let Some(Query { scenario, .. }) = query else { return };
             if let Some(deferred) = connection.borrow_mut().deferred.take_if(|_| !*is_paused) {
                 setters.design.set(Some(deferred));
             }
@@ -108,22 +193,14 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
         },
     );
     let update = design.as_ref().filter(|(current, _)| *current == scenario);
-    if let Some((_, state)) = update.filter(|(_, state)| state.remedies.is_some()) {
-        finished.replace(Some(state.clone()));
-    } else if !is_report {
-        finished.take();
-    }
-    let finished = finished.borrow().clone();
+    let reports = use_reports((*report).clone(), &scenario, is_report);
     let setter = failed_scenario.setter();
     let retry = Callback::from(move |()| setter.set(None));
     let has_failed = failed_scenario.as_ref() == Some(&scenario);
-    let measurement = measurement.as_ref().filter(|(design, _)| Some(design) == measured.as_ref());
-    let figures = measurement.map(|(_, figures)| figures.clone());
     ExplorerResults {
         design: update.map(|(_, state)| state.clone()),
-        finished,
         map: (*map).clone(),
-        availability: AvailabilityResults { measured, figures, has_failed },
+        reports,
         retry: has_failed.then_some(retry),
     }
 }
@@ -131,7 +208,7 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
 struct Setters {
     design: UseStateSetter<Option<DesignUpdate>>,
     map: UseStateSetter<Option<Shared<SafetyMap>>>,
-    measurement: UseStateSetter<Option<Measurement>>,
+    report: UseStateSetter<Option<ReportUpdate>>,
     /// The scenario that was being explored when the worker failed.
     failed_scenario: UseStateSetter<Option<Rc<Scenario>>>,
 }
@@ -142,7 +219,8 @@ fn connect(connection: &Rc<RefCell<Connection>>, setters: Setters) -> Option<Fun
     let listener: Rc<Listener> = Rc::new(move |text| {
         let mut connection = shared.borrow_mut();
         let Some(text) = text else {
-            let current = std::mem::take(&mut *connection).design;
+            let Connection { design, report, .. } = std::mem::take(&mut *connection);
+            let current = design.into_iter().chain(report).max_by_key(|(id, _)| *id);
             setters.failed_scenario.set(current.map(|(_, scenario)| scenario));
             return;
         };
@@ -160,12 +238,11 @@ fn connect(connection: &Rc<RefCell<Connection>>, setters: Setters) -> Option<Fun
                         .set(Some(Shared::new(SafetyMap { request: request.clone(), cells })));
                 }
             }
-            Some(WorkerResponse::Availability(id, figures)) => {
-                let current =
-                    connection.measured.as_ref().filter(|(latest_id, _)| *latest_id == id);
-                if let Some((_, measured)) = current {
-                    let figures = Shared::new(figures.into_iter().map(Rc::new).collect());
-                    setters.measurement.set(Some((measured.clone(), figures)));
+            Some(WorkerResponse::Report(id, report)) => {
+                let current = connection.report.as_ref().filter(|(latest_id, _)| *latest_id == id);
+                if let Some((_, scenario)) = current {
+                    let report = Shared::new(Rc::unwrap_or_clone(report));
+                    setters.report.set(Some(ReportUpdate { scenario: scenario.clone(), report }));
                 }
             }
             _ => {}
@@ -194,18 +271,16 @@ impl Connection {
         if std::mem::replace(&mut self.is_paused, is_paused) != is_paused {
             send(WorkerRequest::SetPaused(is_paused));
         }
-        let Some((scenario, map, measured)) = query else { return };
-        if self.design.as_ref().is_none_or(|(_, previous)| previous != scenario) {
+        let Some(Query { scenario, wants_answer, wants_report, map }) = query else { return };
+        if *wants_answer && self.design.as_ref().is_none_or(|(_, previous)| previous != scenario) {
             self.last_id += 1;
             self.design = Some((self.last_id, scenario.clone()));
             send(WorkerRequest::Design(self.last_id, scenario.clone()));
         }
-        if let Some(measured) = measured
-            && self.measured.as_ref().is_none_or(|(_, previous)| previous != measured)
-        {
+        if *wants_report && self.report.as_ref().is_none_or(|(_, previous)| previous != scenario) {
             self.last_id += 1;
-            self.measured = Some((self.last_id, measured.clone()));
-            send(WorkerRequest::Availability(self.last_id, measured.scenario.clone()));
+            self.report = Some((self.last_id, scenario.clone()));
+            send(WorkerRequest::Report(self.last_id, scenario.clone()));
         }
         let Some(map) = map else { return };
         if self.map.as_ref().is_none_or(|(_, previous)| previous != map) {

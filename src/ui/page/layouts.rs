@@ -1,14 +1,16 @@
 //! The layouts around a place, an embedded timeline and a presentation.
 
-use crate::app::{App, Card, Command, OpenLesson, Ui};
+use crate::app::{App, Card, Command, OpenLesson, Place, Ui};
 use crate::ui::control::{
-    HeaderProps, dialog, embed_card, export_card, header, help, play_button, playback_controls,
-    share_card, standalone_card, student_link_card, system_card, system_comparison, view_switch,
+    HeaderProps, ci_card, dialog, embed_card, export_card, header, help, play_button,
+    playback_controls, share_card, standalone_card, student_link_card, system_card,
+    system_comparison, view_switch,
 };
 use crate::ui::page::PageContext;
 use crate::ui::page::files::open_selected_file;
 use crate::ui::panel::{click, logo, notice_bar, verdict};
 use crate::ui::playground::{cut_off_notice, editor, fencing_control, has_own_error, warnings};
+use crate::ui::report::{actions, code_card, markdown_card};
 use crate::ui::teacher::grade_card;
 use crate::web;
 use leaseline_draw::part::part;
@@ -20,6 +22,11 @@ pub(super) fn full_page(app: &App, context: &PageContext, content: Html) -> Html
     let header_props = HeaderProps {
         app: context.settled.clone(),
         phone: context.phone,
+        actions: if app.place() == Place::Check && !context.is_narrow {
+            actions(context)
+        } else {
+            Html::default()
+        },
         dispatch: context.dispatch.clone(),
     };
     html! {
@@ -125,6 +132,7 @@ pub(super) fn full_page_url(app: &App, context: &PageContext) -> String {
 /// Renders the open dialogs, if any.
 pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
     let (panels, dispatch) = (&app.panels.layout, &context.dispatch);
+    let answer = context.explorer.design.as_ref().and_then(|design| design.answer);
     let card = match panels.card {
         Some(Card::Share) => share_card(app, &context.base_url, dispatch),
         Some(Card::Standalone) => standalone_card(app, dispatch),
@@ -133,10 +141,10 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
             standalone_card(app, dispatch)
         }
         Some(Card::Embed) => embed_card(app, &context.base_url, dispatch),
-        Some(Card::Export) => {
-            let answer = context.explorer.design.as_ref().and_then(|design| design.answer);
-            export_card(app, answer, &context.file, dispatch)
-        }
+        Some(Card::Export) => export_card(app, answer, &context.file, dispatch),
+        Some(Card::CiCheck) => ci_card(app, answer, dispatch),
+        Some(Card::Markdown) => markdown_card(app, context),
+        Some(Card::FixCode(index)) => code_card(app, &context.explorer.reports, index, dispatch),
         Some(Card::StudentLink) => student_link_card(app, &context.base_url, dispatch),
         Some(Card::Grade) => {
             let file_dispatch = dispatch.clone();

@@ -65,7 +65,7 @@ pub(super) fn use_attack_search(
     dispatch: &Callback<Command>,
 ) {
     let is_searching = app.lesson().is_some_and(OpenLesson::is_searching);
-    let finished = explorer.design.clone().filter(|design| design.search.is_some());
+    let finished = explorer.design.clone().filter(|design| design.is_searched);
     let (retry, dispatch) = (explorer.retry.clone(), dispatch.clone());
     let has_ended = finished.is_some() || retry.is_some();
     use_effect_with((is_searching, has_ended), move |_| {

@@ -41,7 +41,7 @@ use systems::use_system_runs;
 use yew::prelude::*;
 
 pub(super) use effects::use_window_event;
-pub(super) use explorer::ExplorerResults;
+pub(super) use explorer::{ExplorerResults, Reports, ShownReport};
 pub(super) use files::open_selected_file;
 pub(super) use size::use_width;
 pub(super) use stage::Stage;
@@ -61,11 +61,16 @@ pub(super) struct PageContext {
     pub system_runs: Vec<SystemRun>,
     /// Whether to use the phone layout.
     pub phone: bool,
+    /// Whether the header has no room for the buttons of a place.
+    pub is_narrow: bool,
     pub dispatch: Callback<Command>,
 }
 
 /// The media query for the phone layout.
 const PHONE: &str = "(max-width: 640px)";
+
+/// The media query for a report in one column.
+const NARROW: &str = "(max-width: 1000px)";
 
 /// The root component.
 #[component]
@@ -93,6 +98,7 @@ pub fn Page() -> Html {
         file: use_download(app),
         base_url: (*use_memo((), |()| AttrValue::from(web::url::base_url()))).clone(),
         phone: use_media_query(PHONE),
+        is_narrow: use_media_query(NARROW),
         explorer: use_explorer(app),
         system_runs: use_system_runs(app),
         dispatch,

@@ -5,10 +5,11 @@ use crate::app::describe::typeset;
 use crate::app::{App, Command, Place, Version};
 use crate::ui::control::{Choice, HeaderProps, compact_menu, follow};
 use crate::ui::lesson::lesson_link;
-use crate::ui::page::PageContext;
+use crate::ui::page::{ExplorerResults, PageContext};
 use crate::ui::panel::{click, headline};
-use crate::ui::report::{answer_icon, current_answer};
+use crate::ui::report::answer_icon;
 use leaseline::Answer;
+use leaseline::Verdict;
 use leaseline_draw::part::part;
 use yew::prelude::*;
 
@@ -20,6 +21,7 @@ const EDITED: &str = " edited";
 /// Renders everything above the timeline. Its height is fixed, so that the timeline never moves.
 pub(super) fn intro(app: &App, context: &PageContext) -> Html {
     let props = HeaderProps {
+        actions: Html::default(),
         app: context.settled.clone(),
         phone: context.phone,
         dispatch: context.dispatch.clone(),
@@ -49,7 +51,7 @@ const fn size_class(length: usize) -> Option<&'static str> {
     }
 }
 
-fn title_row(HeaderProps { app, phone, dispatch }: &HeaderProps) -> Html {
+fn title_row(HeaderProps { app, phone, dispatch, .. }: &HeaderProps) -> Html {
     let title = match app.scenario().title.as_str() {
         "" => "Untitled scenario",
         title => title,
@@ -83,6 +85,15 @@ fn variant_menu(version: &Version, dispatch: &Callback<Command>) -> Html {
         Command::SelectVariant((value != BASE && value != EDITED).then_some(value))
     });
     compact_menu("Variant", "variant", current, choices, choose)
+}
+
+/// Returns the best answer so far. A run that does harm settles it without a search.
+fn current_answer(app: &App, explorer: &ExplorerResults) -> Option<Answer> {
+    let is_harmful = app.shown().run().report.verdict == Verdict::Violated;
+    let searched = explorer.design.as_ref().and_then(|state| state.answer);
+    searched
+        .or(is_harmful.then_some(Answer::Unsafe))
+        .or(explorer.retry.as_ref().map(|_| Answer::NotKnown))
 }
 
 /// Renders the answer about the design as a link to the report.

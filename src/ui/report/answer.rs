@@ -1,80 +1,98 @@
-//! The answer to "Is the data safe?", with its counterexample or its assumptions.
+//! The two answers, and the counterexample or the assumptions behind the first.
 
-use crate::app::{App, Card, Command, Run, describe};
-use crate::ui::page::{ExplorerResults, use_width};
+use crate::app::{App, Command, Run, describe};
+use crate::ui::control::with_code;
+use crate::ui::page::{Reports, use_width};
 use crate::ui::panel::{click, headline};
-use leaseline::explore::{Answer, format_count};
-use leaseline::property::Verdict;
+use crate::web;
+use leaseline::assessment::{Card, Question};
+use leaseline::explore::{Answer, Rating, Safety, TestedAssumption};
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
 use leaseline_draw::render::{self, TimelineProps, timeline};
 use leaseline_draw::view::{Layout, Scene, ViewMode};
-use leaseline_worker::{Assumption, DesignState};
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The message shown when the worker fails.
-const SEARCH_FAILED: &str = "Cannot try other schedules: the search failed to load or crashed.";
-
-/// Returns the best answer so far. A run that does harm settles it without a search.
-pub(crate) fn current_answer(app: &App, explorer: &ExplorerResults) -> Option<Answer> {
-    let is_harmful = app.shown().run().report.verdict == Verdict::Violated;
-    let searched = explorer.design.as_ref().and_then(|state| state.answer);
-    searched
-        .or(is_harmful.then_some(Answer::Unsafe))
-        .or(explorer.retry.as_ref().map(|_| Answer::NotKnown))
+/// Renders a card for each of the two answers. `retry` is present if the worker has failed.
+pub(super) fn cards(reports: &Reports, retry: Option<&Callback<()>>, can_edit: bool) -> Html {
+    let placeholders = |title: &str, sentence: &str| {
+        [Question::Safety, Question::Availability].map(|question| Card {
+            question,
+            title: title.to_owned(),
+            sentence: sentence.to_owned(),
+            is_bad: false,
+        })
+    };
+    let latest = reports.latest.as_ref().filter(|_| retry.is_none());
+    let cards = match latest {
+        Some(shown) => shown.report.cards(),
+        None if retry.is_some() => {
+            placeholders("Not known", "The simulation failed to load or crashed.")
+        }
+        None => placeholders("Simulating…", ""),
+    };
+    let is_outdated = latest.is_some_and(|shown| shown.is_outdated);
+    let rating = latest.map(|shown| shown.report.safety.rating).or(retry.map(|_| Rating::NotKnown));
+    let render = |card: &Card| {
+        let is_safety = card.question == Question::Safety;
+        let rating = rating.filter(|_| is_safety);
+        let keyword = rating.filter(|_| !is_outdated).map_or("", Rating::keyword);
+        let is_good = rating == Some(Rating::Protected);
+        html! {
+            <section class={classes!("card", "summary-card", card.is_bad.then_some("is-bad"), is_good.then_some("is-good"))}
+                data-testid={if is_safety { "answer" } else { "work-answer" }} data-answer={is_safety.then_some(keyword)}>
+                <p class="question">
+                    { card.question.text() }
+                    if can_edit && !is_safety {
+                        <button type="button" class="link" data-testid="to-needs" disabled={reports.complete.is_none()}
+                            onclick={|_| focus_first_need()}>{ "I need…" }</button>
+                    }
+                </p>
+                <h2>{ rating.map(|rating| rating_icon(rating, 22)).unwrap_or_default() }{ describe::typeset(&card.title) }</h2>
+                <p>{ with_code(&card.sentence) }</p>
+                if let Some(retry) = retry.filter(|_| is_safety) {
+                    <button type="button" class="button" data-testid="search-again" onclick={retry.reform(|_| ())}>{ "Try again" }</button>
+                }
+            </section>
+        }
+    };
+    html! {
+        <div class={classes!("summaries", is_outdated.then_some("is-outdated"))}>{ for cards.iter().map(render) }</div>
+    }
 }
 
-/// Renders the card with the answer and the reason for it.
-pub(super) fn summary(app: &App, explorer: &ExplorerResults, dispatch: &Callback<Command>) -> Html {
-    let has_steps = app.scenario().clients.iter().any(|client| !client.steps.is_empty());
-    let answer = current_answer(app, explorer).filter(|_| has_steps && !app.is_bare_worst_case());
-    let (title, sentence) = if app.is_bare_worst_case() {
-        (
-            "No data in this schedule",
-            "This schedule leaves out your reads and writes. Go back to your scenario for the answer.",
-        )
-    } else if has_steps {
-        let sentence = explorer.design.as_ref().map_or("", |state| &state.sentence);
-        (answer.map_or("Trying other schedules…", Answer::title), sentence)
-    } else {
-        ("No steps yet", "Add a step to a client.")
-    };
-    let export = app.panels.layout.update(|panels| panels.card = Some(Card::Export));
-    let keyword = answer.map_or("", Answer::keyword);
-    html! {
-        <section class={classes!("card", "summary-card", keyword)} data-testid="answer" data-answer={keyword}>
-            <p class="question">{ "Is the data safe?" }</p>
-            <h2>{ answer_icon(answer, 22) }{ title }</h2>
-            <p>{ describe::typeset(sentence) }</p>
-            if let Some(retry) = &explorer.retry {
-                <p>{ SEARCH_FAILED }</p>
-                <button type="button" class="button" data-testid="search-again" onclick={retry.reform(|_| ())}>{ "Try again" }</button>
-            } else if answer == Some(Answer::Protected) {
-                // A check exported from an unsafe design would treat the harm as expected.
-                <button type="button" class="button" data-testid="to-ci" onclick={click(dispatch, export)}>{ "Check it in CI" }</button>
-            }
-        </section>
+/// Brings the figures into view, and moves the focus to the first need.
+fn focus_first_need() {
+    if let Some(section) = web::find(".availability") {
+        section.scroll_into_view();
+    }
+    if let Some(field) = web::find(".need input") {
+        web::focus(&field);
     }
 }
 
 /// Renders how the design breaks, or else what its protection assumes.
-pub(super) fn evidence(app: &App, state: &DesignState, dispatch: &Callback<Command>) -> Html {
+pub(super) fn evidence(app: &App, safety: &Safety, dispatch: &Callback<Command>) -> Html {
+    if let Some(scenario) = safety.illustration.as_ref().or(safety.counterexample.as_ref()) {
+        let onopen = click(dispatch, app.opening_of(scenario));
+        return html! {
+            <section data-testid="counterexample">
+                <h2>{ "How it breaks" }</h2>
+                <Counterexample {onopen} scenario={Rc::new(scenario.clone())} />
+                if safety.illustration.is_some() {
+                    <p class="aside">{ "The fault is drawn longer than it needs to be, to keep the events apart." }</p>
+                }
+            </section>
+        };
+    }
     html! {
-        <>
-            if let Some(scenario) = state.counterexample.clone() {
-                <section data-testid="counterexample">
-                    <h2>{ "How it breaks" }</h2>
-                    <Counterexample onopen={click(dispatch, app.opening_of(&scenario))} {scenario} />
-                </section>
-            }
-            if !state.assumes.is_empty() {
-                <section data-testid="assumes">
-                    <h2>{ "It assumes that" }</h2>
-                    <ul class="card rows">{ for state.assumes.iter().map(|entry| assumption(entry, dispatch)) }</ul>
-                </section>
-            }
-        </>
+        if !safety.assumes.is_empty() {
+            <section data-testid="assumes">
+                <h2>{ "It assumes that" }</h2>
+                <ul class="card rows">{ for safety.assumes.iter().map(|entry| assumption(entry, dispatch)) }</ul>
+            </section>
+        }
     }
 }
 
@@ -106,11 +124,11 @@ fn Counterexample(CounterexampleProps { scenario, onopen }: &CounterexampleProps
 }
 
 /// Renders an assumption with a button that loads a run in which the assumption fails.
-fn assumption(assumption: &Assumption, dispatch: &Callback<Command>) -> Html {
+fn assumption(assumption: &TestedAssumption, dispatch: &Callback<Command>) -> Html {
     let sentence = describe::typeset(&assumption.sentence);
     let onclick = assumption.counterexample.clone().map(|scenario| {
         let description = format!("This run breaks the assumption that {sentence}.");
-        click(dispatch, Command::OpenWorstCase(scenario, description))
+        click(dispatch, Command::OpenWorstCase(Rc::new(scenario), description))
     });
     html! {
         <li data-testid={format!("assumption-{}", assumption.id)}>
@@ -127,25 +145,16 @@ fn assumption(assumption: &Assumption, dispatch: &Callback<Command>) -> Html {
     }
 }
 
-/// Renders the extent of the search, once it has ended.
-pub(super) fn search_summary(state: &DesignState) -> Html {
-    let Some(search) = &state.search else { return Html::default() };
-    let noun = if search.schedules == 1 { "schedule" } else { "schedules" };
-    let total = format!("{} {noun}", format_count(search.schedules));
-    let extent = match search.harmful {
-        0 if state.answer == Some(Answer::Protected) => format!("Cross-checked against {total}."),
-        0 => format!("{total} tried."),
-        harmful => format!("Harm in {} of {total} tried.", format_count(harmful)),
+/// Renders the icon for a rating. A design without data has none.
+pub(super) fn rating_icon(rating: Rating, size: u32) -> Html {
+    let answer = match rating {
+        Rating::Protected => Answer::Protected,
+        Rating::Lucky => Answer::Lucky,
+        Rating::Broken => Answer::Unsafe,
+        Rating::NotKnown => Answer::NotKnown,
+        Rating::NoData => return Html::default(),
     };
-    html! {
-        <details data-testid="tried">
-            <summary>{ "How this was checked" }</summary>
-            <ul class="card rows">
-                <li>{ extent }</li>
-                { for search.coverage.iter().map(|line| html! { <li>{ line }</li> }) }
-            </ul>
-        </details>
-    }
+    answer_icon(Some(answer), size)
 }
 
 /// Renders the icon for an answer. Icons differ in shape as well as color.

@@ -2,10 +2,11 @@
 //! describe.
 
 use crate::app::{App, Command, DesignForm, Lock, Place, describe};
-use crate::ui::control::{Choice, compact_menu, menu, preset_notes, select_on_focus};
+use crate::ui::control::{Choice, compact_menu, menu, preset_notes, select_on_focus, with_code};
 use crate::ui::panel::click;
 use crate::ui::request::{Reply, use_reply};
 use leaseline::Scenario;
+use leaseline::assessment::design_facts;
 use leaseline::questionnaire::{Guard, Work};
 use leaseline::scenario::PresetSetting;
 use leaseline::setting::Keyword as _;
@@ -31,7 +32,12 @@ pub(super) fn DesignColumn(DesignColumnProps { app, dispatch }: &DesignColumnPro
         Some(form) => questions(app, form, dispatch),
         None => design_summary(app, dispatch),
     };
-    html! { <div class="design-form" data-testid="questionnaire">{ content }</div> }
+    html! {
+        <div class="design-form" data-testid="questionnaire">
+            <div class="screen-only">{ content }</div>
+            <div class="print-only">{ facts(app) }</div>
+        </div>
+    }
 }
 
 fn questions(app: &App, form: Rc<DesignForm>, dispatch: &Callback<Command>) -> Html {
@@ -51,21 +57,31 @@ fn questions(app: &App, form: Rc<DesignForm>, dispatch: &Callback<Command>) -> H
             <div>{ for message.clone().filter(|_| !is_about_work) }</div>
             { fields.work() }
             <div>{ for message.filter(|_| is_about_work) }</div>
-            { fields.guard() }
+            <div>if fields.form.work != Work::Failover { { fields.guard() } }</div>
+
             <OpenButton design={app.document.version().scenario.clone()} is_calm={app.is_calm()} {dispatch} />
         </div>
     }
 }
 
-/// Renders the facts of a design, and a way to start over with the questions.
-fn design_summary(app: &App, dispatch: &Callback<Command>) -> Html {
-    let facts = app.shown().design_facts().into_iter();
+/// Renders the title and the facts of a design.
+fn facts(app: &App) -> Html {
+    let facts = design_facts(app.scenario(), app.shown().plan()).into_iter();
     html! {
         <>
             <h2>{ describe::typeset(&app.scenario().title) }</h2>
             <dl class="facts">
-                { for facts.map(|fact| html! { <><dt>{ fact.topic }</dt><dd>{ describe::typeset(&fact.text) }</dd></> }) }
+                { for facts.map(|fact| html! { <><dt>{ fact.topic }</dt><dd>{ with_code(&fact.text) }</dd></> }) }
             </dl>
+        </>
+    }
+}
+
+/// Renders the facts of a design, and a way to start over with the questions.
+fn design_summary(app: &App, dispatch: &Callback<Command>) -> Html {
+    html! {
+        <>
+            { facts(app) }
             <button type="button" class="button" data-testid="show-design"
                 onclick={click(dispatch, Command::GoTo(Place::Playground))}>{ "Edit it in the playground" }</button>
             if app.settings.edit {
@@ -176,6 +192,17 @@ impl Fields {
         if setting.choices.is_empty() {
             return self.text(&setting.name, value, setting.unit.as_deref(), onchange);
         }
+        if setting.choices == ["false", "true"] {
+            let onchange = onchange.reform(|event: Event| {
+                event.target_unchecked_into::<HtmlInputElement>().checked().to_string()
+            });
+            return html! {
+                <label class="field check">
+                    <span class="label">{ &setting.name }</span>
+                    <input type="checkbox" checked={value == "true"} {onchange} />
+                </label>
+            };
+        }
         let choices =
             setting.choices.iter().map(|choice| Choice::new(choice.as_str(), choice.as_str()));
         menu(setting.name.as_str(), "design-choice", value, choices.collect(), onchange)
@@ -240,7 +267,7 @@ impl Fields {
             <fieldset>
                 <legend>{ "What does the target check?" }</legend>
                 { compact_menu("Check", "design-guard", self.form.guard().keyword(), choices.collect(), choose) }
-                <small>{ "The target is the storage or API that the holder writes to." }</small>
+                <small>{ "The storage or API that the holder writes to." }</small>
             </fieldset>
         }
     }

@@ -4,13 +4,13 @@
 use crate::app::{App, Command, MapAxes, MapPosition, SafetyMap, describe};
 use crate::ui::control::{Choice, compact_menu};
 use crate::ui::panel::on_toggle;
-use leaseline::explore::{Answer, Cell, MapTarget};
+use leaseline::explore::{Cell, MapTarget};
 use leaseline::property::Verdict;
 use leaseline::time::{Duration, Instant};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::hatches;
-use leaseline_worker::{DesignState, MapRequest};
+use leaseline_worker::MapRequest;
 use std::rc::Rc;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
@@ -24,7 +24,7 @@ const MARGIN: f64 = 30.0;
 pub(super) fn safety_map(
     app: &App,
     latest_map: Option<&Shared<SafetyMap>>,
-    design: Option<&DesignState>,
+    can_do_harm: bool,
     dispatch: &Callback<Command>,
 ) -> Html {
     let Some(position) = MapPosition::new(app).map(Rc::new) else { return Html::default() };
@@ -67,18 +67,16 @@ pub(super) fn safety_map(
             <p class="here"><svg class="cross-hair" width="14" height="14" aria-hidden="true">
                 <circle class={marker.0} cx="7" cy="7" r="5" />
             </svg>{ marker.1 }
-                if harm_is_off_map(latest_map, design) { { "; the harm is off this map" } }
+                if can_do_harm && shows_no_harm(latest_map) { { "; the harm is off this map" } }
             </p>
             </div>
         </details>
     }
 }
 
-/// Returns whether the design can cause harm even though no cell shows any.
-fn harm_is_off_map(latest_map: Option<&Shared<SafetyMap>>, design: Option<&DesignState>) -> bool {
-    let causes_harm =
-        design.is_some_and(|state| matches!(state.answer, Some(Answer::Lucky | Answer::Unsafe)));
-    causes_harm && latest_map.is_some_and(|map| !map.cells.contains(&Cell::Harmful))
+/// Returns whether the map has arrived and has no harmful cell.
+fn shows_no_harm(latest_map: Option<&Shared<SafetyMap>>) -> bool {
+    latest_map.is_some_and(|map| !map.cells.contains(&Cell::Harmful))
 }
 
 /// Renders the cells, the axis labels and a legend with cell counts.

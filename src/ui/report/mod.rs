@@ -1,70 +1,115 @@
 //! "Check my design": the report on whether the design is safe in every run, and whether work
 //! continues.
 
+mod actions;
 mod answer;
 mod availability;
 mod checklist;
+mod fixes;
 mod form;
 mod map;
 mod read_modes;
-mod remedies;
+mod ttl_chart;
 
 use crate::app::App;
-use crate::ui::page::PageContext;
-use leaseline_worker::DesignState;
-use std::rc::Rc;
+use crate::ui::control::with_code;
+use crate::ui::page::{PageContext, ShownReport};
+use leaseline::assessment::DesignReport;
+use leaseline::explore::Rating;
 use yew::prelude::*;
 
-pub(super) use answer::{answer_icon, current_answer};
-pub(super) use availability::{AvailabilityResults, worst_case_bar};
+pub(super) use actions::{actions, markdown_card};
+pub(super) use answer::answer_icon;
+pub(super) use availability::worst_case_bar;
+pub(super) use fixes::code_card;
 
 /// Renders the design on the left and the findings about it on the right.
 pub(super) fn report(app: &App, context: &PageContext) -> Html {
     let PageContext { settled, explorer, dispatch, .. } = context;
-    let has_failed = explorer.retry.is_some();
-    let is_finished = explorer.design.as_ref().is_some_and(|state| state.remedies.is_some());
-    let is_busy = !is_finished && !has_failed;
-    let state = if has_failed { Some(Rc::default()) } else { explorer.finished.clone() };
+    let reports = &explorer.reports;
+    let is_busy = reports.finished().is_none() && explorer.retry.is_none();
+    let body = match (&explorer.retry, &reports.complete) {
+        (Some(_), _) => Html::default(),
+        (None, Some(shown)) => sections(app, context, shown),
+        (None, None) => html! {
+            <p class="waiting">{ "Looking for what breaks the design, and for what fixes it…" }</p>
+        },
+    };
     html! {
         <main class="report">
             <h1 class="hidden">{ "Check my design" }</h1>
             <form::DesignColumn app={settled.clone()} {dispatch} />
             <div class="findings-column" aria-busy={is_busy.to_string()} data-testid="results">
                 { worst_case_bar(settled, dispatch) }
-                <div class="summaries">
-                    { answer::summary(settled, explorer, dispatch) }
-                    { availability::summary(&explorer.availability) }
-                </div>
-                if let Some(state) = state {
-                    { sections(app, context, &state, is_busy) }
-                } else {
-                    <p class="waiting">{ "Looking for what breaks the design, and for what fixes it…" }</p>
-                }
+                { answer::cards(reports, explorer.retry.as_ref(), app.settings.edit) }
+                { body }
             </div>
         </main>
     }
 }
 
-/// Renders everything below the two answers. The results of a search appear all at once, so that
-/// they do not keep pushing the later sections down. Until then, the outdated ones keep their place.
-fn sections(app: &App, context: &PageContext, state: &DesignState, is_outdated: bool) -> Html {
+/// Renders everything below the two answers. It all appears at the same time, so that nothing keeps
+/// pushing the later sections down. Until then, an outdated report keeps its place.
+fn sections(app: &App, context: &PageContext, shown: &ShownReport) -> Html {
     let PageContext { settled, explorer, dispatch, .. } = context;
+    let report = &shown.report;
+    let can_do_harm = matches!(report.safety.rating, Rating::Lucky | Rating::Broken);
+    let has_lock_and_data =
+        app.scenario().group.is_none() && report.safety.rating != Rating::NoData;
+    // Changes that only improve a sound design must not come between the user and their needs.
+    let mut urgent_fixes = fixes::fixes(settled, report, dispatch);
+    let mut optional_fixes = Html::default();
+    if report.advice.as_ref().is_some_and(|advice| advice.is_optional) {
+        std::mem::swap(&mut urgent_fixes, &mut optional_fixes);
+    }
     html! {
         <>
-            <div class="evidence" inert={is_outdated}>
-                if !app.is_bare_worst_case() { { answer::evidence(settled, state, dispatch) } }
-                { remedies::remedies(state, dispatch) }
+            <div class="evidence" inert={shown.is_outdated}>
+                { answer::evidence(settled, &report.safety, dispatch) }
+                { fixes::safeguards(settled, report, dispatch) }
+                { urgent_fixes }
             </div>
             <div>{ read_modes::read_modes(settled.shown(), dispatch) }</div>
-            { availability::figures(&explorer.availability, dispatch) }
+            { availability::figures(settled, shown, dispatch) }
+            <div class="evidence" inert={shown.is_outdated}>{ optional_fixes }</div>
+            <p class="print-only not-modeled">
+                if let Some(text) = &report.not_modeled { <b>{ "Not modeled: " }</b>{ with_code(text) } }
+            </p>
             <div class="appendix">
-                { availability::ttl_chart(settled, &explorer.availability, dispatch) }
-                if app.scenario().group.is_none() {
-                    { map::safety_map(app, explorer.map.as_ref(), explorer.design.as_deref(), dispatch) }
+
+                { method(report) }
+                <div>{ ttl_chart::ttl_chart(settled, dispatch) }</div>
+                if has_lock_and_data {
+                    <div>{ map::safety_map(app, explorer.map.as_ref(), can_do_harm, dispatch) }</div>
                     { checklist::checklist(settled.shown(), dispatch) }
                 }
-                { answer::search_summary(state) }
             </div>
+            if context.is_narrow { <div class="report-actions">{ actions(context) }</div> }
         </>
+    }
+}
+
+/// Renders the extent of the search and the limits of the model.
+fn method(report: &DesignReport) -> Html {
+    let not_modeled = report.not_modeled.as_deref().map(|text| {
+        html! { <li><div><b>{ "Not modeled" }</b><span>{ with_code(text) }</span></div></li> }
+    });
+    let title = match not_modeled {
+        Some(_) => "How this was checked, and what is not modeled",
+        None => "How this was checked",
+    };
+    html! {
+        <details data-testid="tried">
+            <summary>{ title }</summary>
+            <ul class="card rows">
+                <li>
+                    <div>
+                        <b>{ "Tried" }</b>
+                        <ul class="bullets">{ for report.coverage.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
+                    </div>
+                </li>
+                { not_modeled.unwrap_or_default() }
+            </ul>
+        </details>
     }
 }

@@ -535,9 +535,9 @@ fn explore_reports_answer_and_remedies() {
                          { "name": "B", "steps": [ { "acquire": {} }, { "write": "b" } ] } ] }"#,
     );
     let text = stdout(&leaseline(&["explore", &scenario, "--moves", "1"]), 0);
-    assert!(text.starts_with("Lucky: If ") && text.contains("stale write is accepted"), "{text}");
-    let remedies = "What would prevent it?\n  Protected  Storage checks the token\n";
-    assert!(text.contains(remedies), "{text}");
+    assert!(text.starts_with("Is the data safe?    Lucky, not protected\n"), "{text}");
+    assert!(text.contains("What fixes it\n  1. Send a fencing token with every write\n"), "{text}");
+    assert!(text.lines().count() <= 25, "{text}");
     let arguments = ["explore", &scenario, "--moves", "1", "--within", "2500ms", "--json"];
     let result = json(&leaseline(&arguments));
     let keys: Vec<_> = result.as_object().expect("an object").keys().collect();
@@ -549,11 +549,17 @@ fn explore_reports_answer_and_remedies() {
         "sentence",
         "nearest",
         "remedies",
+        "limits",
         "assumes",
         "availability",
+        "needs",
     ];
     assert_eq!(keys, expected);
     assert_eq!((&result["answer"], &result["within_us"]), (&"lucky".into(), &2_500_000.into()));
+    assert_eq!(
+        result["nearest"],
+        json(&leaseline(&[&arguments[..6], &["--why", "harm"]].concat()))
+    );
     // The counterexample reproduces the harm.
     let nearest = file("nearest.json", &result["nearest"].to_string());
     assert_eq!(json(&leaseline(&["run", &nearest, "--json"]))["verdict"], "violated");

@@ -32,8 +32,11 @@ fn assert_check_fails(file: &Value, message: &str) {
 fn explore_lists_assumptions_with_their_counterexamples() {
     let file = design("token", &json!({}));
     let explore = |extra: &[&str]| run(&[&["explore", "--moves", "1"], extra].concat(), &file);
-    let text = stdout(&explore(&[]), 0);
-    assert!(text.contains("\nAssumes that\n") && text.contains("(--why durable-fence)"), "{text}");
+    let text = stdout(&explore(&["--verbose"]), 0);
+    assert!(
+        text.contains("\nIt assumes that\n") && text.contains("(--why durable-fence)"),
+        "{text}"
+    );
     let example = json(&explore(&["--why", "durable-fence"]));
     assert_eq!(json(&run(&["run", "--json"], &example))["verdict"], "violated");
     let result = json(&explore(&["--json"]));
@@ -48,7 +51,7 @@ fn explore_says_which_assumptions_are_not_simulated() {
     let mut file = design("lock-key", &json!({}));
     file["service"] = json!({ "system": "kafka" });
     let explore = |extra: &[&str]| run(&[&["explore", "--moves", "1"], extra].concat(), &file);
-    let text = stdout(&explore(&[]), 0);
+    let text = stdout(&explore(&["--verbose"]), 0);
     assert!(text.contains("(read-committed, not simulated)"), "{text}");
     assert_eq!(json(&explore(&["--json"]))["assumes"][0]["simulated"], false);
     assert_bad_input(&explore(&["--why", "read-committed"]), &["not simulated"]);
@@ -91,7 +94,7 @@ fn explore_reports_availability_with_its_schedules() {
     let file = design("token", &json!({}));
     let explore = |extra: &[&str]| run(&[&["explore", "--moves", "1"], extra].concat(), &file);
     let text = stdout(&explore(&[]), 0);
-    assert!(text.contains("up to 1.5 s (--why failover)"), "{text}");
+    assert!(text.contains("Failover takes up to 1.5 s"), "{text}");
     let figures = &json(&explore(&["--json"]))["availability"];
     assert_eq!(figures["failover"]["time_us"], 1_500_000);
     assert_eq!(figures["stuck_lock"]["value"], "no");
@@ -112,4 +115,20 @@ fn check_enforces_availability_limits() {
     without_ttl["service"]["ttl"] = json!("never");
     assert_check_fails(&without_ttl, "failover: expected at most 2s, found never");
     assert_check_fails(&without_ttl, "stuck_lock: expected no, found yes");
+}
+
+#[test]
+fn explore_proposes_settings_for_a_need_and_check_enforces_it() {
+    let mut file = design("token", &json!({}));
+    let explore = |extra: &[&str]| run(&[&["explore", "--moves", "1"], extra].concat(), &file);
+    let result = json(&explore(&["--pause", "5s", "--json"]));
+    assert_eq!(result["availability"]["pause_tolerance"]["meets_need"], false);
+    assert!(stdout(&explore(&["--pause", "5s", "--markdown"]), 0).contains("To meet the needs"));
+    assert_bad_input(&explore(&["--outage", "long"]), &["--outage"]);
+
+    file["needs"] = json!({ "pause_tolerance": "5s" });
+    assert_check_fails(&file, "pause_tolerance: expected at least 5s");
+    file["variants"] = json!({ "tuned": { "patch": result["needs"]["options"][0]["patch"] } });
+    let tuned = run(&["explore", "--moves", "1", "--variant", "tuned"], &file);
+    assert!(stdout(&tuned, 0).contains("Your settings meet your needs."));
 }

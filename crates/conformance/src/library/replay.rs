@@ -1,7 +1,9 @@
 //! Asks Leaseline for the schedule that a behavior replays on real servers.
 
 use anyhow::{Context as _, Result, bail};
+use leaseline::assessment::Detail;
 use leaseline::availability::{Design, Metric};
+use leaseline::explore::Rating;
 use leaseline::protocol::Note;
 use leaseline::scenario::{Action, Fault, PauseStart, Step, compile};
 use leaseline::time::{Duration, Instant};
@@ -30,8 +32,10 @@ pub fn scenario_and_title(behavior: &Behavior) -> Result<(Value, String)> {
     let (mut scenario, title) = match replay {
         Replay::Counterexample => (adapt_pauses(counterexample(&design)?, margin)?, title),
         Replay::Remedy => {
-            let remedies = counterexample(&design)?.explore(Options::default())?.remedies;
-            let remedy = remedies.into_iter().next().context("there is no remedy")?;
+            let report = counterexample(&design)?.assess(Options::default(), Detail::Brief)?;
+            let fixes = report.advice.unwrap_or_default().fixes;
+            let protective = fixes.into_iter().find(|fix| fix.rating == Rating::Protected);
+            let remedy = protective.context("there is no remedy")?;
             (adapt_pauses(remedy.scenario, margin)?, title.replace("{remedy}", &remedy.title))
         }
         Replay::Failover => {

@@ -197,6 +197,11 @@ impl Figure {
         .to_owned()
     }
 
+    /// Returns the value for a table, such as "23.9 s" or "No".
+    pub fn short_text(&self) -> String {
+        self.value.duration().map_or_else(|| self.text(), |time| self.metric.format(time))
+    }
+
     /// Returns whether work can stop for good, or stops at the slightest fault.
     pub fn is_bad(&self) -> bool {
         matches!(self.value, Value::Never | Value::Yes)
@@ -211,24 +216,6 @@ impl Figure {
             Value::Time(time) => -(time.micros() as i64),
             Value::Unlimited | Value::No | Value::NotApplicable => i64::MAX,
         }
-    }
-
-    /// Describes the change from `before`, unless it is too small to display or not known.
-    fn change_from(&self, before: &Self) -> Option<String> {
-        if self.value == Value::NotKnown {
-            return None;
-        }
-        let text = |figure: &Self| match figure.value {
-            Value::Time(time) => figure.metric.format(time),
-            Value::Unlimited => "unlimited".to_owned(),
-            _ => figure.text(),
-        };
-        let (old, new) = (text(before), text(self));
-        (old != new).then(|| match (self.metric, self.value) {
-            (_, Value::Yes) => "The lock can now get stuck.".to_owned(),
-            (_, Value::No) => "The lock cannot get stuck.".to_owned(),
-            (metric, _) => format!("{} goes from {old} to {new}.", metric.title()),
-        })
     }
 
     /// Returns whether the figure meets its limit, or `None` if `needs` has no limit for it.
@@ -268,12 +255,6 @@ impl Availability {
     pub fn value(&self, metric: Metric) -> Value {
         let figure = self.figures.iter().find(|figure| figure.metric == metric);
         figure.map_or(Value::NotKnown, |figure| figure.value)
-    }
-
-    /// Returns a sentence for each figure that differs visibly from `before`.
-    pub fn changes_from(&self, before: &Self) -> Vec<String> {
-        let pairs = self.figures.iter().zip(&before.figures);
-        pairs.filter_map(|(after, before)| after.change_from(before)).collect()
     }
 
     /// Returns a message for each limit that is not met. An unmeasured figure meets no limit.

@@ -3,7 +3,7 @@
 use crate::explore::counterexample::Counterexample;
 use crate::explore::describe::Describer;
 use crate::explore::search::{Baseline, Search};
-use crate::explore::{Coverage, Remedy, Task as _, TestedAssumption};
+use crate::explore::{Coverage, Task as _, TestedAssumption};
 use crate::guarantee::{Assumption, Breach, Gap};
 use crate::property::{Answer, FindingId, RawFinding};
 use crate::scenario::Scenario;
@@ -22,8 +22,6 @@ pub struct Conclusion {
     pub coverage: Coverage,
     /// The harmful schedule closest to the scenario, as a scenario of its own.
     pub counterexample: Option<Scenario>,
-    /// The design changes that were evaluated, most effective first.
-    pub remedies: Vec<Remedy>,
 }
 
 /// The role that a scenario's own pauses and faults play in its harm.
@@ -77,8 +75,8 @@ impl Search {
         }
     }
 
-    /// Returns the answer so far with its explanation, but without remedies, and without
-    /// counterexamples for the assumptions.
+    /// Returns the answer so far with its explanation, but without counterexamples for the
+    /// assumptions.
     pub(super) fn conclusion(&self) -> Conclusion {
         let (answer, example) = (self.answer(), self.counterexample());
         let assumptions = self.guarantee.assumptions.iter().filter(|_| answer == Answer::Protected);
@@ -90,11 +88,10 @@ impl Search {
                 .collect(),
             coverage: self.coverage(),
             counterexample: example.map(|example| example.scenario(self.harness_of(&example))),
-            remedies: Vec::new(),
         }
     }
 
-    fn sentence(&self, answer: Answer, example: Option<&Counterexample>) -> String {
+    pub(super) fn sentence(&self, answer: Answer, example: Option<&Counterexample>) -> String {
         let harness = example.map_or(self.original(), |example| self.harness_of(example));
         let describer = Describer::new(&self.original().scenario, harness);
         let (reason, broken) = (&self.guarantee.reason, &self.guarantee.broken);

@@ -1,5 +1,7 @@
 //! Shows why a protected design needs each of its assumptions.
 
+use serde::{Deserialize, Serialize};
+
 use crate::explore::describe::Describer;
 use crate::explore::race::Races;
 use crate::explore::search::Search;
@@ -9,10 +11,10 @@ use crate::scenario::Scenario;
 use crate::time::HORIZON;
 
 /// An assumption of a protected design, and what happens if the assumption is false.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TestedAssumption {
     /// A stable identifier, such as `durable-fence`.
-    pub id: &'static str,
+    pub id: String,
     /// A lowercase clause that can follow "Assumes that".
     pub sentence: String,
     /// Whether the simulator can break the assumption. If not, there is no counterexample.
@@ -59,7 +61,7 @@ impl Search {
         let example = races.and_then(|races| races.counterexample.as_ref());
         let original = &self.original().scenario;
         TestedAssumption {
-            id: assumption.id,
+            id: assumption.id.to_owned(),
             sentence: assumption.sentence.clone(),
             is_simulated: assumption.breach.is_simulated(),
             counterexample: example.map(|example| example.scenario(self.harness_of(example))),

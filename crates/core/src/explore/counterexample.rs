@@ -98,7 +98,7 @@ impl Counterexample {
     }
 
     /// Changes a move's duration if that preserves the kind of harm, and returns whether it did.
-    fn try_duration(
+    pub(super) fn try_duration(
         &mut self,
         runner: &mut Runner,
         harness: &mut Harness,

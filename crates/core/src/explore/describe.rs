@@ -114,6 +114,14 @@ impl<'a> Describer<'a> {
                 Some(_) => changes.push(format!("{name} starts at {at}")),
             }
         }
+        changes.extend(self.design_changes());
+        changes
+    }
+
+    /// Returns the staging changes that go beyond the clients' start times and number.
+    fn design_changes(&self) -> Vec<String> {
+        let Self { scenario, staged, .. } = *self;
+        let mut changes = Vec::new();
         let has_ids =
             |scenario: &Scenario| scenario.clients.iter().any(|client| client.identity.is_some());
         if has_ids(staged) && !has_ids(scenario) {
@@ -209,13 +217,18 @@ impl<'a> Describer<'a> {
                 format!("{}'s clock jumps {direction} by {by} at {}", self.name(node), at(start))
             }
             Move::Service { fault, at: start, duration: downtime, .. } => {
-                let system = self.scenario.service.system;
-                let title = system.fault(fault).map_or(fault, |fault| fault.title);
                 let suffix = downtime.map_or(String::new(), |_| format!(" for {duration}"));
-                let article = if title.starts_with(['a', 'e', 'i', 'o']) { "an" } else { "a" };
-                format!("there is {article} {title} at {}{suffix}", at(start))
+                format!("there is {} at {}{suffix}", self.service_fault(fault), at(start))
             }
         }
+    }
+
+    /// Names a fault of the lock service, with an indefinite article.
+    fn service_fault(&self, keyword: &str) -> String {
+        let system = self.scenario.service.system;
+        let title = system.fault(keyword).map_or(keyword, |fault| fault.title);
+        let article = if title.starts_with(['a', 'e', 'i', 'o']) { "an" } else { "a" };
+        format!("{article} {title}")
     }
 
     fn step(&self, client: ProcessId, step: StepId) -> String {
@@ -234,11 +247,7 @@ impl<'a> Describer<'a> {
 
     fn message(&self, name: MessageName) -> String {
         let prefix = if name.reply { "the response to " } else { "" };
-        let kind = match name.kind {
-            RequestKind::Acquire => "lock request",
-            RequestKind::Renew => "renewal",
-            kind => kind.keyword(),
-        };
+        let kind = request_noun(name.kind);
         let nth = match name.n {
             1 => String::new(),
             n => format!("{} ", ordinal(n.into())),
@@ -257,13 +266,10 @@ impl<'a> Describer<'a> {
             Move::Pause { process, .. } | Move::Resize { process, .. } | Move::Crash { process, .. }
         ) if *process == client);
         let owner = if is_named { "its".to_owned() } else { format!("{}'s", self.name(client)) };
-        let is_addition = harm
-            .request
-            .is_some_and(|write| self.plan.run_info.addition(write.client, write.n).is_some());
         match harm.id {
             FindingId::StaleWriteAccepted => format!("{owner} stale write is accepted"),
             FindingId::LostUpdate => format!("{owner} write causes a lost update"),
-            FindingId::DuplicateEffect if is_addition => {
+            FindingId::DuplicateEffect if self.is_addition(harm) => {
                 format!("{owner} addition is applied twice")
             }
             FindingId::DuplicateEffect => format!("{owner} write repeats an earlier effect"),
@@ -276,11 +282,77 @@ impl<'a> Describer<'a> {
         }
     }
 
-    pub(super) fn blocked(&self, blocked: &Blocked) -> String {
+    /// Describes the kind and size of the faults that lead to harm, without their timing.
+    pub(super) fn weakness(&self, example: &Counterexample) -> String {
+        let faults: Option<Vec<_>> = example.moves.iter().map(|mv| self.fault_noun(mv)).collect();
+        let changes_design = !self.design_changes().is_empty();
+        match faults {
+            Some(faults) if (1..=2).contains(&faults.len()) && !changes_design => {
+                let cause = describe::capitalized(&faults.join(" together with "));
+                format!("{cause} can {}.", self.harm_verb(example))
+            }
+            _ => self.counterexample(example),
+        }
+    }
+
+    /// Describes a move as a noun phrase, unless it takes a whole clause.
+    fn fault_noun(&self, mv: &Move) -> Option<String> {
+        let duration = describe::short_duration(mv.duration().unwrap_or_default());
+        Some(match *mv {
+            Move::Pause { .. } | Move::Resize { .. } => format!("a pause of {duration}"),
+            Move::Delay { message, .. } => {
+                format!("a {} that is delayed by {duration}", message_noun(message))
+            }
+            Move::Drop { message } => format!("a lost {}", message_noun(message)),
+            Move::Duplicate { message, .. } => {
+                format!("a duplicated {}", message_noun(message))
+            }
+            Move::Crash { restart_after: None, .. } => "a crash".to_owned(),
+            Move::Crash { .. } => "a crash and restart".to_owned(),
+            Move::Cut { .. } | Move::Isolate { .. } => format!("a partition of {duration}"),
+            Move::SlowLink { .. } => format!("a network delay of {duration}"),
+            Move::Suspend { .. } => format!("a machine that is suspended for {duration}"),
+            Move::Transfer { .. } => "a leadership transfer".to_owned(),
+            Move::Service { fault, by: None, .. } => self.service_fault(fault),
+            Move::Service { .. } | Move::Drift { .. } | Move::ForgetFence { .. } => return None,
+        })
+    }
+
+    /// Describes the harm as a verb phrase that can follow "can".
+    fn harm_verb(&self, example: &Counterexample) -> &'static str {
+        let harm = &example.harm;
+        let is_about_write = matches!(
+            example.moves[..],
+            [Move::Delay { message, .. } | Move::Duplicate { message, .. }]
+                if message.kind == RequestKind::Write && !message.reply
+        );
+        match harm.id {
+            FindingId::StaleWriteAccepted if is_about_write => "overwrite newer data",
+            FindingId::DuplicateEffect if is_about_write => "take effect twice",
+            FindingId::StaleWriteAccepted => "let a stale write overwrite newer data",
+            FindingId::LostUpdate => "lose an update",
+            FindingId::DuplicateEffect if self.is_addition(harm) => "apply an addition twice",
+            FindingId::DuplicateEffect => "make the effect happen twice",
+            FindingId::OwnWritesReordered => "let an older write land after a newer one",
+            FindingId::StaleRead => "make a read stale",
+            FindingId::WrittenWithoutLock => {
+                "let a write through while another client holds the lock"
+            }
+            _ => "do harm",
+        }
+    }
+
+    fn is_addition(&self, harm: &RawFinding) -> bool {
+        harm.request
+            .is_some_and(|write| self.plan.run_info.addition(write.client, write.n).is_some())
+    }
+
+    /// Describes the clients that make no progress, as a clause.
+    pub(super) fn blockage(&self, blocked: &Blocked) -> String {
         if let Some(client) = blocked.starved.swallowed.iter().next() {
             return format!(
-                "No harm found, but a write by {} never takes effect, because a different write has \
-                 the same idempotency key.",
+                "a write by {} never takes effect, because a different write has the same \
+                 idempotency key",
                 self.name(client)
             );
         }
@@ -290,19 +362,35 @@ impl<'a> Describer<'a> {
             (blocked.starved.lock, "the lock")
         };
         if let Some(holder) = blocked.after_crash_of.filter(|holder| clients.contains(*holder)) {
-            let name = self.name(holder);
-            return format!("No harm found, but nobody ever gets the lock after {name} crashes.");
+            return format!("nobody ever gets the lock after {} crashes", self.name(holder));
         }
         let names: Vec<_> = clients.iter().map(|client| self.name(client)).collect();
         if let Some(name) = names.first().filter(|_| blocked.is_second_instance) {
-            return format!("No harm found, but a second instance of {name} never gets {goal}.");
+            return format!("a second instance of {name} never gets {goal}");
         }
         let verb = if names.len() == 1 { "gets" } else { "get" };
         let condition = blocked
             .after_crash_of
             .map_or(String::new(), |client| format!(" after {} crashes", self.name(client)));
-        format!("No harm found, but {} never {verb} {goal}{condition}.", describe::list(&names))
+        format!("{} never {verb} {goal}{condition}", describe::list(&names))
     }
+
+    pub(super) fn blocked(&self, blocked: &Blocked) -> String {
+        format!("No harm found, but {}.", self.blockage(blocked))
+    }
+}
+
+fn request_noun(kind: RequestKind) -> &'static str {
+    match kind {
+        RequestKind::Acquire => "lock request",
+        RequestKind::Renew => "renewal",
+        kind => kind.keyword(),
+    }
+}
+
+fn message_noun(name: MessageName) -> String {
+    let request = request_noun(name.kind);
+    if name.reply { format!("response to a {request}") } else { request.to_owned() }
 }
 
 fn ordinal(n: usize) -> String {

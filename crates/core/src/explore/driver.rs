@@ -1,14 +1,16 @@
 //! Drives an exploration through its phases.
 
 use crate::explore::race::Races;
-use crate::explore::remedy::Trial;
+
+use crate::explore::remedy::design_of;
 use crate::explore::sampler::Sampler;
 use crate::explore::search::Search;
-use crate::explore::{Answer, Conclusion, Options, Remedy};
+use crate::explore::{Answer, Conclusion, Coverage, Options, Rating, Safety, TestedAssumption};
 use crate::scenario::{Errors, Scenario};
 
 impl Scenario {
-    /// Decides whether the design is protected, and evaluates remedies if it is not.
+    /// Decides whether the scenario is protected or only lucky. [`Scenario::assess`] adds the
+    /// availability figures and the fixes.
     ///
     /// The result is deterministic.
     ///
@@ -27,13 +29,12 @@ impl Scenario {
 pub struct Explorer {
     options: Options,
     phase: Phase,
-    search: Search,
+    pub(super) search: Search,
     shards: Vec<Search>,
     /// The random search, which runs if the other searches leave the answer open.
     sampler: Option<Sampler>,
     /// The search for a counterexample to each assumption of a protected design.
     assumption_races: Vec<Races>,
-    trials: Vec<Trial>,
 }
 
 /// The phases of an exploration, in order. Phases that do not apply are skipped.
@@ -43,8 +44,7 @@ pub enum Phase {
     Search,
     /// Breaking each assumption of a protected design to find a counterexample.
     Assumptions,
-    /// Evaluating remedies, or the safeguards of a protected design.
-    Remedies,
+
     /// Finished, or out of budget.
     Done,
 }
@@ -76,8 +76,15 @@ impl Explorer {
             shards: Vec::new(),
             sampler: None,
             assumption_races: Vec::new(),
-            trials: Vec::new(),
         })
+    }
+
+    /// Starts rating a scenario's design. A protected design leaves part of its budget to the rest
+    /// of the report.
+    pub(crate) fn for_design(scenario: &Scenario, options: Options) -> Result<Self, Errors> {
+        let mut explorer = Self::new(&design_of(scenario), options)?;
+        explorer.search.shorten_cross_check();
+        Ok(explorer)
     }
 
     /// Simulates about `records` more records on this thread. Returns whether work remains.
@@ -103,7 +110,7 @@ impl Explorer {
         self.phase
     }
 
-    /// Returns the number of the scenario's schedules checked so far, not counting remedies.
+    /// Returns the number of the scenario's schedules checked so far.
     pub fn schedules(&self) -> u64 {
         let pairs: u64 = self.shards.iter().map(Task::schedules).sum();
         self.search.schedules() + pairs + self.sampler.as_ref().map_or(0, Task::schedules)
@@ -117,29 +124,58 @@ impl Explorer {
     /// Returns the results so far. Two-move schedules count only after the search has ended.
     pub fn conclusion(&self) -> Conclusion {
         let mut conclusion = self.search.conclusion();
-        conclusion.remedies.extend(self.trials.iter().filter_map(|trial| trial.result.clone()));
-        conclusion.remedies.sort_by_key(Remedy::rank);
+        self.add_counterexamples(&mut conclusion.assumes);
+        conclusion
+    }
+
+    /// Returns whether some client's writes never take effect, even without a fault.
+    pub(crate) fn drops_writes(&self) -> bool {
+        self.search.dropped_writes().is_some()
+    }
+
+    /// Returns the rating of the design so far.
+    pub(crate) fn rating(&self) -> Rating {
+        self.search.rating()
+    }
+
+    /// Returns the results so far as a judgment of the design.
+    pub(crate) fn safety(&self) -> Safety {
+        let mut safety =
+            Safety { illustration: self.search.illustration(), ..self.search.safety() };
+        self.add_counterexamples(&mut safety.assumes);
+        safety
+    }
+
+    /// Returns a sentence about clients that never get the lock, although nobody crashes.
+    pub(crate) fn starvation(&self) -> Option<String> {
+        self.search.starvation()
+    }
+
+    /// Returns the extent of the search so far.
+    pub fn coverage(&self) -> Coverage {
+        self.search.coverage()
+    }
+
+    fn add_counterexamples(&self, assumes: &mut [TestedAssumption]) {
         let assumption_races = self.search.guarantee.assumptions.iter().zip(&self.assumption_races);
-        for (assumed, (assumption, races)) in conclusion.assumes.iter_mut().zip(assumption_races) {
+        for (assumed, (assumption, races)) in assumes.iter_mut().zip(assumption_races) {
             *assumed = self.search.describe_assumption(assumption, Some(races));
         }
-        conclusion
     }
 
     fn unfinished_tasks(&mut self) -> Vec<&mut dyn Task> {
         let searches = [&mut self.search].into_iter().chain(&mut self.shards);
-        let trials = self.trials.iter_mut().map(|trial| trial as &mut dyn Task);
+
         searches
             .map(|search| search as &mut dyn Task)
             .chain(self.sampler.iter_mut().map(|sampler| sampler as &mut dyn Task))
             .chain(self.assumption_races.iter_mut().map(|races| races as &mut dyn Task))
-            .chain(trials)
             .filter(|task| !task.is_done())
             .collect()
     }
 
     fn next_phase(&mut self) {
-        let Options { moves, remedies, safeguards, budget, .. } = self.options;
+        let Options { moves, budget, .. } = self.options;
         let search = &mut self.search;
         let wants_pairs = moves > 1 && search.stats.depth == 1 && search.stats.harmful == 0;
         match self.phase {
@@ -157,7 +193,7 @@ impl Explorer {
                 if self.sampler.is_some() {
                     return;
                 }
-                if search.answer() == Answer::Protected {
+                if search.rating() == Rating::Protected {
                     let assumptions = search.guarantee.assumptions.iter();
                     self.assumption_races = assumptions
                         .map(|assumption| search.races_breaking(assumption, budget))
@@ -165,16 +201,7 @@ impl Explorer {
                 }
                 self.phase = Phase::Assumptions;
             }
-            Phase::Assumptions => {
-                if remedies {
-                    self.trials = search.remedy_trials(&self.options);
-                    if safeguards && search.answer() == Answer::Protected {
-                        self.trials.extend(search.safeguard_trials(budget));
-                    }
-                }
-                self.phase = Phase::Remedies;
-            }
-            Phase::Remedies | Phase::Done => self.phase = Phase::Done,
+            Phase::Assumptions | Phase::Done => self.phase = Phase::Done,
         }
     }
 }

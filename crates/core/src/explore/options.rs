@@ -19,11 +19,6 @@ pub struct Options {
     /// The clock faults to inject into Raft replicas. Defaults to the drift that the lease allows
     /// for, or to the scenario's own clock faults if they are worse.
     pub clocks: Option<Clocks>,
-    /// Whether to evaluate remedies for a harmful or blocked design, and the safeguards of a
-    /// protected design. On by default.
-    pub remedies: bool,
-    /// Whether the remedies of a protected design include the safeguards that it depends on.
-    pub safeguards: bool,
     /// The limit on the work done.
     pub budget: Budget,
 }
@@ -72,8 +67,7 @@ impl Default for Options {
             moves: 2,
             resets_tokens: false,
             clocks: None,
-            remedies: true,
-            safeguards: true,
+
             budget: Budget::QUICK,
         }
     }

@@ -23,6 +23,8 @@ pub(super) struct RunSummary {
     /// The first harm done.
     pub(super) harm: Option<RawFinding>,
     pub(super) starved: PendingGoals,
+    /// Whether a resource accepted any write.
+    pub(super) has_accepted_write: bool,
     /// Whether the run hit the record limit.
     pub(super) is_truncated: bool,
 }
@@ -159,6 +161,7 @@ impl Runner {
                 !self.single_deliveries.iter().any(|kind| duplicates_request(plan, *kind))
             }),
             starved: progress.starved(harness, monitors),
+            has_accepted_write: !progress.writers.is_empty(),
             is_truncated: monitors
                 .findings()
                 .iter()

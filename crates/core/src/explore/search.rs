@@ -14,12 +14,12 @@ use crate::explore::runner::{RunSummary, Runner};
 use crate::explore::sampler::Sampler;
 use crate::explore::staging::without_faults;
 use crate::explore::sweep::Sweep;
-use crate::explore::{Answer, Bounds, Budget, Task};
+use crate::explore::{Bounds, Budget, Rating, Task};
 use crate::guarantee::Guarantee;
 use crate::id::ProcessId;
 use crate::kernel::splitmix64;
 use crate::scenario::{Errors, Scenario};
-use crate::time::{Duration, Instant};
+use crate::time::Instant;
 
 /// The version of the scenario that moves are added to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -132,6 +132,13 @@ impl Search {
         Self { stops_at_harm: true, ..self }
     }
 
+    /// Spends only a third of the budget on single moves if the analysis has ruled out harm.
+    pub(super) fn shorten_cross_check(&mut self) {
+        if self.is_proven() {
+            self.max_records /= 3;
+        }
+    }
+
     fn new_races(&self, budget: Budget) -> Races {
         let Guarantee { assumptions, broken, .. } = &self.guarantee;
         let disallowed = assumptions.iter().filter(|assumed| self.bounds.allows(assumed.breach));
@@ -237,7 +244,7 @@ impl Search {
         let fault_free = self.harness(Baseline::FaultFree);
         let (access, _) = self.guarantee.gaps().next()?;
         let is_open =
-            self.answer() == Answer::NotKnown && fault_free.plan.coordinator.lock().is_some();
+            self.rating() == Rating::NotKnown && fault_free.plan.coordinator.lock().is_some();
         is_open.then(|| Sampler::new(fault_free, access.client, self.bounds, budget.race_records()))
     }
 
@@ -247,35 +254,6 @@ impl Search {
         self.stats.schedules += sampler.schedules();
         self.stats.harmful += u64::from(sampler.counterexample.is_some());
         self.stats.nearest = sampler.counterexample;
-    }
-
-    /// Returns the shortest harmful duration of the scenario's only pause, provided that a shorter
-    /// pause is harmless and the budget suffices to find it.
-    pub(super) fn min_harmful_pause(&self) -> Option<Duration> {
-        let Harness { scenario, plan, strategy, .. } = self.original();
-        let processes = plan.run_info.clients().chain(plan.run_info.nodes());
-        let mut pauses = processes.flat_map(|process| {
-            scenario.pauses(process.index()).iter().map(move |pause| (process, pause.duration))
-        });
-        let (process, original) = pauses.next().filter(|_| pauses.next().is_none())?;
-        let max_duration = Some(self.bounds.max_duration.micros());
-        let resize = Move::Resize { process, index: 0, original, duration: original };
-        let mut sweep = Sweep::new(Family {
-            from: Instant::ZERO,
-            last_event_at: Instant::ZERO,
-            shortest_move: resize,
-            max_duration,
-        });
-        let (mut runner, mut harness) = (Runner::default(), self.original().clone());
-        while runner.record_count < self.max_records {
-            let (resize, summary) = sweep.next(&mut runner, &mut harness, &[])?;
-            if summary.harm.is_some() {
-                return resize
-                    .duration()
-                    .filter(|duration| duration.micros() > strategy.min_duration);
-            }
-        }
-        None
     }
 
     /// Returns the current stage's baseline, first move and earliest time for another move.
@@ -424,26 +402,5 @@ impl Task for Search {
 impl SearchStats {
     fn is_nearer(&self, new: &Counterexample) -> bool {
         self.nearest.as_ref().is_none_or(|old| new.distance() < old.distance())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::explore::Options;
-    use crate::scenario::{DEFAULT_SCENARIO, Document, gallery_entry};
-
-    #[test]
-    fn min_harmful_pause_respects_the_budget() {
-        let json = gallery_entry(DEFAULT_SCENARIO).unwrap().json;
-        let mut scenario = Document::parse(json).unwrap().scenario;
-        scenario.resources[0].check = None;
-        let bounds = Options::default().bounds(&scenario).unwrap();
-        let limit = |records| {
-            let budget = Budget { singles: records, pairs: records, shards: 1 };
-            Search::new(&scenario, bounds, budget).unwrap().min_harmful_pause()
-        };
-        assert!(limit(1_000_000).is_some());
-        assert_eq!(limit(1), None);
     }
 }

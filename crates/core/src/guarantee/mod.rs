@@ -16,6 +16,7 @@ mod settings;
 
 pub(crate) use assumption::duplicates_request;
 pub use assumption::{Assumption, Breach, assumption_ids};
+
 pub(crate) use reason::store_caveat;
 
 use crate::id::{ProcessId, ResourceId, StepId};
@@ -32,6 +33,8 @@ pub struct Guarantee {
     pub accesses: Vec<Access>,
     /// A sentence that explains why the design is covered, or that describes the first gap.
     pub reason: String,
+    /// A sentence that only says how the guards work. `None` unless guards cover the design.
+    pub mechanism: Option<String>,
     /// The assumptions on which the covered accesses rest.
     pub assumptions: Vec<Assumption>,
     /// The assumptions that an access would need, but that the scenario itself contradicts.
@@ -197,8 +200,10 @@ impl Guarantee {
             });
         }
         let describe = |breach| Assumption::new(scenario, breach);
+        let reason = reason::describe(scenario, plan, &accesses, &assumed);
         Self {
-            reason: reason::sentence(scenario, plan, &accesses, &assumed),
+            reason: reason.sentence,
+            mechanism: reason.mechanism,
             depends_on_timing: assumed.iter().any(|breach| breach.timing_condition(plan).is_some()),
             assumptions: assumed.into_iter().map(describe).collect(),
             broken: broken.into_iter().map(describe).collect(),
@@ -214,6 +219,13 @@ impl Guarantee {
     /// Returns whether any client reads or writes.
     pub fn has_accesses(&self) -> bool {
         !self.accesses.is_empty()
+    }
+
+    /// Returns whether any client writes.
+    pub fn has_writes(&self) -> bool {
+        let is_read =
+            |access: &Access| matches!(access.pattern, Pattern::Read | Pattern::CachedRead);
+        !self.accesses.iter().all(is_read)
     }
 
     /// Returns the accesses that are not covered, each with its gap.

@@ -5,25 +5,40 @@ use crate::id::ResourceId;
 use crate::scenario::{Keyword as _, Plan, Scenario};
 use crate::trace::describe::{capitalized, duration, list, percent};
 
+/// The result of the analysis in words.
+pub(super) struct Reason {
+    /// See [`Guarantee::reason`](super::Guarantee::reason).
+    pub(super) sentence: String,
+    /// See [`Guarantee::mechanism`](super::Guarantee::mechanism).
+    pub(super) mechanism: Option<String>,
+}
+
+impl From<String> for Reason {
+    fn from(sentence: String) -> Self {
+        Self { sentence, mechanism: None }
+    }
+}
+
 /// Describes the first gap, or all guards if there is no gap. `assumed` lists the breaches that the
 /// guards depend on not happening.
-pub(super) fn sentence(
+pub(super) fn describe(
     scenario: &Scenario,
     plan: &Plan,
     accesses: &[Access],
     assumed: &[Breach],
-) -> String {
+) -> Reason {
     if accesses.is_empty() {
-        return "No client reads or writes, so there is nothing to protect.".to_owned();
+        return "No client reads or writes, so there is nothing to protect.".to_owned().into();
     }
     let mut guarded = Vec::new();
     for access in accesses {
         match access.cover {
-            Err(gap) => return describe_gap(scenario, plan, access, gap),
+            Err(gap) => return describe_gap(scenario, plan, access, gap).into(),
             Ok(guard) => add_distinct(&mut guarded, [(guard, access.resource)]),
         }
     }
-    let (mut mechanisms, mut harms) = (Vec::new(), Vec::new());
+    let mut mechanisms = Vec::new();
+    let mut harms = Vec::new();
     for &(guard, _) in &guarded {
         let resources = guarded.iter().filter(|(other, _)| *other == guard);
         let names: Vec<_> = resources.map(|(_, resource)| name(scenario, *resource)).collect();
@@ -32,29 +47,30 @@ pub(super) fn sentence(
         add_distinct(&mut harms, harm);
     }
     let harm = match harms[..] {
-        [] => return "No client writes, so no read can be stale.".to_owned(),
+        [] => return "No client writes, so no read can be stale.".to_owned().into(),
         [harm] => harm,
         _ => "do harm",
     };
-    let limit = store_caveat(plan, accesses);
+    let limit =
+        store_caveat(plan, accesses).map(|clause| format!("; {clause}")).unwrap_or_default();
     let mechanism = capitalized(&mechanisms.join(", and "));
     let mut conditions = Vec::new();
     add_distinct(
         &mut conditions,
         assumed.iter().filter_map(|breach| breach.timing_condition(plan)),
     );
-    if conditions.is_empty() {
-        return format!("{mechanism}, so no pause or delay can {harm}{limit}.");
-    }
-    format!("{mechanism}{limit}. The data is safe as long as {}.", conditions.join(" and "))
+    let sentence = if conditions.is_empty() {
+        format!("{mechanism}, so no pause or delay can {harm}{limit}.")
+    } else {
+        format!("{mechanism}{limit}. The data is safe as long as {}.", conditions.join(" and "))
+    };
+    Reason { sentence, mechanism: Some(format!("{mechanism}{limit}.")) }
 }
 
-/// Returns a closing clause if the data lives in a lock service's own store that has a caveat.
-pub(crate) fn store_caveat(plan: &Plan, accesses: &[Access]) -> String {
+/// Returns a warning as a clause, if the data lives in a lock service's own store that has one.
+pub(crate) fn store_caveat(plan: &Plan, accesses: &[Access]) -> Option<&'static str> {
     let uses_store = accesses.iter().any(|access| access.cover == Ok(Guard::Transaction));
-    let service = plan.coordinator.lock().filter(|_| uses_store);
-    let caveat = service.and_then(|service| service.promises().caveat);
-    caveat.map(|clause| format!("; {clause}")).unwrap_or_default()
+    plan.coordinator.lock().filter(|_| uses_store)?.promises().caveat
 }
 
 fn name(scenario: &Scenario, resource: ResourceId) -> &str {

@@ -51,7 +51,7 @@ impl SearchResult {
     ///
     /// Returns the validation errors of an invalid scenario.
     pub fn find(scenario: &Scenario) -> Result<Self, Errors> {
-        scenario.explore(Options { remedies: false, ..Options::default() }).map(Self::from)
+        scenario.explore(Options { ..Options::default() }).map(Self::from)
     }
 }
 

@@ -36,7 +36,7 @@ pub fn verify_lesson_with_budget(document: &Document, budget: Budget) -> Vec<Err
 
 /// Verifies a lesson until `work` is exhausted.
 pub(super) fn verify_within(document: &Document, budget: Budget, work: WorkBudget) -> Vec<Error> {
-    let options = Options { budget, remedies: false, ..Options::default() };
+    let options = Options { budget, ..Options::default() };
     let mut verifier =
         Verifier { document, options, work, searches: Vec::new(), problems: Vec::new() };
     let mut solution = None;

@@ -81,7 +81,9 @@ pub(super) const DESCRIPTION: Description = Description {
     vocabulary: Vocabulary {
         ttl: Some("idle timeout"),
         renew: "Send a query on the lock's connection",
+        own_store_snippet: Some("Write on the lock's connection"),
         own_store_advice: "Keep the data in PostgreSQL, and write on the connection that holds the lock",
+        token_snippet: Some("Get the token"),
         ..Vocabulary::with_token("a PostgreSQL sequence", &[("sequence", "yes")])
     },
 };

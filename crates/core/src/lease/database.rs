@@ -70,10 +70,12 @@ pub(super) const DESCRIPTION: Description = Description {
         })
     },
     vocabulary: Vocabulary {
+        own_store_snippet: Some("Check it in PostgreSQL itself"),
         own_store_advice: "Keep the data in the same database, and check the lease row's version \
             in each write",
         own_store_settings: &[("version_column", "yes")],
         server_clock_settings: SERVER_CLOCK_SETTINGS,
+        token_snippet: Some("Get the token"),
         ..Vocabulary::with_token("a version column in the lease row", &[("version_column", "yes")])
     },
 };

@@ -82,6 +82,7 @@ pub(super) const DESCRIPTION: Description = Description {
     },
     vocabulary: Vocabulary {
         ttl: Some("lease duration"),
+        own_store_snippet: Some("Check it in DynamoDB itself"),
         own_store_advice: "Keep the data in DynamoDB, and check the lock item's nonce in the \
             same transaction",
         own_store_settings: &[(CONDITION, "nonce")],

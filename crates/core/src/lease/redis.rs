@@ -67,9 +67,11 @@ pub(super) const DESCRIPTION: Description = Description {
         })
     },
     vocabulary: Vocabulary {
+        own_store_snippet: Some("Check it in Redis itself"),
         own_store_advice: "Keep the data in Redis, and write with a script that checks the lock's \
             random value",
         own_store_settings: &[("lock_value", "random")],
+        token_snippet: Some("Get the token"),
         ..Vocabulary::with_token(
             "an INCR counter with appendonly on",
             &[("token", "counter"), ("appendonly", "yes")],

@@ -17,8 +17,12 @@ pub(crate) struct Vocabulary {
     pub(crate) can_check: bool,
     /// The best fencing token, or `None` if an application cannot obtain a token.
     pub(crate) token: Option<BestToken>,
+    /// The title of the tested snippet that gets this token on the system's card, if there is one.
+    pub(crate) token_snippet: Option<&'static str>,
     /// The advice to protect data with the system's own check (`lock-key`), if it has one.
     pub(crate) own_store_advice: &'static str,
+    /// The title of the tested snippet for that check on the system's card, if there is one.
+    pub(crate) own_store_snippet: Option<&'static str>,
     /// The keys and keywords of the service settings that make the system's own check reliable.
     pub(crate) own_store_settings: &'static [(&'static str, &'static str)],
     /// The keys and keywords of the service settings that keep clients' clocks out of the expiry.
@@ -39,6 +43,11 @@ pub(crate) struct BestToken {
 }
 
 impl Vocabulary {
+    /// The snippet that compares tokens, which is on the card of every system that has good ones.
+    pub(crate) const TOKEN_CHECK_SNIPPET: &str = "Check it in a database";
+    /// The snippet that detects duplicates, which is on every card.
+    pub(crate) const KEY_SNIPPET: &str = "Without tokens: an idempotency key";
+
     /// The textbook vocabulary.
     pub(crate) const DEFAULT: Self = Self {
         ttl: Some("TTL"),
@@ -48,7 +57,9 @@ impl Vocabulary {
         renew: "Renew",
         can_check: true,
         token: Some(BestToken { name: None, settings: &[] }),
+        token_snippet: None,
         own_store_advice: "Keep the data in the lock service's own store",
+        own_store_snippet: None,
         own_store_settings: &[],
         server_clock_settings: &[],
         version: "version",

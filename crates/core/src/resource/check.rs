@@ -30,6 +30,20 @@ keyword_enums! {
 }
 
 impl Check {
+    /// Returns the name shown in menus and summaries.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::None => "Unchecked",
+            Self::Token => "Fenced by token",
+            Self::TokenEqual => "Token equality",
+            Self::Version => "Compare-and-set",
+            Self::IdempotencyKey => "Idempotency key",
+            Self::TokenOneWriter => "Token, one writer",
+            Self::LockKey => "Lock key",
+            Self::External => "External API",
+        }
+    }
+
     /// Returns whether the check tracks the highest token.
     pub const fn is_fence(self) -> bool {
         matches!(self, Self::Token | Self::TokenOneWriter)

@@ -57,7 +57,7 @@ pub use names::{ProcessName, message_client};
 pub use outcome::write_outcome;
 pub use patch::{Op, Operation};
 pub use plan::Plan;
-pub use preset::{Library, Preset, PresetCase, PresetRule, PresetSetting};
+pub use preset::{Library, Preset, PresetCase, PresetRemedy, PresetRule, PresetSetting};
 pub use program::{step_names, step_path};
 pub use run::Run;
 pub use simulate::{Quiescence, Simulator, simulate};

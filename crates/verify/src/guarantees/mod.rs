@@ -96,7 +96,7 @@ pub fn check_thorough_answer(seed: u64) -> Result<(), String> {
     let rng = &mut Rng::with_seed(seed);
     let design = covered_design(rng, system(seed));
     let [quick, thorough] = [Budget::QUICK, Budget::THOROUGH].map(|budget| {
-        let options = Options { budget, remedies: false, ..Options::default() };
+        let options = Options { budget, ..Options::default() };
         design.explore(options).expect("a valid design")
     });
     if (quick.answer == Answer::Protected) == (thorough.answer == Answer::Protected) {
@@ -130,7 +130,7 @@ pub fn check_stable_answer(seed: u64) -> Result<(), String> {
     let [first, second] = [(&design, 1), (&varied, 2)].map(|(scenario, moves)| {
         let records = pick(rng, &[1, 2000, 20_000]);
         let budget = Budget { singles: records, pairs: records, shards: 1 };
-        let options = Options { moves, budget, remedies: false, ..Options::default() };
+        let options = Options { moves, budget, ..Options::default() };
         scenario.explore(options).expect("a valid design")
     });
     if (first.answer == Answer::Protected) == (second.answer == Answer::Protected) {

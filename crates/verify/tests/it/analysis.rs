@@ -290,7 +290,7 @@ fn a_restarted_client_does_not_inherit_its_advisory_lock() {
 fn a_persistent_redis_counter_is_lost_in_a_failover_but_not_in_a_restart() {
     let mut file = design("redis", "token", "acquire 1s write release");
     file["service"] = json!({ "system": "redis", "token": "counter", "appendonly": "yes" });
-    let options = Options { remedies: false, ..Options::default() };
+    let options = Options { ..Options::default() };
     let sentence = parse(file).explore(options).expect("a valid scenario").sentence;
     assert!(sentence.starts_with("If") && sentence.contains("failover"), "{sentence}");
 }

@@ -15,7 +15,7 @@ fn design(name: &str) -> Scenario {
 /// Explores on a fraction of the default budget, which is enough for the races.
 fn explore(scenario: &Scenario) -> Conclusion {
     let budget = Budget::QUICK.divided_by(20);
-    let options = Options { moves: 1, remedies: false, budget, ..Options::default() };
+    let options = Options { moves: 1, budget, ..Options::default() };
     scenario.explore(options).expect("a valid scenario")
 }
 
@@ -53,7 +53,7 @@ fn a_harmless_timeline_does_not_hide_a_gap() {
 
 #[test]
 fn an_everyday_pause_is_preferred_to_a_lock_service_fault() {
-    let options = Options { remedies: false, ..Options::default() };
+    let options = Options { ..Options::default() };
     let conclusion = design("unfenced-cron-job").explore(options).unwrap();
     let faults = conclusion.counterexample.unwrap().faults;
     assert!(!faults.iter().any(|fault| matches!(fault, Fault::Service { .. })), "{faults:?}");
@@ -98,8 +98,8 @@ fn each_assumption_has_a_counterexample() {
         assert_eq!(answer, Answer::Protected, "{id}");
         assert!(assumes.iter().any(|assumed| assumed.id == id), "{id}");
         for assumed in assumes {
-            let report = replay(&assumed.counterexample.expect(assumed.id));
-            let shows_why = match assumed.id {
+            let report = replay(&assumed.counterexample.expect(&assumed.id));
+            let shows_why = match assumed.id.as_str() {
                 "own-writes-in-order" => has_finding(&report, FindingId::OwnWritesReordered),
                 _ => report.verdict == Verdict::Violated,
             };
@@ -162,7 +162,7 @@ fn unusual_programs_and_retries_are_lucky() {
         assert_eq!(known_harm.run().unwrap().report.verdict, Verdict::Violated, "{name}");
         assert!(!design.guarantee().unwrap().is_covered(), "{name}");
 
-        let options = Options { moves: 1, remedies: false, ..Options::default() };
+        let options = Options { moves: 1, ..Options::default() };
         let mut explorer = Explorer::new(&design, options).unwrap();
         while explorer.conclusion().answer == Answer::NotKnown && explorer.step(50_000) {}
         let Conclusion { answer, sentence, counterexample, .. } = explorer.conclusion();

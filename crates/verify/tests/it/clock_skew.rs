@@ -6,7 +6,8 @@ use leaseline::scenario::{Clock, compile, simulate};
 use leaseline::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
 use leaseline::trace::describe::plain;
-use leaseline::{Document, Options, Run, Scenario};
+use leaseline::{Document, Run, Scenario};
+use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::files;
 use leaseline_verify::random::{self, Coordinator};
 use serde_json::{Value, json};
@@ -218,7 +219,7 @@ fn a_clock_is_not_blamed_for_an_overlap_that_a_pause_caused() {
 #[test]
 fn a_remedy_stops_the_holder_from_trusting_the_timestamp() {
     let scenario = classic("ddia-lease-loop", "clock 15 s behind");
-    let remedies = scenario.explore(Options { moves: 1, ..Options::default() }).unwrap().remedies;
+    let remedies = changes(&scenario, NO_SEARCH);
     let remedy = remedies.iter().find(|remedy| remedy.id == "server-clock").expect("a remedy");
     assert!(remedy.scenario.run().unwrap().report.overlaps.is_empty());
 }

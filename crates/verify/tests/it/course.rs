@@ -44,7 +44,7 @@ fn solves(task: &Task, attempt: &Scenario) -> bool {
     let search = || {
         // Protected comes from the analysis, so a short search gives the same result.
         let budget = Budget { singles: 1_000, pairs: 0, shards: 1 };
-        let options = Options { budget, remedies: false, ..Options::default() };
+        let options = Options { budget, ..Options::default() };
         attack(task, attempt, Some(&attempt.explore(options).expect("a valid attempt").into()))
     };
     let result = || attack(task, attempt, None).or_else(|| task.wants_protection().then(search)?);

@@ -22,7 +22,7 @@ fn scenario(name: &str, variant: &str) -> Scenario {
 }
 
 fn single_moves() -> Options {
-    Options { moves: 1, remedies: false, ..Options::default() }
+    Options { moves: 1, ..Options::default() }
 }
 
 fn explore(scenario: &Scenario) -> Conclusion {
@@ -171,7 +171,7 @@ fn long_work_needs_longer_pauses() {
 fn enabling_token_resets_defeats_fencing() {
     let scenario = two_clients(10, "token");
     let budget = Budget { shards: 1, ..Options::default().budget };
-    let options = Options { resets_tokens: true, remedies: false, budget, ..Options::default() };
+    let options = Options { resets_tokens: true, budget, ..Options::default() };
     let conclusion = scenario.explore(options).unwrap();
     assert_eq!(conclusion.answer, Answer::Lucky, "{}", conclusion.sentence);
     let report = round_trip_report(&conclusion.counterexample.expect("a counterexample"));

@@ -4,6 +4,7 @@ use leaseline::explore::{Answer, Budget, Clocks, Conclusion, Options};
 use leaseline::property::{FindingId, Report, Verdict};
 use leaseline::protocol::ReadMode;
 use leaseline::scenario::{Document, Scenario, gallery_entry, print};
+use leaseline_verify::advice::changes;
 
 use leaseline_verify::files;
 
@@ -17,7 +18,7 @@ fn document(file: &str) -> Document {
 /// Explores races and a small sample of single moves.
 fn explore(scenario: &Scenario, clocks: Option<Clocks>) -> Conclusion {
     let budget = Budget::QUICK.divided_by(10);
-    let options = Options { moves: 1, clocks, budget, remedies: false, ..Options::default() };
+    let options = Options { moves: 1, clocks, budget, ..Options::default() };
     scenario.explore(options).expect("a valid scenario")
 }
 
@@ -107,15 +108,14 @@ fn the_explorer_confirms_protected_expectations() {
 fn read_index_prevents_a_stale_read_but_a_shorter_lease_does_not() {
     let scenario = document("leader-paused").scenario;
     let budget = Budget { singles: 100_000, pairs: 100_000, shards: 1 };
-    let conclusion = scenario.explore(Options { budget, ..Options::default() }).unwrap();
-    assert_eq!(conclusion.answer, Answer::Unsafe);
     let mut answers = Vec::new();
-    for remedy in conclusion.remedies {
+    for remedy in changes(&scenario, budget) {
         let reads = remedy.scenario.group.and_then(|group| group.reads);
         assert_eq!(reads == Some(ReadMode::ReadIndex), remedy.id == "read-index");
-        answers.push((remedy.id, remedy.answer.is_harmful()));
+        answers.push(format!("{}: {}", remedy.id, remedy.rating.keyword()));
     }
-    let expected = [("read-index", false), ("check-each-read", false), ("drift-allowance", true)];
+    let expected =
+        ["read-index: protected", "check-each-read: protected", "drift-allowance: lucky"];
     assert_eq!(answers, expected);
 }
 

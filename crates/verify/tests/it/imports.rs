@@ -12,6 +12,8 @@ fn may_use(module: &str, dependency: &str) -> bool {
         return BASE[..index].contains(&dependency);
     }
     match module {
+        "assessment" => true,
+        _ if dependency == "assessment" => false,
         "judge" | "questionnaire" => true,
         _ if matches!(dependency, "judge" | "questionnaire") => false,
         // These modules share only `BASE`, so a simulated process cannot inspect another's state.

@@ -3,6 +3,7 @@
 mod allocations;
 mod analysis;
 mod answers;
+mod assessment;
 mod availability;
 mod cards;
 mod causes;

@@ -1,5 +1,7 @@
 //! Checks the models against `observed/`, whose expectations come from real systems.
 
+use leaseline::explore::Rating;
+use leaseline_verify::advice::{NO_SEARCH, changes};
 use std::collections::BTreeSet;
 
 use leaseline::availability::{Design, Metric};
@@ -139,22 +141,22 @@ fn kafka_design(service: &Value, check: &str, step: &Value) -> leaseline::Scenar
 fn a_kafka_transaction_lists_what_it_assumes_about_consumers() {
     let assumes = |service| {
         let design = kafka_design(&service, "lock-key", &json!({ "work": "4s" }));
-        let options = Options { moves: 1, remedies: false, ..Options::default() };
+        let options = Options { moves: 1, ..Options::default() };
         let assumes = design.explore(options).unwrap().assumes.into_iter();
         let verdict = |example: leaseline::Scenario| example.run().unwrap().report.verdict;
         let summaries = assumes
             .map(|assumed| (assumed.id, assumed.is_simulated, assumed.counterexample.map(verdict)));
         summaries.collect::<Vec<_>>()
     };
-    let read_committed = ("read-committed", false, None);
-    assert_eq!(assumes(json!({ "system": "kafka" })), [read_committed]);
+    let read_committed = ("read-committed".to_owned(), false, None);
+    assert_eq!(assumes(json!({ "system": "kafka" })), std::slice::from_ref(&read_committed));
     assert_eq!(
         assumes(json!({ "system": "kafka-group", "group_metadata": "captured" })),
-        [read_committed, ("rebalance-listener", true, Some(Verdict::Violated))]
+        [read_committed.clone(), ("rebalance-listener".to_owned(), true, Some(Verdict::Violated))]
     );
     assert_eq!(
         assumes(json!({ "preset": "kafka-consumer" })),
-        [read_committed, ("no-poll-before-commit", true, Some(Verdict::Violated))]
+        [read_committed, ("no-poll-before-commit".to_owned(), true, Some(Verdict::Violated))]
     );
 }
 
@@ -165,7 +167,7 @@ fn the_search_finds_harm_that_needs_only_a_rebalance() {
     design.clients[1].steps.remove(1);
     // No pause of this length outlasts the session.
     let max_duration = Some(Duration::from_seconds(1));
-    let options = Options { max_duration, moves: 1, remedies: false, ..Options::default() };
+    let options = Options { max_duration, moves: 1, ..Options::default() };
     let conclusion = design.explore(options).unwrap();
     assert_eq!(conclusion.answer, Answer::Lucky);
     assert!(conclusion.sentence.starts_with("If there is a rebalance"), "{}", conclusion.sentence);
@@ -179,9 +181,9 @@ fn a_pause_defeats_the_generation_and_the_remedies_replace_its_check() {
     assert_eq!((harmful.clients[0].pauses.len(), harmful.faults.len()), (1, 1));
     let conclusion = harmful.explore(Options { moves: 1, ..Options::default() }).unwrap();
     assert!(conclusion.sentence.contains("cleaned up empty groups"), "{}", conclusion.sentence);
-    let answers: Vec<_> = conclusion.remedies.iter().map(|remedy| remedy.answer).collect();
-    assert_eq!((conclusion.answer, answers[0]), (Answer::Unsafe, Answer::Protected));
-    assert!(!answers.contains(&Answer::Blocked), "{answers:?}");
+    let best = changes(&harmful, NO_SEARCH).remove(0);
+    assert_eq!((conclusion.answer, best.rating), (Answer::Unsafe, Rating::Protected));
+    assert!(!best.scenario.run().unwrap().report.history.writes.is_empty());
 }
 
 #[test]
@@ -194,8 +196,7 @@ fn a_kafka_producers_unlimited_tolerance_excludes_open_transactions() {
 #[test]
 fn a_slow_consumer_is_offered_more_time_between_polls() {
     let document = Document::parse(&files::read("scenarios/slow-consumer.json")).unwrap();
-    let options = Options { moves: 1, ..Options::default() };
-    let remedies = document.scenario.explore(options).unwrap().remedies;
+    let remedies = changes(&document.scenario, NO_SEARCH);
     let remedy = remedies.iter().find(|remedy| remedy.id == "longer-work-limit").unwrap();
     assert_ne!(remedy.scenario.run().unwrap().report.verdict, Verdict::Violated);
 }

@@ -1,8 +1,10 @@
 //! Tests the findings and remedies for needless step-downs and stuck locks.
 
-use leaseline::explore::{Answer, Budget, Options, Remedy, RemedyKind};
+use leaseline::assessment::Fix;
+use leaseline::explore::Rating;
 use leaseline::property::{FindingId, Report, Verdict};
 use leaseline::scenario::{Document, Scenario};
+use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 
@@ -18,10 +20,8 @@ fn has(file: &Value, id: FindingId) -> bool {
     report(&parse(file)).findings.iter().any(|finding| finding.id == id)
 }
 
-fn remedies(scenario: &Scenario) -> Vec<Remedy> {
-    let budget = Budget { singles: 0, pairs: 0, shards: 1 };
-    let options = Options { moves: 1, budget, ..Options::default() };
-    scenario.explore(options).expect("the scenario is valid").remedies
+fn remedies(scenario: &Scenario) -> Vec<Fix> {
+    changes(scenario, NO_SEARCH)
 }
 
 /// Builds a scenario in which one leader works for a minute under a 15 s lease.
@@ -91,13 +91,10 @@ fn a_holder_that_was_paused_revoked_or_not_renewing_has_to_step_down() {
 }
 
 #[test]
-fn a_protected_design_gets_remedies_for_its_outage() {
+fn a_design_without_writes_gets_remedies_for_its_outage() {
     let partition = json!([{ "at": "4s", "for": "5s", "partition": "A" }]);
     let best = remedies(&parse(&leader("zookeeper", &json!({}), &partition))).remove(0);
-    assert_eq!(
-        (best.id, best.kind, best.answer),
-        ("tolerate-suspension", RemedyKind::Availability, Answer::Protected)
-    );
+    assert_eq!((best.id.as_str(), best.rating), ("tolerate-suspension", Rating::NoData));
 }
 
 #[test]
@@ -141,14 +138,6 @@ fn a_denied_try_acquire_counts_as_waiting_only_if_the_lock_is_unused() {
 }
 
 #[test]
-fn every_remedy_reports_its_effect_on_availability() {
-    let remedies = remedies(&parse(&two_jobs(&json!({}), &json!({}), &json!([]))));
-    let effect = |id| &remedies.iter().find(|remedy| remedy.id == id).expect(id).availability;
-    assert!(effect("token").contains("unchanged"), "{}", effect("token"));
-    assert!(effect("longer-ttl").contains("Failover"), "{}", effect("longer-ttl"));
-}
-
-#[test]
 fn a_retry_that_reenters_the_lock_leaves_it_stuck() {
     let faults = json!([{ "drop": { "message": "A.acquire#1.reply" } }]);
     let mut file = two_jobs(&json!({ "system": "redisson" }), &json!({ "retries": 1 }), &faults);
@@ -167,7 +156,7 @@ fn a_remedy_makes_no_claim_about_data_that_the_scenario_lacks() {
     let figure = design.figure(leaseline::availability::Metric::OutageTolerance);
     let remedies = remedies(&figure.schedule.unwrap());
     assert!(!remedies.is_empty());
-    assert!(remedies.iter().all(|remedy| remedy.sentence.is_empty()), "{remedies:?}");
+    assert!(remedies.iter().all(|remedy| !remedy.explanation().contains("data")), "{remedies:?}");
 }
 
 #[test]

@@ -1,11 +1,11 @@
 //! Tests the preset files and their translation into general settings.
 
-use leaseline::explore::Budget;
 use leaseline::protocol::{LeaseOverrides, OnDoubt, Ttl};
 use leaseline::scenario::{Preset, PresetSetting, compile, print};
 use leaseline::setting::Value as Setting;
 use leaseline::time::Duration;
-use leaseline::{Document, Errors, Options, Scenario};
+use leaseline::{Document, Errors, Scenario};
+use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 
@@ -163,10 +163,9 @@ fn an_edit_becomes_a_library_setting_once_it_applies_to_every_holder() {
 
 #[test]
 fn remedies_use_the_librarys_names() {
-    let options = Options { moves: 1, budget: Budget::QUICK.divided_by(20), ..Options::default() };
-    let remedies = with_preset(&json!("redisson")).explore(options).unwrap().remedies;
+    let remedies = changes(&with_preset(&json!("redisson")), NO_SEARCH);
     let longer = remedies.iter().find(|remedy| remedy.id == "longer-ttl").unwrap();
-    assert!(longer.title.starts_with("Longer lockWatchdogTimeout"), "{}", longer.title);
+    assert!(longer.title.starts_with("Raise `lockWatchdogTimeout`"), "{}", longer.title);
     let expected = with_preset(&json!({ "name": "redisson", "lockWatchdogTimeout": "2m" }));
     assert_eq!(longer.scenario.service, expected.service);
 }

@@ -18,6 +18,7 @@ fn the_schedule_does_harm_unless_the_design_is_protected() {
     {
         // Checks that fail in subtle ways need a search, which is too slow for every preset.
         let guards = match (preset.name.as_str(), work) {
+            (_, Work::Failover) => continue,
             ("etcd-concurrency", _) => Guard::choices(preset.system, work),
             (_, Work::Overwrite) => vec![Guard::None],
             (_, Work::Update) => vec![Guard::None, Guard::Version],

@@ -91,7 +91,7 @@ fn being_blocked_does_not_depend_on_the_number_of_instances() {
                 "clients": clients[..count],
             });
             let budget = Budget { singles: 1, pairs: 1, shards: 1 };
-            let options = Options { budget, remedies: false, ..Options::default() };
+            let options = Options { budget, ..Options::default() };
             let conclusion = Document::from_value(file).unwrap().scenario.explore(options).unwrap();
             assert_eq!(conclusion.answer, expected, "{count} of {steps}");
         }

@@ -1,13 +1,12 @@
-//! Tests which design changes the explorer offers, and what it says about them.
+//! Tests which design changes the report offers, and what it says about them.
 
-use leaseline::explore::{Answer, Budget, Options, Remedy};
+use leaseline::assessment::{Detail, Fix};
+use leaseline::explore::{Budget, Options, Rating};
 use leaseline::lease::System;
 use leaseline::scenario::{Document, gallery_entry};
 use leaseline::trace::describe::plain;
+use leaseline_verify::advice::{NO_SEARCH, changes};
 use serde_json::{Value, json};
-
-/// Enough to evaluate a remedy by the analysis and the scenario's own run.
-const NO_SEARCH: Budget = Budget { singles: 0, pairs: 0, shards: 1 };
 
 fn gallery(name: &str, variant: &str) -> Value {
     let document = Document::parse(gallery_entry(name).expect("a gallery name").json)
@@ -39,13 +38,12 @@ fn read_modify_write() -> Vec<Value> {
 }
 
 /// Returns a file's remedies, after checking what must hold for every remedy.
-fn remedies(file: &Value, budget: Budget) -> Vec<Remedy> {
+fn remedies(file: &Value, budget: Budget) -> Vec<Fix> {
     let scenario = Document::from_value(file.clone()).expect("the scenario is valid").scenario;
-    let options = Options { moves: 1, budget, ..Options::default() };
-    let remedies = scenario.explore(options).expect("the scenario is valid").remedies;
+    let remedies = changes(&scenario, budget);
     for remedy in &remedies {
         let mut file = file.clone();
-        file["variants"] = json!({ "changed": { "patch": remedy.patch(&scenario) } });
+        file["variants"] = json!({ "changed": { "patch": scenario.patch_to(&remedy.scenario) } });
         let patched = Document::from_value(file)
             .expect("the scenario is valid")
             .variant("changed")
@@ -55,17 +53,17 @@ fn remedies(file: &Value, budget: Budget) -> Vec<Remedy> {
         for index in 0..scenario.resources.len() {
             assert_eq!(patched.resource_kind(index), scenario.resource_kind(index));
         }
-        assert_eq!(remedies.iter().filter(|other| other.id == remedy.id).count(), 1);
+        assert_eq!(remedies.iter().filter(|other| other.scenario == remedy.scenario).count(), 1);
     }
     remedies
 }
 
-fn protective(remedies: &[Remedy]) -> Vec<&str> {
-    let protective = remedies.iter().filter(|remedy| remedy.answer == Answer::Protected);
-    protective.map(|remedy| remedy.id).collect()
+fn protective(remedies: &[Fix]) -> Vec<&str> {
+    let protective = remedies.iter().filter(|remedy| remedy.rating == Rating::Protected);
+    protective.map(|remedy| remedy.id.as_str()).collect()
 }
 
-fn find<'a>(remedies: &'a [Remedy], id: &str) -> Option<&'a Remedy> {
+fn find<'a>(remedies: &'a [Fix], id: &str) -> Option<&'a Fix> {
     remedies.iter().find(|remedy| remedy.id == id)
 }
 
@@ -74,10 +72,10 @@ fn every_system_has_a_protective_remedy_in_its_own_terms() {
     let mut table = String::new();
     for system in System::ALL {
         let remedies = remedies(&design(system.keyword, &json!({}), &overwrite()), NO_SEARCH);
-        assert_eq!(remedies[0].answer, Answer::Protected, "{system:?}");
+        assert_eq!(remedies[0].rating, Rating::Protected, "{system:?}");
         table += &format!("{}\n", system.name);
         for remedy in remedies {
-            let mark = if remedy.answer == Answer::Protected { '+' } else { '-' };
+            let mark = if remedy.rating == Rating::Protected { '+' } else { '-' };
             table += &format!("  {mark} {}\n", plain(&remedy.title));
         }
     }
@@ -85,34 +83,23 @@ fn every_system_has_a_protective_remedy_in_its_own_terms() {
 }
 
 #[test]
-fn a_token_protects_a_paused_holder_and_timing_only_raises_the_limit() {
+fn a_token_protects_a_paused_holder_and_timing_does_not() {
     let remedies = remedies(&gallery("paused-holder", "fencing off"), Budget::QUICK);
     assert_eq!(protective(&remedies), ["token", "lock-store", "compare-and-set"]);
-    for (id, expected) in [
-        ("token", "The token check is not enough if clients read before they write."),
-        ("longer-ttl", "Only raises the limit for this pause, from 7.7 s to 58.7 s."),
-        ("renew", "Only raises the limit for this pause, from 7.7 s to 10.7 s."),
-        ("check-first", "Still does harm"),
-    ] {
-        let sentence = plain(&find(&remedies, id).expect(id).sentence);
-        assert!(sentence.contains(expected), "{id}: {sentence}");
+    for id in ["longer-ttl", "renew", "check-first"] {
+        assert_eq!(find(&remedies, id).expect(id).rating, Rating::Lucky, "{id}");
     }
 }
 
 #[test]
-fn the_budget_also_bounds_the_search_for_a_pause_limit() {
-    let remedies = remedies(&gallery("paused-holder", "fencing off"), NO_SEARCH);
-    assert!(find(&remedies, "renew").unwrap().sentence.contains("Does not help"));
-}
-
-#[test]
 fn a_read_modify_write_needs_a_fence_on_reads() {
-    for (check, title) in
-        [("token", "Fence reads too"), ("none", "Storage checks the token. Fence reads too")]
-    {
+    for (check, title) in [
+        ("token", "Check the token on reads too"),
+        ("none", "Send a fencing token with every read and write"),
+    ] {
         let file = design("generic", &json!({ "check": check }), &read_modify_write());
         let best = remedies(&file, NO_SEARCH).remove(0);
-        assert_eq!((best.title.as_str(), best.answer), (title, Answer::Protected));
+        assert_eq!((best.title.as_str(), best.rating), (title, Rating::Protected));
     }
 }
 
@@ -124,8 +111,8 @@ fn a_combination_covers_every_resource() {
     let mailer = json!({ "name": "mailer", "check": "external" });
     file["resources"].as_array_mut().unwrap().push(mailer);
     let best = remedies(&file, NO_SEARCH).remove(0);
-    let title = "Storage checks the token. Send mailer an idempotency key that names the work";
-    assert_eq!((best.title.as_str(), best.answer), (title, Answer::Protected));
+    let title = "Send a fencing token with every write to storage. Send an idempotency key that names the work to mailer";
+    assert_eq!((best.title.as_str(), best.rating), (title, Rating::Protected));
 }
 
 #[test]
@@ -209,13 +196,13 @@ fn a_blocked_design_gets_a_remedy_that_restores_progress() {
         (gallery("crashed-holder", "ttl never"), "leases-end"),
         (gallery("paused-holder", "token equality"), "newer-tokens"),
         (fenced("advisory-lock"), "token-source"),
-        (fenced("redis"), "lock-store"),
     ] {
         let best = remedies(&file, NO_SEARCH).remove(0);
-        assert_eq!((best.id, best.answer), (id, Answer::Protected));
-        assert!(best.sentence.starts_with("Every client can make progress."));
+        assert_eq!((best.id.as_str(), best.rating), (id, Rating::Protected));
     }
-    assert!(find(&remedies(&fenced("redis"), NO_SEARCH), "token-source").is_some());
+    // A counter lets writes through, but can repeat after a failover.
+    let redis = remedies(&fenced("redis"), NO_SEARCH);
+    assert_eq!((redis[0].id.as_str(), protective(&redis)[0]), ("token-source", "lock-store"));
 }
 
 #[test]
@@ -227,8 +214,11 @@ fn a_protected_design_lists_only_the_safeguards_that_it_needs() {
         ),
         (json!({ "check": ["token", "version"] }), &["version"]),
     ] {
-        let safeguards = remedies(&design("generic", &resource, &read_modify_write()), NO_SEARCH);
-        assert_eq!(safeguards.iter().map(|safeguard| safeguard.id).collect::<Vec<_>>(), expected);
+        let file = design("generic", &resource, &read_modify_write());
+        let options = Options { moves: 1, budget: NO_SEARCH, ..Options::default() };
+        let report = Document::from_value(file).unwrap().scenario.assess(options, Detail::Full);
+        let safeguards = report.unwrap().advice.unwrap().safeguards;
+        assert_eq!(safeguards.iter().map(|safeguard| &safeguard.id).collect::<Vec<_>>(), expected);
     }
 }
 
@@ -236,7 +226,7 @@ fn a_protected_design_lists_only_the_safeguards_that_it_needs() {
 fn moving_the_data_into_the_lock_service_warns_if_that_service_loses_writes() {
     for (system, warns) in [("redis", true), ("etcd", false)] {
         let remedies = remedies(&design(system, &json!({}), &overwrite()), NO_SEARCH);
-        let is_warning = |remedy: &Remedy| remedy.sentence.contains("lose the data itself");
+        let is_warning = |remedy: &Fix| remedy.explanation().contains("lose the data itself");
         assert_eq!(remedies.iter().any(is_warning), warns, "{system}");
     }
 }
@@ -251,6 +241,7 @@ fn a_cloud_api_is_never_asked_to_check_tokens() {
 fn a_remedy_keeps_an_identifier_as_typed() {
     let mut file = design("generic", &json!({}), &overwrite());
     file["resources"][0]["name"] = json!("orders-db");
+    file["resources"][0]["check"] = json!("token-equal");
     let title = &remedies(&file, NO_SEARCH)[0].title;
-    assert!(title.starts_with("orders-db "), "{title}");
+    assert!(title.contains(" orders-db "), "{title}");
 }

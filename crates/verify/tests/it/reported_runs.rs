@@ -25,6 +25,11 @@ fn every_report_and_its_fixes_run_as_expected() {
             let expect = expect.as_ref().expect("an `expect` block");
             let mismatches = compare(expect, &run.report, &run.plan.run_info);
             failures.extend(mismatches.iter().map(|text| format!("{path}, {name}: {text}")));
+            if !expect.availability.is_empty() {
+                let figures = scenario.availability().expect("a valid scenario");
+                let shortfalls = figures.shortfalls(&expect.availability);
+                failures.extend(shortfalls.iter().map(|text| format!("{path}, {name}: {text}")));
+            }
         }
     }
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));

@@ -4,6 +4,7 @@ use super::{Fields, amount_field, name_field, toggle};
 use crate::app::{App, Command, Edit, Selection, ValueEdit, describe, form};
 use crate::ui::control::{filtered_keyword_menu, keyword_menu};
 use crate::ui::panel::click;
+use leaseline::Check;
 use leaseline::resource::Kind;
 use yew::prelude::*;
 
@@ -19,7 +20,7 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, resource: usize) -
     let toggle_reads =
         put("fence_on", if settings.fence_on_reads { "writes" } else { "reads-and-writes" });
     let choose_kind = dispatch.reform(move |kind: Kind| put("kind", kind.keyword()));
-    let check_name = |check| describe::check(check).to_owned();
+    let check_name = |check: Check| check.label().to_owned();
     let choose_check = dispatch.reform(move |check| Command::Edit(Edit::Check { resource, check }));
     let system = shown.scenario.service.system;
     let is_supported = move |check| form::can_check(system, check);

@@ -73,18 +73,6 @@ pub(super) fn first_passing(
     (high < count).then_some(high)
 }
 
-/// Formats a duration with a single unit, which every library's parser accepts: "150s", "3m".
-pub(super) fn with_one_unit(duration: Duration) -> String {
-    let units = [(HOUR, "h"), (MINUTE, "m"), (SECOND, "s"), (MILLISECOND, "ms")];
-    let fits = |unit: Duration| {
-        duration.micros().is_multiple_of(unit.micros()) && (duration > unit || unit <= SECOND)
-    };
-    match units.into_iter().find(|(unit, _)| fits(*unit)) {
-        Some((unit, symbol)) => format!("{}{symbol}", duration.micros() / unit.micros()),
-        None => duration.to_string(),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -35,7 +35,10 @@ impl Limits {
     pub(super) fn check(&self, scenario: &Scenario) -> Result<Design, Refusal> {
         let service = &scenario.service;
         if let Some(rule) = service.preset.as_ref().and_then(|library| library.broken_rule()) {
-            return Err(Refusal::Mismatch(format!("The library requires `{}`.", rule.requires)));
+            let condition =
+                rule.when.as_ref().map(|when| format!(" if `{when}`")).unwrap_or_default();
+            let sentence = format!("The library requires `{}`{condition}.", rule.requires);
+            return Err(Refusal::Mismatch(sentence));
         }
         let name = service.setting_name("ttl").unwrap_or("ttl");
         let server = server_subject(service);

@@ -1,7 +1,6 @@
 //! The settings that the solver may change. A library's setting gets its role from the general
 //! setting that the preset maps it to.
 
-use crate::availability::tune::ladder::with_one_unit;
 use crate::availability::{Design, scaled};
 use crate::protocol::Ttl;
 use crate::scenario::{HEARTBEAT, Library, PresetSetting, Scenario, lease_settings};
@@ -211,7 +210,7 @@ pub(super) fn changes(before: &Scenario, after: &Scenario) -> Vec<Change> {
         };
         let change = |(name, value): (_, Option<_>)| Change {
             name,
-            text: value.map(with_one_unit),
+            text: value.map(Duration::with_one_unit),
             is_on_server: false,
         };
         return durations.into_iter().map(change).collect();
@@ -220,15 +219,7 @@ pub(super) fn changes(before: &Scenario, after: &Scenario) -> Vec<Change> {
         let name = setting.name.as_str();
         let value =
             new.get_or_default(name).filter(|value| Some(*value) != old.get_or_default(name))?;
-        let text = match value {
-            Value::Never => None,
-            Value::Duration(time) if !setting.is_number => Some(with_one_unit(time)),
-            Value::Duration(time) if setting.unit.as_deref() == Some("ms") => {
-                Some((time.micros() / 1000).to_string())
-            }
-            Value::Duration(time) => Some(time.seconds().to_string()),
-            other => Some(other.to_string()),
-        };
+        let text = (value != Value::Never).then(|| setting.format(value));
         let is_ceiling =
             |(key, role): &(&str, Role)| *role == Role::Ceiling && new.name_of(key) == Some(name);
         Some(Change { name, text, is_on_server: ROLES.iter().any(is_ceiling) })

@@ -46,9 +46,16 @@ pub(super) fn effect(needs: &[Need], before: &Availability, after: &Availability
         failovers(&needed, "takes"),
         tolerances(&needed).map(|faults| format!("Survives {faults}.")),
         failovers(&worse, "then takes"),
-        tolerances(&worse).map(|faults| format!("It then survives only {faults}.")),
+        tolerances(&worse).map(|faults| format!("The holder then survives only {faults}.")),
     ];
     sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+}
+
+impl Availability {
+    /// Describes the figures that are visibly worse than `before`, if any.
+    pub(crate) fn cost_since(&self, before: &Self) -> Option<String> {
+        Some(effect(&[], before, self)).filter(|sentences| !sentences.is_empty())
+    }
 }
 
 fn failovers(figures: &[&Figure], verb: &str) -> Option<String> {

@@ -7,15 +7,45 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::explore::remedy::catalog::{self, Candidate, Role};
 use crate::explore::remedy::editor::{Editor, preserve_kinds, uses_lock};
-use crate::scenario::Scenario;
+use crate::explore::remedy::library;
+use crate::scenario::{Scenario, compile};
 use crate::time::{Duration, HORIZON, Instant};
 
-/// A changed design that has yet to be simulated.
-#[derive(Debug)]
-pub(super) struct Proposal {
-    pub(super) id: &'static str,
-    pub(super) title: String,
-    pub(super) scenario: Scenario,
+/// A changed design that has yet to be simulated. Its texts are in Markdown.
+#[derive(Clone, Debug)]
+pub(crate) struct Proposal {
+    /// The identifier of the main change.
+    pub(crate) id: &'static str,
+    pub(crate) title: String,
+    /// A lowercase phrase for a list of changes.
+    pub(crate) label: String,
+    /// A sentence on how to make the main change, if the title does not suffice.
+    pub(crate) note: Option<String>,
+    /// The titles of the tested snippets on the lock service's card that show the change.
+    pub(crate) snippets: Vec<&'static str>,
+    pub(crate) scenario: Scenario,
+}
+
+impl Proposal {
+    /// Creates a proposal whose title says everything.
+    pub(crate) fn new(id: &'static str, title: String, scenario: Scenario) -> Self {
+        let label = format!("“{title}”");
+        Self { id, title, label, note: None, snippets: Vec::new(), scenario }
+    }
+}
+
+/// The wording of a change that was applied.
+struct Wording {
+    title: String,
+    note: Option<String>,
+    snippets: Vec<&'static str>,
+}
+
+/// The result of applying a set of changes.
+struct Applied {
+    scenario: Scenario,
+    /// The changes that had an effect.
+    wordings: BTreeMap<Change, Wording>,
 }
 
 /// One candidate applied to one resource. Both fields are indexes.
@@ -29,7 +59,7 @@ struct Change {
 type Changes = BTreeSet<Change>;
 
 /// Proposes changes to one design.
-pub(super) struct Planner<'a> {
+pub(crate) struct Planner<'a> {
     pub(super) scenario: &'a Scenario,
     /// The indexes of the resources to protect, most urgent first.
     pub(super) resources: Vec<usize>,
@@ -41,13 +71,13 @@ pub(super) struct Planner<'a> {
 
 impl Planner<'_> {
     /// Returns a proposal for each applicable change that has one of the roles, least invasive
-    /// first. A proposal includes the other changes that its main change needs.
-    pub(super) fn proposals(&self, roles: &[Role]) -> Vec<Proposal> {
+    /// first. A proposal includes the other changes that its main change needs to protect the data.
+    pub(crate) fn combinations(&self, roles: &[Role]) -> Vec<Proposal> {
         let mut proposals: Vec<(_, Proposal)> = Vec::new();
         for main_change in self.changes(roles) {
             let id = self.catalog()[main_change.candidate].id;
             let is_proposed = proposals.iter().any(|(_, other)| other.id == id);
-            if is_proposed || self.apply(&[main_change].into()).1.is_empty() {
+            if is_proposed || self.apply(&[main_change].into()).wordings.is_empty() {
                 continue;
             }
             let main_change_only = (self.is_blocked || main_change.resource == self.resources[0])
@@ -55,11 +85,10 @@ impl Planner<'_> {
             for changes in
                 self.minimal_covering_set(main_change).into_iter().chain(main_change_only)
             {
-                let (scenario, titles) = self.apply(&changes);
-                if proposals.iter().all(|(_, other)| other.scenario != scenario) {
-                    let mut titles: Vec<_> = titles.into_values().collect();
-                    titles.dedup();
-                    let proposal = Proposal { id, title: titles.join(". "), scenario };
+                let is_new = |new: &Proposal| {
+                    proposals.iter().all(|(_, other)| other.scenario != new.scenario)
+                };
+                if let Some(proposal) = self.propose(main_change, &changes).filter(is_new) {
                     proposals.push(((self.rank(&changes), changes.len()), proposal));
                     break;
                 }
@@ -69,15 +98,48 @@ impl Planner<'_> {
         proposals.into_iter().map(|(_, proposal)| proposal).collect()
     }
 
-    /// Returns a proposal for each applicable change that may end an outage, in catalog order.
-    pub(super) fn outage_proposals(&self) -> Vec<Proposal> {
-        let changes = self.changes(&[Role::Availability]).into_iter();
-        let proposal = |change: Change| {
-            let (scenario, titles) = self.apply(&[change].into());
-            let title = titles.into_values().next()?;
-            Some(Proposal { id: self.catalog()[change.candidate].id, title, scenario })
-        };
-        changes.filter(|change| change.resource == 0).filter_map(proposal).collect()
+    /// Returns a proposal for each applicable change that has one of the roles, by itself. Changes
+    /// that the library has a switch for come first, and the others are in catalog order.
+    pub(crate) fn single_changes(&self, roles: &[Role]) -> Vec<Proposal> {
+        let changes = self.changes(roles).into_iter();
+        let mut proposals: Vec<_> = changes
+            .filter(|change| change.resource == self.resources[0])
+            .filter_map(|change| self.propose(change, &[change].into()))
+            .collect();
+        let preset = self.scenario.service.preset.as_ref().map(|library| library.preset);
+        proposals.sort_by_key(|proposal| {
+            let entry = preset.and_then(|preset| preset.remedy(proposal.id));
+            entry.is_none_or(|entry| entry.sets.is_empty())
+        });
+        proposals
+    }
+
+    /// Applies `changes`. Returns `None` if they have no effect, or give an invalid scenario or one
+    /// in which the lock service ignores part of the change.
+    fn propose(&self, main_change: Change, changes: &Changes) -> Option<Proposal> {
+        let Applied { scenario, wordings } = self.apply(changes);
+        if wordings.is_empty() || warning_count(&scenario)? > warning_count(self.scenario)? {
+            return None;
+        }
+        let mut titles: Vec<_> = wordings.values().map(|wording| wording.title.as_str()).collect();
+        titles.dedup();
+        let candidate = &self.catalog()[main_change.candidate];
+        let mut proposal = Proposal::new(candidate.id, titles.join(". "), scenario);
+        if let Some(label) = candidate.label {
+            proposal.label = label.replace("{ttl}", &self.ttl_name());
+        }
+        proposal.note = wordings.values().find_map(|wording| wording.note.clone());
+        proposal.snippets =
+            wordings.values().flat_map(|wording| &wording.snippets).copied().collect();
+        Some(proposal)
+    }
+
+    fn ttl_name(&self) -> String {
+        let service = &self.scenario.service;
+        match service.setting_name("ttl") {
+            Some(name) => format!("`{name}`"),
+            None => service.system.vocabulary.ttl.unwrap_or("lease").to_owned(),
+        }
     }
 
     /// Returns the catalog index of the least desirable change. Repairs to the existing design do
@@ -93,13 +155,13 @@ impl Planner<'_> {
         if self.role(main_change) == Role::Mitigation {
             return None;
         }
-        let (_, applied) = [&[][..], &[Role::Support], &[Role::Support, Role::Guard]]
+        let applied = [&[][..], &[Role::Support], &[Role::Support, Role::Guard]]
             .into_iter()
             .map(|roles| {
                 self.apply(&self.changes(roles).into_iter().chain([main_change]).collect())
             })
-            .find(|(scenario, _)| is_covered(scenario))?;
-        let mut changes: Changes = applied.into_keys().chain([main_change]).collect();
+            .find(|applied| is_covered(&applied.scenario))?;
+        let mut changes: Changes = applied.wordings.into_keys().chain([main_change]).collect();
         let mut extras: Vec<_> =
             changes.iter().rev().copied().filter(|extra| *extra != main_change).collect();
         extras.sort_by_key(|extra| self.role(*extra) != Role::Guard);
@@ -114,37 +176,33 @@ impl Planner<'_> {
     }
 
     fn covers(&self, changes: &Changes) -> bool {
-        is_covered(&self.apply(changes).0)
+        is_covered(&self.apply(changes).scenario)
     }
 
-    /// Returns the changed scenario and the titles of the changes that applied.
-    fn apply(&self, changes: &Changes) -> (Scenario, BTreeMap<Change, String>) {
+    fn apply(&self, changes: &Changes) -> Applied {
         let Self { scenario: original, is_blocked, .. } = *self;
         let ttl = self.ttl.filter(|_| uses_lock(original));
-        let (mut scenario, mut titles) = (original.clone(), BTreeMap::new());
-        for &Change { candidate, resource } in changes {
-            let mut edited = scenario.clone();
+        let mut applied = Applied { scenario: original.clone(), wordings: BTreeMap::new() };
+        for &change in changes {
+            let mut edited = applied.scenario.clone();
             let mut editor = Editor {
                 original,
                 scenario: &mut edited,
-                resource,
+                resource: change.resource,
                 ttl,
                 is_blocked,
                 stated_setting: None,
+                note: None,
+                snippets: Vec::new(),
             };
-            if let Some(mut title) = (self.catalog()[candidate].apply)(&mut editor) {
-                let stated_setting = editor.stated_setting;
-                for (name, value) in edited.fold_into_preset(&scenario) {
-                    if stated_setting != Some(name) {
-                        title = format!("{title} ({name}: {value})");
-                    }
-                }
-                titles.insert(Change { candidate, resource }, title);
-                scenario = edited;
+            if let Some(title) = library::apply(&self.catalog()[change.candidate], &mut editor) {
+                let Editor { note, snippets, .. } = editor;
+                applied.wordings.insert(change, Wording { title, note, snippets });
+                applied.scenario = edited;
             }
         }
-        preserve_kinds(original, &mut scenario);
-        (scenario, titles)
+        preserve_kinds(original, &mut applied.scenario);
+        applied
     }
 
     fn changes(&self, roles: &[Role]) -> Vec<Change> {
@@ -168,4 +226,15 @@ pub(super) fn is_covered(scenario: &Scenario) -> bool {
     // The analysis ignores the end of the run, and finding the default end takes a simulation.
     let scenario = Scenario { until: Some(Instant::ZERO + HORIZON), ..scenario.clone() };
     scenario.guarantee().is_ok_and(|guarantee| guarantee.is_covered())
+}
+
+/// Returns the number of settings that have no effect, or `None` if the scenario is invalid.
+fn warning_count(scenario: &Scenario) -> Option<usize> {
+    // A change that makes a wrong clock irrelevant has worked.
+    let mut scenario = scenario.clone();
+    for clock in scenario.clocks_mut() {
+        clock.offset = None;
+        clock.steps.clear();
+    }
+    Some(compile(&scenario).ok()?.warnings.len())
 }

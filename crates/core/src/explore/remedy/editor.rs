@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::guarantee::Gap;
-use crate::lease::Vocabulary;
+use crate::lease::{IDLE_TIMEOUT, Vocabulary};
 use crate::resource::{Check, Checks, Kind};
 use crate::scenario::{Action, Client, ProcessName, Resource, Scenario, Step, Write};
 use crate::time::Duration;
@@ -21,6 +21,10 @@ pub(super) struct Editor<'a> {
     pub(super) is_blocked: bool,
     /// The setting whose new value the remedy's title already states, if any.
     pub(super) stated_setting: Option<&'static str>,
+    /// A sentence on how to make the change, if the title does not suffice.
+    pub(super) note: Option<String>,
+    /// The titles of the tested snippets on the lock service's card that show the change.
+    pub(super) snippets: Vec<&'static str>,
 }
 
 /// Recognizes the steps that access one resource.
@@ -43,6 +47,27 @@ impl Editor<'_> {
         let service = &self.scenario.service;
         let vocabulary = service.system.vocabulary;
         Vocabulary { ttl: service.setting_name("ttl").or(vocabulary.ttl), ..vocabulary }
+    }
+
+    /// Returns the library's name for a general setting as Markdown code, if the library has it.
+    pub(super) fn setting_code(&self, key: &str) -> Option<String> {
+        self.scenario.service.setting_name(key).map(|name| format!("`{name}`"))
+    }
+
+    /// Returns the name of the TTL for a title that states its new value. `general` is the lock
+    /// service's name for it.
+    pub(super) fn state_ttl_name(&mut self, general: &str) -> String {
+        let service = &self.scenario.service;
+        self.stated_setting = service.setting_name("ttl").or(service.setting_name(IDLE_TIMEOUT));
+        self.stated_setting.map_or_else(|| format!("the {general}"), |name| format!("`{name}`"))
+    }
+
+    /// Returns " to NAME" if the scenario has several resources, and otherwise nothing.
+    pub(super) fn destination(&self) -> String {
+        match &self.scenario.resources[..] {
+            [_] => String::new(),
+            resources => format!(" to {}", resources[self.resource].name),
+        }
     }
 
     pub(super) fn kind(&self) -> Option<Kind> {

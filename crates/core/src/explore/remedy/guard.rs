@@ -30,24 +30,18 @@ pub(super) fn check_title(
     Some(format!("{} {phrase}", leading_name(&resource.name)))
 }
 
-/// Adds a check to the resource and returns a title, or `None` if it already has that check.
-pub(super) fn add_check(editor: &mut Editor<'_>, check: Check) -> Option<String> {
-    let vocabulary = editor.vocabulary();
+/// Adds a check to the resource and returns `title`, or `None` if it already has that check.
+pub(super) fn add_check(editor: &mut Editor<'_>, check: Check, title: String) -> Option<String> {
     // A token check that blocks clients would still block them after the new check is added.
     let replaces_token =
         editor.is_blocked && editor.checks_tokens() && check != Check::IdempotencyKey;
     let resource = editor.resource().filter(|resource| !checks(resource).contains(&check))?;
-    let mut title = match check {
-        Check::LockKey => vocabulary.own_store_advice.to_owned(),
-        _ => check_title(resource, check, vocabulary)?,
-    };
     if replaces_token {
         remove_checks(resource, Check::compares_tokens);
-        title.push_str(", instead of checking the token");
     }
     let kept = checks(resource).iter().copied().filter(|check| !check.is_noop());
     resource.check = Some(kept.chain([check]).collect::<Vec<_>>().into());
-    Some(title)
+    Some(if replaces_token { format!("{title}, instead of checking the token") } else { title })
 }
 
 pub(super) fn check_token(editor: &mut Editor<'_>) -> Option<String> {
@@ -55,9 +49,21 @@ pub(super) fn check_token(editor: &mut Editor<'_>) -> Option<String> {
     if !editor.can_add_checks() || !uses_lock(editor.scenario) || editor.checks_tokens() {
         return None;
     }
-    let title = add_check(editor, Check::Token)?;
+    let reads_first = editor.writes().iter().any(|write| !is_blind(write));
+    let requests = if reads_first { "read and write" } else { "write" };
+    let title = format!("Send a fencing token with every {requests}{}", editor.destination());
+    let title = add_check(editor, Check::Token, title)?;
+    // A token on writes alone does not reveal that the read before the write is stale.
+    fence_reads(editor);
     editor.scenario.service.configure(token.settings);
-    Some(token.name.map(|name| format!("{title}: {name}")).unwrap_or(title))
+    editor.note = token.name.map(|name| format!("Use {name}."));
+    editor.snippets = editor
+        .vocabulary()
+        .token_snippet
+        .into_iter()
+        .chain([Vocabulary::TOKEN_CHECK_SNIPPET])
+        .collect();
+    Some(title)
 }
 
 pub(super) fn use_best_token(editor: &mut Editor<'_>) -> Option<String> {
@@ -71,7 +77,7 @@ pub(super) fn fence_reads(editor: &mut Editor<'_>) -> Option<String> {
         return None;
     }
     let old = editor.resource()?.fence_on.replace(FenceOn::ReadsAndWrites);
-    (old != Some(FenceOn::ReadsAndWrites)).then(|| "Fence reads too".to_owned())
+    (old != Some(FenceOn::ReadsAndWrites)).then(|| "Check the token on reads too".to_owned())
 }
 
 pub(super) fn accept_newer_tokens(editor: &mut Editor<'_>) -> Option<String> {
@@ -79,14 +85,21 @@ pub(super) fn accept_newer_tokens(editor: &mut Editor<'_>) -> Option<String> {
         editor.resource().filter(|resource| checks(resource).contains(&Check::TokenEqual))?;
     let relax = |check| if check == Check::TokenEqual { Check::Token } else { check };
     resource.check = Some(checks(resource).iter().copied().map(relax).collect::<Vec<_>>().into());
-    Some(format!("{} also accepts newer tokens", leading_name(&resource.name)))
+    Some(format!("Have {} accept newer tokens too", resource.name))
 }
 
 pub(super) fn compare_and_set(editor: &mut Editor<'_>) -> Option<String> {
     if !editor.can_add_checks() || editor.writes().iter().any(|write| is_blind(write)) {
         return None;
     }
-    add_check(editor, Check::Version)
+    add_version_check(editor)
+}
+
+fn add_version_check(editor: &mut Editor<'_>) -> Option<String> {
+    let version = editor.vocabulary().version;
+    let title = format!("Write{} with the {version} that you read", editor.destination());
+    editor.note = Some("The target rejects the write if anyone wrote in between.".to_owned());
+    add_check(editor, Check::Version, title)
 }
 
 /// Applies compare-and-set to blind writes. The check alone would not protect them, because a
@@ -96,7 +109,7 @@ pub(super) fn rewrite_for_compare_and_set(editor: &mut Editor<'_>) -> Option<Str
     if !editor.can_add_checks() || !editor.target()?.base_writes_on_reads(editor.scenario) {
         return None;
     }
-    let check = add_check(editor, Check::Version);
+    let check = add_version_check(editor);
     Some(check.map_or_else(|| REWRITE.to_owned(), |check| format!("{REWRITE}. {check}")))
 }
 
@@ -107,16 +120,19 @@ pub(super) fn keep_in_lock_store(editor: &mut Editor<'_>) -> Option<String> {
     }
     let vocabulary = editor.vocabulary();
     let is_reconfigured = editor.scenario.service.configure(vocabulary.own_store_settings);
-    add_check(editor, Check::LockKey)
-        .or_else(|| is_reconfigured.then(|| vocabulary.own_store_advice.to_owned()))
+    let title = vocabulary.own_store_advice.to_owned();
+    editor.snippets.extend(vocabulary.own_store_snippet);
+    add_check(editor, Check::LockKey, title.clone()).or(is_reconfigured.then_some(title))
 }
 
 pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
     let kind = editor.kind()?;
     let checks_keys = checks(editor.resource()?).contains(&Check::IdempotencyKey);
+    editor.snippets.push(Vocabulary::KEY_SNIPPET);
     if kind == Kind::Register && editor.has_gap(Gap::CountedTwice) {
         return key_additions(editor);
     }
+    let name = editor.resource()?.name.clone();
     let has_coarse_key = editor.has_coarse_key();
     let mut writes = editor.writes();
     let pairs: BTreeSet<_> =
@@ -132,13 +148,20 @@ pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
         Kind::Effects | Kind::Log => !has_coarse_key && pairs.iter().all(|(_, key)| key.is_some()),
     };
     if names_work && values.len() == pairs.len() {
-        return add_check(editor, Check::IdempotencyKey);
+        let title = format!("Have {name} detect duplicates by their idempotency key");
+        return add_check(editor, Check::IdempotencyKey, title);
+    }
+    // An addition has no value that could name the work.
+    if values.iter().any(|value| value.is_empty()) {
+        return None;
     }
     for write in &mut writes {
         write.idempotency_key = Some(write.value.clone());
     }
-    add_check(editor, Check::IdempotencyKey);
-    Some(format!("Send {} an idempotency key that names the work", editor.resource()?.name))
+    let title = format!("Send an idempotency key that names the work{}", editor.destination());
+    add_check(editor, Check::IdempotencyKey, title.clone());
+    editor.note = Some("Every retry and every successor must send the same key.".to_owned());
+    Some(title)
 }
 
 /// Gives each addition a key of its own. A step in a loop would need a new key in every round,
@@ -174,7 +197,7 @@ pub(super) fn keep_keys(editor: &mut Editor<'_>) -> Option<String> {
     let resource =
         editor.resource().filter(|resource| checks(resource).contains(&Check::IdempotencyKey))?;
     resource.retention.take()?;
-    Some(format!("{} never forgets an idempotency key", leading_name(&resource.name)))
+    Some(format!("Have {} keep its idempotency keys forever", resource.name))
 }
 
 pub(super) fn send_own_token(editor: &mut Editor<'_>) -> Option<String> {

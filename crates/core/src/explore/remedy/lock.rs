@@ -7,43 +7,86 @@ use crate::protocol::{
 };
 use crate::scenario::{Action, CheckMethod, CheckStep, Clock, Service, Step, lease_settings};
 use crate::time::Duration;
-use crate::trace::describe;
+use crate::trace::describe::short_duration;
 
 /// Common TTLs, in seconds.
-const TTLS: [u64; 10] = [5, 10, 30, 60, 120, 600, 1800, 3600, 6 * 3600, 24 * 3600];
+const TTLS: [u64; 13] =
+    [5, 10, 30, 60, 120, 300, 600, 1800, 3600, 2 * 3600, 6 * 3600, 12 * 3600, 24 * 3600];
 
-/// Returns the common TTLs that the lock service neither rejects nor clamps.
-fn allowed_ttls(service: &Service) -> impl Iterator<Item = Duration> {
-    TTLS.into_iter().map(Duration::from_seconds).filter(|duration| {
+/// Returns the shortest common TTL of at least `min` that the lock service neither rejects nor
+/// clamps, or else the longest such TTL.
+fn choose_ttl(service: &Service, min: Duration) -> Option<Duration> {
+    let is_allowed = |duration: &Duration| {
         let ttl = Ttl::After(*duration);
         service.granted_ttl(ttl) == ttl
             && (service.system.validate)(&service.default_client(ttl)).is_none()
-    })
+    };
+    let allowed: Vec<_> = TTLS.into_iter().map(Duration::from_seconds).filter(is_allowed).collect();
+    let common = allowed.iter().copied().find(|ttl| *ttl >= min);
+    common.or(Some(min).filter(is_allowed)).or(allowed.last().copied())
 }
 
 pub(super) fn add_ttl(editor: &mut Editor<'_>) -> Option<String> {
+    const USUAL_TTL: Duration = Duration::from_seconds(30);
     if editor.ttl.is_some() || !uses_lock(editor.scenario) {
         return None;
     }
-    if let Ttl::After(ttl) = editor.scenario.service.system.ttl {
-        editor.scenario.set_ttl(Ttl::After(ttl));
-        return Some(format!("Leases expire after {}", describe::duration(ttl)));
-    }
-    // The clients of a lock that normally has no TTL must learn to renew it.
-    let (name, ttl) = (editor.vocabulary().ttl?, Duration::from_seconds(30));
+    let name = editor.vocabulary().ttl?;
+    let job = editor.scenario.longest_job();
+    let system_ttl = editor.scenario.service.system.ttl.duration();
+    let ttl = match system_ttl {
+        Some(ttl) => choose_ttl(&editor.scenario.service, ttl.max(job.times(2)))?,
+        None => USUAL_TTL,
+    };
     editor.scenario.set_ttl(Ttl::After(ttl));
     editor.ttl = Some(ttl);
-    let renewal = renew(editor).map(|title| format!(". {title}")).unwrap_or_default();
-    Some(format!("Set the {name} to {}{renewal}", describe::duration(ttl)))
+    let name = editor.state_ttl_name(name);
+    let mut title = format!("Let the lock expire: set {name} to {}", short_duration(ttl));
+    // The clients of a lock that normally has no TTL must learn to renew it.
+    if (system_ttl.is_none() || ttl < job.times(2))
+        && let Some(renewal) = renew(editor)
+    {
+        title = format!("{title}. {renewal}");
+    }
+    Some(title)
+}
+
+/// Makes clients that ask for the lock only once wait for it instead.
+pub(super) fn wait_for_lock(editor: &mut Editor<'_>) -> Option<String> {
+    let mut changed = false;
+    for step in all_steps(editor.scenario) {
+        if step.action == (Action::TryAcquire { on_failure: None }) {
+            step.action = Action::Acquire { retry_every: None, give_up_after: None };
+            changed = true;
+        }
+    }
+    changed.then(|| "Wait for the lock with a blocking acquire, instead of trying once".to_owned())
+}
+
+/// Lifts the limit on the number of attempts to acquire the lock.
+pub(super) fn keep_trying(editor: &mut Editor<'_>) -> Option<String> {
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        if lease_settings(editor.original, &client.lease).retry.acquire_attempts > 0 {
+            client.lease.acquire_attempts = Some(0);
+            changed = true;
+        }
+    }
+    changed.then(|| "Keep trying until the lock is granted".to_owned())
 }
 
 pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
-    let (name, old) = (editor.vocabulary().ttl?, editor.ttl?);
-    let longer: Vec<_> = allowed_ttls(&editor.scenario.service).filter(|ttl| *ttl > old).collect();
-    let ttl = *longer.iter().find(|ttl| **ttl >= old.times(4)).or(longer.last())?;
+    let name = editor.vocabulary().ttl?;
+    let old = editor.ttl?;
+    let job = editor.scenario.longest_job();
+    let renews = holders(editor.scenario)
+        .all(|client| lease_settings(editor.original, &client.lease).renew_every.is_some());
+    // A lease that is not renewed must cover the job, with room to spare.
+    let min = if job >= old && !renews { job.times(2) } else { old.times(4) };
+    let ttl = choose_ttl(&editor.scenario.service, min).filter(|ttl| *ttl > old)?;
     set_ttl(editor, ttl);
-    editor.stated_setting = Some(name);
-    Some(format!("Longer {name}: {}", describe::duration(ttl)))
+    let name = editor.state_ttl_name(name);
+    Some(format!("Raise {name} to {}", short_duration(ttl)))
 }
 
 pub(super) fn use_server_clock(editor: &mut Editor<'_>) -> Option<String> {
@@ -68,21 +111,18 @@ pub(super) fn use_server_clock(editor: &mut Editor<'_>) -> Option<String> {
 }
 
 pub(super) fn longer_work_limit(editor: &mut Editor<'_>) -> Option<String> {
-    let work = |step: &mut Step| match step.action {
-        Action::Work(duration) => Some(duration),
-        _ => None,
-    };
-    let longest = all_steps(editor.scenario).filter_map(work).max()?;
-    let (limit, mut changed) = (longest.times(2), false);
+    let longest = editor.scenario.longest_job();
+    let limit = longest.times(2);
+    let mut changed = false;
     for client in holders(editor.scenario) {
         let old = lease_settings(editor.original, &client.lease).renewal.work_limit;
         if old.is_some_and(|old| old <= longest) {
             (client.lease.work_limit, changed) = (Some(Some(limit)), true);
         }
     }
-    let name = editor.original.service.setting_name("work_limit").unwrap_or("work limit");
-    editor.stated_setting = Some(name);
-    changed.then(|| format!("Longer {name}: {}", describe::duration(limit)))
+    editor.stated_setting = editor.original.service.setting_name("work_limit");
+    let name = editor.setting_code("work_limit").unwrap_or_else(|| "the work limit".to_owned());
+    changed.then(|| format!("Raise {name} to {}", short_duration(limit)))
 }
 
 /// Changes the TTL without turning off any client's renewals.
@@ -125,7 +165,7 @@ pub(super) fn renew(editor: &mut Editor<'_>) -> Option<String> {
     }
     let title_suffix = add_releases(editor);
     let advice = editor.vocabulary().renew;
-    changed.then(|| format!("{advice} every {}{title_suffix}", describe::duration(every)))
+    changed.then(|| format!("{advice} every {}{title_suffix}", short_duration(every)))
 }
 
 pub(super) fn check_before_write(editor: &mut Editor<'_>) -> Option<String> {
@@ -164,9 +204,8 @@ pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
         changed |= insert_before(&mut client.steps, &writes, &check);
     }
     let title_suffix = add_releases(editor);
-    changed.then(|| {
-        format!("Renew{title_suffix}, and stop {} before expiry", describe::duration(margin))
-    })
+    changed
+        .then(|| format!("Renew{title_suffix}, and stop {} before expiry", short_duration(margin)))
 }
 
 pub(super) fn cancel_on_loss(editor: &mut Editor<'_>) -> Option<String> {

@@ -18,8 +18,9 @@ const FACTORS: [u64; 4] = [2, 3, 5, 10];
 
 /// The loss of availability in one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Outage {
-    has_needless_step_down: bool,
+pub(crate) struct Outage {
+    /// Whether a holder steps down needlessly, or leaves nobody to do the work.
+    loses_holder: bool,
     /// The number of step-downs, needless or not.
     step_down_count: usize,
     /// The longest excessive wait for a lock that nobody was using.
@@ -29,7 +30,7 @@ pub(super) struct Outage {
 
 impl Outage {
     /// Simulates a scenario. Returns `None` if it is invalid, does harm or is cut short.
-    pub(super) fn of(scenario: &Scenario) -> Option<Self> {
+    pub(crate) fn of(scenario: &Scenario) -> Option<Self> {
         use FindingId::{HeldByAStuckWorker, HeldByTheDead, HeldWithoutKnowing, Unavailability};
         let plan = compile(scenario).ok()?.plan;
         let trace = simulate(&plan);
@@ -46,7 +47,7 @@ impl Outage {
             trace.records.iter().filter(has_note).count()
         };
         (monitors.verdict() != Verdict::Violated && !has(FindingId::RunCutShort)).then(|| Self {
-            has_needless_step_down: has(FindingId::NeedlessStepDown),
+            loses_holder: has(FindingId::NeedlessStepDown) || has(FindingId::WorkStopped),
             step_down_count: count(|note| {
                 matches!(note, Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. })
             }),
@@ -55,25 +56,27 @@ impl Outage {
         })
     }
 
-    pub(super) fn is_empty(self) -> bool {
-        !self.has_needless_step_down && self.wait == Duration::ZERO
+    pub(crate) fn is_empty(self) -> bool {
+        !self.loses_holder && self.wait == Duration::ZERO
     }
 
     /// Describes how `changed` improves on this outage, or returns `None` if it does not.
-    pub(super) fn improvement(self, changed: &Scenario) -> Option<String> {
+    pub(crate) fn improvement(self, changed: &Scenario) -> Option<String> {
         let new = Self::of(changed).filter(|new| new.has_grant || !self.has_grant)?;
-        if new.has_needless_step_down || new.wait > self.wait {
+        if new.loses_holder || new.wait > self.wait {
             None
-        } else if self.has_needless_step_down {
+        } else if self.loses_holder {
             // A change that only makes the step-down unavoidable is no remedy.
-            (new.step_down_count < self.step_down_count.max(1))
-                .then(|| "The holder keeps its lease in this run.".to_owned())
+            (new.step_down_count < self.step_down_count.max(1)).then(|| {
+                "The holder then keeps its lease through the faults that you entered.".to_owned()
+            })
         } else if new.wait == Duration::ZERO {
-            Some("Ends the long wait in this run.".to_owned())
+            Some("In your scenario, nobody then waits long for the lock.".to_owned())
         } else {
             let (from, to) = (duration(self.wait), duration(new.wait));
-            (new.wait.times(2) <= self.wait)
-                .then(|| format!("Shortens the wait in this run from {from} to {to}."))
+            (new.wait.times(3) <= self.wait.times(2)).then(|| {
+                format!("In your scenario, the wait for the lock drops from {from} to {to}.")
+            })
         }
     }
 }
@@ -85,7 +88,7 @@ fn scale(
     editor: &mut Editor<'_>,
     edit: fn(&mut Editor<'_>, u64) -> Option<String>,
 ) -> Option<String> {
-    let outage = Outage::of(editor.original).filter(|outage| outage.has_needless_step_down)?;
+    let outage = Outage::of(editor.original).filter(|outage| outage.loses_holder)?;
     FACTORS.into_iter().find_map(|factor| {
         editor.scenario.clone_from(editor.original);
         edit(editor, factor).filter(|_| outage.improvement(editor.scenario).is_some())
@@ -231,7 +234,7 @@ pub(super) fn release_unknown(editor: &mut Editor<'_>) -> Option<String> {
 }
 
 pub(super) fn release_when_done(editor: &mut Editor<'_>) -> Option<String> {
-    Outage::of(editor.original).filter(|outage| !outage.has_needless_step_down)?;
+    Outage::of(editor.original).filter(|outage| !outage.loses_holder)?;
     (!add_releases(editor).is_empty()).then(|| "Release the lock after the last step".to_owned())
 }
 

@@ -8,11 +8,15 @@ use crate::scenario::{Scenario, print};
 /// apply to the author's file, which may write them in a different form than `print` does.
 const DEPTH: u8 = 3;
 
-/// Returns the operations that turn `from` into `to`.
-pub(super) fn diff(from: &Scenario, to: &Scenario) -> Value {
-    let mut operations = Vec::new();
-    compare(&print(from), &print(to), "", DEPTH, &mut operations);
-    Value::Array(operations)
+impl Scenario {
+    /// Returns the JSON Patch (RFC 6902) that gives this scenario the design and the schedule of
+    /// `changed`. The needs stay as they are.
+    pub fn patch_to(&self, changed: &Self) -> Value {
+        let changed = Self { needs: self.needs, ..changed.clone() };
+        let mut operations = Vec::new();
+        compare(&print(self), &print(&changed), "", DEPTH, &mut operations);
+        Value::Array(operations)
+    }
 }
 
 fn compare(from: &Value, to: &Value, path: &str, depth: u8, operations: &mut Vec<Value>) {

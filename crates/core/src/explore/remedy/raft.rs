@@ -1,5 +1,6 @@
 //! Remedies and safeguards for Raft groups.
 
+use crate::explore::remedy::combine::Proposal;
 use crate::explore::remedy::editor::Editor;
 use crate::explore::remedy::guard::add_check;
 use crate::protocol::{ReadMode, SafetyRule};
@@ -87,15 +88,12 @@ pub(super) fn check_term(editor: &mut Editor<'_>) -> Option<String> {
     if !editor.can_add_checks() || editor.checks_tokens() {
         return None;
     }
-    add_check(editor, Check::Token)?;
-    Some(format!(
-        "{} checks the term",
-        crate::trace::describe::leading_name(&editor.resource()?.name)
-    ))
+    let title = format!("Have {} check the term", editor.resource()?.name);
+    add_check(editor, Check::Token, title)
 }
 
-/// Returns each safeguard's id and title, and the scenario without it.
-pub(super) fn removals(scenario: &Scenario) -> Vec<(&'static str, String, Scenario)> {
+/// Returns the scenario without each of its safeguards.
+pub(super) fn removals(scenario: &Scenario) -> Vec<Proposal> {
     let Some(group) = scenario.group.as_ref().filter(|group| group.writes_to.is_none()) else {
         return Vec::new();
     };
@@ -107,19 +105,22 @@ pub(super) fn removals(scenario: &Scenario) -> Vec<(&'static str, String, Scenar
     let without_clock = edit_group(&|group| group.reads = Some(ReadMode::LeaseWithoutClock));
     match group.reads.unwrap_or_default() {
         ReadMode::ReadIndex | ReadMode::Log => {
-            vec![("read-index", READ_INDEX_TITLE.to_owned(), without_clock)]
+            vec![Proposal::new("read-index", READ_INDEX_TITLE.to_owned(), without_clock)]
         }
         ReadMode::Lease => {
             let enabled_rules =
                 SafetyRule::ALL.into_iter().filter(|rule| !group.disabled_rules.contains(rule));
             let rules = enabled_rules.map(|rule| {
-                (
+                Proposal::new(
                     rule.keyword(),
                     rule_title(rule).to_owned(),
                     edit_group(&|group| group.disabled_rules.push(rule)),
                 )
             });
-            [("lease", LEASE_TITLE.to_owned(), without_clock)].into_iter().chain(rules).collect()
+            [Proposal::new("lease", LEASE_TITLE.to_owned(), without_clock)]
+                .into_iter()
+                .chain(rules)
+                .collect()
         }
         ReadMode::LeaseWithoutClock | ReadMode::Local => Vec::new(),
     }

@@ -9,9 +9,20 @@ use crate::explore::remedy::raft;
 use crate::resource::{Check, Kind};
 use crate::scenario::{FenceOn, Scenario};
 
+/// The identifier of the change that makes clients read before they write.
+pub const READ_FIRST_ID: &str = "reads";
+
+/// Returns the ways to weaken a protected design. Each title names what the design has now.
+pub(crate) fn weakenings(scenario: &Scenario) -> Vec<Proposal> {
+    let title = "Clients write without reading first";
+    let reads = with_unfenced_reads(scenario)
+        .map(|changed| Proposal::new(READ_FIRST_ID, title.to_owned(), changed));
+    removals(scenario).into_iter().chain(reads).collect()
+}
+
 /// Returns the design with read-modify-writes in place of blind writes, if a token check does not
 /// cover those. Most real programs read first, and a token does not reveal that a read is stale.
-pub(super) fn with_unfenced_reads(scenario: &Scenario) -> Option<Scenario> {
+fn with_unfenced_reads(scenario: &Scenario) -> Option<Scenario> {
     let index = scenario.resources.iter().position(checks_tokens)?;
     let mut changed = scenario.clone();
     let was_blind = Target::new(scenario, index)?.base_writes_on_reads(&mut changed);
@@ -19,10 +30,9 @@ pub(super) fn with_unfenced_reads(scenario: &Scenario) -> Option<Scenario> {
 }
 
 /// Returns the design without each safeguard that the guarantee analysis relies on.
-pub(super) fn removals(scenario: &Scenario) -> Vec<Proposal> {
-    let rules = raft::removals(scenario).into_iter();
-    rules
-        .map(|(id, title, scenario)| Proposal { id, title, scenario })
+fn removals(scenario: &Scenario) -> Vec<Proposal> {
+    raft::removals(scenario)
+        .into_iter()
         .chain(Check::ALL.into_iter().filter_map(|check| without_check(scenario, check)))
         .chain(without_read_fences(scenario))
         .filter(|proposal| !is_covered(&proposal.scenario))
@@ -41,11 +51,7 @@ fn without_check(original: &Scenario, check: Check) -> Option<Proposal> {
         }
     }
     preserve_kinds(original, &mut scenario);
-    (!titles.is_empty()).then(|| Proposal {
-        id: check.keyword(),
-        title: titles.join(". "),
-        scenario,
-    })
+    (!titles.is_empty()).then(|| Proposal::new(check.keyword(), titles.join(". "), scenario))
 }
 
 fn without_read_fences(original: &Scenario) -> Option<Proposal> {
@@ -54,5 +60,5 @@ fn without_read_fences(original: &Scenario) -> Option<Proposal> {
         resource.fence_on.take_if(|fence_on| *fence_on == FenceOn::ReadsAndWrites);
     }
     let title = "Reads are fenced too".to_owned();
-    (scenario != *original).then_some(Proposal { id: "fence-reads", title, scenario })
+    (scenario != *original).then(|| Proposal::new("fence-reads", title, scenario))
 }

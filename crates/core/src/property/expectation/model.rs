@@ -88,6 +88,18 @@ impl AvailabilityLimits {
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
+
+    /// Returns these limits, with those of `fallback` in place of the missing ones.
+    #[must_use]
+    pub fn or(self, fallback: Self) -> Self {
+        Self {
+            failover: self.failover.or(fallback.failover),
+            clean_failover: self.clean_failover.or(fallback.clean_failover),
+            outage_tolerance: self.outage_tolerance.or(fallback.outage_tolerance),
+            pause_tolerance: self.pause_tolerance.or(fallback.pause_tolerance),
+            stuck_lock: self.stuck_lock.or(fallback.stuck_lock),
+        }
+    }
 }
 
 /// The expected findings.

@@ -19,6 +19,7 @@ pub use group::{FollowerStart, Group, GroupStart, Transfer};
 
 use crate::codec::is_default;
 use crate::lease::{IDLE_TIMEOUT, System};
+use crate::property::AvailabilityLimits;
 use crate::protocol::{ReadMode, Ttl};
 use crate::resource::{Checks, Kind};
 use crate::scenario::format::{Integer, Shorthand, SystemSettings};
@@ -98,6 +99,9 @@ scenario! {
     #[serde(default, skip_serializing_if = "is_default")]
     #[schemars(length(max = MAX_FAULTS))]
     pub faults: Vec<Fault>,
+    /// The availability that the design must reach. It does not affect a run.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub needs: AvailabilityLimits,
 }
 
 impl Scenario {
@@ -156,6 +160,18 @@ impl Scenario {
         let nodes = self.service.nodes.iter_mut().chain(replicas).map(|node| &mut node.clock);
         let clients = self.clients.iter_mut().map(|client| &mut client.clock);
         clients.chain([&mut self.service.clock]).chain(nodes)
+    }
+
+    /// Returns the longest time that one client spends on work steps. A loop counts once.
+    pub(crate) fn longest_job(&self) -> Duration {
+        fn total_work(steps: &[Step]) -> Duration {
+            steps.iter().fold(Duration::ZERO, |total, step| match &step.action {
+                Action::Work(duration) => total + *duration,
+                Action::Repeat { steps, .. } => total + total_work(steps),
+                _ => total,
+            })
+        }
+        self.clients.iter().map(|client| total_work(&client.steps)).max().unwrap_or_default()
     }
 
     /// Returns the Raft replicas, or the explicitly declared nodes of the lock service.

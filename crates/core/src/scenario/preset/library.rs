@@ -48,6 +48,13 @@ impl Library {
         entries.filter_map(|(setting, value)| Some((setting.name.as_str(), (*value)?)))
     }
 
+    /// Returns a setting and its value in the library's notation as Markdown code, such as
+    /// "`ttl=30`", or `None` if the setting is unknown.
+    pub(crate) fn assignment(&self, name: &str) -> Option<String> {
+        let setting = &self.preset.settings[self.preset.index_of(name)?];
+        Some(format!("`{name}={}`", setting.format(self.get_or_default(name)?)))
+    }
+
     /// Replaces the value of a setting, which must suit the setting. `None` selects the default.
     pub(crate) fn replace(&mut self, name: &str, value: Option<Value>) {
         if let Some(index) = self.preset.index_of(name) {
@@ -56,7 +63,7 @@ impl Library {
     }
 
     /// Returns the value of a setting, or `None` if the setting is unknown.
-    pub(crate) fn get_or_default(&self, name: &str) -> Option<Value> {
+    pub fn get_or_default(&self, name: &str) -> Option<Value> {
         let index = self.preset.index_of(name)?;
         Some(self.values[index].unwrap_or_else(|| self.preset.settings[index].default_value()))
     }

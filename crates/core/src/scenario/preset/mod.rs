@@ -66,6 +66,34 @@ pub struct Preset {
     /// Whether a typical program never releases the lock.
     #[serde(default)]
     pub keeps_lock: bool,
+    /// The remedies that depend on the library: what it offers, and what it rules out.
+    #[serde(default)]
+    pub remedies: Vec<PresetRemedy>,
+}
+
+/// What a client library makes of one general remedy.
+///
+/// A remedy needs no entry if it only changes the library's own settings, or only the user's own
+/// code. Every other remedy is offered only if it has an entry.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PresetRemedy {
+    /// The identifier of the general remedy, such as `renew`.
+    pub id: String,
+    /// The advice in the library's terms, which replaces the general title.
+    pub title: Option<String>,
+    /// Values for the library's settings, which replace the general edit.
+    #[serde(default, deserialize_with = "pairs::deserialize")]
+    pub sets: Vec<(String, String)>,
+    /// A sentence on how to apply the remedy.
+    pub note: Option<String>,
+    /// A sentence on a risk that comes with the values in `sets`.
+    pub risk: Option<String>,
+    /// The titles of the tested snippets on the lock service's card, unless they are the usual ones.
+    #[serde(default)]
+    pub snippets: Vec<String>,
+    /// The reason that the remedy is impossible with this library, in full sentences.
+    pub limit: Option<String>,
 }
 
 /// A setting of a client library.
@@ -133,6 +161,11 @@ impl Preset {
         Self::all().iter().find(|preset| preset.name == name)
     }
 
+    /// Returns the preset's entry for a general remedy, if it has one.
+    pub fn remedy(&self, id: &str) -> Option<&PresetRemedy> {
+        self.remedies.iter().find(|remedy| remedy.id == id)
+    }
+
     fn index_of(&self, name: &str) -> Option<usize> {
         self.settings.iter().position(|setting| setting.name == name)
     }
@@ -163,6 +196,18 @@ impl PresetSetting {
     /// Returns the parsed default.
     pub fn default_value(&'static self) -> Value {
         self.parse(&self.default).expect("a preset has valid defaults")
+    }
+
+    /// Formats a value as the library's own configuration has it.
+    pub fn format(&self, value: Value) -> String {
+        match value {
+            Value::Duration(time) if !self.is_number => time.with_one_unit(),
+            Value::Duration(time) if self.unit.as_deref() == Some("ms") => {
+                (time.micros() / 1000).to_string()
+            }
+            Value::Duration(time) => time.seconds().to_string(),
+            other => other.to_string(),
+        }
     }
 
     fn parse(&'static self, text: &str) -> Result<Value, String> {

@@ -37,6 +37,17 @@ pub fn list<S: AsRef<str>>(names: &[S]) -> String {
     text
 }
 
+/// Joins clauses like [`list`], but with semicolons if a clause has a comma of its own.
+pub(crate) fn clauses<S: AsRef<str>>(clauses: &[S]) -> String {
+    let clauses: Vec<_> = clauses.iter().map(AsRef::as_ref).collect();
+    match clauses.split_last() {
+        Some((last, rest)) if !rest.is_empty() && clauses.iter().any(|text| text.contains(',')) => {
+            format!("{}; and {last}", rest.join("; "))
+        }
+        _ => list(&clauses),
+    }
+}
+
 /// Names one or two clients, and counts more: "A and B", "three clients".
 pub(crate) fn clients(names: &[&str]) -> String {
     if names.len() <= 2 { list(names) } else { format!("{} clients", count(names.len())) }

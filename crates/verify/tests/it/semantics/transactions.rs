@@ -1,7 +1,8 @@
 //! A lease row that clients acquire in a transaction and check against their own clocks.
 
 use leaseline::availability::{Design, Metric, Value as Figure};
-use leaseline::{Document, Options, Scenario, Verdict};
+use leaseline::{Document, Scenario, Verdict};
+use leaseline_verify::advice::{NO_SEARCH, changes};
 use serde_json::{Value, json};
 
 /// Returns a file in which A and B each try once to run a 4 s task under a 10 min lock.
@@ -47,8 +48,8 @@ fn a_client_whose_clock_is_ahead_is_told_to_use_the_servers_clock() {
     let mut file = tasks();
     file["clients"][1]["clock"] = json!({ "offset": "11m" });
     file["clients"][1]["steps"][1]["work"] = json!("1s");
-    let report = scenario(file).explore(Options { moves: 1, ..Options::default() }).unwrap();
-    let remedy = report.remedies.iter().find(|remedy| remedy.id == "server-clock").unwrap();
+    let remedies = changes(&scenario(file), NO_SEARCH);
+    let remedy = remedies.iter().find(|remedy| remedy.id == "server-clock").unwrap();
     assert_eq!(remedy.scenario.run().unwrap().report.history.grants.len(), 1);
 }
 

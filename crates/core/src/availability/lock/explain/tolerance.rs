@@ -8,7 +8,6 @@ use crate::availability::lock::tolerance::{Disruption, Failure};
 use crate::availability::watch::Loss;
 use crate::protocol::{CountedFrom, GrantEnd, LossSignal};
 use crate::time::Duration;
-use crate::trace::describe::capitalized;
 
 impl Pair<'_> {
     /// Explains a finite tolerance. `partition` is the tolerance without restarts, if it is longer.
@@ -62,7 +61,7 @@ impl Pair<'_> {
             _ => self.explain_loss(disruption, loss),
         };
         if let Some(partition) = partition.filter(|_| is_restart) {
-            sentence += &format!(" Without a restart, the limit is {}.", format(partition));
+            sentence += &format!(" If the server stays up, the limit is {}.", format(partition));
         }
         let verb =
             if matches!(loss, Loss::StepDown(_)) { "steps down" } else { "can lose the lock" };
@@ -227,8 +226,8 @@ impl Pair<'_> {
             None if self.lease.renew_every.is_none() => {
                 format!(
                     "The {holder} never renews, so it does not notice an outage. \
-                     {} still runs out.",
-                    capitalized(&self.ttl_phrase())
+                     The job must still fit into {}.",
+                    self.ttl_phrase()
                 )
             }
             None => format!("The {holder} keeps the lock although its renewals fail."),

@@ -1,0 +1,19 @@
+//! Shorthands for tests of design changes.
+
+use leaseline::Scenario;
+use leaseline::assessment::{Detail, Fix};
+use leaseline::explore::{Budget, Options};
+
+/// Enough to rate a change by the analysis and by a run without faults.
+pub const NO_SEARCH: Budget = Budget { singles: 0, pairs: 0, shards: 1 };
+
+/// Returns every change that the report on a scenario simulates, best first.
+///
+/// # Panics
+///
+/// Panics if the scenario is invalid.
+pub fn changes(scenario: &Scenario, budget: Budget) -> Vec<Fix> {
+    let options = Options { moves: 1, budget, ..Options::default() };
+    let report = scenario.assess(options, Detail::Brief).expect("the scenario is valid");
+    report.advice.expect("a finished report has advice").changes().cloned().collect()
+}

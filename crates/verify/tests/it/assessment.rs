@@ -1,0 +1,374 @@
+//! Tests the report on a design: its answers, its fixes, and how it is rendered.
+
+use std::collections::BTreeSet;
+
+use leaseline::Verdict;
+use leaseline::assessment::{DesignReport, Detail, Fix, MAX_FIXES, Question};
+use leaseline::availability::{Design, Metric, Tuning, Value};
+use leaseline::explore::{Budget, Options, Rating};
+use leaseline::property::AvailabilityLimits;
+use leaseline::protocol::Outcome;
+use leaseline::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::scenario::{Document, Library, Preset, Scenario, gallery_entry, parse_duration};
+use leaseline::time::Duration;
+use leaseline::trace::describe::plain;
+use leaseline_verify::conformance::{Recording, recorded_systems};
+use leaseline_verify::files;
+use regex::Regex;
+
+/// Enough for the races, which find the usual counterexamples.
+const BUDGET: Budget = Budget { singles: 10_000, pairs: 0, shards: 1 };
+
+fn assess(scenario: &Scenario) -> DesignReport {
+    let options = Options { moves: 1, budget: BUDGET, ..Options::default() };
+    scenario.assess(options, Detail::Brief).expect("the scenario is valid")
+}
+
+fn duration(text: &str) -> Duration {
+    parse_duration(text).expect("a duration")
+}
+
+/// Answers the three questions. `lock` is a preset followed by its settings, as for `leaseline new`.
+fn answers(lock: &str, work: Work, takes: &str) -> Questionnaire {
+    let mut words = lock.split(' ');
+    let mut library = Library::new(words.next().and_then(Preset::named).expect("a preset"));
+    for (name, value) in words.filter_map(|word| word.split_once('=')) {
+        library.set(name, value).expect("a valid setting");
+    }
+    Questionnaire { service: library.into(), work, duration: duration(takes), guard: Guard::None }
+}
+
+fn text(report: &DesignReport) -> String {
+    report.answers_text() + &report.details_text(Detail::Brief)
+}
+
+fn fixes(report: &DesignReport) -> &[Fix] {
+    &report.advice.as_ref().expect("a finished report").fixes
+}
+
+/// A public bug report, as its author would enter it.
+struct Reporter {
+    lock: &'static str,
+    work: Work,
+    takes: &'static str,
+    need: Option<(Metric, &'static str)>,
+    /// Words that one of the two cards must contain.
+    problem: &'static str,
+    /// Words that the proposed settings or one of the fixes must contain.
+    fix: &'static str,
+}
+
+const FAILOVER_ONLY: Reporter =
+    Reporter { lock: "", work: Work::Failover, takes: "4s", need: None, problem: "", fix: "" };
+
+const REPORTERS: [Reporter; 8] = [
+    Reporter {
+        lock: "controller-runtime",
+        need: Some((Metric::OutageTolerance, "20s")),
+        problem: "Survives an outage of only 6.7 s",
+        fix: "RenewDeadline",
+        ..FAILOVER_ONLY
+    },
+    Reporter {
+        lock: "controller-runtime LeaseDuration=137s RenewDeadline=107s RetryPeriod=26s",
+        need: Some((Metric::CleanFailover, "60s")),
+        problem: "Failover after a shutdown takes",
+        fix: "LeaderElectionReleaseOnCancel=true",
+        ..FAILOVER_ONLY
+    },
+    Reporter {
+        lock: "patroni ttl=120 loop_wait=20 retry_timeout=10",
+        need: Some((Metric::OutageTolerance, "40s")),
+        problem: "retry_timeout",
+        fix: "Set `retry_timeout=",
+        ..FAILOVER_ONLY
+    },
+    Reporter {
+        lock: "consul-session",
+        need: Some((Metric::Failover, "35s")),
+        problem: "LockDelay",
+        fix: "Set `",
+        ..FAILOVER_ONLY
+    },
+    Reporter {
+        lock: "dynamodb-lock-client leaseDuration=1s heartbeatPeriod=200ms shouldSkipBlockingWait=true",
+        problem: "The lock can get stuck",
+        fix: "blocking `acquireLock`",
+        ..FAILOVER_ONLY
+    },
+    Reporter {
+        lock: "redis-py timeout=5",
+        work: Work::Update,
+        takes: "8s",
+        need: None,
+        problem: "The job took longer than timeout (5 s).",
+        fix: "Raise `timeout`",
+    },
+    Reporter {
+        lock: "shedlock lockAtMostFor=PT2H",
+        work: Work::Effect,
+        takes: "2h10m",
+        need: None,
+        problem: "The job took longer than lockAtMostFor (2 h).",
+        fix: "KeepAliveLockProvider",
+    },
+    Reporter {
+        lock: "kafka-consumer",
+        work: Work::Effect,
+        takes: "7m",
+        need: None,
+        problem: "The job takes longer than max.poll.interval.ms (5 min).",
+        fix: "Raise `max.poll.interval.ms`",
+    },
+];
+
+#[test]
+fn each_reporter_sees_their_problem_and_its_fix() {
+    let mut texts = String::new();
+    for reporter in REPORTERS {
+        // `leaseline new` adds a pause or a crash, which must not affect the report.
+        let mut scenario =
+            answers(reporter.lock, reporter.work, reporter.takes).scenario().unwrap();
+        if let Some((metric, need)) = reporter.need {
+            metric.set_need(&mut scenario.needs, Some(duration(need)));
+        }
+        let report = assess(&scenario);
+        let cards = report.answers_text();
+        assert!(cards.contains(reporter.problem), "{}:\n{cards}", reporter.lock);
+        let titles = match &report.tuning {
+            Some(Tuning::Found(proposal)) => vec![&proposal.title],
+            _ => fixes(&report).iter().map(|fix| &fix.title).collect(),
+        };
+        assert!(titles.iter().any(|title| title.contains(reporter.fix)), "{titles:?}");
+        texts += &format!("# {}\n{}\n", reporter.lock, text(&report));
+    }
+    insta::assert_snapshot!(texts);
+}
+
+#[test]
+fn each_report_written_by_hand_gets_its_real_fix() {
+    for (name, fix) in [
+        ("operator-exits-in-api-outage", "RenewDeadline"),
+        ("successor-waits-after-clean-exit", "LeaderElectionReleaseOnCancel"),
+        ("primary-demotes-before-ttl", "Set `retry_timeout="),
+        ("slow-failover-after-kill", "LockDelay"),
+        ("single-attempts-never-take-over", "blocking acquire"),
+        ("task-outlasts-timeout", "Raise `timeout`"),
+        ("job-outlasts-lock", "KeepAliveLockProvider"),
+        ("message-outlasts-poll-interval", "max.poll.interval.ms"),
+    ] {
+        let file = files::read(&format!("crates/verify/tests/it/reports/{name}.json"));
+        let report = assess(&Document::parse(&file).unwrap().scenario);
+        assert!(fixes(&report)[0].title.contains(fix), "{name}:\n{}", text(&report));
+    }
+}
+
+#[test]
+fn the_report_ignores_pauses_but_not_a_fault_that_breaks_an_assumption() {
+    let document = Document::parse(gallery_entry("paused-holder").unwrap().json).unwrap();
+    let unfenced = document.variant("fencing off").unwrap().scenario;
+    let mut calm = unfenced.clone();
+    calm.clients[0].pauses.clear();
+    assert_eq!(assess(&unfenced).safety.rating, Rating::Lucky);
+    assert_eq!(assess(&unfenced).cards(), assess(&calm).cards());
+
+    let reset = Document::parse(gallery_entry("forgotten-counter").unwrap().json).unwrap().scenario;
+    assert_eq!(reset.run().unwrap().report.verdict, Verdict::Violated);
+    assert_eq!(assess(&reset).safety.rating, Rating::Lucky);
+}
+
+#[test]
+fn a_lock_that_can_stick_belongs_to_the_second_answer() {
+    for lock in ["redis-py", "azure-storage-blob", "terraform-s3", "psycopg"] {
+        let answers = Questionnaire { guard: Guard::Version, ..answers(lock, Work::Update, "4s") };
+        let [safety, availability] = assess(&answers.design().unwrap()).cards();
+        assert_eq!(safety.title, "Protected", "{lock}");
+        assert_eq!(availability.title, "The lock can get stuck", "{lock}");
+    }
+}
+
+#[test]
+fn conflicting_needs_fit_the_terminal_and_appear_in_the_markdown() {
+    let mut scenario = answers("etcd-concurrency", Work::Update, "4s").design().unwrap();
+    scenario.needs = AvailabilityLimits {
+        failover: Some(duration("10s")),
+        outage_tolerance: Some(duration("60s")),
+        ..AvailabilityLimits::default()
+    };
+    let report = assess(&scenario);
+    assert!(matches!(&report.tuning, Some(Tuning::Conflict { closest, .. }) if closest.len() == 2));
+    assert!(text(&report).lines().count() <= MAX_LINES, "{}", text(&report));
+    insta::assert_snapshot!(report.to_markdown(Some("https://example.org/?page=check#1.x")));
+}
+
+#[test]
+fn a_fix_that_misses_a_need_says_so() {
+    let mut scenario = answers("redis-py", Work::Failover, "1m").design().unwrap();
+    scenario.needs.failover = Some(duration("30s"));
+    let summary = fixes(&assess(&scenario))[0].summary();
+    assert!(summary.ends_with("That does not meet your needs."), "{summary}");
+}
+
+/// The command line adds one line to the report, and must fit in 25.
+const MAX_LINES: usize = 24;
+
+/// Checks what a fix claims, without the code that made the claim.
+fn check_fix(design: &Scenario, fix: &Fix) {
+    let context = format!("{} {}: {}", design.title, design.summary, fix.title);
+    assert_ne!(fix.scenario, *design, "{context}");
+    // Running validates the settings against the preset's rules.
+    let run = fix.scenario.run().unwrap_or_else(|errors| panic!("{context}: {errors}"));
+    assert_eq!(run.warnings, design.run().expect("a valid design").warnings, "{context}");
+    if !design.resources.is_empty() {
+        let mut writes = run.report.history.writes.iter();
+        assert!(writes.any(|write| write.outcome == Outcome::Accepted), "{context}");
+    }
+    let is_covered = fix.scenario.guarantee().expect("a valid scenario").is_covered();
+    assert_eq!(fix.rating.is_safe(), is_covered, "{context}");
+    let figure = |metric| Design::of(&fix.scenario).expect("a valid scenario").figure(metric);
+    let effect = plain(&fix.effect);
+    if effect.starts_with("Protects the data") {
+        assert!(is_covered && run.report.verdict != Verdict::Violated, "{context}");
+    } else if effect.starts_with("The lock cannot get stuck") {
+        assert_eq!(figure(Metric::StuckLock).value, Value::No, "{context}");
+    } else if effect.starts_with("The lease then lasts") {
+        assert_eq!(run.report.verdict, Verdict::Safe, "{context}");
+        assert_eq!(run.report.metrics.late_writes_accepted, 0, "{context}");
+    } else if effect.starts_with("A run without faults") {
+        assert_ne!(run.report.verdict, Verdict::Violated, "{context}");
+    } else if effect.starts_with("Every client can then write") {
+        let mut writes = run.report.history.writes.iter();
+        assert!(writes.all(|write| write.outcome == Outcome::Accepted), "{context}");
+    } else if effect.starts_with("The holder then survives") {
+        assert!(effect.contains(&plain(&figure(Metric::OutageTolerance).text())), "{context}");
+    } else if effect.starts_with("Failover after a shutdown") {
+        assert!(effect.contains(&plain(&figure(Metric::CleanFailover).text())), "{context}");
+    } else {
+        panic!("{context}: nothing checks the claim {effect:?}");
+    }
+}
+
+/// Returns whether the card of a scenario's lock service has a snippet with this title.
+fn card_has(scenario: &Scenario, title: &str) -> bool {
+    recorded_systems().iter().map(|name| Recording::load(name)).any(|recording| {
+        let recorded = Document::from_value(recording.behaviors[0].scenario.clone());
+        recorded.expect("a valid scenario").scenario.service.system == scenario.service.system
+            && recording.snippets.iter().any(|snippet| snippet.title == title)
+    })
+}
+
+/// Checks the report on each design, and returns the distinct sentences with their numbers masked.
+fn check_reports(designs: impl Iterator<Item = Questionnaire>) -> String {
+    let time =
+        Regex::new(r"\d[\d.]*( h| min| ms| s|ms|m|s|h)( ?\d+ ?(min|s|m))*\b").expect("a pattern");
+    let mut sentences = BTreeSet::new();
+    let mut snippets = BTreeSet::new();
+    for answers in designs {
+        let design = answers.design().expect("valid answers");
+        let report = assess(&design);
+        let advice = report.advice.as_ref().expect("a finished report");
+        assert!(advice.fixes.len() <= MAX_FIXES && text(&report).lines().count() <= MAX_LINES);
+        assert!(report.figures.iter().all(|figure| figure.value != Value::NotKnown), "{answers:?}");
+        let leads_with_availability = report.cards()[0].question == Question::Availability;
+        assert_eq!(leads_with_availability, answers.work == Work::Failover, "{answers:?}");
+        let has_problem = report.cards().iter().any(|card| card.is_bad);
+        assert!(
+            !has_problem || !advice.fixes.is_empty() || !advice.limits.is_empty(),
+            "{answers:?}"
+        );
+        let mut texts = advice.limits.clone();
+        texts.push(report.safety.sentence.clone());
+        for fix in &advice.fixes {
+            check_fix(&design, fix);
+            // The form on the page stays after any fix that needs no second check or extra code.
+            let checks =
+                fix.scenario.resources.first().and_then(|resource| resource.check.as_ref());
+            let is_simple = checks.is_none_or(|checks| checks.as_slice().len() == 1)
+                && fix.scenario.clients[0].lease == design.clients[0].lease;
+            let is_described = Questionnaire::describing(&fix.scenario).is_some();
+            assert!(
+                is_described || !is_simple || answers.guard != Guard::None,
+                "{answers:?}: {}",
+                fix.title
+            );
+            for title in &fix.snippets {
+                let is_new = snippets.insert(format!("{}: {title}", design.service.system.keyword));
+                assert!(!is_new || card_has(&design, title), "{}: {title}", design.title);
+            }
+            texts.push(format!("{}. {}", fix.title, fix.explanation()));
+        }
+        for text in texts {
+            let masked = time.replace_all(&plain(&text), "T").into_owned();
+            sentences
+                .extend(masked.split_inclusive(". ").map(|sentence| sentence.trim().to_owned()));
+        }
+    }
+    sentences.into_iter().collect::<Vec<_>>().join("\n")
+}
+
+fn every_preset_and_check(work: Work) -> impl Iterator<Item = Questionnaire> {
+    Preset::all().iter().flat_map(move |preset| {
+        let guards = Guard::choices(preset.system, work).into_iter();
+        guards.map(move |guard| Questionnaire { guard, ..answers(&preset.name, work, "4s") })
+    })
+}
+
+#[test]
+fn every_fix_for_an_overwrite_does_what_it_claims() {
+    insta::assert_snapshot!(check_reports(every_preset_and_check(Work::Overwrite)));
+}
+
+#[test]
+fn every_fix_for_an_update_does_what_it_claims() {
+    insta::assert_snapshot!(check_reports(every_preset_and_check(Work::Update)));
+}
+
+#[test]
+fn every_fix_for_an_effect_does_what_it_claims() {
+    insta::assert_snapshot!(check_reports(every_preset_and_check(Work::Effect)));
+}
+
+#[test]
+fn every_fix_for_failover_does_what_it_claims() {
+    insta::assert_snapshot!(check_reports(every_preset_and_check(Work::Failover)));
+}
+
+#[test]
+fn a_job_that_outlasts_its_lease_gets_the_change_that_stops_that_first() {
+    let designs = [
+        answers("redis-py timeout=5", Work::Overwrite, "1m"),
+        answers("redisson leaseTime=10", Work::Update, "15s"),
+        answers("redsync", Work::Update, "10s"),
+        answers("shedlock lockAtMostFor=20s", Work::Update, "30s"),
+        answers("azure-storage-blob lease_duration=60", Work::Update, "90s"),
+        answers("sqs", Work::Effect, "45s"),
+    ];
+    for answers in &designs {
+        let report = assess(&answers.design().unwrap());
+        let first = &fixes(&report)[0];
+        assert!(first.effect.starts_with("The lease then lasts"), "{}", text(&report));
+        assert!(
+            Questionnaire::describing(&first.scenario).is_some(),
+            "the form stays: {}",
+            first.title
+        );
+    }
+    insta::assert_snapshot!(check_reports(designs.into_iter()));
+}
+
+#[test]
+fn a_preset_declares_only_remedies_that_exist() {
+    let catalog = files::read("crates/core/src/explore/remedy/catalog.rs");
+    for preset in Preset::all() {
+        for remedy in &preset.remedies {
+            assert!(
+                catalog.contains(&format!("({:?}, Role::", remedy.id)),
+                "{preset:?}: {}",
+                remedy.id
+            );
+            for (name, value) in &remedy.sets {
+                assert_eq!(Library::new(preset).set(name, value), Ok(()), "{preset:?}");
+            }
+        }
+    }
+}

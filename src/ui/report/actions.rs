@@ -1,0 +1,60 @@
+//! Hands the report to someone else: as Markdown, or as a check for continuous integration.
+
+use crate::app::snippet::LinkTarget;
+use crate::app::{App, Card};
+use crate::ui::control::{copy, dialog, select_on_focus};
+use crate::ui::page::PageContext;
+use crate::ui::panel::click;
+use crate::web;
+use yew::prelude::*;
+
+/// Returns the finished report as Markdown, with its link unless the page has no address.
+fn markdown(context: &PageContext) -> Option<String> {
+    let app = &context.settled;
+    let report = context.explorer.reports.finished()?;
+    let link = app.shared_link().ok().filter(|_| !web::is_standalone());
+    let url = link.map(|link| LinkTarget::Link(link).url(&context.base_url, &app.shared_query()));
+    Some(report.to_markdown(url.as_deref()))
+}
+
+/// Renders the buttons "Copy as Markdown" and "Check it in CI".
+pub(crate) fn actions(context: &PageContext) -> Html {
+    let panels = &context.settled.panels.layout;
+    let text = markdown(context);
+    let is_copied = panels
+        .copied
+        .as_ref()
+        .is_some_and(|(copied, is_done)| *is_done && Some(copied) == text.as_ref());
+    let onclick = text.map(|text| {
+        let copied = panels.update(|panels| panels.copied = Some((text.clone(), true)));
+        let refused = panels.update(|panels| panels.card = Some(Card::Markdown));
+        let on_result = context
+            .dispatch
+            .reform(move |is_done| if is_done { copied.clone() } else { refused.clone() });
+        Callback::from(move |_: MouseEvent| copy(text.clone(), on_result.clone()))
+    });
+    let forget = panels.update(|panels| panels.copied = None);
+    let export = panels.update(|panels| panels.card = Some(Card::CiCheck));
+    html! {
+        <>
+            <button type="button" class="button copy-markdown" data-testid="copy-markdown" disabled={onclick.is_none()} {onclick}
+                onblur={is_copied.then(|| context.dispatch.reform(move |_| forget.clone()))}>
+                <span aria-live="polite">{ if is_copied { "Copied" } else { "Copy as Markdown" } }</span>
+            </button>
+            <button type="button" class="button" data-testid="to-ci" onclick={click(&context.dispatch, export)}>{ "Check it in CI" }</button>
+        </>
+    }
+}
+
+/// Renders the dialog that shows the Markdown if the browser refuses to copy it.
+pub(crate) fn markdown_card(app: &App, context: &PageContext) -> Html {
+    let close = app.panels.layout.update(|panels| panels.card = None);
+    let content = html! {
+        <>
+            <p>{ "The browser blocked clipboard access. Select the text and copy it manually." }</p>
+            <textarea class="copy" rows="12" readonly=true aria-label="The report as Markdown" data-testid="markdown"
+                value={markdown(context).unwrap_or_default()} onfocus={select_on_focus()} />
+        </>
+    };
+    dialog("The report as Markdown", "sheet", &context.dispatch, close, content)
+}

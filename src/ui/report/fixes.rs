@@ -1,0 +1,144 @@
+//! The fixes, the changes that are not enough, and the safeguards that a protected design has.
+
+use super::answer::{answer_icon, rating_icon};
+use crate::app::{App, Card, Command, Edit, describe};
+use crate::ui::control::{dialog, with_code};
+use crate::ui::page::Reports;
+use crate::ui::panel::click;
+use crate::web;
+use leaseline::Answer;
+use leaseline::assessment::{DesignReport, Fix, READ_FIRST_ID};
+use leaseline::explore::Rating;
+use yew::prelude::*;
+
+/// Renders the fixes, with everything else that was tried folded into one line.
+pub(super) fn fixes(app: &App, report: &DesignReport, dispatch: &Callback<Command>) -> Html {
+    let Some(advice) = &report.advice else { return Html::default() };
+    let rows = Rows { app, dispatch };
+    let limits = advice.limits.iter().map(|limit| {
+        html! { <li data-testid="fix-limit"><div>{ with_code(limit) }</div></li> }
+    });
+    let others = advice.others_line().map(|line| {
+        let others = advice.alternatives.iter().chain(&advice.insufficient);
+        html! {
+            <details data-testid="no-remedy">
+                <summary>{ with_code(&line) }</summary>
+                <ul class="card rows">{ for others.map(|fix| rows.fix(fix, None)) }</ul>
+            </details>
+        }
+    });
+    let offered = advice.fixes.iter().enumerate().map(|(index, fix)| rows.fix(fix, Some(index)));
+    html! {
+        <div class="remedies">
+            if !advice.fixes.is_empty() || !advice.limits.is_empty() {
+                <section aria-labelledby="remedies-title" data-testid="fixes">
+                    <h2 id="remedies-title">{ report.fixes_heading() }</h2>
+                    <ul class="card rows">{ for offered.chain(limits) }</ul>
+                </section>
+            }
+            { others.unwrap_or_default() }
+        </div>
+    }
+}
+
+/// Renders the safeguards that a protected design depends on, in a closed section.
+pub(super) fn safeguards(app: &App, report: &DesignReport, dispatch: &Callback<Command>) -> Html {
+    let safeguards = report.advice.as_ref().map_or(&[][..], |advice| &advice.safeguards);
+    let rows = Rows { app, dispatch };
+    html! {
+        <div class="remedies">
+            if !safeguards.is_empty() {
+                <details data-testid="safeguards">
+                    <summary>{ "What protects it" }</summary>
+                    <ul class="card rows">{ for safeguards.iter().map(|fix| rows.safeguard(fix)) }</ul>
+                </details>
+            }
+        </div>
+    }
+}
+
+struct Rows<'a> {
+    app: &'a App,
+    dispatch: &'a Callback<Command>,
+}
+
+impl Rows<'_> {
+    /// Renders a change. `index` is its place among the offered fixes, if it is one of them.
+    fn fix(&self, fix: &Fix, index: Option<usize>) -> Html {
+        let code = index.filter(|_| !fix.snippets.is_empty()).map(|index| {
+            let open = self.app.panels.layout.update(|panels| panels.card = Some(Card::FixCode(index)));
+            html! {
+                <button type="button" class="link" data-testid="fix-code" onclick={click(self.dispatch, open)}
+                    aria-label={format!("Code: {}", plain(&fix.title))}>{ "Code" }</button>
+            }
+        });
+        let settings = fix.settings.as_ref().map(|settings| format!(" Apply sets {settings}."));
+        let explanation = fix.explanation() + settings.as_deref().unwrap_or_default();
+        let icon = match fix.rating {
+            Rating::Protected => rating_icon(fix.rating, 16),
+            _ => answer_icon(None, 16),
+        };
+        html! {
+            <li data-testid={format!("remedy-{}", fix.id)} data-answer={fix.rating.keyword()}>
+                { icon }
+                <div><b>{ with_code(&fix.title) }</b><span>{ with_code(&explanation) }</span></div>
+                { code.unwrap_or_default() }
+                { self.apply_button(fix, "Apply", plain(&fix.title)) }
+            </li>
+        }
+    }
+
+    fn safeguard(&self, fix: &Fix) -> Html {
+        let button = match fix.id.as_str() {
+            READ_FIRST_ID => {
+                self.apply_button(fix, "Add reads", "Every client reads before writing".to_owned())
+            }
+            _ => self.apply_button(fix, "Turn off", format!("Turned off: {}", fix.title)),
+        };
+        html! {
+            <li data-testid={format!("remedy-{}", fix.id)} data-answer={fix.rating.keyword()}>
+                { answer_icon(Some(Answer::Protected), 16) }
+                <div><b>{ with_code(&fix.title) }</b><span>{ &fix.effect }</span></div>
+                { button }
+            </li>
+        }
+    }
+
+    /// Renders the button that makes a change. `description` names the change for Undo.
+    fn apply_button(&self, fix: &Fix, label: &'static str, description: String) -> Html {
+        let name = format!("{label}: {}", plain(&fix.title));
+        let edit = Edit::Replace(self.app.with_own_needs(&fix.scenario), description);
+        let onclick = self.dispatch.reform(move |_| {
+            // The new answer appears at the top.
+            web::scroll_to_top();
+            Command::Edit(edit.clone())
+        });
+        html! { <button type="button" class="button" {onclick} aria-label={name}>{ label }</button> }
+    }
+}
+
+/// Removes the backticks from a text in Markdown.
+pub(super) fn plain(text: &str) -> String {
+    describe::typeset(&text.replace('`', ""))
+}
+
+/// Renders the dialog with the tested code for one of the offered fixes.
+pub(crate) fn code_card(
+    app: &App,
+    reports: &Reports,
+    index: usize,
+    dispatch: &Callback<Command>,
+) -> Html {
+    let advice = reports.complete.as_ref().and_then(|shown| shown.report.advice.as_ref());
+    let Some(fix) = advice.and_then(|advice| advice.fixes.get(index)) else {
+        return Html::default();
+    };
+    let close = app.panels.layout.update(|panels| panels.card = None);
+    let content = html! {
+        <div class="system">
+            <p><b>{ with_code(&fix.title) }</b></p>
+            <system-card key={fix.id.as_str()} snippets={fix.snippets.join("|")} system={fix.scenario.service.system.keyword}></system-card>
+        </div>
+    };
+    dialog("Code for this fix", "system", dispatch, close, content)
+}
