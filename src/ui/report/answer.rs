@@ -44,7 +44,7 @@ pub(super) fn cards(reports: &Reports, retry: Option<&Callback<()>>, can_edit: b
                 data-testid={if is_safety { "answer" } else { "work-answer" }} data-answer={is_safety.then_some(keyword)}>
                 <p class="question">
                     { card.question.text() }
-                    if can_edit && !is_safety {
+                    if can_edit && !is_safety && latest.is_some() {
                         <button type="button" class="link" data-testid="to-needs" disabled={reports.complete.is_none()}
                             onclick={|_| focus_first_need()}>{ "I need…" }</button>
                     }
