@@ -37,9 +37,7 @@ async function findDefects() {
     height: Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top),
   });
 
-  // The playhead repaints the text that it dims, in the same place. Count such text once.
-  const texts = [...svg.querySelectorAll("text")].filter(isVisible).map(measure).filter(({ name }) => name);
-  const labels = [...new Map(texts.map((label) => [[label.name, label.box.x, label.box.y].join(), label])).values()];
+  const labels = [...svg.querySelectorAll("text")].filter(isVisible).map(measure).filter(({ name }) => name);
   const covers = [...document.querySelectorAll(".stage :is(button:not(:empty), .knob-body)")]
     .filter(isVisible)
     .map((element) => ({ name: element.textContent || "a knob", box: element.getBoundingClientRect() }));

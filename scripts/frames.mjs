@@ -1,5 +1,5 @@
 // Measures frame times in Chromium while 200 pointer moves drag the end of the first pause. Prints
-// the timings without asserting on them. Build the page first.
+// the timings without asserting on them, followed by those of playback. Build the page first.
 //
 //   node scripts/frames.mjs [--baseline DIST] [QUERY OR FRAGMENT]…      e.g. "?scenario=paused-holder"
 //
@@ -54,16 +54,19 @@ function watchFrames(handle) {
   window.frameTimes = times;
 }
 
-/** Returns the main thread's CPU time for each frame that handled a move, in milliseconds. */
-function mainThreadTimes(trace) {
+const isMove = (event) => event.name === "EventDispatch" && event.args.data?.type === "pointermove";
+const isAnimationFrame = (event) => event.name === "FireAnimationFrame";
+
+/** Returns the main thread's CPU time for each frame that handled a matching event, in milliseconds. */
+function mainThreadTimes(trace, isCause = isMove) {
   const { traceEvents } = JSON.parse(trace);
   const threads = traceEvents.filter((event) => event.name === "thread_name" && event.args.name === "CrRendererMain");
   const threadIds = new Set(threads.map((event) => `${event.pid} ${event.tid}`));
   const events = traceEvents.filter((event) => event.ph === "X" && threadIds.has(`${event.pid} ${event.tid}`));
-  const moves = events.filter((event) => event.name === "EventDispatch" && event.args.data?.type === "pointermove");
+  const causes = events.filter(isCause);
   const frames = events.filter((event) => event.name === "ProxyMain::BeginMainFrame");
-  const hasMove = (frame) => moves.some((move) => move.ts >= frame.ts && move.ts < frame.ts + frame.dur);
-  return frames.filter(hasMove).map((frame) => frame.tdur / 1000);
+  const hasCause = (frame) => causes.some((cause) => cause.ts >= frame.ts && cause.ts < frame.ts + frame.dur);
+  return frames.filter(hasCause).map((frame) => frame.tdur / 1000);
 }
 
 const quantile = (values, part) => values.toSorted((a, b) => a - b)[Math.min(values.length - 1, Math.floor(values.length * part))];
@@ -150,6 +153,20 @@ async function measure(browser, url, scenario) {
   return { script: pick("script"), work: pick("work"), "from input": pick("fromInput"), "main thread": cpuTimes };
 }
 
+/** Plays the whole story, and returns the main thread's CPU time for each frame. */
+async function measurePlayback(browser, url) {
+  const context = await browser.newContext({ viewport: DESKTOP });
+  const page = await context.newPage();
+  await page.goto(url);
+  await ready(page);
+  await browser.startTracing(page, { categories: ["cc", "devtools.timeline"] });
+  await page.getByTestId("play").click();
+  await page.getByTestId("answer").waitFor({ timeout: 120_000 });
+  const cpuTimes = mainThreadTimes((await browser.stopTracing()).toString(), isAnimationFrame);
+  await context.close();
+  return { "main thread in playback": cpuTimes };
+}
+
 /** Measures two URLs in turn, and prints the ratio of their median times. */
 async function compare(browser, url, baselineUrl) {
   const [ours, theirs] = [[], []];
@@ -177,6 +194,7 @@ try {
     console.log(query);
     if (baseline) await compare(browser, server.url + query, baseline.url + query);
     else report(await measure(browser, server.url + query));
+    report(await measurePlayback(browser, server.url + query));
   }
   if (queries.length === 0 && !baseline) {
     for (const [clients, rounds] of [[4, 2], [16, 4]]) {

@@ -76,6 +76,10 @@ pub(crate) enum Command {
     Play(bool),
     /// Advances playback by the elapsed wall-clock time.
     Tick(Duration),
+    /// Advances playback to the next beat at once.
+    Skip,
+    /// Plays to the next beat and stops there, or jumps back to the previous one.
+    GoToBeat(Direction),
     /// Sets the playback speed.
     SetSpeed(Speed),
     /// Sets what a drag on a lane draws.

@@ -74,7 +74,6 @@ pub(crate) struct OpenLesson {
     pub(crate) highlighted: Option<Mark>,
     /// Whether the user has switched to the playground. Progress is kept for their return.
     pub(super) is_suspended: bool,
-    pub(super) animate_from: Option<Instant>,
     pub(super) is_resumed: bool,
     index: usize,
     /// The index of the step at which the lesson was opened.
@@ -99,7 +98,6 @@ impl OpenLesson {
             animation: None,
             highlighted: None,
             is_suspended: false,
-            animate_from: None,
             is_resumed: false,
             index,
             first_index: index,
@@ -199,11 +197,6 @@ impl OpenLesson {
     /// Returns the visible part of the run, or `None` if all of it is visible.
     pub(crate) fn truncated(&self) -> Option<&Shared<ShownScenario>> {
         self.truncated.as_ref()
-    }
-
-    /// Returns the previous step's end time, if this step continues the same run.
-    pub(crate) fn animate_from(&self) -> Option<Instant> {
-        self.animate_from
     }
 
     /// Returns `true` if the lesson was restored from an earlier visit and not used since.

@@ -1,8 +1,9 @@
 //! Playback of a run.
 
 use leaseline::time::{Duration, Instant};
+use leaseline_draw::view::Story;
 
-/// The playback speed in quarters of real time: `Speed(4)` plays at 1×.
+/// The playback speed in quarters of the story's own pace: `Speed(4)` plays at 1×.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Speed(u32);
 
@@ -13,6 +14,16 @@ pub(crate) struct Playback {
     pub playing: bool,
     /// The playback speed.
     pub speed: Speed,
+    /// Whether a lesson step started the playback, rather than the user.
+    pub is_automatic: bool,
+    /// Whether playback stops at the next beat, as it does after a press of a clicker.
+    pub is_one_beat: bool,
+    /// The position in the story's playing time.
+    pub elapsed: Duration,
+    /// The instant that playback has reached.
+    pub now: Instant,
+    /// The instant at which playback stops.
+    pub(super) stop: Instant,
 }
 
 impl Default for Speed {
@@ -35,34 +46,31 @@ impl Speed {
             _ => "10×",
         }
     }
+}
 
-    /// Converts wall-clock time to simulated time.
-    pub(crate) const fn to_simulated(self, elapsed: Duration) -> Duration {
-        Duration::from_micros(elapsed.micros() * self.0 as u64 / 4)
+impl Playback {
+    /// Starts playing the part of `story` between two instants.
+    pub(super) fn start(&mut self, story: &Story, from: Instant, stop: Instant) {
+        let elapsed = story.elapsed_at(from);
+        *self =
+            Self { playing: true, speed: self.speed, elapsed, now: from, stop, ..Self::default() };
     }
-}
 
-/// Returns the playhead's position after `elapsed` wall-clock time, and whether playback continues.
-pub(crate) fn advance(
-    at: Instant,
-    speed: Speed,
-    elapsed: Duration,
-    until: Instant,
-) -> (Instant, bool) {
-    let next = at + speed.to_simulated(elapsed);
-    (next.min(until), next < until)
-}
+    /// Plays for `elapsed` wall-clock time.
+    pub(super) fn advance(&mut self, story: &Story, elapsed: Duration) {
+        let step = Duration::from_micros(elapsed.micros() * u64::from(self.speed.0) / 4);
+        self.elapsed = self.elapsed + step;
+        self.move_to(story.instant_after(self.elapsed));
+    }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+    /// Jumps to the next beat, without any motion in between.
+    pub(super) fn skip(&mut self, story: &Story) {
+        self.move_to(story.next_stop(self.now));
+        self.elapsed = story.elapsed_at(self.now);
+    }
 
-    #[test]
-    fn playing_stops_at_the_end_of_the_run() {
-        let at = |seconds: u64| Instant::from_micros(seconds * 1_000_000);
-        let second = Duration::from_seconds(1);
-        assert_eq!(advance(at(3), Speed::default(), second, at(22)), (at(4), true));
-        assert_eq!(advance(at(3), Speed(8), second, at(22)), (at(5), true));
-        assert_eq!(advance(at(21), Speed(40), second, at(22)), (at(22), false));
+    fn move_to(&mut self, now: Instant) {
+        self.now = now.max(self.now).min(self.stop);
+        self.playing = self.now < self.stop;
     }
 }

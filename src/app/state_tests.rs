@@ -172,8 +172,8 @@ fn playback_starts_at_zero_unless_the_playhead_was_moved() {
     assert!(app.viewport.playhead > Instant::ZERO);
 }
 
-/// Events after the playhead are dimmed. If the playhead stayed put, an edit could move the
-/// decisive event into the dimmed part.
+/// Events after the playhead are hidden. If the playhead stayed put, an edit could move the
+/// decisive event into the hidden part.
 #[test]
 fn an_edit_hides_the_playhead() {
     let longer = || Command::Edit(pause_for(13_000));
@@ -192,6 +192,34 @@ fn playback_rewinds_if_finished_and_stops_at_the_end() {
     assert_eq!(app.viewport.playhead, Instant::ZERO);
     app.apply(Command::Tick(Duration::from_seconds(60)));
     assert_eq!((app.viewport.visible_playhead(), app.viewport.playback.playing), (None, false));
+}
+
+#[test]
+fn a_presentation_starts_with_the_ending_hidden_and_goes_from_beat_to_beat() {
+    let mut app = page();
+    app.apply(app.panels.layout.update(|panels| panels.presenting = true));
+    assert_eq!(app.now(), Some(Instant::ZERO));
+
+    let mut stops = Vec::new();
+    while let Some(now) = app.now() {
+        stops.push(now);
+        app.apply(Command::GoToBeat(Direction::Forward));
+        app.apply(Command::Tick(Duration::from_seconds(60)));
+    }
+    assert!(stops.len() > 5 && stops.is_sorted());
+    app.apply(Command::GoToBeat(Direction::Forward));
+    assert_eq!(app.now(), None, "one press too many keeps the ending on the screen");
+    for stop in stops.into_iter().rev() {
+        app.apply(Command::GoToBeat(Direction::Back));
+        assert_eq!(app.now(), Some(stop));
+    }
+    assert!(!app.document.is_edited());
+}
+
+#[test]
+fn a_clicker_starts_again_after_an_edit() {
+    let app = after([Command::Edit(pause_for(13_000)), Command::GoToBeat(Direction::Forward)]);
+    assert_eq!(app.now(), Some(Instant::ZERO));
 }
 
 #[test]

@@ -1,13 +1,15 @@
 //! The user's view of a run: playhead, zoom and selection.
 
 use crate::app::command::Direction;
-use crate::app::playback::{Playback, Speed, advance};
+use crate::app::playback::{Playback, Speed};
 use crate::app::run::{Run, ShownScenario};
 use crate::app::selection::Selection;
 use crate::app::tool::Tool;
 use leaseline::id::RecordId;
-use leaseline::time::{Duration, Instant, TimeRange};
-use leaseline_draw::view::{Folding, Px, TimeScale, px};
+use leaseline::time::{Instant, TimeRange};
+use leaseline_draw::view::{Folding, Px, Story, TimeScale, px};
+use std::cell::OnceCell;
+use std::rc::Rc;
 
 /// The state of the timeline. It is neither saved nor affected by undo.
 #[derive(Clone, Debug)]
@@ -34,6 +36,10 @@ pub(crate) struct Viewport {
     /// Whether the playhead is hidden. It then follows the moment that decides the verdict, for the
     /// panels that show one instant.
     is_at_rest: bool,
+    /// Whether the playhead has reached the end since the last edit.
+    pub(super) has_seen_ending: bool,
+    /// The story of the run on display, told when it is first needed.
+    pub(super) story: OnceCell<Rc<Story>>,
 }
 
 impl Viewport {
@@ -44,13 +50,15 @@ impl Viewport {
             axis_end: shown.axis_end(),
             tool: Tool::Pause,
             playhead: shown.run().report.initial_instant(),
-            playback: Playback { playing: false, speed },
+            playback: Playback { speed, ..Playback::default() },
             highlighted: None,
             collapses_gaps: false,
             folding: Folding::Repeats,
             selection: None,
             window: None,
             is_at_rest: true,
+            has_seen_ending: false,
+            story: OnceCell::new(),
         }
     }
 
@@ -82,6 +90,7 @@ impl Viewport {
     pub(super) fn rest_at_end(&mut self, run: &Run) {
         if !self.is_at_rest && self.playhead >= self.axis_end {
             self.rest(run);
+            self.has_seen_ending = true;
         }
     }
 
@@ -89,6 +98,8 @@ impl Viewport {
     pub(super) fn fit(&mut self, shown: &ShownScenario) {
         self.end = shown.plan().until();
         self.axis_end = shown.axis_end();
+        self.has_seen_ending = false;
+        self.story.take();
         if !Tool::MAIN.contains(&self.tool) && !Tool::more(shown).contains(&self.tool) {
             self.tool = Tool::Pause;
         }
@@ -125,21 +136,10 @@ impl Viewport {
         });
     }
 
-    /// Starts or stops playback. Playback starts at zero unless the user left the playhead mid-run.
-    pub(super) fn play(&mut self, playing: bool) {
-        if playing && (self.is_at_rest || self.playhead >= self.end) {
-            self.playhead = Instant::ZERO;
-        }
+    /// Shows the playhead at the instant that playback has reached.
+    pub(super) fn follow_playback(&mut self) {
+        self.playhead = self.playback.now;
         self.is_at_rest = false;
-        self.playback.playing = playing;
-    }
-
-    /// Advances playback by `elapsed` wall-clock time.
-    pub(super) fn tick(&mut self, elapsed: Duration) {
-        if self.playback.playing {
-            (self.playhead, self.playback.playing) =
-                advance(self.playhead, self.playback.speed, elapsed, self.end);
-        }
     }
 
     pub(super) fn set_window(&mut self, window: Option<TimeRange>) {

@@ -27,7 +27,7 @@ pub(crate) struct Arguments {
     /// this width. In a narrow figure, time runs from top to bottom in the detailed view.
     #[arg(long, default_value = "1034")]
     width: Width,
-    /// Dim everything after this time: a duration such as 15.3s, a time of day such as 03:00:07 if
+    /// Hide everything after this time: a duration such as 15.3s, a time of day such as 03:00:07 if
     /// the scenario sets `began`, or `verdict` for the deciding moment.
     #[arg(long, value_name = "TIME", value_parser = parse_playhead)]
     at: Option<Playhead>,
@@ -100,11 +100,12 @@ fn draw(
     let variants = scenario.with_each_read_mode();
     let runs =
         variants.iter().map(|(_, variant)| input.run(variant)).collect::<Result<Vec<_>>>()?;
-    let scene = width.lay_out(&run, &runs, view);
+    let playhead = at.map(|at| at.resolve(scenario, &run)).transpose()?;
+    let scene = width.lay_out_at(&run, playhead.unwrap_or(run.plan.until()), &runs, view);
     let warning = width.warning(&scene);
     let mut output = Output::text(pictures::svg(&Picture {
         scene: Rc::new(scene),
-        playhead: at.map(|at| at.resolve(scenario, &run)).transpose()?,
+        playhead,
         title: &input.title(),
         description: &run.report.description(),
         theme,

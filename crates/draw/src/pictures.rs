@@ -35,7 +35,7 @@ keyword_enums! {
 pub struct Picture<'a> {
     /// The scene to render.
     pub scene: Rc<Scene>,
-    /// The position of the playhead. Everything after it is dimmed.
+    /// The position of the playhead, for a scene from [`Scene::at`].
     pub playhead: Option<Instant>,
     /// The content of the `<title>` element.
     pub title: &'a str,

@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 use std::str::FromStr;
 
 use leaseline::Run;
+use leaseline::time::Instant;
 
 use crate::view::{Font, Layout, Orientation, Scene, SceneOptions, ViewMode};
 
@@ -36,6 +37,11 @@ impl Width {
     /// Lays out a whole run and its summary. The scene is wider than requested only if its lanes
     /// fit in neither orientation. For `read_modes`, see [`SceneOptions::read_modes`].
     pub fn lay_out(self, run: &Run, read_modes: &[Run], view: ViewMode) -> Scene {
+        self.lay_out_at(run, run.plan.until(), read_modes, view)
+    }
+
+    /// Lays out a run as it stands at the instant `now`, in the frame of the whole run.
+    pub fn lay_out_at(self, run: &Run, now: Instant, read_modes: &[Run], view: ViewMode) -> Scene {
         let mut layout = Layout::full(self.pixels).with_view(view);
         if self.is_on_paper {
             layout.axis_length = Some(PAPER_AXIS_LENGTH);
@@ -44,7 +50,7 @@ impl Width {
             }
         }
         let options = SceneOptions { read_modes, shows_summary: true, ..SceneOptions::default() };
-        let preferred = Scene::with_options(run, &layout, options);
+        let preferred = Scene::at(run, now, &layout, options);
         if layout.is_simple() || self.label_points(&preferred) >= MIN_LABEL_POINTS {
             return preferred;
         }
@@ -52,7 +58,7 @@ impl Width {
             Orientation::Horizontal => Orientation::Vertical,
             Orientation::Vertical => Orientation::Horizontal,
         };
-        let rotated = Scene::with_options(run, &layout, options);
+        let rotated = Scene::at(run, now, &layout, options);
         if rotated.frame.size.x < preferred.frame.size.x { rotated } else { preferred }
     }
 

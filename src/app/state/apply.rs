@@ -9,6 +9,7 @@ use crate::app::source::SourceText;
 use crate::app::state::App;
 use crate::app::version::Version;
 use crate::app::viewport::Viewport;
+use crate::app::{PanelState, Playback};
 use crate::app::{Place, Run};
 use leaseline::scenario::{Document, Errors, Scenario};
 use std::rc::Rc;
@@ -69,8 +70,13 @@ impl App {
             Command::StepUnfolded(direction) => {
                 self.move_playhead(|viewport, run| viewport.step(run, direction, true))
             }
-            Command::Play(playing) => viewport.play(playing),
-            Command::Tick(elapsed) => self.move_playhead(|viewport, _| viewport.tick(elapsed)),
+            Command::Play(playing) => self.play(playing),
+            Command::GoToBeat(direction) => self.go_to_beat(direction),
+            Command::Tick(_) | Command::Skip if !viewport.playback.playing => {}
+            Command::Tick(elapsed) => {
+                self.change_playback(|playback, story| playback.advance(story, elapsed))
+            }
+            Command::Skip => self.change_playback(Playback::skip),
             Command::SetTool(tool) => viewport.tool = tool,
             Command::SetSpeed(speed) => viewport.playback.speed = speed,
             Command::Select(selection) => self.select(selection),
@@ -91,13 +97,20 @@ impl App {
                 panels.text = Some(SourceText::new(&text));
             }
             Command::CloseText => panels.close_text(document.version()),
-            Command::SetPanels(layout) => panels.layout = layout,
+            Command::SetPanels(layout) => self.set_panels(layout),
             Command::ShowNotice(message) => panels.notify(message),
             Command::DismissNotice => panels.clear_errors(),
             Command::SetTheme(theme) => self.settings.theme = theme,
             Command::SetView(view) => self.settings.view = view,
         }
         self.sync_exercise_text(&before);
+    }
+
+    fn set_panels(&mut self, layout: PanelState) {
+        if layout.presenting != self.panels.layout.presenting {
+            self.set_presenting(layout.presenting);
+        }
+        self.panels.layout = layout;
     }
 
     /// Applies an edit as one undo step.
@@ -214,7 +227,7 @@ impl App {
         match self.document.preview(edit.clone(), scenario, is_drag, end) {
             Ok(()) => {
                 self.viewport.fit(self.document.shown());
-                // A playhead would dim the result of the edit.
+                // A playhead would hide the result of the edit.
                 if !is_lesson {
                     self.viewport.rest(self.document.shown().run());
                 }

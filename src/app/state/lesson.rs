@@ -7,8 +7,23 @@ use crate::app::place::Place;
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::app::version::Version;
+use leaseline::scenario::Scenario;
+use leaseline::time::Instant;
 use leaseline_draw::Shared;
 use std::rc::Rc;
+
+/// The part of a run that a lesson step shows.
+#[derive(PartialEq)]
+struct SeenStep {
+    scenario: Rc<Scenario>,
+    until: Option<Instant>,
+}
+
+impl SeenStep {
+    fn new(lesson: &OpenLesson) -> Self {
+        Self { scenario: lesson.progress.attempt.clone(), until: lesson.visible_until() }
+    }
+}
 
 impl App {
     /// Returns the active lesson.
@@ -56,6 +71,8 @@ impl App {
             return;
         };
         let index = lesson.index();
+        let moves_on = matches!(command, LessonCommand::Next | LessonCommand::Advance);
+        let previous = SeenStep::new(lesson);
         let can_demonstrate =
             lesson.has_solution() || lesson.progress.status == TaskStatus::ReadyToAttack;
         match command {
@@ -81,6 +98,27 @@ impl App {
                 self.show_step();
             }
             LessonCommand::Leave => self.open_in_playground(),
+        }
+        if moves_on {
+            self.play_if_new(&previous);
+        }
+    }
+
+    /// Plays the current step if it shows a different run than `previous`, or more of the same one.
+    fn play_if_new(&mut self, previous: &SeenStep) {
+        let Some(lesson) = self.lesson() else { return };
+        let current = SeenStep::new(lesson);
+        let is_busy = lesson.animation.is_some() || lesson.is_searching();
+        let has_drawing = lesson.step().recap.is_empty();
+        if is_busy || !has_drawing || !lesson.progress.is_untouched() || current == *previous {
+            return;
+        }
+        if current.scenario != previous.scenario {
+            return self.introduce_step(Instant::ZERO);
+        }
+        let end = current.until.unwrap_or(self.viewport.end);
+        if let Some(from) = previous.until.filter(|from| *from < end) {
+            self.introduce_step(from);
         }
     }
 
@@ -166,16 +204,12 @@ impl App {
     /// Loads the current step's scenario with an empty undo history.
     fn show_step(&mut self) {
         let Some(version) = self.lesson.as_ref().map(OpenLesson::version) else { return };
-        let is_same = version.scenario == self.document.version().scenario;
         let Ok(document) = OpenDocument::new(version) else { return };
         self.document = document;
         self.panels.text = None;
         self.reset_view();
         let Some(lesson) = &mut self.lesson else { return };
-        let previous_end = lesson.visible_until().filter(|_| is_same);
         lesson.truncate(self.document.shown());
-        let end = lesson.visible_until().unwrap_or(self.viewport.end);
-        lesson.animate_from = previous_end.filter(|previous_end| *previous_end < end);
         self.viewport.selection = None;
         self.viewport.seek(lesson.progress.playhead);
         if lesson.progress.status == TaskStatus::Unattempted

@@ -6,6 +6,7 @@ mod exercise;
 mod exercise_tests;
 mod lesson;
 mod place;
+mod playback;
 #[cfg(test)]
 mod playground_tests;
 mod task;

@@ -25,7 +25,7 @@ pub(crate) use help::help;
 pub(crate) use menu::{Choice, compact_menu, filtered_keyword_menu, keyword_menu, menu, on_select};
 pub(crate) use nav::{follow, places};
 pub(crate) use playback::{
-    CurrentEventProps, current_event, play_button, playback_controls, step_buttons,
+    CurrentEventProps, caption, current_event, play_button, playback_controls, step_buttons,
 };
 pub(crate) use share::{copy, embed_card, select_on_focus, share_card, student_link_card};
 pub(crate) use standalone::standalone_card;

@@ -19,9 +19,22 @@ pub(crate) struct CurrentEventProps {
     pub highlighted: Option<RecordId>,
 }
 
-/// Renders the play and step buttons.
+/// Renders the play button, and the buttons that do what a clicker does.
 pub(crate) fn playback_controls(playing: bool, dispatch: &Callback<Command>) -> Html {
-    html! { <div class="transport">{ play_button(playing, dispatch) }{ step_buttons(dispatch) }</div> }
+    let go = |direction| click(dispatch, Command::GoToBeat(direction));
+    html! {
+        <div class="transport">
+            { play_button(playing, dispatch) }
+            { icon_button("previous-event", "Previous event", "Previous event", Icon::BACK, go(Direction::Back)) }
+            { icon_button("next-event", "Next event", "Next event", Icon::FORWARD, go(Direction::Forward)) }
+        </div>
+    }
+}
+
+/// Renders the sentence that says what is happening during playback. The element is there even at
+/// rest, because screen readers announce only changes to a live region that they already know.
+pub(crate) fn caption(app: &App) -> Html {
+    html! { <p class="verdict playback-caption" data-testid="caption" aria-live="polite">{ app.caption() }</p> }
 }
 
 /// Renders the buttons that move the playhead from event to event.

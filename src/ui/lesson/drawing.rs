@@ -32,8 +32,6 @@ pub(crate) struct LessonDrawing {
     pub(super) highlighted: Option<Mark>,
     /// The answers that are lanes or instants.
     pub(super) targets: Vec<AnswerTarget>,
-    /// The instant from which an animation reveals the run. `None` disables the animation.
-    pub(super) animate_from: Option<Instant>,
     /// The message whose outcome the step's question is about.
     pub(super) question_message: Option<MessageName>,
     view: ViewMode,
@@ -80,7 +78,6 @@ impl LessonDrawing {
             untruncated: untruncated.clone(),
             highlighted: lesson.highlighted.clone(),
             targets: AnswerTarget::all(lesson),
-            animate_from: lesson.animate_from(),
             question_message: question_message(lesson, run),
             view: lesson.view(),
             window: TimeRange::new(from, to),
@@ -99,8 +96,14 @@ impl LessonDrawing {
         }
     }
 
-    /// Lays out `run` in the step's view and time window.
-    pub(crate) fn lay_out(&self, run: &Run, layout: &Layout, options: SceneOptions<'_>) -> Scene {
+    /// Lays out `run` up to the instant `now`, in the step's view and time window.
+    pub(crate) fn lay_out(
+        &self,
+        run: &Run,
+        now: Instant,
+        layout: &Layout,
+        options: SceneOptions<'_>,
+    ) -> Scene {
         // In the vertical layout, leave room for a question below the drawing.
         let (range, axis_length) = (layout.range.or(Some(self.window)), Some(300));
         let layout = Layout { range, axis_length, layers: self.layers, ..*layout };
@@ -117,7 +120,7 @@ impl LessonDrawing {
             extra_lanes: &self.extra_lanes,
             ..options
         };
-        Scene::with_options(run, &layout.with_view(self.view), options)
+        Scene::at(run, now, &layout.with_view(self.view), options)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::app::describe::typeset;
 use crate::app::{App, Command, OpenLesson, Switch, TaskCommand, plain_text};
-use crate::ui::control::option_switch;
+use crate::ui::control::{caption, option_switch, play_button};
 use crate::ui::lesson::targets::Shield;
 use crate::ui::report::answer_icon;
 use leaseline::scenario::AnswerStyle;
@@ -23,11 +23,12 @@ pub(crate) fn lesson_figure(
     }
     let run = lesson.truncated().unwrap_or(app.drawn_scenario()).run();
     let at = lesson.has_playhead().then_some(app.viewport.playhead).or(lesson.visible_until());
+    let at = app.now().or(at);
     // Only an attack can show that a design is protected. Until then, a harmless run has no badge.
     let is_attempt = app.drawn_scenario().scenario == lesson.progress.attempt;
     let is_protected = lesson.progress.is_protected && is_attempt;
     let badge = match run.report.verdict {
-        _ if step.hides("badge") => None,
+        _ if step.hides("badge") || app.now().is_some() => None,
         Verdict::Violated => Some(Answer::Unsafe),
         _ => is_protected.then_some(Answer::Protected),
     };
@@ -51,6 +52,10 @@ pub(crate) fn lesson_figure(
                 </div>
             </div>
             { timeline }
+            <div class="drawing-playback">
+                { play_button(app.viewport.playback.playing, dispatch) }
+                { caption(app) }
+            </div>
         </section>
     }
 }

@@ -6,7 +6,7 @@ use crate::ui::lesson::marks::highlight;
 use leaseline::scenario::Mark;
 use leaseline::trace::describe;
 use leaseline_draw::render::plain;
-use leaseline_draw::view::{Anchor, Area, Px, Scene, Shape, Subject, Tone, px};
+use leaseline_draw::view::{Px, Scene, Shape, px};
 use yew::prelude::*;
 
 impl LessonDrawing {
@@ -17,8 +17,6 @@ impl LessonDrawing {
             <svg class={classes!(scene.frame.svg_class(), "lesson-marks")}
                 viewBox={format!("0 0 {w} {h}")} role="none">
                 <g aria-hidden="true">
-                    { for self.time_left(scene, run) }
-                    { for self.reveal_mask(scene) }
                     { instant_lines(self, scene) }
                     { for self.question_mark(scene) }
                     { for self.highlighted.iter().map(|mark| highlight(scene, mark, run_info)) }
@@ -38,11 +36,7 @@ impl LessonDrawing {
         let now = scene.frame.along(now);
         // Start at the message's current position if it is in flight.
         let from = match scene.message(name) {
-            Some(arrow) => {
-                let (tail, head) = (orientation.along(arrow.from), orientation.along(arrow.to));
-                let fraction = (now - tail).get() / (head - tail).get().max(1.0);
-                orientation.across(arrow.from.lerp(arrow.to, fraction.min(1.0)))
-            }
+            Some(arrow) => orientation.across(arrow.to),
             None => scene.lane(message.from)?.line,
         };
         let to = scene.lane(message.to)?.line;
@@ -61,43 +55,6 @@ impl LessonDrawing {
                 <text class="sign" x={end.x} y={end.y + Px(55)}>{ "?" }</text>
                 <text x={at.x} y={at.y}>{ text }</text>
             </g>
-        })
-    }
-
-    /// Renders the mask that shrinks to reveal the new part of the run.
-    fn reveal_mask(&self, scene: &Scene) -> Option<Html> {
-        let from = scene.frame.along(self.animate_from?);
-        let to = self.now.map_or(scene.frame.scale.end() + px(2), |now| scene.frame.along(now));
-        let (class, area) =
-            ("running", scene.frame.orientation.area((from, to), scene.frame.lanes));
-        let key = format!("{from} {to}");
-        Some(html! { <rect {key} {class} x={area.x} y={area.y} width={area.w} height={area.h} /> })
-    }
-
-    /// Renders the current lease from `now` to its expiry. Unlike later events, the expiry time is
-    /// already known at `now`, so showing it gives nothing away.
-    fn time_left(&self, scene: &Scene, run: &Run) -> Option<Html> {
-        let now = self.now?;
-        let grant = run.report.history.holder_at(now)?;
-        let expires = grant.expires_at.filter(|expires| *expires > now)?;
-        let (appearance, bar) = scene.figures().find_map(|figure| match figure.subject {
-            Subject::Grant { number, appearance, area, .. } if number == grant.id => {
-                Some((appearance, area))
-            }
-            _ => None,
-        })?;
-        let (frame, orientation) = (&scene.frame, scene.frame.orientation);
-        let (from, to) = (frame.along(now), frame.along(expires));
-        let Area { x, y, w, h } = orientation.area((from, to), orientation.spans(bar).1);
-        let texts = [format!("until {}", frame.time(expires))];
-        let (along, across) = ((from + px(4), to - px(8)), orientation.across(bar.middle()));
-        let label = frame.fit(&texts, along, across, Anchor::End, Tone::Holder(appearance.hue));
-        let label = label.filter(|_| expires <= self.untruncated.plan().until()).map(Shape::Text);
-        Some(html! {
-            <>
-                <rect class={format!("time-left h{}-tint", appearance.hue)} {x} {y} width={w} height={h} rx="2" />
-                { plain(label.as_slice()) }
-            </>
         })
     }
 }

@@ -3,6 +3,7 @@
 use crate::app::control::sliders;
 use crate::app::{App, OpenLesson, Route};
 use crate::ui::lesson::{LessonDrawing, lesson_figure, lesson_page};
+use leaseline::time::Instant;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
 use leaseline_draw::view::control::Emphasis;
@@ -27,7 +28,8 @@ fn drawing(app: &App, lesson: &OpenLesson, width: u32, id: &'static str) -> Html
     let drawing = LessonDrawing::new(lesson, app.shown(), false);
     let sliders = &sliders(&drawing.controls, app.shown());
     let options = SceneOptions { sliders, emphasis: Emphasis::Inviting, ..SceneOptions::default() };
-    let scene = Rc::new(drawing.lay_out(app.shown().run(), &Layout::full(width), options));
+    let scene =
+        Rc::new(drawing.lay_out(app.shown().run(), Instant::MAX, &Layout::full(width), options));
     let props =
         TimelineProps { editable: true, knobs_only: true, ..TimelineProps::picture(scene, id) };
     html! { <div class="stage">{ part(props, timeline) }</div> }

@@ -1,6 +1,6 @@
-//! Presentation mode for lessons, with global keyboard and clicker navigation.
+//! Presentation mode, with global keyboard and clicker navigation.
 
-use crate::app::{App, Command, LessonCommand, PanelState};
+use crate::app::{App, Command, Direction, LessonCommand, PanelState};
 use crate::ui::lesson::focus::focus_text;
 use crate::ui::pending::Pending;
 use crate::web;
@@ -15,7 +15,8 @@ use yew::prelude::*;
 /// clickers send. Escape ends the presentation.
 #[hook]
 pub fn use_clicker(app: &App, dispatch: &Callback<Command>) {
-    let panels = app.lesson().map(|_| app.panels.layout.clone()).filter(|panels| panels.presenting);
+    let panels = Some(app.panels.layout.clone()).filter(|panels| panels.presenting);
+    let is_lesson = app.lesson().is_some();
     use_effect_with(panels.is_some(), |&presenting| {
         if presenting {
             focus_text();
@@ -27,42 +28,43 @@ pub fn use_clicker(app: &App, dispatch: &Callback<Command>) {
             }
         }
     });
+    let navigate = dispatch.reform(move |direction| navigation(direction, is_lesson));
     let dispatch = dispatch.clone();
-    use_effect_with(panels, move |panels| {
+    use_effect_with((panels, is_lesson), move |(panels, _)| {
         let document = web::document();
         let listeners = document.zip(panels.clone()).map(|(document, panels)| {
-            let (on_exit, stop, page) =
-                (dispatch.clone(), stop_presenting(&panels), document.clone());
-            // A handle keeps the focus after a drag, so capture the page keys before they reach it.
-            let on_page_key = dispatch.reform(Command::Lesson);
+            let stop = stop_presenting(&panels);
+            let on_exit = dispatch.reform(move |()| stop.clone());
+            let page = document.clone();
+            // A handle keeps the focus after a drag, so capture the keys before they reach it.
             let capture =
                 EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
-            let page_key_listener =
+            let clicker_listener =
                 EventListener::new_with_options(&document, "keydown", capture, move |event| {
-                    if let Some(command) = event.dyn_ref().and_then(page_key_command) {
+                    if let Some(direction) = event.dyn_ref().and_then(clicker_direction) {
                         event.prevent_default();
                         event.stop_propagation();
                         focus_text();
-                        on_page_key.emit(command);
+                        navigate.emit(direction);
                     }
                 });
-            let options = EventListenerOptions::enable_prevent_default();
-            let key_listener =
-                EventListener::new_with_options(&document, "keydown", options, move |event| {
-                    let command = event.dyn_ref().and_then(|event| key_command(event, &panels));
-                    if let Some(command) = command {
-                        event.prevent_default();
-                        dispatch.emit(command);
-                    }
-                });
+            let on_escape = on_exit.clone();
+            let escape_listener = EventListener::new(&document, "keydown", move |event| {
+                let is_escape =
+                    event.dyn_ref().is_some_and(|key: &KeyboardEvent| key.key() == "Escape");
+                // A drag or a menu may have used the key already.
+                if is_escape && !event.default_prevented() {
+                    on_escape.emit(());
+                }
+            });
             // Browsers do not report the Escape key press that exits full screen.
             let fullscreen_listener =
                 EventListener::new(&document, "fullscreenchange", move |_| {
                     if page.fullscreen_element().is_none() {
-                        on_exit.emit(stop.clone());
+                        on_exit.emit(());
                     }
                 });
-            (page_key_listener, key_listener, fullscreen_listener)
+            (clicker_listener, escape_listener, fullscreen_listener)
         });
         move || drop(listeners)
     });
@@ -72,34 +74,31 @@ fn has_modifier(event: &KeyboardEvent) -> bool {
     event.ctrl_key() || event.meta_key() || event.alt_key()
 }
 
-fn page_key_command(event: &KeyboardEvent) -> Option<LessonCommand> {
-    match event.key().as_str() {
-        _ if has_modifier(event) => None,
-        "PageDown" => Some(LessonCommand::Advance),
-        "PageUp" => Some(LessonCommand::Back),
-        _ => None,
+fn navigation(direction: Direction, is_lesson: bool) -> Command {
+    match direction {
+        _ if !is_lesson => Command::GoToBeat(direction),
+        Direction::Forward => Command::Lesson(LessonCommand::Advance),
+        Direction::Back => Command::Lesson(LessonCommand::Back),
     }
 }
 
-fn key_command(event: &KeyboardEvent, panels: &PanelState) -> Option<Command> {
-    // The lesson or a drag handle may have handled the key already.
-    if has_modifier(event) || event.default_prevented() {
-        return None;
-    }
+/// Returns the direction of a key that a clicker may send. No such key ever reaches a handle.
+fn clicker_direction(event: &KeyboardEvent) -> Option<Direction> {
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let target_matches =
         |selector: &str| target.as_ref().is_some_and(|target| target.matches(selector) == Ok(true));
-    if target_matches("input,select,textarea,[role=slider]") {
-        return None;
-    }
     match event.key().as_str() {
-        "Escape" => Some(stop_presenting(panels)),
-        "ArrowRight" => Some(Command::Lesson(LessonCommand::Advance)),
-        "ArrowLeft" => Some(Command::Lesson(LessonCommand::Back)),
-        // Leave the keys below to a focused button: Space clicks, Up and Down move between answers.
-        _ if target_matches("button,a,[role=button]") => None,
-        "ArrowDown" | " " => Some(Command::Lesson(LessonCommand::Advance)),
-        "ArrowUp" => Some(Command::Lesson(LessonCommand::Back)),
+        _ if has_modifier(event) => None,
+        "PageDown" => Some(Direction::Forward),
+        "PageUp" => Some(Direction::Back),
+        _ if target_matches("input:not([type=checkbox]),select,textarea") => None,
+        "ArrowRight" => Some(Direction::Forward),
+        "ArrowLeft" => Some(Direction::Back),
+        // Up and Down move between answers, and Space clicks a button.
+        "ArrowDown" | "ArrowUp" if target_matches(".answers button") => None,
+        "ArrowDown" => Some(Direction::Forward),
+        "ArrowUp" => Some(Direction::Back),
+        " " if !target_matches("button,a,[role=button],input") => Some(Direction::Forward),
         _ => None,
     }
 }

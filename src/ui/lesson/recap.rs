@@ -5,6 +5,7 @@ use crate::app::{Command, LessonCommand, OpenLesson, ShownScenario, Version};
 use crate::ui::lesson::LessonDrawing;
 use crate::ui::panel::click;
 use leaseline::scenario::{Recap, Scenario};
+use leaseline::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
@@ -49,7 +50,11 @@ fn thumbnail(lesson: &OpenLesson, id: String) -> Option<Html> {
     }
     let shown = Shared::new(ShownScenario::new(Rc::new(scenario)).ok()?);
     let drawing = LessonDrawing::new(lesson, &shown, false);
-    let scene =
-        drawing.lay_out(shown.run(), &Layout::full(LessonDrawing::WIDTH), SceneOptions::default());
+    let scene = drawing.lay_out(
+        shown.run(),
+        Instant::MAX,
+        &Layout::full(LessonDrawing::WIDTH),
+        SceneOptions::default(),
+    );
     Some(timeline(&TimelineProps::picture(Rc::new(scene), id)))
 }

@@ -2,7 +2,7 @@
 
 use crate::app::{App, Card, Command, OpenLesson, Place, Ui};
 use crate::ui::control::{
-    HeaderProps, ci_card, dialog, embed_card, export_card, header, help, play_button,
+    HeaderProps, caption, ci_card, dialog, embed_card, export_card, header, help, play_button,
     playback_controls, share_card, standalone_card, student_link_card, system_card,
     system_comparison, view_switch,
 };
@@ -51,9 +51,8 @@ fn notice(app: &App, context: &PageContext) -> Html {
 fn verdict_row(app: &App, context: &PageContext) -> Html {
     html! {
         <div class="verdict-row">
-            if app.viewport.playback.playing {
-                <p class="verdict" data-testid="verdict-later">{ "The outcome appears when playback ends." }</p>
-            } else {
+            { caption(app) }
+            if app.now().is_none() {
                 { part(app.shown().run().clone(), verdict) }
                 { cut_off_notice(&context.settled, &context.dispatch) }
             }
@@ -93,21 +92,19 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
     let leave = app.panels.layout.update(|panels| panels.presenting = false);
     html! {
         <main class="app presenting" data-testid="presentation">
-            <header>
-                <h1>{ &app.scenario().title }</h1>
+            <h1 class="hidden">{ &app.scenario().title }</h1>
+            { notice(app, context) }
+            { verdict_row(app, context) }
+            { editor(app, context) }
+            <footer>
+                { playback_controls(app.viewport.playback.playing, &context.dispatch) }
+                { summary(app.shown().run(), app.now(), true) }
                 <span class="grow" />
+                { view_switch(app.settings.view, &context.dispatch) }
                 { fencing_control(app, &context.dispatch) }
                 <button type="button" class="button" data-testid="leave"
                     onclick={click(&context.dispatch, leave)}>{ "Exit" }</button>
-            </header>
-            { notice(app, context) }
-            { verdict_row(app, context) }
-            <div class="data-row">
-                { summary(app.shown().run(), app.viewport.visible_playhead(), true) }
-                { view_switch(app.settings.view, &context.dispatch) }
-            </div>
-            { editor(app, context) }
-            { playback_controls(app.viewport.playback.playing, &context.dispatch) }
+            </footer>
             { warnings(app) }
             { dialogs(app, context) }
         </main>

@@ -20,7 +20,8 @@ pub(super) fn lesson(app: &App, lesson: &OpenLesson, context: &PageContext) -> H
     let previewing = app.document.is_previewing();
     let drawing = Rc::new(LessonDrawing::new(lesson, app.drawn_scenario(), previewing));
     let timeline = html! {
-        <Stage shown={shown.clone()} playhead={app.viewport.playhead} {previewing}
+        <Stage shown={shown.clone()} playhead={app.viewport.playhead} now={app.now()} {previewing}
+            magnified={app.panels.layout.presenting}
             edit={settings.edit && lesson.task().is_some()} embedded={settings.is_embedded()}
             lesson={drawing} {dispatch} />
     };

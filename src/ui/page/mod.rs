@@ -90,7 +90,7 @@ pub fn Page() -> Html {
         &dispatch,
     );
     use_card_focus(&app.panels.layout, app.panels.text.is_some());
-    use_playback(app.viewport.playback, app.viewport.playhead, app.viewport.end, &dispatch);
+    use_playback(app, &dispatch);
     let comparison = (app.document.version().clone(), app.panels.layout.compare.clone());
     let context = PageContext {
         compared: use_memo(comparison, |(_, compare)| app.document.compared_run(compare)),

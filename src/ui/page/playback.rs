@@ -1,47 +1,79 @@
 //! Advances the playhead during playback.
 
-use crate::app::{Command, Direction, Playback};
+use crate::app::{App, Command};
+use crate::web;
+use gloo_events::{EventListener, EventListenerOptions};
 use gloo_render::request_animation_frame;
 use gloo_timers::callback::Timeout;
-use leaseline::time::{Duration, Instant};
+use leaseline::time::Duration;
+use wasm_bindgen::JsCast as _;
+use web_sys::Element;
 use yew::prelude::*;
 
 /// The maximum advance per frame, so that playback does not jump after the tab was hidden.
 const MAX_FRAME_MS: f64 = 100.0;
-/// The interval between events when the user prefers reduced motion.
-const STEP_INTERVAL_MS: u32 = 1000;
+/// The interval between beats when the user prefers reduced motion.
+const STEP_INTERVAL_MS: u32 = 1500;
 
-/// Advances the playhead during playback. Each render schedules the next frame.
+/// Advances playback. Each render schedules the next frame.
 #[hook]
-pub(super) fn use_playback(
-    playback: Playback,
-    at: Instant,
-    until: Instant,
-    dispatch: &Callback<Command>,
-) {
+pub(super) fn use_playback(app: &App, dispatch: &Callback<Command>) {
+    let playback = app.viewport.playback;
+    use_interruption(playback.playing && app.lesson().is_some(), dispatch);
     let last_frame = use_mut_ref(|| None::<f64>);
     let dispatch = dispatch.clone();
-    use_effect_with((playback.playing, at), move |(playing, at)| {
+    use_effect_with(playback, move |playback| {
         let mut timer: Box<dyn std::any::Any> = Box::new(());
-        if !playing {
+        if !playback.playing {
             *last_frame.borrow_mut() = None;
-        } else if prefers_reduced_motion() {
-            let continues = *at < until;
-            timer = Box::new(Timeout::new(STEP_INTERVAL_MS, move || {
-                dispatch.emit(Command::StepEvent(Direction::Forward));
-                if continues {
-                    dispatch.emit(Command::Play(true));
-                }
-            }));
-        } else {
+        } else if !prefers_reduced_motion() {
             timer = Box::new(request_animation_frame(move |now| {
                 let last = last_frame.borrow_mut().replace(now).unwrap_or(now - 16.0);
                 let elapsed = (now - last).clamp(1.0, MAX_FRAME_MS);
                 dispatch.emit(Command::Tick(Duration::from_micros((elapsed * 1000.0) as u64)));
             }));
+        } else if playback.is_automatic {
+            dispatch.emit(Command::Play(false));
+        } else if playback.is_one_beat {
+            dispatch.emit(Command::Skip);
+        } else {
+            timer = Box::new(Timeout::new(STEP_INTERVAL_MS, move || dispatch.emit(Command::Skip)));
         }
         move || drop(timer)
     });
+}
+
+/// Ends a lesson's playback on any key, or on a press on the drawing, so that nobody waits to act.
+#[hook]
+fn use_interruption(is_playing: bool, dispatch: &Callback<Command>) {
+    let dispatch = dispatch.clone();
+    use_effect_with(is_playing, move |is_playing| {
+        let listen = |document: web_sys::Document| {
+            ["keydown", "pointerdown"].map(|name| {
+                let dispatch = dispatch.clone();
+                let options = EventListenerOptions::run_in_capture_phase();
+                EventListener::new_with_options(&document, name, options, move |event| {
+                    if is_interruption(event) {
+                        dispatch.emit(Command::Play(false));
+                    }
+                })
+            })
+        };
+        let listeners = web::document().filter(|_| *is_playing).map(listen);
+        move || drop(listeners)
+    });
+}
+
+fn is_interruption(event: &Event) -> bool {
+    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    let is_inside = |selector| {
+        target.as_ref().is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))))
+    };
+    match event.dyn_ref::<KeyboardEvent>() {
+        // The button stops playback by itself. If it had stopped already, it would start again.
+        Some(key) => !(is_inside(".play") && matches!(key.key().as_str(), "Enter" | " ")),
+        None => is_inside(".stage"),
+    }
 }
 
 pub(super) fn prefers_reduced_motion() -> bool {

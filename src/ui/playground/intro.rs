@@ -3,7 +3,7 @@
 use super::compare_menu;
 use crate::app::describe::typeset;
 use crate::app::{App, Command, Place, Version};
-use crate::ui::control::{Choice, HeaderProps, compact_menu, follow};
+use crate::ui::control::{Choice, HeaderProps, caption, compact_menu, follow};
 use crate::ui::lesson::lesson_link;
 use crate::ui::page::{ExplorerResults, PageContext};
 use crate::ui::panel::{click, headline};
@@ -27,13 +27,13 @@ pub(super) fn intro(app: &App, context: &PageContext) -> Html {
         dispatch: context.dispatch.clone(),
     };
     let run = app.shown().run();
+    let text = app.caption().unwrap_or_else(|| run.report.headline.to_string());
     html! {
         <header class="intro">
             <div class="title-row">{ part(props, title_row) }</div>
-            <div class={classes!("headline", size_class(run.report.headline.to_string().chars().count()))}>
-                if app.viewport.playback.playing {
-                    <p class="verdict" data-testid="verdict-later">{ "The outcome appears when playback ends." }</p>
-                } else {
+            <div class={classes!("headline", size_class(text.chars().count()))}>
+                { caption(app) }
+                if app.now().is_none() {
                     { part(run.clone(), headline) }
                 }
             </div>
@@ -99,7 +99,7 @@ fn current_answer(app: &App, explorer: &ExplorerResults) -> Option<Answer> {
 /// Renders the answer about the design as a link to the report.
 fn answer_chip(app: &App, context: &PageContext) -> Html {
     // A worst case has no data, and its trivial Protected would read as an answer about the design.
-    if app.is_bare_worst_case() || app.viewport.playback.playing {
+    if app.is_bare_worst_case() || app.now().is_some() {
         return Html::default();
     }
     let answer = current_answer(&context.settled, &context.explorer);

@@ -78,7 +78,7 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
     let help = app.panels.layout.update(|panels| panels.help = true);
     html! {
         <div class="editor">
-            <Stage shown={app.shown().clone()} playhead={viewport.visible_playhead()} selection={app.selection()}
+            <Stage shown={app.shown().clone()} playhead={viewport.visible_playhead()} now={app.now()} selection={app.selection()}
                 tool={viewport.tool} {limit} compared={context.compared.clone()} highlighted={viewport.highlighted}
                 window={viewport.window()} collapse={viewport.collapses_gaps} folding={viewport.folding}
                 playing={viewport.playback.playing} previewing={app.document.is_previewing()}

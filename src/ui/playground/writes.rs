@@ -25,7 +25,7 @@ struct EntryProps {
 pub(super) fn writes(app: &App, dispatch: &Callback<Command>) -> Html {
     let run = app.shown().run();
     let mut entries = write_entries(run);
-    if app.viewport.playback.playing {
+    if app.now().is_some() {
         entries.retain(|entry| entry.at <= app.viewport.playhead);
     }
     let count = entries.len();
@@ -57,7 +57,7 @@ pub(super) fn writes(app: &App, dispatch: &Callback<Command>) -> Html {
             <h2 id="writes-title">{ "Writes" }</h2>
             <ul>
                 { for items }
-                if count == 0 { <li class="none">{ if app.viewport.playback.playing { "None yet" } else { "None" } }</li> }
+                if count == 0 { <li class="none">{ if app.now().is_some() { "None yet" } else { "None" } }</li> }
                 if is_unfolded && count > MAX_LISTED {
                     <li class="none">{ format!("… and {} more", count - MAX_LISTED) }</li>
                 }

@@ -57,6 +57,13 @@ impl Plan {
 }
 
 impl Run {
+    /// Returns the run as it stands at the instant `now`, events at that instant included.
+    #[must_use]
+    pub fn so_far(&self, now: Instant) -> Self {
+        let count = self.trace.records.partition_point(|record| record.at <= now);
+        self.with_records(self.trace.records[..count].to_vec(), now)
+    }
+
     /// Returns the run as if it had reached the record limit at the record `end`.
     ///
     /// # Panics
@@ -65,11 +72,15 @@ impl Run {
     #[must_use]
     pub fn cut_short_at(&self, end: RecordId) -> Self {
         let last = Record { kind: RecordKind::Truncated, ..*self.trace.get(end) };
-        let mut plan = self.plan.clone();
-        // Like a scenario's `until`, the end must be later than zero.
-        plan.kernel.until = last.at.max(Instant::from_micros(1));
         let mut records = self.trace.records[..end.index()].to_vec();
         records.push(last);
+        self.with_records(records, last.at)
+    }
+
+    fn with_records(&self, records: Vec<Record>, until: Instant) -> Self {
+        let mut plan = self.plan.clone();
+        // Like a scenario's `until`, the end must be later than zero.
+        plan.kernel.until = until.max(Instant::from_micros(1));
         let trace = Trace { records };
         let report = Report::new(&plan.run_info, &plan.config(), &trace);
         Self { plan, trace, report, warnings: Vec::new(), simulated_records: 0 }

@@ -23,9 +23,9 @@ use yew::{AttrValue, Html, html};
 use crate::Shared;
 use crate::part::{keyed, part};
 use crate::view::gesture::TimelineItem;
-use crate::view::{Area, Depth, Figure, Lane, OriginalOverlay, Px, Scene, Shape, Subject, px};
+use crate::view::{Area, Depth, Figure, Lane, OriginalOverlay, Scene, Shape, Subject, px};
 use handles::{KnobProps, LaneProps, PauseProps};
-use shape::{Renderer, rect};
+use shape::Renderer;
 
 pub use glyphs::{badge_icon, sign_icon};
 pub use legend::legend;
@@ -40,10 +40,8 @@ pub struct TimelineProps {
     /// The scene from before the drag in progress. The invisible handles come from this scene:
     /// updating them is slow, and they cannot be used during a drag.
     pub before_drag: Option<Rc<Scene>>,
-    /// The inspected instant. Everything after it is dimmed.
+    /// The instant at which to draw the playhead. [`Scene::at`] hides what comes after it.
     pub playhead: Option<Instant>,
-    /// Whether to hide everything after the playhead instead of dimming it.
-    pub hides_future: bool,
     /// The selected item.
     pub selected: Option<TimelineItem>,
     /// The process whose lane is selected.
@@ -72,7 +70,6 @@ impl TimelineProps {
             scene,
             before_drag: None,
             playhead: None,
-            hides_future: false,
             selected: None,
             selected_lane: None,
             differing: Rc::default(),
@@ -108,7 +105,6 @@ pub fn timeline(props: &TimelineProps) -> Html {
     };
     let chip = playhead.map(|at| frame.playhead_chip(at).0);
     let limit = props.limit.and_then(|(item, duration)| scene.harmful_extension(item, duration));
-    // Text is drawn over the veil that dims the future, so that the text stays legible.
     html! {
         <svg class={frame.svg_class()} data-testid="timeline" width={size.x} height={size.y}
             viewBox={format!("0 0 {w} {h}")} role={if *editable { "group" } else { "img" }}
@@ -119,16 +115,6 @@ pub fn timeline(props: &TimelineProps) -> Html {
             <g>{ draw(&[Activity, BackLines, Bars, Lines, BarText, Pauses]) }</g>
             { markers(props) }
             <g>{ draw(&[Marks]) }</g>
-            if let Some(at) = *playhead {
-                <clipPath id={format!("{id}-after")}>
-                    { rect(playhead::future_area(frame, at), Px::ZERO, "") }
-                </clipPath>
-                <g class="quiet" clip-path={format!("url(#{id}-after)")} aria-hidden="true">
-                    { playhead::veil(scene, at) }
-                    { for sections(scene, &[Bars, BarText])
-                        .map(|(key, shapes)| keyed(key, shapes, playhead::dimmed_text)) }
-                </g>
-            }
             <g class="quiet">{ draw(&[Guides, Text]) }</g>
             <g>{ draw(&[Folds]) }</g>
             { part((Rc::clone(&scene.tick_labels), chip), playhead::tick_labels) }
@@ -141,9 +127,6 @@ pub fn timeline(props: &TimelineProps) -> Html {
             }
             { for scene.figures().filter_map(|figure| difference_marker(figure, &props.differing)) }
             { all_handles(props) }
-            if let Some(at) = playhead.filter(|_| props.hides_future) {
-                { rect(playhead::future_area(frame, at), Px::ZERO, "curtain") }
-            }
             if let Some(at) = *playhead { { part((*frame, at, *editable), playhead::chip) } }
         </svg>
     }

@@ -1,57 +1,17 @@
-//! The playhead, and the veil that dims everything after it.
+//! The playhead and the time axis that moves it.
 
-use std::fmt::Write as _;
 use std::rc::Rc;
 
 use leaseline::time::Instant;
 use yew::virtual_dom::VTag;
 use yew::{Html, html};
 
-use super::glyphs::badge;
 use super::handles::make_time_slider;
 use super::shape::{plain, rect, text};
-use crate::Shared;
-use crate::view::{Area, Frame, Label, Px, Scene, Shape, Subject, ViewMode, px};
+use crate::view::{Area, Frame, Label, Px, Shape, ViewMode, px};
 
 pub(super) fn line(frame: &Frame, at: Instant) -> Html {
     plain(&[Shape::lines([frame.line_at(at, (frame.lanes.0, frame.lanes.1 + px(6)))], "ph")])
-}
-
-/// Returns the area after the playhead's line.
-pub(super) fn future_area(frame: &Frame, at: Instant) -> Area {
-    let across = (frame.lanes.0, frame.lanes.1 + px(3));
-    frame.orientation.area((frame.along(at) + Px(5), frame.edge_to_edge().1), across)
-}
-
-/// Renders the veil, which the caller clips to the [`future_area`].
-pub(super) fn veil(scene: &Scene, playhead: Instant) -> Html {
-    let area @ Area { x, y, w, h } = future_area(&scene.frame, playhead);
-    let mut d = format!("M{x} {y}h{w}v{h}h{}Z", -w);
-    // The sign of a completed operation can extend past the playhead. Cut a hole in the veil so
-    // that the sign is not dimmed.
-    let r = Px(95);
-    for figure in scene.figures() {
-        if let Subject::Operation { at, decided_at, .. } = figure.subject
-            && decided_at <= playhead
-            && area.overlaps(Area::around(at, r))
-        {
-            let (left, right, y) = (at.x - r, at.x + r, at.y);
-            let _ = write!(d, "M{left} {y}A{r} {r} 0 0 0 {right} {y}A{r} {r} 0 0 0 {left} {y}Z");
-        }
-    }
-    html! { <path class="veil" fill-rule="evenodd" {d} /> }
-}
-
-/// Redraws the text and badges of solid bars in a color that is legible on the veil.
-pub(super) fn dimmed_text(shapes: &Shared<Vec<Shape>>) -> Html {
-    let dimmed = shapes.iter().flat_map(Shape::parts).filter_map(|shape| match shape {
-        Shape::Text(label) => Some(text(label, &label.class.dimmed()?)),
-        Shape::Badge { at, appearance, class } => {
-            Some(plain(&[badge(*appearance, *at, class.dimmed()?)]))
-        }
-        _ => None,
-    });
-    html! { <g>{ for dimmed }</g> }
 }
 
 /// Renders the tick labels that the playhead's chip does not cover.

@@ -9,7 +9,7 @@ use super::{Anchor, Area, Canvas, Depth, Frame, Label, Point, Px, Shape, Tone, c
 /// Draws the axis and the grid, and returns the tick labels.
 pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
     let Canvas { frame, metrics, strategy, .. } = *canvas;
-    let mut axis = vec![frame.line(frame.scale.range(), frame.axis)];
+    let mut axis = vec![frame.full_line(frame.axis)];
     let (mut grid, mut labels) = (Vec::new(), Vec::new());
     for tick in ticks(&frame.scale, frame.time_format, metrics.tick_spacing) {
         let length = px(metrics.tick_lengths[usize::from(tick.text.is_some())]);

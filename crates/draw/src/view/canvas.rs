@@ -52,6 +52,8 @@ pub(super) struct Canvas<'a> {
     pub strategy: &'static dyn Strategy,
     pub folds: Folds,
     pub placer: Placer,
+    /// The extent of the lock service's bars across the time axis, once its lane is drawn.
+    pub lease_bar: Option<Span>,
     /// Reads and writes, sorted by the record of their request.
     operations: Vec<&'a Operation>,
     /// Shaded areas, each with the CSS class that outlines text in the area's color.
@@ -88,6 +90,7 @@ impl<'a> Canvas<'a> {
             strategy: frame.orientation.strategy(),
             folds,
             placer: Placer::new(frame.bounds()),
+            lease_bar: None,
             operations,
             shaded_areas: Vec::new(),
             label_requests: Vec::new(),
@@ -238,7 +241,7 @@ impl<'a> Canvas<'a> {
 
     /// Draws a faint line along the whole time axis.
     pub(super) fn draw_baseline(&mut self, across: Px) {
-        let line = self.frame.line(self.frame.scale.range(), across);
+        let line = self.frame.full_line(across);
         self.add(Depth::Grid, Shape::lines([line], "sep"));
     }
 

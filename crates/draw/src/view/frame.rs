@@ -29,6 +29,8 @@ pub struct Frame {
     pub(crate) axis: Px,
     /// The end of the run, which may lie outside the visible range.
     pub(crate) until: Instant,
+    /// Whether the run goes on after `until`, as it does during playback.
+    pub(crate) is_in_progress: bool,
     pub(crate) time_format: TimeFormat,
 }
 
@@ -102,14 +104,37 @@ impl Frame {
         self.time_format.hundredths(at)
     }
 
+    /// Returns the instant that the run has reached, if it is still in progress.
+    pub(crate) fn now(&self) -> Option<Instant> {
+        self.is_in_progress.then_some(self.until)
+    }
+
+    /// Returns the part of the time axis on which events are drawn.
+    pub(crate) fn visible_range(&self) -> TimeRange {
+        let axis = self.scale.range();
+        TimeRange::new(axis.from, self.now().map_or(axis.to, |now| now.clamp(axis.from, axis.to)))
+    }
+
     pub(crate) fn shows(&self, at: Instant) -> bool {
+        self.is_on_axis(at) && self.now().is_none_or(|now| at <= now)
+    }
+
+    /// Returns whether an instant lies on the time axis, even if the run has not reached it.
+    pub(crate) fn is_on_axis(&self, at: Instant) -> bool {
         let range = self.scale.range();
         range.from <= at && at <= range.to
     }
 
     /// Returns the extent of the visible part of `range` along the time axis.
     pub(crate) fn span(&self, range: TimeRange) -> Span {
-        (self.along(range.from), self.along(range.to))
+        let end = self.visible_range().to;
+        (self.along(range.from.min(end)), self.along(range.to.min(end)))
+    }
+
+    /// Returns a line along the whole time axis.
+    pub(crate) fn full_line(&self, across: Px) -> (Point, Point) {
+        let axis = self.scale.range();
+        self.orientation.line_along((self.along(axis.from), self.along(axis.to)), across)
     }
 
     /// Returns the point of an instant, which may lie outside the plot.
@@ -124,7 +149,7 @@ impl Frame {
 
     /// Returns the visible part of a bar, if any.
     pub(crate) fn area(&self, range: TimeRange, across: Span) -> Option<Area> {
-        let visible = self.scale.range();
+        let visible = self.visible_range();
         let is_visible = range.from.max(visible.from) < range.to.min(visible.to);
         is_visible.then(|| self.orientation.area(self.span(range), across))
     }

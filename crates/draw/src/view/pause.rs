@@ -61,7 +61,9 @@ fn draw_block(
         Figure::new(vec![rect, Shape::lines(due, "due")]).record(pause.start_record),
     );
 
-    let duration = pause.ends_at.since(range.from);
+    // While the pause is going on, its label counts up instead of revealing its length.
+    let ends_at = frame.now().map_or(pause.ends_at, |now| pause.ends_at.min(now));
+    let duration = ends_at.since(range.from);
     let (cause, time) = (describe::pause_cause(info.cause), describe::duration(duration));
     let texts = texts!["{thread}{cause}, {time}", "{cause}, {time}", "{time}"];
     if is_simple {
@@ -80,7 +82,7 @@ fn draw_block(
     }
 
     let subject = describe::capitalized(&describe::pause_subject(info, canvas.info.name(process)));
-    let (from, to) = (frame.time(range.from), frame.time(pause.ends_at));
+    let (from, to) = (frame.time(range.from), frame.time(ends_at));
     let mut title =
         format!("{subject} is {}, from {from} to {to}", describe::pause_effect(info, duration));
     title.extend(delayed.iter().map(|(_, texts)| format!("; {}", texts[0])));
@@ -88,7 +90,7 @@ fn draw_block(
         item: TimelineItem::Pause { process, index: info.index },
         area,
         range,
-        duration: Some(duration),
+        duration: Some(pause.ends_at.since(range.from)),
         record: Some(pause.start_record),
         test_id: format!("pause-{}-{}", canvas.info.name(process), info.index + 1),
         name: Some(name),

@@ -16,8 +16,8 @@ use super::orientation::Content;
 use super::resource::ResourceTrack;
 use super::{
     Appearance, Area, Arrow, Canvas, Depth, Figure, Folding, Folds, Font, Frame, Gaps, Label,
-    Layout, Metrics, Point, Px, Shape, Span, Subject, Summary, axis, excerpt, lock, px, raft,
-    story_range, summary,
+    Layout, Metrics, Point, Px, Shape, Span, Subject, Summary, axis, excerpt, lock, motion, px,
+    raft, story_range, summary,
 };
 
 /// Everything that is drawn for one run.
@@ -170,6 +170,33 @@ impl Scene {
         Self::lay_out(&beginning, &layout, options, &summaries, notice.as_ref())
     }
 
+    /// Lays out a run as it stands at the instant `now`. Nothing later is drawn, except for the
+    /// expiry of the current lease. The axis and the lanes are the same at every instant.
+    pub fn at(run: &Run, now: Instant, layout: &Layout, options: SceneOptions<'_>) -> Self {
+        let beginning = excerpt::beginning(run, layout);
+        let complete = beginning.as_ref().unwrap_or(run);
+        if now >= complete.plan.until() {
+            return Self::with_options(run, layout, options);
+        }
+        let wanted = layout.range.unwrap_or_else(|| story_range(run));
+        let range = beginning.as_ref().map_or(wanted, |part| excerpt::clamp(wanted, part));
+        let cut = beginning.as_ref().filter(|part| wanted.to >= part.plan.until());
+        let summaries =
+            if options.shows_summary { Summary::all(run, Some(now)) } else { Vec::new() };
+        let read_modes: Vec<_> = options.read_modes.iter().map(|run| run.so_far(now)).collect();
+        Self::lay_out(
+            &complete.so_far(now),
+            &Layout { range: Some(range), ..*layout },
+            SceneOptions {
+                complete_run: options.complete_run.or(Some(complete)),
+                read_modes: &read_modes,
+                ..options
+            },
+            &summaries,
+            cut.map(excerpt::notice).as_ref(),
+        )
+    }
+
     /// Returns whether a run has few enough events to be drawn in full.
     pub fn is_complete(run: &Run, layout: &Layout) -> bool {
         excerpt::first_excess(run, layout, Instant::ZERO).is_none()
@@ -207,7 +234,7 @@ impl Scene {
                 let tracks: Box<dyn CoordinatorLanes> = if layout.is_simple() {
                     Box::new(raft::simple::Tracks::new(complete, group, &metrics, &options))
                 } else {
-                    Box::new(raft::Tracks::new(run, group, &metrics, options.read_modes))
+                    Box::new(raft::Tracks::new(complete, group, &metrics, options.read_modes))
                 };
                 (tracks, Folding::Nothing)
             }
@@ -224,9 +251,18 @@ impl Scene {
         let summary_top = if footer > Px::ZERO { size.y } else { Px::ZERO };
         let notice_height = notice.map_or(Px::ZERO, |_| excerpt::NOTICE_HEIGHT);
         let size = size.shifted(Px::ZERO, footer + notice_height);
-        let (until, time_format) = (run.plan.until(), info.time);
-        let (view, zoom) = (layout.view, layout.zoom());
-        let frame = Frame { view, zoom, orientation, scale, size, lanes, axis, until, time_format };
+        let frame = Frame {
+            view: layout.view,
+            zoom: layout.zoom(),
+            orientation,
+            scale,
+            size,
+            lanes,
+            axis,
+            until: run.plan.until(),
+            is_in_progress: run.plan.until() < complete.plan.until(),
+            time_format: info.time,
+        };
 
         let folds = Folds::new(&run.trace, &run.report, folding);
         let mut canvas = Canvas::new(run, layout, &options, &frame, &metrics, folds);
@@ -237,6 +273,7 @@ impl Scene {
             resource.draw(&mut canvas, |client| coordinator.follows_resources(client));
         }
         coordinator.draw(&mut canvas, &resources);
+        motion::draw(&mut canvas);
         let knobs = control::place_knobs(&mut canvas);
         let switch_area = control::reserve_switch_area(&mut canvas);
         let (background, lanes) = canvas.finish();
@@ -397,10 +434,10 @@ fn share<T: Clone + PartialEq>(new: &mut T, old: &T) {
 }
 
 fn metrics(run: &Run, complete: &Run, layout: &Layout, tracks: &[ResourceTrack]) -> Metrics {
-    let (info, until) = (&run.plan.run_info, run.plan.until());
+    let info = &run.plan.run_info;
     let width = |process| Font::NAME.width(&describe::heading(info, process));
     let clients = info.clients().map(|client| width(client) + px(48));
-    let resources = tracks.iter().map(|track| track.heading_width(run));
+    let resources = tracks.iter().map(|track| track.heading_width(complete));
     let min_width = |process| {
         let name = info.name(process);
         Font::NAME.two_line_width(distinctive_ending(name, &info.names).unwrap_or(name))
@@ -412,7 +449,7 @@ fn metrics(run: &Run, complete: &Run, layout: &Layout, tracks: &[ResourceTrack])
         min_heading_width: min_clients.chain(min_resources).max().unwrap_or_default(),
         range: layout.range.unwrap_or_else(|| story_range(run)),
         gaps: if layout.collapse {
-            idle_gaps(&run.trace, &run.report, until)
+            idle_gaps(&complete.trace, &complete.report, complete.plan.until())
         } else {
             Gaps::default()
         },

@@ -132,6 +132,8 @@ pub enum Subject {
     Belief(Area),
     /// An interval in which several clients believe they hold the lease.
     Overlap(Area),
+    /// The rest of a lease in a run that is in progress.
+    Countdown,
     /// The token carried by a message.
     Token(Area),
 }
@@ -393,12 +395,6 @@ impl Class {
     /// Replaces the fixed names and keeps the hue.
     pub(crate) const fn with(self, names: &'static str) -> Self {
         Self { names, ..self }
-    }
-
-    /// For text on a solid fill, returns the class that stays legible when the fill is dimmed.
-    pub(crate) fn dimmed(self) -> Option<Self> {
-        let (hue, "-on") = self.hue? else { return None };
-        Some(Self { hue: Some((hue, "-ink")), ..self })
     }
 }
 

@@ -4,9 +4,11 @@ use crate::app::{ComparedRun, Run, ShownScenario, differing_writes};
 use crate::ui::page::stage::StageProps;
 use crate::ui::panel::verdict;
 use leaseline::id::RecordId;
+use leaseline::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
+use leaseline_draw::view::SceneOptions;
 use leaseline_draw::view::{Layout, OriginalOverlay, Scene};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -44,9 +46,15 @@ fn records(run: &Run, indices: Vec<usize>) -> Vec<RecordId> {
 pub(super) type Comparison = (Rc<Scene>, Rc<Vec<RecordId>>, Rc<Vec<RecordId>>);
 
 /// Lays out the other run and finds the writes whose outcomes differ.
-pub(super) fn lay_out_comparison(run: &Run, other: &ComparedRun, layout: &Layout) -> Comparison {
+pub(super) fn lay_out_comparison(
+    run: &Run,
+    other: &ComparedRun,
+    layout: &Layout,
+    now: Option<Instant>,
+) -> Comparison {
     let (ours, theirs) = differing_writes(&run.report, &other.run.report);
-    let scene = Rc::new(Scene::new(&other.run, layout));
+    let now = now.unwrap_or(other.run.plan.until());
+    let scene = Rc::new(Scene::at(&other.run, now, layout, SceneOptions::default()));
     (scene, Rc::new(records(run, ours)), Rc::new(records(&other.run, theirs)))
 }
 
@@ -59,14 +67,13 @@ pub(super) fn comparison_view(
     let (scene, _, differing) = comparison;
     let picture = TimelineProps {
         playhead: props.playhead,
-        hides_future: props.playing,
         differing: differing.clone(),
         ..TimelineProps::picture(scene.clone(), "beside")
     };
     html! {
         <section class="beside" aria-label={compared.title.clone()} data-testid="beside">
             <h3>{ &compared.title }</h3>
-            { part(compared.run.clone(), verdict) }
+            <div class={classes!(props.now.is_some().then_some("is-later"))}>{ part(compared.run.clone(), verdict) }</div>
             { part(picture, timeline) }
         </section>
     }

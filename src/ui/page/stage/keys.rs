@@ -68,7 +68,7 @@ impl StageState {
             "m" | "M" if key.shortcuts => return self.go_to_mark(!key.shift),
             "Escape" if props.selection.is_some() => Some(Command::Select(None)),
             "Escape" if props.folding != Folding::Repeats => Some(Command::Fold(Folding::Repeats)),
-            "Escape" => props.playhead.map(|_| Command::Rest),
+            "Escape" => props.playhead.filter(|_| !props.magnified).map(|_| Command::Rest),
             "Enter" => self.activate(target),
             " " if lane_line(target).or(lane_name(target)).is_some() => self.activate(target),
             "p" | "P" if key.shortcuts && props.edit => {

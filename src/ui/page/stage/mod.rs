@@ -33,8 +33,11 @@ use scene::{use_handle_scene, use_scene};
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The width at which a presented run is laid out before it is stretched across the screen.
-const PRESENTED_WIDTH: u32 = 1160;
+/// Returns the width at which to lay out a presented drawing, which is then stretched to `width`.
+/// The smallest labels grow from 11 px to 18 px on a 1024 px screen and to 24 px on a 1920 px one.
+const fn presented_width(width: u32) -> u32 {
+    340 + width * 27 / 100
+}
 
 /// Properties of [`Stage`].
 #[derive(Clone, PartialEq, Properties)]
@@ -42,6 +45,8 @@ pub(crate) struct StageProps {
     pub shown: Shared<ShownScenario>,
     /// The playhead's position, or `None` at rest.
     pub playhead: Option<Instant>,
+    /// The instant after which playback hides the run.
+    pub now: Option<Instant>,
     #[prop_or_default]
     pub selection: Option<Selection>,
     /// The thing that a drag on a lane draws.
@@ -97,16 +102,17 @@ impl StageProps {
 
     /// Returns the playhead's position, or the instant at which a lesson step stops the run.
     fn playhead_line(&self) -> Option<Instant> {
-        if self.can_scrub() { self.playhead } else { self.lesson.as_ref()?.now }
+        let at_rest = if self.can_scrub() { self.playhead } else { self.lesson.as_ref()?.now };
+        self.now.or(at_rest)
     }
 
     /// Returns the layout for a width. `pinned_range` is the range at the start of a drag.
     fn layout(&self, width: u32, pinned_range: Option<TimeRange>) -> Layout {
-        // A wider lesson page, such as a presentation, magnifies the drawing along with its labels.
+        // A presentation or a wide lesson page magnifies the drawing along with its labels.
         let is_lesson_page = self.lesson.is_some() && !self.embedded;
         let width = match (is_lesson_page, self.magnified) {
+            (_, true) => width.min(presented_width(width)),
             (true, _) => width.min(LessonDrawing::WIDTH),
-            (_, true) => width.min(PRESENTED_WIDTH),
             _ => width,
         };
         let common_range = self.compared.as_ref().as_ref().map(|other| {
@@ -134,7 +140,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
         use_memo((props.shown.clone(), props.lesson.clone(), props.edit, props.selection), |_| {
             Controls::new(props)
         });
-    let scene = use_scene(&props.shown, &props.lesson, &controls, layout);
+    let scene = use_scene(&props.shown, &props.lesson, &controls, layout, props.now);
     let before_drag = use_handle_scene(props.previewing && pinned_range.is_some(), &scene);
     let drag = use_mut_ref(Drag::default);
     use_touch_drag(&node, &drag);
@@ -157,19 +163,18 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
         Callback::from(move |event: FocusEvent| *focused.borrow_mut() = event.target_dyn_into());
     use_gesture_cleanup(&stage);
     let outlines = use_outlines(props, &scene, layout);
-    let comparison = use_memo((props.shown.clone(), props.compared.clone(), layout), |inputs| {
-        let (shown, compared, layout) = inputs;
-        Some(lay_out_comparison(shown.run(), compared.as_ref().as_ref()?, layout))
+    let inputs = (props.shown.clone(), props.compared.clone(), layout, props.now);
+    let comparison = use_memo(inputs, |(shown, compared, layout, now)| {
+        Some(lay_out_comparison(shown.run(), compared.as_ref().as_ref()?, layout, *now))
     });
     let timeline_props = TimelineProps {
         scene: scene.clone(),
         before_drag,
         playhead: props.playhead_line(),
-        hides_future: props.playing,
         selected: props.selection.and_then(Selection::item),
         selected_lane: props.selection.and_then(|selection| selection.lane(&props.shown)),
-        limit: props.limit.filter(|_| !props.playing),
-        original: outlines,
+        limit: props.limit.filter(|_| props.now.is_none()),
+        original: if props.now.is_some() { Rc::default() } else { outlines },
         differing: (*comparison).as_ref().map_or_else(Rc::default, |(_, ours, _)| ours.clone()),
         editable: props.edit,
         knobs_only: props.lesson.is_some(),
@@ -186,7 +191,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
             {onfocusin} onfocusout={stage.callback(StageState::focus_out)}>
             { part(timeline_props, timeline) }
             { ghost.unwrap_or_default() }
-            { props.lesson.as_ref().map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch)).unwrap_or_default() }
+            { props.lesson.as_ref().filter(|_| props.now.is_none()).map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch)).unwrap_or_default() }
             { controls.lane_overlay(&scene, &props.dispatch).unwrap_or_default() }
             { Option::as_ref(&props.compared).zip(Option::as_ref(&comparison)).map(|(compared, comparison)| {
                 comparison_view(compared, comparison, props)

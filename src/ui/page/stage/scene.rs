@@ -3,31 +3,35 @@
 use super::controls::Controls;
 use crate::app::ShownScenario;
 use crate::ui::lesson::LessonDrawing;
+use leaseline::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::view::{Layout, Scene, SceneOptions};
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Lays out the run, sharing unchanged parts with the previous scene.
+/// Lays out the run up to the instant `now`, sharing unchanged parts with the previous scene.
 #[hook]
 pub(super) fn use_scene(
     shown: &Shared<ShownScenario>,
     lesson: &Option<Rc<LessonDrawing>>,
     controls: &Rc<Controls>,
     layout: Layout,
+    now: Option<Instant>,
 ) -> Rc<Scene> {
     let last = use_mut_ref(|| None::<Rc<Scene>>);
-    let inputs = (shown.clone(), lesson.clone(), controls.clone(), layout);
-    let scene = use_memo(inputs, |(shown, lesson, controls, layout)| {
+    let inputs = (shown.clone(), lesson.clone(), controls.clone(), layout, now);
+    let scene = use_memo(inputs, |(shown, lesson, controls, layout, now)| {
         let options = SceneOptions {
-            sliders: &controls.sliders,
+            // The position of a knob would give away what happens later.
+            sliders: if now.is_some() { &[] } else { &controls.sliders },
             emphasis: controls.emphasis,
             switch: controls.lane_switch_slot(),
             ..SceneOptions::default()
         };
+        let now = now.unwrap_or(shown.plan().until());
         let scene = match lesson {
-            Some(lesson) => lesson.lay_out(shown.run(), layout, options),
-            None => Scene::with_options(shown.run(), layout, options),
+            Some(lesson) => lesson.lay_out(shown.run(), now, layout, options),
+            None => Scene::at(shown.run(), now, layout, options),
         };
         match &*last.borrow() {
             Some(last) => scene.sharing(last),

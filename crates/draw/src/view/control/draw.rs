@@ -30,7 +30,7 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     let (frame, orientation) = (canvas.frame, canvas.frame.orientation);
     let Event { process, at, motion, area } = anchor::find(canvas, slider)?;
     let emphasis = match canvas.options.emphasis {
-        Emphasis::Quiet if !frame.shows(at) && slider.value != ENDLESS => return None,
+        Emphasis::Quiet if !frame.is_on_axis(at) && slider.value != ENDLESS => return None,
         Emphasis::Inviting if canvas.options.sliders.first() != Some(slider) => Emphasis::Strong,
         emphasis => emphasis,
     };

@@ -145,6 +145,7 @@ fn label_delayed_write(canvas: &mut Canvas<'_>, track: &ClientTrack, at: Instant
     );
     if let Some(&Message { sent_at: sent, arrives_at: Some(arrives), .. }) = write
         && canvas.layout.layers.remarks
+        && frame.now().is_none_or(|now| arrives <= now)
     {
         let text = format!("sent {}, arrives {}", frame.time(sent), frame.time(arrives));
         let site = Site::Detail(frame.point(at, track.line));

@@ -12,7 +12,7 @@ use super::Tracks;
 use crate::view::resource::ResourceTrack;
 use crate::view::{
     Appearance, Area, Arrow, Canvas, Class, Delivery, Depth, Figure, Font, Frame, Handle, Label,
-    Px, Room, Shape, Span, Subject, Tone, px,
+    Px, Room, Shape, Span, Subject, Tone, motion, px,
 };
 
 /// Draws a client's requests and their responses. Returns the first arrow of each message.
@@ -77,14 +77,14 @@ pub(super) fn deliveries(
 
 /// Returns the visible part of one delivery of a message.
 fn delivery_arrow(
-    canvas: &Canvas<'_>,
+    canvas: &mut Canvas<'_>,
     message: &Message,
     across: Span,
     end: Instant,
     delivery: Delivery,
 ) -> Option<Arrow> {
-    let frame = canvas.frame;
-    let is_resource = |process| matches!(canvas.info.role(process), Role::Resource(_));
+    let Canvas { frame, info, .. } = *canvas;
+    let is_resource = |process| matches!(info.role(process), Role::Resource(_));
     let (from, to) = (frame.point(message.sent_at, across.0), frame.point(end, across.1));
     let to = match delivery {
         // The message was lost as it was sent. Draw a short stub to keep it visible.
@@ -93,7 +93,8 @@ fn delivery_arrow(
         }
         Delivery::Lost => from.lerp(to, 0.85),
         Delivery::Arrived if is_resource(message.to) => to.toward(from, 9.0),
-        _ => to,
+        Delivery::Arrived => to,
+        Delivery::InFlight => motion::advance(canvas, message, from, to).unwrap_or(to),
     };
     let involves_resource = is_resource(message.from) || is_resource(message.to);
     clip(frame, Arrow { name: message.name, from, to, delivery, involves_resource }, end)
@@ -211,6 +212,7 @@ pub(super) fn draw_token_tag(
 ) {
     let is_shown = canvas.metrics.shows_extras
         && canvas.metrics.room > Room::Tight
+        && motion::progress(canvas.frame, message).is_none()
         && canvas.shows_tokens(message.to)
         && !matches!(message.payload, Payload::LatestToken { .. });
     let Some(token) = describe::token_of(&message.payload).filter(|_| is_shown) else { return };

@@ -63,6 +63,7 @@ impl CoordinatorLanes for Tracks {
     }
 
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
+        canvas.lease_bar = Some(self.lease_bar);
         let mut arrows = Vec::new();
         for track in &self.clients {
             client::draw(canvas, track, self.lease_bar);

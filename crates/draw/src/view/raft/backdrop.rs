@@ -18,8 +18,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Option<Group<'_>>, lanes: Spa
         Some(label.with_class(class))
     };
     let Some(Group { change, .. }) = group else {
-        let (texts, along) =
-            (texts!["Nobody is elected in this run."], frame.span(frame.scale.range()));
+        let texts = if frame.is_in_progress {
+            Vec::new()
+        } else {
+            texts!["Nobody is elected in this run."]
+        };
+        let along = frame.span(frame.scale.range());
         return canvas.extend(Depth::Text, caption(&texts, along, Anchor::Start, "halo"));
     };
 

@@ -26,6 +26,7 @@ pub(super) fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Rep
     }
     canvas.draw_bar(earlier, bar, appearance.tint().with("past"));
     canvas.draw_bar(range, bar, appearance.tint());
+    crate::view::motion::draw_countdown(canvas, range.to, bar, appearance);
     draw_ruler(canvas, group, leader, range, bar.1, appearance.stroke());
 
     let is_released = group.history.lease_releases(leader.process).any(|at| at == range.to);
@@ -142,10 +143,11 @@ fn draw_ruler(
     let across = (edge, edge.lerp(center(bar), if bar.1 - bar.0 < px(20) { 0.25 } else { 0.5 }));
     if count <= MAX_TICKS {
         let times = (1..=count).map(|n| range.from + Duration::from_micros(interval * n));
-        let ticks: Vec<_> = times.map(|at| frame.line_at(at, across)).collect();
+        let ticks: Vec<_> =
+            times.filter(|at| frame.shows(*at)).map(|at| frame.line_at(at, across)).collect();
         canvas.add(Depth::Lines, Shape::lines(ticks, "tick"));
     }
-    if frame.scale.range().contains(range.to) {
+    if frame.visible_range().contains(range.to) {
         let post = frame.line_at(range.to, (bar.0 - px(2), bar.1 + px(2)));
         canvas.add(Depth::Lines, Shape::lines([post], color.with("post")));
     }

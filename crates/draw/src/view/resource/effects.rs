@@ -115,8 +115,7 @@ impl Rows {
         }
         for row in 0..self.len {
             let (line, name, effects) = (self.line(band, row), self.name(row), self.effects(row));
-            canvas
-                .add(Depth::Shading, Shape::lines([frame.line(frame.scale.range(), line)], "row"));
+            canvas.add(Depth::Shading, Shape::lines([frame.full_line(line)], "row"));
             // A shared row shows its worst tally.
             let tallies = effects.iter().map(|effect| (effect.is_wrong(), effect.count));
             let (is_wrong, count) = tallies.max().unwrap_or_default();

@@ -22,7 +22,7 @@ impl ResourceTrack {
     pub(super) fn draw_chart(&self, canvas: &mut Canvas<'_>) {
         let is_fenced = self.is_fenced;
         let Canvas { frame, history, metrics, .. } = *canvas;
-        let (levels, visible) = (&self.levels, frame.scale.range());
+        let (levels, visible) = (&self.levels, frame.visible_range());
         let mut steps = Vec::new();
         if is_fenced {
             let fences = history.fences(self.process).iter();

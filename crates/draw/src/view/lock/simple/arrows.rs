@@ -15,7 +15,7 @@ use crate::view::resource::ResourceTrack;
 use crate::view::{
     Anchor, Appearance, Area, Arrow, Canvas, Class, Delivery, Depth, Figure, Font, Label,
     LabelRequest, Lane, Placement, Point, Priority, Px, Room, Shape, Sign, Site, Span, Subject,
-    Tone, px,
+    Tone, motion, px,
 };
 
 /// An arrow that spans less than this distance along the time axis is drawn without a slant.
@@ -67,7 +67,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
                 && response.arrives_at.is_some_and(is_down))
         });
         let Some(arrow) = link.draw_exchange(canvas, request, response) else { continue };
-        if canvas.metrics.room == Room::Tight {
+        // A write in flight carries its token, and gets its label once it lands.
+        if canvas.metrics.room == Room::Tight || motion::progress(canvas.frame, request).is_some() {
             continue;
         }
         let style = Style::new(canvas, request, canvas.operation(request.record));
@@ -352,6 +353,8 @@ fn draw_delivery(
         to = from.lerp(to, 0.6);
         // The slant keeps a lost response off the arrow of its request.
         to.x = to.x.max(from.x + if name.reply { px(10) } else { Px::ZERO });
+    } else if let Some(position) = motion::advance(canvas, message, from, to) {
+        to = position;
     } else if to.x - from.x < MIN_SLANT {
         // Move only the client's end of the arrow. The other end must line up with the data.
         let x = if message.name.reply { from.x } else { to.x };

@@ -129,6 +129,7 @@ impl CoordinatorLanes for Tracks {
 
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
         if let Some((lane, bar)) = self.lock {
+            canvas.lease_bar = Some(bar);
             leases::draw(canvas, lane, bar);
             faults::draw_for_service(canvas, bar);
         }

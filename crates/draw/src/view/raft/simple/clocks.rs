@@ -53,6 +53,7 @@ fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
     });
     let texts = texts!["{name}'s lease, renewed by each heartbeat", "{name}'s lease"];
     draw_renewals(canvas, leader, all_spans.map(|lease| lease.range), range, &texts);
+    crate::view::motion::draw_countdown(canvas, range.to, across, leader.appearance());
     draw_bar(canvas, range, across, leader.appearance().tint());
     let quorum = canvas
         .info

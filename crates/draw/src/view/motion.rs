@@ -1,0 +1,119 @@
+//! The things that move while a run is in progress: countdowns and writes on their way.
+
+use leaseline::id::ProcessId;
+use leaseline::protocol::{Outcome, Payload};
+use leaseline::time::{Instant, TimeRange};
+use leaseline::trace::describe;
+use leaseline::trace::history::Message;
+
+use super::{
+    Anchor, Appearance, Area, Canvas, Depth, Figure, Font, Frame, Label, Point, Px, Shape, Span,
+    Subject, Tone, center, px,
+};
+
+/// The share of the way back to its client that a rejected write bounces.
+const BOUNCE: f64 = 0.7;
+
+/// Draws the countdown of the current lease, and the writes that have just been rejected.
+pub(super) fn draw(canvas: &mut Canvas<'_>) {
+    let Some(now) = canvas.frame.now() else { return };
+    draw_lease_countdown(canvas, now);
+    draw_bounces(canvas);
+}
+
+fn draw_lease_countdown(canvas: &mut Canvas<'_>, now: Instant) {
+    let Some(grant) = canvas.history.holder_at(now) else { return };
+    let Some(expiry) = grant.expires_at else { return };
+    let Some(bar) = canvas.lease_bar else { return };
+    canvas.select_lane(Some(canvas.info.service()));
+    draw_countdown(canvas, expiry, bar, Appearance::for_client(grant.client));
+}
+
+/// Outlines the rest of a lease if the run is in progress. The expiry is already known at that
+/// instant, so it gives nothing away.
+pub(super) fn draw_countdown(
+    canvas: &mut Canvas<'_>,
+    expiry: Instant,
+    bar: Span,
+    appearance: Appearance,
+) {
+    let frame = canvas.frame;
+    let Some(now) = frame.now().filter(|now| *now < expiry) else { return };
+    let (from, to) = (frame.along(now), frame.along(expiry));
+    if from >= to {
+        return;
+    }
+    let area = frame.orientation.area((from, to), bar);
+    canvas.placer.block(area);
+    let texts = [format!("{} left", describe::duration(expiry.since(now)))];
+    let along = (from + px(4), to - px(8));
+    let label = frame.fit(&texts, along, center(bar), Anchor::End, Tone::Holder(appearance.hue));
+    let mut shapes = vec![Shape::rounded(area, px(3), appearance.tint().with("time-left"))];
+    shapes.extend(label.map(Shape::Text));
+    canvas.add(Depth::Bars, Figure::new(shapes).subject(Subject::Countdown).test_id("countdown"));
+}
+
+/// Draws each rejected write on its way back from the fence, for as long as the response travels.
+fn draw_bounces(canvas: &mut Canvas<'_>) {
+    let Canvas { frame, history, .. } = *canvas;
+    for response in &history.messages {
+        let Payload::WriteResponse { outcome: Outcome::Rejected, .. } = response.payload else {
+            continue;
+        };
+        let Some(progress) = progress(frame, response).filter(|share| *share > 0.0) else {
+            continue;
+        };
+        let Some(request) = response.in_reply_to.and_then(|record| history.message(record)) else {
+            continue;
+        };
+        let mark = canvas.mark_of(request.record);
+        let Some((mark, line)) = mark.zip(line_of(canvas, request.from)) else { continue };
+        let client = frame.point(frame.until, line);
+        canvas.select_lane(Some(request.from));
+        draw_packet(canvas, request, mark.lerp(client, progress * BOUNCE));
+    }
+}
+
+fn line_of(canvas: &Canvas<'_>, process: ProcessId) -> Option<Px> {
+    canvas.lanes().iter().find(|lane| lane.process == process).map(|lane| lane.line)
+}
+
+/// Returns the share of its way that a message has covered, if the run is in progress and the
+/// message is in flight.
+pub(super) fn progress(frame: &Frame, message: &Message) -> Option<f64> {
+    let now = frame.now().filter(|_| message.arrival.is_none())?;
+    let flight = TimeRange::new(message.sent_at, message.arrives_at.unwrap_or(Instant::MAX));
+    let covered = now.since(flight.from).micros() as f64;
+    flight.contains(now).then(|| covered / flight.duration().micros() as f64)
+}
+
+/// Returns the position of a message in flight between two points, and draws a write there.
+pub(super) fn advance(
+    canvas: &mut Canvas<'_>,
+    message: &Message,
+    from: Point,
+    to: Point,
+) -> Option<Point> {
+    let frame = canvas.frame;
+    let across = frame.orientation.across(from.lerp(to, progress(frame, message)?));
+    let position = frame.point(frame.until, across);
+    if matches!(message.payload, Payload::Write(_)) && frame.shows(frame.until) {
+        draw_packet(canvas, message, position);
+    }
+    Some(position)
+}
+
+/// Draws a write as a pill that holds its token, if it has one.
+fn draw_packet(canvas: &mut Canvas<'_>, write: &Message, at: Point) {
+    let appearance = Appearance::for_client(write.name.client);
+    let token = describe::token_of(&write.payload).filter(|_| canvas.shows_tokens(write.to));
+    let text = token.map(|token| token.to_string());
+    let height = px(if text.is_some() { 22 } else { 14 });
+    let text_width = text.as_ref().map(|text| Font::LABEL.width(text) + px(10));
+    let area = Area::centered(at, text_width.unwrap_or(height).max(height), height);
+    canvas.placer.block(area);
+    let mut shapes = vec![Shape::rounded(area, height.half(), appearance.solid())];
+    let label = text.map(|text| Label::centered(&text, at, Tone::Strong));
+    shapes.extend(label.map(|label| Shape::Text(label.with_class(appearance.on_solid()))));
+    canvas.add(Depth::Text, Figure::new(shapes).subject(Subject::Token(area)).test_id("packet"));
+}

@@ -1,0 +1,285 @@
+//! Chooses the events that matter and writes their captions.
+
+use leaseline::Run;
+use leaseline::id::{FencingToken, ProcessId, RecordId};
+use leaseline::kernel::Thread;
+use leaseline::protocol::{GrantEnd, Outcome};
+use leaseline::time::{Instant, TimeRange};
+use leaseline::trace::describe::{self, EventFormatter, TimeFormat};
+use leaseline::trace::history::{Grant, History, Operation, PauseSpan, RegisterOperation};
+use leaseline::trace::{RecordKind, RunInfo};
+
+use super::Beat;
+
+/// The number of captions that can be read in the longest story.
+const MAX_BEATS: usize = 12;
+
+/// The order in which events claim the available beats.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    /// A link of the run's causal chain.
+    Cause,
+    /// The first few events of a kind, which set the scene.
+    Context,
+    Routine,
+}
+
+struct Candidate {
+    at: Instant,
+    record: Option<RecordId>,
+    rank: Rank,
+    clause: String,
+}
+
+struct Narrator<'a> {
+    run: &'a Run,
+    info: &'a RunInfo,
+    history: &'a History,
+    mentions_tokens: bool,
+    candidates: Vec<Candidate>,
+}
+
+/// Returns the beats in `range`, in order. A story that continues an earlier one omits the events
+/// at its first instant, which have been told already.
+pub(super) fn find(run: &Run, range: TimeRange, mentions_tokens: bool) -> Vec<Beat> {
+    let info = &run.plan.run_info;
+    let history = &run.report.history;
+    let mut narrator = Narrator { run, info, history, mentions_tokens, candidates: Vec::new() };
+    narrator.tell_faults();
+    narrator.tell_leases();
+    narrator.tell_writes();
+    narrator.tell_group();
+    narrator.tell_causes();
+
+    let mut candidates = narrator.candidates;
+    let is_new = |at: Instant| at > range.from || range.from == Instant::ZERO;
+    candidates.retain(|candidate| is_new(candidate.at) && candidate.at <= range.to);
+    candidates.sort_by_key(|candidate| (candidate.rank, candidate.at));
+    candidates.truncate(MAX_BEATS);
+    candidates.sort_by_key(|candidate| (candidate.at, candidate.record));
+    candidates.dedup_by(|next, kept| next.rank == Rank::Routine && next.clause == kept.clause);
+    let beat = |events: &[Candidate]| {
+        // A caption has room for two sentences. The last ones are the consequences.
+        let latest = &events[events.len().saturating_sub(2)..];
+        let sentences: Vec<_> =
+            latest.iter().map(|event| describe::sentence(info, &event.clause)).collect();
+        Beat { at: events[0].at, caption: describe::typeset(&sentences.join(" ")) }
+    };
+    candidates.chunk_by(|first, second| first.at == second.at).map(beat).collect()
+}
+
+impl Rank {
+    /// Returns the rank of the `index`th event of its kind.
+    const fn nth(index: usize) -> Self {
+        if index < 2 { Self::Context } else { Self::Routine }
+    }
+}
+
+impl Narrator<'_> {
+    fn tell(&mut self, record: RecordId, rank: Rank, clause: String) {
+        let at = self.run.trace.get(record).at;
+        self.candidates.push(Candidate { at, record: Some(record), rank, clause });
+    }
+
+    fn name(&self, process: ProcessId) -> &str {
+        describe::process(self.info, process)
+    }
+
+    /// Describes a record in the words of the event list.
+    fn clause(&self, record: RecordId) -> String {
+        let record = self.run.trace.get(record);
+        let time = TimeFormat::instant;
+        let formatter = EventFormatter { run_info: self.info, history: self.history, time };
+        formatter.clause(record, self.name(record.process))
+    }
+
+    /// Returns "token 33", or "term 2" in a Raft group.
+    fn token(&self, token: Option<FencingToken>) -> Option<String> {
+        let noun = if self.info.group.is_some() { "term" } else { "token" };
+        token.filter(|_| self.mentions_tokens).map(|token| format!("{noun} {token}"))
+    }
+
+    fn is_cause(&self, record: RecordId) -> bool {
+        self.run.report.chain.iter().any(|link| link.record == record)
+    }
+
+    /// Returns whether a client believes in a lease that has ended.
+    fn is_mistaken(&self, client: ProcessId, at: Instant) -> bool {
+        let belief = self.history.belief_at(client, at);
+        belief.is_some_and(|belief| self.history.wrong_since(belief, at).is_some())
+    }
+
+    fn tell_faults(&mut self) {
+        let Self { run, history, .. } = *self;
+        let mut faults_told = Vec::new();
+        let mut count = 0;
+        for record in &run.trace.records {
+            let clause = match record.kind {
+                RecordKind::PauseStarted { .. } => {
+                    let mut pauses = history.pauses.iter();
+                    let pause = pauses.find(|pause| pause.start_record == record.number);
+                    let Some(pause) = pause else { continue };
+                    self.pause_start(record.process, pause)
+                }
+                RecordKind::PauseEnded { .. } => {
+                    let name = self.name(record.process);
+                    if self.is_mistaken(record.process, record.at) {
+                        format!("{name} wakes up and still thinks it holds the lock")
+                    } else {
+                        format!("{name} wakes up")
+                    }
+                }
+                // Every process that a fault affects records it, and a crash has its own record.
+                RecordKind::FaultStarted { fault } if !faults_told.contains(&fault) => {
+                    faults_told.push(fault);
+                    let info = self.info.faults.get(usize::from(fault));
+                    let Some(info) = info.filter(|info| info.crashed.is_none()) else { continue };
+                    format!("fault: {}", info.description)
+                }
+                RecordKind::Crashed | RecordKind::Restarted | RecordKind::ClockStepped { .. } => {
+                    self.clause(record.number)
+                }
+                _ => continue,
+            };
+            // A fault's start and end are two events.
+            self.tell(record.number, Rank::nth(count / 2), clause);
+            count += 1;
+        }
+    }
+
+    /// Describes the start of a pause without saying how long it will last.
+    fn pause_start(&self, process: ProcessId, pause: &PauseSpan) -> String {
+        let info = &self.info.pauses[usize::from(pause.pause)];
+        let subject = describe::pause_subject(info, self.name(process));
+        let verb = if info.slices.is_some() { "is throttled" } else { "is paused" };
+        let holder = self.history.holder_at(pause.range.from);
+        let has_lease =
+            holder.is_some_and(|grant| grant.client == process && grant.first_expiry.is_some());
+        if has_lease && info.scope == Thread::Any {
+            format!("{subject} {verb}, but its lease keeps running")
+        } else {
+            format!("{subject} {verb}")
+        }
+    }
+
+    fn tell_leases(&mut self) {
+        let is_checked = self.info.resources().any(|resource| self.info.sees_tokens(resource));
+        for (index, grant) in self.history.grants.iter().enumerate() {
+            let name = self.name(grant.client);
+            let clause = match self.token(grant.token.filter(|_| is_checked)) {
+                Some(token) => format!("{name} gets the lock and {token}"),
+                None => format!("{name} gets the lock"),
+            };
+            self.tell(grant.record, Rank::nth(index), clause);
+            self.tell_lease_end(grant, Rank::nth(index));
+        }
+    }
+
+    fn tell_lease_end(&mut self, grant: &Grant, rank: Rank) {
+        let Some(((at, cause), record)) = grant.ended.zip(grant.end_record) else { return };
+        // The end of the last lease matters only if something comes of it.
+        let is_last = self.history.grants.last().is_some_and(|last| last.id == grant.id);
+        if is_last && !self.is_cause(record) {
+            return;
+        }
+        let name = self.name(grant.client);
+        let is_paused = self.history.pauses_of(grant.client).any(|pause| pause.range.contains(at));
+        let is_unaware = self.is_mistaken(grant.client, at);
+        match cause {
+            GrantEnd::Expiry if is_paused && is_unaware => {
+                self.tell(record, rank, format!("{name}'s lease expires while {name} is paused"));
+            }
+            GrantEnd::Expiry if is_unaware => {
+                self.tell(record, rank, format!("{name}'s lease expires, and {name} doesn't know"));
+            }
+            GrantEnd::Expiry => self.tell(record, rank, format!("{name}'s lease expires")),
+            GrantEnd::Release => {
+                self.tell(record, Rank::Routine, format!("{name}'s lock is released"));
+            }
+            _ => self.tell(record, rank, self.clause(record)),
+        }
+    }
+
+    fn tell_writes(&mut self) {
+        for (index, write) in self.history.writes.iter().enumerate() {
+            let is_notable = write.timing().is_some() || write.outcome != Outcome::Accepted;
+            // Stopping on the departure lets the viewer guess what happens next.
+            if let Some(sent) =
+                write.sent_record.filter(|_| is_notable && self.is_cause(write.record))
+            {
+                let token = write.token.filter(|_| self.info.sees_tokens(write.resource));
+                let suffix = self.token(token).map(|token| format!(" with {token}"));
+                let sender = self.name(write.sender);
+                let clause = format!("{sender} sends a write{}", suffix.unwrap_or_default());
+                self.tell(sent, Rank::Context, clause);
+            }
+            self.tell(write.record, Rank::nth(index), self.decision(write));
+        }
+    }
+
+    fn decision(&self, write: &Operation) -> String {
+        let sender = self.name(write.sender);
+        let target = match self.info.resources().count() {
+            1 => String::new(),
+            _ => format!(" to {}", self.name(write.resource)),
+        };
+        let subject = format!("{sender}'s write{target}");
+        let is_outdated = |token: &FencingToken| *token < write.highest_before;
+        let does_harm = self.run.report.harm(write.record).is_some();
+        match write.outcome {
+            Outcome::Rejected => match self.token(write.token.filter(is_outdated)) {
+                Some(token) => {
+                    format!("{subject} is rejected: {token} is lower than {}", write.highest_before)
+                }
+                None => format!("{subject} is rejected"),
+            },
+            Outcome::Deduplicated => format!("{subject} is a repeat, so it is ignored"),
+            Outcome::Accepted => match write.timing() {
+                Some(timing) => format!("{sender}'s {timing} write{target} is accepted"),
+                None if does_harm => format!("{subject} is accepted, and does harm"),
+                None => format!("{subject} is accepted"),
+            },
+        }
+    }
+
+    fn tell_group(&mut self) {
+        let Some(group) = &self.history.group else { return };
+        for (index, leader) in group.leaders().enumerate() {
+            let name = self.name(leader.replica);
+            let clause = format!("{name} becomes the leader in term {}", leader.term);
+            self.tell(leader.record, Rank::nth(index), clause);
+        }
+        for (index, operation) in group.operations.iter().enumerate() {
+            let Some((at, clause)) = operation.completed_at.zip(self.answer(operation)) else {
+                continue;
+            };
+            self.candidates.push(Candidate { at, record: None, rank: Rank::nth(index), clause });
+        }
+    }
+
+    fn answer(&self, operation: &RegisterOperation) -> Option<String> {
+        let client = self.name(operation.client);
+        let replica = self.name(operation.responder?);
+        let value = describe::quoted(&operation.value);
+        Some(if operation.is_write {
+            format!("{replica} confirms {client}'s write of {value}")
+        } else if operation.quorum_confirmed {
+            format!("{replica} has asked a majority, and {client} receives {value}")
+        } else {
+            format!("{client} receives {value} from {replica}")
+        })
+    }
+
+    /// Promotes the events of the causal chain, and adds those that have not been told.
+    fn tell_causes(&mut self) {
+        for link in &self.run.report.chain {
+            let at = self.run.trace.get(link.record).at;
+            let mut told: Vec<_> =
+                self.candidates.iter_mut().filter(|event| event.at == at).collect();
+            told.iter_mut().for_each(|event| event.rank = Rank::Cause);
+            if told.is_empty() {
+                self.tell(link.record, Rank::Cause, self.clause(link.record));
+            }
+        }
+    }
+}

@@ -1,0 +1,153 @@
+use leaseline::Run;
+use leaseline::time::{Duration, Instant};
+
+use super::Story;
+use crate::view::tests::{gallery_runs, paused_holder};
+use crate::view::{
+    Class, Layout, Point, Px, Scene, SceneOptions, Shape, Subject, ViewMode, px, story_range,
+};
+
+fn story(run: &Run) -> Story {
+    Story::new(run, story_range(run))
+}
+
+fn scene_at(run: &Run, now: Instant, view: ViewMode) -> Scene {
+    Scene::at(run, now, &Layout::full(1034).with_view(view), SceneOptions::default())
+}
+
+/// Returns the beats, the instants just before them, and the instants halfway between them.
+fn instants(story: &Story) -> Vec<Instant> {
+    let mut instants = vec![Instant::ZERO];
+    let mut previous = Instant::ZERO;
+    for stop in story.beats().iter().map(|beat| beat.at).chain([story.range().to]) {
+        let halfway = previous + stop.since(previous).divided_by(2);
+        instants.extend([halfway, stop - Duration::from_micros(1), stop]);
+        previous = stop;
+    }
+    instants.retain(|at| *at < story.range().to);
+    instants
+}
+
+/// Returns whether a class belongs to the axis, the lanes or a label, and thus to no instant.
+fn is_furniture(class: &Class) -> bool {
+    ["ground", "reach", "paper", "sep", "axis", "grid", "row", "lead"]
+        .contains(&&*class.to_string())
+}
+
+/// Returns the position in time that a shape reaches. A mark or a tag counts by its left edge.
+fn reach(shape: &Shape) -> Option<Px> {
+    let farthest = |points: &[Point]| points.iter().map(|point| point.x).max();
+    match shape {
+        Shape::Rect { class, .. } | Shape::Lines { class, .. } if is_furniture(class) => None,
+        Shape::Rect { area, radius, .. } if area.w <= px(60) || *radius >= px(8) => Some(area.x),
+        Shape::Rect { area, .. } => Some(area.right()),
+        Shape::Lines { lines, .. } => lines.iter().map(|(from, to)| from.x.max(to.x)).max(),
+        Shape::Polyline { points, .. } => farthest(points),
+        Shape::Circle { at, .. } | Shape::Badge { at, .. } | Shape::Sign { at, .. } => Some(at.x),
+        Shape::Text(_) | Shape::Figure(_) => None,
+    }
+}
+
+#[test]
+fn no_shipped_scenario_draws_anything_after_the_playhead() {
+    let mut leaks = std::collections::BTreeSet::new();
+    for (name, run) in gallery_runs() {
+        for view in [ViewMode::Simple, ViewMode::Detailed] {
+            let whole = Scene::new(&run, &Layout::full(1034).with_view(view));
+            for now in instants(&story(&run)) {
+                let scene = scene_at(&run, now, view);
+                if (scene.frame.size, scene.frame.scale) != (whole.frame.size, whole.frame.scale) {
+                    leaks.insert(format!("{name}, {view:?}: the frame moves"));
+                }
+                let limit = scene.frame.along(now) + px(12);
+                let is_countdown = |shape: &&Shape| {
+                    shape.as_figure().is_some_and(|figure| figure.subject == Subject::Countdown)
+                };
+                let shapes = scene.stacks().flat_map(|stack| stack.iter());
+                for shape in shapes.filter(|shape| !is_countdown(shape)).flat_map(Shape::parts) {
+                    if reach(shape).is_some_and(|x| x > limit && x <= scene.frame.scale.end()) {
+                        leaks.insert(format!("{name}, {view:?}, at {now}: {shape:?}"));
+                    }
+                }
+            }
+        }
+    }
+    assert!(leaks.is_empty(), "{leaks:#?}");
+}
+
+/// Two runs that agree so far must look the same, labels included.
+#[test]
+fn the_length_of_a_pause_does_not_show_before_it_ends() {
+    let run = |length: &str| {
+        crate::view::tests::run_json(&format!(
+            r#"{{"leaseline":1,"title":"t","until":"30s","service":{{"ttl":"5s"}},
+            "resources":[{{"name":"storage"}}],"clients":[
+            {{"name":"A","steps":[{{"acquire":{{}}}},{{"work":"2s"}},{{"write":"a"}}],
+              "pauses":[{{"at":"1s","for":"{length}"}}]}}]}}"#
+        ))
+    };
+    let now = Instant::from_micros(6_000_000);
+    for view in [ViewMode::Simple, ViewMode::Detailed] {
+        let texts = |run: &Run| -> Vec<String> {
+            let scene = scene_at(run, now, view);
+            let titles = scene.figures().filter_map(|figure| figure.title.clone());
+            let pauses = scene.lanes[0].pauses().map(|pause| pause.title.clone());
+            scene.labels().map(|label| label.text.clone()).chain(titles).chain(pauses).collect()
+        };
+        assert_eq!(texts(&run("8s")), texts(&run("17s")));
+    }
+}
+
+#[test]
+fn a_lease_counts_down_and_a_rejected_write_bounces() {
+    let run = paused_holder(true);
+    let history = &run.report.history;
+    let expiry = history.grants[0].expires_at.unwrap();
+    let scene = scene_at(&run, expiry - Duration::from_seconds(2), ViewMode::Simple);
+    assert!(scene.labels().any(|label| label.text == "2.0\u{a0}s left"));
+
+    let write = history.writes.last().unwrap();
+    let half = write.decided_at.since(write.sent_at).divided_by(2);
+    let packet = |now| {
+        let scene = scene_at(&run, now, ViewMode::Simple);
+        let figure = scene.figures().find(|figure| figure.test_id.as_deref() == Some("packet"))?;
+        let Subject::Token(area) = figure.subject else { return None };
+        Some(area.middle().y)
+    };
+    let departure = packet(write.sent_at).unwrap();
+    let approach = packet(write.decided_at - Duration::from_micros(1)).unwrap();
+    let rebound = packet(write.decided_at + half).unwrap();
+    assert!(departure < rebound && rebound < approach);
+    assert_eq!(packet(write.decided_at + Duration::from_seconds(1)), None);
+}
+
+#[test]
+fn playing_time_maps_to_simulated_time_and_back() {
+    for (name, run) in gallery_runs() {
+        let story = story(&run);
+        assert!(story.duration() <= Duration::from_seconds(15), "{name}");
+        assert_eq!(story.instant_after(Duration::ZERO), story.range().from, "{name}");
+        assert_eq!(story.instant_after(story.duration()), story.range().to, "{name}");
+        for beat in story.beats() {
+            assert_eq!(story.instant_after(story.elapsed_at(beat.at)), beat.at, "{name}");
+        }
+    }
+}
+
+#[test]
+fn the_textbook_story_has_a_caption_for_each_step() {
+    let story = story(&paused_holder(true));
+    let captions: Vec<_> = story.beats().iter().map(|beat| beat.caption.as_str()).collect();
+    assert_eq!(
+        captions,
+        [
+            "A gets the lock and token 33.",
+            "A is paused, but its lease keeps running.",
+            "A’s lease expires while A is paused.",
+            "B gets the lock and token 34.",
+            "B’s write is accepted.",
+            "A wakes up and still thinks it holds the lock. A sends a write with token 33.",
+            "A’s write is rejected: token 33 is lower than 34.",
+        ]
+    );
+}

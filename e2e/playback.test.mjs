@@ -1,0 +1,91 @@
+// Playback in the playground and in lessons, and presenting with a clicker.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { idle, useBrowser } from "./support/browser.mjs";
+import { drag, press, verdict } from "./support/leaseline.mjs";
+
+const open = useBrowser();
+const caption = (page) => page.getByTestId("caption").textContent();
+const captionIs = (page, text) => page.getByTestId("caption").filter({ hasText: text }).waitFor();
+const drawing = (page) => page.getByTestId("timeline").textContent();
+
+/** Stops the clock of animation frames, so that playback barely moves however slow the test is. */
+function slowDownFrames(page) {
+  return page.evaluate(() => {
+    const request = requestAnimationFrame;
+    window.requestAnimationFrame = (callback) => request(() => callback(0));
+  });
+}
+
+async function click(page, key, times = 1) {
+  for (let count = 0; count < times; count++) {
+    await page.keyboard.press(key);
+    await idle(page);
+  }
+}
+
+test("playback hides the ending, announces each event, and ends on the whole run", async (t) => {
+  const page = await open(t, { reducedMotion: "reduce" });
+  const before = await page.getByTestId("play").boundingBox();
+  assert.equal(await page.getByTestId("caption").getAttribute("aria-live"), "polite");
+  await press(page, "play");
+  await captionIs(page, "A gets the lock");
+  await press(page, "play");
+  assert.deepEqual(await page.getByTestId("play").boundingBox(), before, "the button stays put");
+  assert.match(await drawing(page), /s left/);
+  assert.doesNotMatch(await page.locator("main").innerText(), /rejected|Protected/);
+
+  await press(page, "play");
+  await captionIs(page, "A’s write is rejected");
+  await page.getByTestId("playhead").waitFor({ state: "detached" });
+  assert.equal(await caption(page), "");
+  assert.match(await drawing(page), /rejected/);
+});
+
+for (const [name, interrupt] of [
+  ["a key", (page) => page.keyboard.press("Shift")],
+  ["a press on the drawing", (page) => page.getByTestId("timeline").click({ position: { x: 5, y: 5 } })],
+]) {
+  test(`a lesson step plays a new run until ${name} ends it`, async (t) => {
+    const page = await open(t, { query: "?lesson=two-holders&step=1" });
+    assert.equal(await page.getByTestId("play").getAttribute("aria-label"), "Play", "the first screen is ready");
+    await slowDownFrames(page);
+    await press(page, "play");
+    assert.equal(await page.locator("[data-control]").count(), 0);
+    await interrupt(page);
+    await idle(page);
+    assert.equal(await page.getByTestId("play").getAttribute("aria-label"), "Play");
+    assert.equal(await page.locator("[data-control]").count(), 1);
+  });
+}
+
+test("a clicker goes from event to event, and never edits", async (t) => {
+  const page = await open(t, { reducedMotion: "reduce" });
+  await press(page, "present");
+  assert.doesNotMatch(await page.locator("main").innerText(), /rejected/);
+  await click(page, "PageDown", 2);
+  assert.equal(await caption(page), "A is paused, but its lease keeps running.");
+  await click(page, "ArrowLeft");
+  assert.equal(await caption(page), "A gets the lock and token 33.");
+
+  await click(page, "PageDown", 7);
+  const end = page.getByTestId("pause-A-1-end");
+  await drag(page, end, { x: -20, y: 0 });
+  const [length, outcome] = [await end.getAttribute("aria-valuenow"), await verdict(page)];
+  for (const key of ["PageDown", "ArrowRight", "ArrowDown"]) await click(page, key, 3);
+  assert.deepEqual([await end.getAttribute("aria-valuenow"), await verdict(page)], [length, outcome]);
+});
+
+for (const [viewport, minimum] of [[{ width: 1920, height: 1080 }, 24], [{ width: 1024, height: 768 }, 18]]) {
+  test(`presented labels measure at least ${minimum} px at ${viewport.width}×${viewport.height}`, async (t) => {
+    const page = await open(t, { viewport, reducedMotion: "reduce" });
+    await press(page, "present");
+    await click(page, "PageDown", 8);
+    const sizes = await page.locator("[data-testid=timeline] text").evaluateAll((labels) =>
+      labels.map((label) => parseFloat(getComputedStyle(label).fontSize) * label.getScreenCTM().a));
+    assert.ok(Math.min(...sizes) >= minimum, `${Math.min(...sizes)} px`);
+    const box = await page.getByTestId("timeline").boundingBox();
+    const footer = await page.locator(".presenting > footer").boundingBox();
+    assert.ok(box.y + box.height <= footer.y + 1, "the whole drawing is on the screen");
+  });
+}

@@ -1,0 +1,111 @@
+//! Plays the story of the run on display, in the playground and in lessons alike.
+
+use crate::app::playback::Playback;
+use crate::app::{App, Direction};
+use leaseline::time::{Instant, TimeRange};
+use leaseline_draw::view::Story;
+use std::rc::Rc;
+
+impl App {
+    /// Returns the instant after which playback hides the run, or `None` if nothing is hidden.
+    pub(crate) fn now(&self) -> Option<Instant> {
+        let playback = self.viewport.playback;
+        match self.lesson() {
+            // A lesson's playhead is the student's answer, so playback does not move it.
+            Some(_) => playback.playing.then_some(playback.now),
+            None => self.viewport.visible_playhead(),
+        }
+    }
+
+    /// Returns the sentence that says what is happening, or `None` if the whole run is visible.
+    pub(crate) fn caption(&self) -> Option<String> {
+        let now = self.now()?;
+        Some(self.story().caption_at(now).unwrap_or_default().to_owned())
+    }
+
+    fn story(&self) -> Rc<Story> {
+        self.viewport.story.get_or_init(|| self.tell_story(Instant::ZERO)).clone()
+    }
+
+    /// Tells the run on display, starting no earlier than `from`.
+    fn tell_story(&self, from: Instant) -> Rc<Story> {
+        let shown = self.drawn_scenario();
+        let Some(lesson) = self.lesson() else {
+            return Rc::new(Story::new(shown.run(), TimeRange::new(from, shown.axis_end())));
+        };
+        let end = lesson.visible_until().unwrap_or(shown.plan().until());
+        let [start, window_end] = lesson.step().window.unwrap_or([Instant::ZERO, end]);
+        let end = end.min(window_end);
+        let range = TimeRange::new(start.max(from).min(end), end);
+        Rc::new(match lesson.shows_tokens() {
+            true => Story::new(shown.run(), range),
+            false => Story::without_tokens(shown.run(), range),
+        })
+    }
+
+    /// Starts or pauses playback. It starts at the beginning unless it was paused on the way.
+    pub(super) fn play(&mut self, playing: bool) {
+        if !playing {
+            self.viewport.playback.playing = false;
+            return;
+        }
+        if self.lesson().is_some() {
+            self.finish_interaction();
+        }
+        let TimeRange { from, to } = self.story().range();
+        let from = self.now().filter(|now| *now < to).unwrap_or(from);
+        self.change_playback(|playback, story| playback.start(story, from, to));
+    }
+
+    /// Plays a lesson step from the instant `from`, at which the previous step ended.
+    pub(super) fn introduce_step(&mut self, from: Instant) {
+        let story = self.tell_story(from);
+        let range = story.range();
+        self.viewport.playback.start(&story, range.from, range.to);
+        self.viewport.playback.is_automatic = true;
+        self.viewport.story = story.into();
+    }
+
+    /// Plays to the next beat, or jumps back to the previous one.
+    pub(super) fn go_to_beat(&mut self, direction: Direction) {
+        let story = self.story();
+        let playback = self.viewport.playback;
+        match (direction, self.now()) {
+            (Direction::Back, now) => {
+                self.viewport.seek(story.previous_stop(now.unwrap_or(story.range().to)));
+            }
+            (Direction::Forward, None) if self.viewport.has_seen_ending => {}
+            // The run has changed, so the audience has not seen it happen.
+            (Direction::Forward, None) => self.viewport.seek(Instant::ZERO),
+            (Direction::Forward, Some(now)) => {
+                // A second press does not wait for the first to finish.
+                let from = if playback.playing { story.next_stop(now) } else { now };
+                let stop = story.next_stop(from);
+                self.change_playback(|playback, story| playback.start(story, from, stop));
+                self.viewport.playback.is_one_beat = true;
+            }
+        }
+    }
+
+    /// Changes the playback, and lets the playground's playhead follow it.
+    pub(super) fn change_playback(&mut self, change: impl FnOnce(&mut Playback, &Story)) {
+        let story = self.story();
+        change(&mut self.viewport.playback, &story);
+        if self.lesson().is_none() {
+            self.viewport.follow_playback();
+            self.viewport.rest_at_end(self.document.shown().run());
+        }
+    }
+
+    /// Starts a presentation with the ending hidden, or shows the whole run again afterward.
+    pub(super) fn set_presenting(&mut self, presenting: bool) {
+        if self.lesson().is_some() {
+            return;
+        }
+        if presenting {
+            self.viewport.seek(Instant::ZERO);
+        } else {
+            self.viewport.rest(self.document.shown().run());
+        }
+    }
+}
