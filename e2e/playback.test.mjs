@@ -46,7 +46,7 @@ for (const [name, interrupt] of [
   ["a key", (page) => page.keyboard.press("Shift")],
   ["a press on the drawing", (page) => page.getByTestId("timeline").click({ position: { x: 5, y: 5 } })],
 ]) {
-  test(`a lesson step plays a new run until ${name} ends it`, async (t) => {
+  test(`a lesson step plays until ${name} ends it`, async (t) => {
     const page = await open(t, { query: "?lesson=two-holders&step=1" });
     assert.equal(await page.getByTestId("play").getAttribute("aria-label"), "Play", "the first screen is ready");
     await slowDownFrames(page);

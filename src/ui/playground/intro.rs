@@ -27,11 +27,15 @@ pub(super) fn intro(app: &App, context: &PageContext) -> Html {
         dispatch: context.dispatch.clone(),
     };
     let run = app.shown().run();
-    let text = app.caption().unwrap_or_else(|| run.report.headline.to_string());
+    // All captions have one size, so that the text does not jump from one to the next.
+    let size = match app.now() {
+        Some(_) => Some("is-long"),
+        None => size_class(run.report.headline.to_string().chars().count()),
+    };
     html! {
         <header class="intro">
             <div class="title-row">{ part(props, title_row) }</div>
-            <div class={classes!("headline", size_class(text.chars().count()))}>
+            <div class={classes!("headline", size)}>
                 { caption(app) }
                 if app.now().is_none() {
                     { part(run.clone(), headline) }

@@ -57,12 +57,7 @@ pub(super) fn draw_countdown(
 fn draw_bounces(canvas: &mut Canvas<'_>) {
     let Canvas { frame, history, .. } = *canvas;
     for response in &history.messages {
-        let Payload::WriteResponse { outcome: Outcome::Rejected, .. } = response.payload else {
-            continue;
-        };
-        let Some(progress) = progress(frame, response).filter(|share| *share > 0.0) else {
-            continue;
-        };
+        let Some(progress) = bounce(frame, response) else { continue };
         let Some(request) = response.in_reply_to.and_then(|record| history.message(record)) else {
             continue;
         };
@@ -72,6 +67,13 @@ fn draw_bounces(canvas: &mut Canvas<'_>) {
         canvas.select_lane(Some(request.from));
         draw_packet(canvas, request, mark.lerp(client, progress * BOUNCE));
     }
+}
+
+/// Returns the progress of a response if it rejects a write and has left the fence.
+pub(super) fn bounce(frame: &Frame, response: &Message) -> Option<f64> {
+    let is_rejection =
+        matches!(response.payload, Payload::WriteResponse { outcome: Outcome::Rejected, .. });
+    progress(frame, response).filter(|share| is_rejection && *share > 0.0)
 }
 
 fn line_of(canvas: &Canvas<'_>, process: ProcessId) -> Option<Px> {

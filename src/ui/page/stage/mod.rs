@@ -35,8 +35,11 @@ use yew::prelude::*;
 
 /// Returns the width at which to lay out a presented drawing, which is then stretched to `width`.
 /// The smallest labels grow from 11 px to 18 px on a 1024 px screen and to 24 px on a 1920 px one.
-const fn presented_width(width: u32) -> u32 {
-    340 + width * 27 / 100
+fn presented_width(width: u32) -> u32 {
+    let screen = web_sys::window().and_then(|window| window.inner_width().ok()?.as_f64());
+    let screen = screen.unwrap_or(f64::from(width));
+    let magnification = screen / (340.0 + 0.27 * screen);
+    (f64::from(width) / magnification) as u32
 }
 
 /// Properties of [`Stage`].
@@ -184,7 +187,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     // Every child takes one slot even if it is absent. Otherwise Yew would recreate the drawing,
     // which loses the focus and any touch in progress.
     let drawing = html! {
-        <div ref={node} class="stage" tabindex="-1" onpointerdown={stage.callback(StageState::pointer_down)}
+        <div ref={node} class={classes!("stage", props.playing.then_some("is-playing"))} tabindex="-1" onpointerdown={stage.callback(StageState::pointer_down)}
             onpointermove={stage.callback(StageState::pointer_move)} onpointerup={stage.callback(StageState::pointer_up)}
             onpointercancel={stage.callback(StageState::pointer_cancel)} onlostpointercapture={stage.callback(StageState::pointer_cancel)}
             onpointerleave={stage.callback(StageState::pointer_leave)} onkeydown={stage.callback(StageState::key_down)}

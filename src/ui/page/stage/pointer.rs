@@ -64,12 +64,17 @@ impl StageState {
     pub(super) fn screen_map(&self, pointer: i32) -> Option<ScreenMap> {
         let svg = self.element()?.query_selector("svg").ok().flatten()?;
         let area = svg.get_bounding_client_rect();
+        let size = self.scene.frame.size;
+        // A presented drawing that is too tall shrinks, and is centered in its element.
+        let zoom =
+            (size.x.get() / area.width().max(1.0)).max(size.y.get() / area.height().max(1.0));
+        let margin = (area.width() - size.x.get() / zoom) / 2.0;
         Some(ScreenMap {
             pointer,
             scale: self.scene.frame.scale,
             orientation: self.scene.frame.orientation,
-            origin: (area.left(), area.top()),
-            zoom: self.scene.frame.size.x.get() / area.width().max(1.0),
+            origin: (area.left() + margin, area.top()),
+            zoom,
         })
     }
 

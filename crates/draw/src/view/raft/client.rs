@@ -52,6 +52,7 @@ pub(super) fn draw_requests(
         let (value, by) = (quoted(&op.value), op.responder.map_or("", |by| info.name(by)));
         let mut request = Request::from_register_op(group, op);
         request.texts = match request.response {
+            None if canvas.frame.is_in_progress => texts!["waiting"],
             None => texts!["no response"],
             _ if op.is_write => texts!["{value} is written", "written"],
             Some((_, Sign::Harmful)) => {

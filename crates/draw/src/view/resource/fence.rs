@@ -25,7 +25,10 @@ impl ResourceTrack {
         let (levels, visible) = (&self.levels, frame.visible_range());
         let mut steps = Vec::new();
         if is_fenced {
-            let fences = history.fences(self.process).iter();
+            // Only the first decision reveals the token with which the fence started.
+            let complete = canvas.options.complete_run.unwrap_or(canvas.run);
+            let fences = complete.report.history.fences(self.process).iter();
+            let fences = fences.take_while(|fence| fence.since <= frame.until);
             steps.extend(fences.map(|fence| (fence.since, fence.highest)));
         } else {
             for write in writes(history, self.process).filter(|op| op.outcome == Outcome::Accepted)

@@ -67,8 +67,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
                 && response.arrives_at.is_some_and(is_down))
         });
         let Some(arrow) = link.draw_exchange(canvas, request, response) else { continue };
-        // A write in flight carries its token, and gets its label once it lands.
-        if canvas.metrics.room == Room::Tight || motion::progress(canvas.frame, request).is_some() {
+        // A moving write carries its token, and gets its label once it comes to rest.
+        let is_moving = motion::progress(canvas.frame, request).is_some()
+            || response.and_then(|response| motion::bounce(canvas.frame, response)).is_some();
+        if canvas.metrics.room == Room::Tight || is_moving {
             continue;
         }
         let style = Style::new(canvas, request, canvas.operation(request.record));

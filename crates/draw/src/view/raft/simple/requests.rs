@@ -155,6 +155,9 @@ fn describe(
 ) -> (Vec<String>, bool) {
     let (value, name) = (format_value(&op.value), canvas.info.name(replica.process));
     let Some(time) = op.completed_at.map(|at| duration(at.since(op.sent_at))) else {
+        if canvas.frame.is_in_progress {
+            return (texts!["waiting"], false);
+        }
         let lacks_majority = group.change.reads_without_quorum.contains(&op.sent_record);
         let mut texts = texts![
             "no answer: {name} can't reach a majority",
