@@ -1,6 +1,7 @@
 //! The state of an open lesson: its current step, answers and tasks.
 
 use crate::app::lesson_animation::Animation;
+use crate::app::lesson_attack::AttackFrame;
 use crate::app::lesson_progress::{StepProgress, TaskStatus};
 use crate::app::run::ShownScenario;
 use crate::app::version::{Source, Version};
@@ -263,8 +264,13 @@ impl OpenLesson {
 
     /// Returns `true` if the run on display comes from an attack rather than from the student.
     pub(crate) fn is_attack_run(&self, displayed: &Scenario) -> bool {
-        matches!(self.animation.as_deref(), Some(Animation::Attack(_)))
-            || self.progress.attack_run.as_deref() == Some(displayed)
+        self.progress.attack_run.as_deref() == Some(displayed)
+    }
+
+    /// Returns the schedule on display while an attack is playing.
+    pub(crate) fn attack_frame(&self) -> Option<&AttackFrame> {
+        let Animation::Attack(reel) = self.animation.as_deref()? else { return None };
+        reel.frames.iter().find(|frame| self.demo.as_ref() == Some(&frame.shown))
     }
 
     /// Returns `true` if help is available. A task that asks for a protected design and has a hint

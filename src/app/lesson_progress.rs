@@ -37,7 +37,9 @@ pub(crate) struct StepProgress {
     pub was_defeated: bool,
     /// Whether an attack has shown that `attempt` is protected.
     pub is_protected: bool,
-    /// The counterexample of the latest attack, if it differs from the attempt that was attacked.
+    /// The number of schedules that `attempt` survived, if it has won an attack.
+    pub survived: Option<u64>,
+    /// The schedule that the latest attack ended on, if it differs from the attempt.
     pub(super) attack_run: Option<Rc<Scenario>>,
     /// The scenario that the step started with.
     pub(super) start: Rc<Scenario>,
@@ -69,6 +71,7 @@ impl StepProgress {
             shows_hint: false,
             was_defeated: false,
             is_protected: false,
+            survived: None,
             attack_run: None,
             task_start: start.clone(),
             attempt: start.clone(),

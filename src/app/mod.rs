@@ -23,6 +23,7 @@ mod group;
 mod history;
 mod lesson;
 mod lesson_animation;
+mod lesson_attack;
 mod lesson_field;
 mod lesson_link;
 mod lesson_progress;
@@ -68,6 +69,7 @@ pub(crate) use group::{
     with_election_timeout,
 };
 pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskCommand, marks_in, plain_text};
+pub(crate) use lesson_attack::{AttackFrame, FrameOutcome, count_attacks};
 pub(crate) use lesson_field::{FieldValue, TaskField};
 pub(crate) use lesson_progress::TaskStatus;
 pub(crate) use panels::{Card, Compare, Detail, Embed, FieldError, Filter, PanelState};

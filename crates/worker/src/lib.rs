@@ -137,7 +137,8 @@ impl Job {
 
 impl From<&Explorer> for DesignState {
     fn from(explorer: &Explorer) -> Self {
-        let Conclusion { answer, sentence, assumes, counterexample, .. } = explorer.conclusion();
+        let Conclusion { answer, sentence, assumes, counterexample, coverage } =
+            explorer.conclusion();
         let is_searching = explorer.phase() == Phase::Search;
         // Protected comes from the analysis. Every other explanation depends on the search.
         if is_searching && answer != Answer::Protected {
@@ -149,6 +150,7 @@ impl From<&Explorer> for DesignState {
             assumes,
             is_searched: !is_searching,
             counterexample: counterexample.map(Rc::new),
+            survived: coverage.schedules - coverage.harmful,
         }
     }
 }

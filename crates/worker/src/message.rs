@@ -94,6 +94,8 @@ pub struct DesignState {
     pub is_searched: bool,
     /// The harmful schedule closest to the scenario.
     pub counterexample: Option<Rc<Scenario>>,
+    /// The number of schedules that the search has found harmless.
+    pub survived: u64,
 }
 
 // Both directions go through `serde_json::Value`, as scenario files do, so the WebAssembly needs

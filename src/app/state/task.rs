@@ -4,14 +4,15 @@ use crate::app::document::{OpenDocument, RunEnd};
 use crate::app::edit::Edit;
 use crate::app::lesson::{OpenLesson, TaskCommand};
 use crate::app::lesson_animation::{Animation, interpolate};
+use crate::app::lesson_attack::{AttackReel, FrameOutcome};
 use crate::app::lesson_progress::TaskStatus;
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::app::version::Version;
 use leaseline::Answer;
-use leaseline::judge::{self, Attack, SearchResult};
+use leaseline::judge::{self, Attack, SearchResult, Volley};
 use leaseline::scenario::{Control, Scenario, Span, Task, print};
-use leaseline::time::Instant;
+use leaseline::time::{Instant, TimeRange};
 use leaseline_draw::Shared;
 use leaseline_worker::DesignState;
 use std::rc::Rc;
@@ -49,9 +50,7 @@ impl TaskRunner<'_> {
             }
             TaskCommand::Attack => self.attack(None)?,
             TaskCommand::SearchFinished(_) if !self.lesson.is_searching() => {}
-            TaskCommand::SearchFinished(Some(state)) => {
-                self.attack(Some(&search_result(&state)))?
-            }
+            TaskCommand::SearchFinished(Some(state)) => self.attack(Some(&state))?,
             TaskCommand::SearchFinished(None) => {
                 self.set_status(TaskStatus::failed("The search could not run. Attack again."));
             }
@@ -87,6 +86,7 @@ impl TaskRunner<'_> {
         let progress = &mut self.lesson.progress;
         (progress.attempt, progress.playhead) = (attempt.clone(), *self.playhead);
         progress.is_protected = false;
+        progress.survived = None;
         self.lesson.demo = None;
         let task = self.lesson.task()?.clone();
         if !task.ask.is_empty() {
@@ -137,22 +137,44 @@ impl TaskRunner<'_> {
         Some(())
     }
 
-    fn attack(&mut self, search: Option<&SearchResult>) -> Option<()> {
+    fn attack(&mut self, search: Option<&DesignState>) -> Option<()> {
         let task = self.lesson.task().filter(|task| task.has_attack())?;
         if self.judge(task).is_err() {
             self.lesson.progress.was_defeated = true;
             return self.judge_attempt();
         }
-        match judge::attack(task, &self.attempt(), search) {
-            None => {
-                self.lesson.demo = None;
-                self.set_status(TaskStatus::Searching);
+        let attempt = self.attempt();
+        let Some(attack) = judge::attack(task, &attempt, search.map(search_result).as_ref()) else {
+            self.lesson.demo = None;
+            self.set_status(TaskStatus::Searching);
+            return Some(());
+        };
+        let whole_run = [Instant::ZERO, self.document.shown().plan().until()];
+        let [from, to] = self.lesson.step().window.unwrap_or(whole_run);
+        // An attack that could not run has no schedules to show.
+        let volley = match attack.replay.is_some() || search.is_some() {
+            true => Volley::new(task, &attempt, TimeRange::new(from, to)),
+            false => Volley::default(),
+        };
+        let searched = search.map_or(0, |search| search.survived);
+        let Some(reel) = AttackReel::new(attack.clone(), volley, searched) else {
+            return self.apply_attack(&attack);
+        };
+        self.set_status(TaskStatus::ReadyToAttack);
+        self.animate(Animation::Attack(Box::new(reel)));
+        self.show_frame(0.0)
+    }
+
+    /// Applies the outcome of an attack that has played. A win stays on the write that was stopped.
+    fn finish_attack(&mut self, reel: &AttackReel) -> Option<()> {
+        self.apply_attack(&reel.attack)?;
+        if self.lesson.is_solved() && self.lesson.progress.is_protected {
+            self.lesson.progress.survived = Some(reel.survived);
+            let last = reel.frame_at(1.0);
+            if last.outcome == FrameOutcome::Stopped && last.shown.scenario != self.attempt() {
+                self.lesson.progress.attack_run = Some(last.shown.scenario.clone());
+                self.lesson.demo = Some(last.shown.clone());
             }
-            Some(attack) if attack.replay.as_ref().is_some_and(|run| *run != *self.attempt()) => {
-                self.set_status(TaskStatus::ReadyToAttack);
-                self.animate(Animation::Attack(Box::new(attack)));
-            }
-            Some(attack) => self.apply_attack(&attack)?,
         }
         Some(())
     }
@@ -227,7 +249,7 @@ impl TaskRunner<'_> {
             *self.playhead = Instant::from_micros(interpolate(from, playhead.micros(), fraction));
         }
         let frame = animation.frame(self.document.shown(), self.lesson.controls(), fraction)?;
-        self.lesson.demo = Some(Shared::new(frame));
+        self.lesson.demo = Some(frame);
         Some(())
     }
 
@@ -240,7 +262,7 @@ impl TaskRunner<'_> {
                 *self.playhead = *playhead;
                 self.edit(Scenario::clone(&to.scenario))
             }
-            Animation::Attack(attack) => self.apply_attack(attack),
+            Animation::Attack(reel) => self.finish_attack(reel),
             Animation::Sweep(_) => Some(()),
         }
     }

@@ -1,9 +1,10 @@
 use crate::app::{
-    App, Command, Draft, Edit, LessonCommand, OpenLesson, PauseEdit, PauseRef, Route, TaskCommand,
-    TaskStatus,
+    App, Command, Draft, Edit, FrameOutcome, LessonCommand, OpenLesson, PauseEdit, PauseRef, Route,
+    TaskCommand, TaskStatus,
 };
+use leaseline::protocol::Outcome;
 use leaseline::time::{Duration, Instant};
-use leaseline::{Answer, Scenario};
+use leaseline::{Answer, Scenario, Verdict};
 use leaseline_worker::DesignState;
 use serde_json::{Value, json};
 use std::rc::Rc;
@@ -59,6 +60,7 @@ fn perform(app: &mut App, command: TaskCommand) {
 fn search_finished(answer: Answer) -> TaskCommand {
     TaskCommand::SearchFinished(Some(Rc::new(DesignState {
         answer: Some(answer),
+        survived: 2000,
         ..Default::default()
     })))
 }
@@ -205,4 +207,83 @@ fn a_clicker_demonstrates_every_task_before_advancing() {
     perform(&mut app, search_finished(Answer::Protected));
     navigate(&mut app, LessonCommand::Advance);
     assert_eq!(lesson(&app).index(), 1);
+}
+
+/// A frame of an attack, as the student sees it.
+#[derive(Debug, PartialEq)]
+struct Seen {
+    caption: String,
+    scenario: Rc<Scenario>,
+    outcome: FrameOutcome,
+}
+
+/// Plays an attack to its end, and checks every frame against the run on display.
+fn watch_attack(app: &mut App) -> Vec<Seen> {
+    let mut seen = Vec::new();
+    for step in 0..20 {
+        app.apply(Command::Task(TaskCommand::Animate(f64::from(step) / 20.0)));
+        assert!(lesson(app).needs_solution(), "the outcome waits for the end");
+        let frame = lesson(app).attack_frame().expect("an attack is playing");
+        let shown = app.drawn_scenario();
+        let report = &shown.run().report;
+        assert_eq!(frame.outcome == FrameOutcome::Harmful, report.verdict == Verdict::Violated);
+        if frame.outcome == FrameOutcome::Stopped {
+            assert!(report.history.writes.iter().any(|write| write.outcome != Outcome::Accepted));
+        }
+        let scenario = shown.scenario.clone();
+        seen.push(Seen { caption: frame.caption.clone(), scenario, outcome: frame.outcome });
+    }
+    app.apply(Command::Task(TaskCommand::Animate(1.0)));
+    seen.dedup();
+    assert!((6..=10).contains(&seen.len()), "{} frames", seen.len());
+    for (index, frame) in seen.iter().enumerate() {
+        assert!(seen[..index].iter().all(|earlier| earlier.scenario != frame.scenario));
+    }
+    seen
+}
+
+#[test]
+fn a_lost_attack_shows_harmless_schedules_and_stops_on_the_harmful_one() {
+    let mut app = open(json!([{ "say": "Protect it.", "task": protection_task() }]));
+    app.apply(Command::Task(TaskCommand::Attack));
+    let seen = watch_attack(&mut app);
+    let (last, earlier) = seen.split_last().unwrap();
+    assert_eq!(earlier[0].caption, "Attack 1: no harm");
+    assert!(earlier.iter().all(|frame| frame.outcome == FrameOutcome::Harmless));
+    assert_eq!(last.caption, format!("Attack {}: got through", seen.len()));
+    assert_eq!(app.drawn_scenario().scenario, last.scenario);
+    assert_eq!(lesson(&app).progress.survived, None);
+
+    app.apply(Command::Task(TaskCommand::Attack));
+    assert_eq!(watch_attack(&mut app), seen, "the same attack shows the same schedules");
+}
+
+#[test]
+fn a_won_attack_ends_on_a_rejected_write_and_counts_the_schedules() {
+    let mut app = open(json!([{ "say": "Protect it.", "task": protection_task() }]));
+    perform(&mut app, TaskCommand::Switch { control: 0, option: 1 });
+    perform(&mut app, TaskCommand::Attack);
+    app.apply(Command::Task(search_finished(Answer::Protected)));
+    let seen = watch_attack(&mut app);
+    assert!(seen.iter().all(|frame| frame.scenario.resources == app.scenario().resources));
+    assert!(seen.iter().any(|frame| frame.caption.ends_with(": rejected")));
+    let last = seen.last().unwrap();
+    assert_eq!(last.outcome, FrameOutcome::Stopped);
+    assert_eq!(app.drawn_scenario().scenario, last.scenario);
+    let survived = lesson(&app).progress.survived.unwrap();
+    assert!(survived >= 2000 + seen.len() as u64, "the search and the volley both count");
+    assert_eq!(last.caption, format!("Survived 2,{:03} attacks", survived - 2000));
+    assert!(lesson(&app).is_solved());
+
+    perform(&mut app, TaskCommand::Switch { control: 0, option: 0 });
+    assert_eq!(lesson(&app).progress.survived, None);
+}
+
+#[test]
+fn an_attack_on_a_raft_group_shows_several_schedules() {
+    let mut app =
+        App::new(&Route { lesson: Some(("challenges".to_owned(), 3)), ..Route::default() });
+    assert!(app.scenario().group.is_some());
+    app.apply(Command::Task(TaskCommand::Attack));
+    assert_eq!(watch_attack(&mut app).last().unwrap().outcome, FrameOutcome::Harmful);
 }

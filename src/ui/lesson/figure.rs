@@ -1,7 +1,9 @@
 //! The card around a lesson's timeline, with the data summary, switches and badge on top.
 
 use crate::app::describe::typeset;
-use crate::app::{App, Command, OpenLesson, Switch, TaskCommand, plain_text};
+use crate::app::{
+    App, AttackFrame, Command, FrameOutcome, OpenLesson, Switch, TaskCommand, plain_text,
+};
 use crate::ui::control::{caption, option_switch, play_button};
 use crate::ui::lesson::targets::Shield;
 use crate::ui::report::answer_icon;
@@ -26,13 +28,14 @@ pub(crate) fn lesson_figure(
     let at = app.now().or(at);
     // Only an attack can show that a design is protected. Until then, a harmless run has no badge.
     let is_attempt = app.drawn_scenario().scenario == lesson.progress.attempt;
-    let is_protected = lesson.progress.is_protected && is_attempt;
+    let is_attack_run = lesson.is_attack_run(&app.drawn_scenario().scenario);
+    let is_protected = lesson.progress.is_protected && (is_attempt || is_attack_run);
     let badge = match run.report.verdict {
         _ if step.hides("badge") || app.now().is_some() => None,
         Verdict::Violated => Some(Answer::Unsafe),
         _ => is_protected.then_some(Answer::Protected),
     };
-    let is_attack_run = lesson.is_attack_run(&app.drawn_scenario().scenario);
+    let attack = lesson.attack_frame();
     let top_switches = switches(lesson).filter(|switch| switch.lane.is_none());
     html! {
         <section class={classes!("lesson-drawing", lesson.has_playhead().then_some("has-playhead"))} aria-label="Timeline">
@@ -42,11 +45,13 @@ pub(crate) fn lesson_figure(
                     <Shield label={answer_label(lesson)} dispatch={dispatch.clone()} />
                 }
                 <div class="drawing-outcome">
-                    { summary(run, at, badge.is_none()) }
-                    if let Some(answer) = badge {
+                    { summary(run, at, badge.is_none() && attack.is_none()) }
+                    if let Some(frame) = attack {
+                        { attack_line(frame) }
+                    } else if let Some(answer) = badge {
                         <span class={classes!("lesson-badge", (answer == Answer::Unsafe).then_some("is-unsafe"))} data-testid="badge">
                             { answer_icon(badge, 22) }
-                            <span>if is_attack_run { <small>{ "Attack’s run: " }</small> }{ answer.title() }</span>
+                            <span>if is_attack_run && answer == Answer::Unsafe { <small>{ "Attack’s run: " }</small> }{ answer.title() }</span>
                         </span>
                     }
                 </div>
@@ -57,6 +62,18 @@ pub(crate) fn lesson_figure(
                 { caption(app) }
             </div>
         </section>
+    }
+}
+
+/// Renders the running line of an attack. It is no live region, because it changes too quickly.
+fn attack_line(frame: &AttackFrame) -> Html {
+    let class = match frame.outcome {
+        FrameOutcome::Harmless => Some("is-neutral"),
+        FrameOutcome::Stopped => None,
+        FrameOutcome::Harmful => Some("is-unsafe"),
+    };
+    html! {
+        <span class={classes!("lesson-badge", "attack-line", class)} data-testid="attack-line">{ &frame.caption }</span>
     }
 }
 

@@ -4,7 +4,7 @@ use crate::app::control::has_handle;
 use crate::app::describe::typeset;
 use crate::app::{
     App, Command, Edit, FieldValue, LESSONS, LessonCommand, OpenLesson, TaskCommand, TaskField,
-    TaskStatus, ValueEdit, plain_text,
+    TaskStatus, ValueEdit, count_attacks, plain_text,
 };
 use crate::ui::control::{Choice, TimeField, menu, time_field};
 use crate::ui::lesson::question::{answers, earlier_answers};
@@ -37,7 +37,7 @@ impl Feedback {
                     "Right. ",
                     [&answer.reply].into_iter().chain(done).cloned().collect(),
                 ),
-                None => ("is-right", if done.is_empty() { "Solved." } else { "" }, done.clone()),
+                None => ("is-right", if done.is_empty() { "Solved. " } else { "" }, done.clone()),
             },
             TaskStatus::ReadyToAttack if !lesson.controls().is_empty() => {
                 ("", "", plain("Now attack it."))
@@ -51,6 +51,9 @@ impl Feedback {
             _ => ("", "", vec![progress.previous_success.clone()]),
         };
         text.retain(|paragraph| !paragraph.is_empty());
+        if let Some(count) = progress.survived.filter(|_| lesson.is_solved()) {
+            text.extend(plain(&format!("Your design survived {}.", count_attacks(count))));
+        }
         Some(Self { class, prefix, text })
     }
 

@@ -8,9 +8,13 @@ use crate::ui::page::layouts::{dialogs, full_page_url};
 use crate::ui::page::playback::prefers_reduced_motion;
 use crate::ui::page::stage::Stage;
 use crate::ui::pending::Pending;
+use crate::web;
+use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo_render::request_animation_frame;
 use std::cell::Cell;
 use std::rc::Rc;
+use wasm_bindgen::JsCast as _;
+use web_sys::Element;
 use yew::prelude::*;
 
 /// Renders the open lesson, either as a full page or embedded.
@@ -40,6 +44,7 @@ pub(super) fn lesson(app: &App, lesson: &OpenLesson, context: &PageContext) -> H
 #[hook]
 pub(super) fn use_animation(app: &App, dispatch: &Callback<Command>) {
     let animation = app.lesson().and_then(|lesson| lesson.animation.clone());
+    use_attack_skip(app, dispatch);
     let started_at = use_memo(animation.clone(), |_| Cell::new(None));
     let dispatch = dispatch.clone();
     use_effect(move || {
@@ -48,7 +53,7 @@ pub(super) fn use_animation(app: &App, dispatch: &Callback<Command>) {
                 let start = started_at.get().unwrap_or(now);
                 started_at.set(Some(start));
                 let elapsed = ((now - start) / animation.duration_ms()).min(1.0);
-                let eased = elapsed * elapsed * (3.0 - 2.0 * elapsed);
+                let eased = animation.ease(elapsed);
                 let fraction = if prefers_reduced_motion() { 1.0 } else { eased };
                 dispatch.emit(Command::Task(TaskCommand::Animate(fraction)));
             });
@@ -56,6 +61,46 @@ pub(super) fn use_animation(app: &App, dispatch: &Callback<Command>) {
         });
         move || drop(frame)
     });
+}
+
+/// Ends a playing attack at any key, or at a press on the drawing.
+#[hook]
+fn use_attack_skip(app: &App, dispatch: &Callback<Command>) {
+    let is_playing = app.lesson().is_some_and(|lesson| lesson.attack_frame().is_some());
+    let skip = dispatch.reform(|()| Command::Task(TaskCommand::Animate(1.0)));
+    use_effect_with(is_playing, move |is_playing| {
+        let listeners = web::document().filter(|_| *is_playing).map(|document| {
+            let options =
+                EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
+            let listen = |name: &'static str, should_skip: fn(&Event) -> bool| {
+                let skip = skip.clone();
+                EventListener::new_with_options(&document, name, options, move |event| {
+                    if should_skip(event) {
+                        skip.emit(());
+                    }
+                })
+            };
+            [listen("keydown", consume_key), listen("pointerdown", is_on_drawing)]
+        });
+        move || drop(listeners)
+    });
+}
+
+/// Keeps a key from also attacking again or leaving the step. Returns `true` for a new press.
+fn consume_key(event: &Event) -> bool {
+    let Some(key) = event.dyn_ref::<KeyboardEvent>() else { return false };
+    let is_shortcut = key.ctrl_key() || key.meta_key() || key.alt_key();
+    let is_function_key = key.key().strip_prefix('F').is_some_and(|number| !number.is_empty());
+    if !is_shortcut && !is_function_key && key.key() != "Tab" {
+        event.prevent_default();
+        event.stop_immediate_propagation();
+    }
+    !key.repeat()
+}
+
+fn is_on_drawing(event: &Event) -> bool {
+    let target = event.target_dyn_into::<Element>();
+    target.is_some_and(|target| matches!(target.closest(".lesson-drawing"), Ok(Some(_))))
 }
 
 /// Hands the worker's result to the attack that is waiting for it.

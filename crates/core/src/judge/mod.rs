@@ -13,6 +13,7 @@ mod reach;
 #[cfg(test)]
 mod tests;
 mod verify;
+mod volley;
 
 pub use attack::{Assumption, Attack, SearchResult, attack};
 pub use budget::WorkBudget;
@@ -22,6 +23,7 @@ pub use grade::{
 };
 pub use progress::requires_progress;
 pub use verify::{verify_lesson, verify_lesson_with_budget};
+pub use volley::{Trial, Volley};
 
 use crate::property::FindingId;
 use crate::scenario::{Errors, Goal, Scenario, Task};

@@ -1,0 +1,87 @@
+//! An attack as the student watches it: one simulated schedule after another.
+
+use crate::app::run::ShownScenario;
+use leaseline::explore::format_count;
+use leaseline::judge::{Attack, Trial, Volley};
+use leaseline::protocol::Outcome;
+use leaseline::scenario::Scenario;
+use leaseline_draw::Shared;
+use std::rc::Rc;
+
+/// The time for which a schedule is shown, in milliseconds. The last one gets twice as long.
+const FRAME_MS: f64 = 350.0;
+
+/// The schedules of an attack, and the outcome that is applied after them.
+#[derive(Debug)]
+pub(crate) struct AttackReel {
+    pub(super) attack: Attack,
+    /// The number of simulated schedules that did no harm.
+    pub(super) survived: u64,
+    /// The schedules in order. There is at least one.
+    pub(super) frames: Vec<AttackFrame>,
+}
+
+/// One schedule of an attack.
+#[derive(Debug)]
+pub(crate) struct AttackFrame {
+    pub(super) shown: Shared<ShownScenario>,
+    /// The running line, such as "Attack 4: rejected".
+    pub(crate) caption: String,
+    pub(crate) outcome: FrameOutcome,
+}
+
+/// The effect of a schedule.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum FrameOutcome {
+    /// Nothing went wrong, and no check had to act.
+    Harmless,
+    /// A check rejected a write or ignored a duplicate.
+    Stopped,
+    Harmful,
+}
+
+impl AttackReel {
+    /// Lines up the volley and then the harmful schedule, if there is one. `searched` is the number
+    /// of harmless schedules in the search. Returns `None` if there is nothing to show.
+    pub(super) fn new(attack: Attack, volley: Volley, searched: u64) -> Option<Self> {
+        let mut frames = Vec::new();
+        let mut add = |scenario: Scenario, result: &str, outcome| {
+            if let Ok(shown) = ShownScenario::new(Rc::new(scenario)) {
+                let caption = format!("Attack {}: {result}", frames.len() + 1);
+                frames.push(AttackFrame { shown: Shared::new(shown), caption, outcome });
+            }
+        };
+        for Trial { scenario, stopped } in volley.trials {
+            match stopped {
+                Some(Outcome::Deduplicated) => add(scenario, "deduplicated", FrameOutcome::Stopped),
+                Some(_) => add(scenario, "rejected", FrameOutcome::Stopped),
+                None => add(scenario, "no harm", FrameOutcome::Harmless),
+            }
+        }
+        if let Some(replay) = &attack.replay {
+            add(replay.clone(), "got through", FrameOutcome::Harmful);
+        }
+        let survived = volley.survived + searched;
+        let last = frames.last_mut()?;
+        if attack.passed && last.outcome != FrameOutcome::Harmful {
+            last.caption = format!("Survived {}", count_attacks(survived));
+        }
+        Some(Self { attack, survived, frames })
+    }
+
+    /// Returns the duration in milliseconds.
+    pub(super) const fn duration_ms(&self) -> f64 {
+        (self.frames.len() + 1) as f64 * FRAME_MS
+    }
+
+    /// Returns the frame at `fraction` (0 to 1) of the duration.
+    pub(super) fn frame_at(&self, fraction: f64) -> &AttackFrame {
+        let index = (fraction * self.duration_ms() / FRAME_MS) as usize;
+        &self.frames[index.min(self.frames.len() - 1)]
+    }
+}
+
+/// Returns a count such as "2,844 attacks".
+pub(crate) fn count_attacks(count: u64) -> String {
+    format!("{} {}", format_count(count), if count == 1 { "attack" } else { "attacks" })
+}
