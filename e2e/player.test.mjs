@@ -30,7 +30,7 @@ test("the balance follows a drag, and the success text waits for the release", a
 });
 
 for (const [button, number] of [["show-me", 1], ["attack", 4]]) {
-  test(`${button} grows the pause frame by frame, unless motion is reduced`, async (t) => {
+  test(`${button} changes the pause frame by frame, unless motion is reduced`, async (t) => {
     for (const reducedMotion of ["no-preference", "reduce"]) {
       const page = await open(t, { ...lesson("two-holders", number), reducedMotion });
       // Frames are 200 ms apart on this clock, however fast the machine is.
@@ -39,7 +39,7 @@ for (const [button, number] of [["show-me", 1], ["attack", 4]]) {
         let now = 0;
         window.widths = new Set();
         window.requestAnimationFrame = (callback) => request(() => {
-          window.widths.add(document.querySelector(".pause").getBBox().width);
+          window.widths.add(document.querySelector(".pause")?.getBBox().width);
           callback((now += 200));
         });
       });
@@ -49,6 +49,25 @@ for (const [button, number] of [["show-me", 1], ["attack", 4]]) {
     }
   });
 }
+
+test("a key or a press on the drawing ends an attack, and only its result is announced", async (t) => {
+  const skips = [(page) => page.keyboard.press("ArrowRight"), (page) => page.locator(".drawing-top").click({ position: { x: 8, y: 8 } })];
+  for (const skip of skips) {
+    const page = await open(t, { ...lesson("two-holders", 4), reducedMotion: "no-preference" });
+    await page.evaluate(() => {
+      // Stop the animation's clock, so that the attack cannot end by itself.
+      const request = requestAnimationFrame;
+      window.requestAnimationFrame = (callback) => request(() => callback(0));
+    });
+    await page.getByTestId("attack").click();
+    assert.match(await page.getByTestId("attack-line").innerText(), /^Attack 1: /);
+    assert.equal(await page.getByRole("status").innerText(), "");
+    await skip(page);
+    await idle(page);
+    assert.equal(await taskState(page), "solved");
+    assert.match(await page.getByRole("status").innerText(), /^Solved\. /);
+  }
+});
 
 test("hovering a word lights up its shape", async (t) => {
   const page = await open(t, lesson("two-holders"));

@@ -9,10 +9,10 @@ use crate::app::lesson_progress::TaskStatus;
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::app::version::Version;
-use leaseline::Answer;
 use leaseline::judge::{self, Attack, SearchResult, Volley};
 use leaseline::scenario::{Control, Scenario, Span, Task, print};
-use leaseline::time::{Instant, TimeRange};
+use leaseline::time::Instant;
+use leaseline::{Answer, Verdict};
 use leaseline_draw::Shared;
 use leaseline_worker::DesignState;
 use std::rc::Rc;
@@ -139,21 +139,30 @@ impl TaskRunner<'_> {
 
     fn attack(&mut self, search: Option<&DesignState>) -> Option<()> {
         let task = self.lesson.task().filter(|task| task.has_attack())?;
-        if self.judge(task).is_err() {
-            self.lesson.progress.was_defeated = true;
-            return self.judge_attempt();
-        }
         let attempt = self.attempt();
-        let Some(attack) = judge::attack(task, &attempt, search.map(search_result).as_ref()) else {
+        let is_harmful = self.document.shown().run().report.verdict == Verdict::Violated;
+        let attack = match self.judge(task) {
+            Ok(()) => judge::attack(task, &attempt, search.map(search_result).as_ref()),
+            // The student's own run defeats the design, and the goal says how to go on.
+            Err(unmet) if is_harmful && task.wants_protection() => Some(Attack {
+                passed: false,
+                feedback: unmet.feedback,
+                replay: Some(Scenario::clone(&attempt)),
+                next: Scenario::clone(&attempt),
+            }),
+            Err(_) => {
+                self.lesson.progress.was_defeated = true;
+                return self.judge_attempt();
+            }
+        };
+        let Some(attack) = attack else {
             self.lesson.demo = None;
             self.set_status(TaskStatus::Searching);
             return Some(());
         };
-        let whole_run = [Instant::ZERO, self.document.shown().plan().until()];
-        let [from, to] = self.lesson.step().window.unwrap_or(whole_run);
         // An attack that could not run has no schedules to show.
         let volley = match attack.replay.is_some() || search.is_some() {
-            true => Volley::new(task, &attempt, TimeRange::new(from, to)),
+            true => Volley::new(self.lesson.step(), task, &attempt),
             false => Volley::default(),
         };
         let searched = search.map_or(0, |search| search.survived);

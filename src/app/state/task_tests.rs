@@ -281,9 +281,26 @@ fn a_won_attack_ends_on_a_rejected_write_and_counts_the_schedules() {
 
 #[test]
 fn an_attack_on_a_raft_group_shows_several_schedules() {
-    let mut app =
-        App::new(&Route { lesson: Some(("challenges".to_owned(), 3)), ..Route::default() });
+    let entry =
+        leaseline::scenario::gallery().into_iter().find(|entry| entry.name == "leader-paused");
+    let mut file: Value = serde_json::from_str(entry.unwrap().json).unwrap();
+    file["lesson"] = json!({ "steps": [{ "say": "Attack it.", "task": { "attack": [] } }] });
+    let mut app = App::new(&Route::default());
+    app.apply(Command::Load(file.to_string()));
+    navigate(&mut app, LessonCommand::Open(None, 0));
     assert!(app.scenario().group.is_some());
     app.apply(Command::Task(TaskCommand::Attack));
     assert_eq!(watch_attack(&mut app).last().unwrap().outcome, FrameOutcome::Harmful);
+}
+
+#[test]
+fn an_attack_on_a_harmful_run_ends_on_that_run_with_the_feedback_of_its_goal() {
+    let mut task = protection_task();
+    task["goals"] = json!([{ "expect": { "verdict": "safe" }, "feedback": "Raise the fence." }]);
+    let mut app = open(json!([{ "say": "Protect it.", "set": { PAUSE: "14s" }, "task": task }]));
+    app.apply(Command::Task(TaskCommand::Attack));
+    let last = watch_attack(&mut app).pop().unwrap();
+    assert_eq!(last.outcome, FrameOutcome::Harmful);
+    assert_eq!(&last.scenario, app.scenario());
+    assert_eq!(lesson(&app).progress.status, TaskStatus::failed("Raise the fence."));
 }

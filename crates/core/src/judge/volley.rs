@@ -10,7 +10,7 @@ use crate::judge::WorkBudget;
 use crate::kernel::splitmix64;
 use crate::property::Verdict;
 use crate::protocol::{Outcome, RequestKind};
-use crate::scenario::{Fault, Pause, PauseStart, Run, Scenario, Task};
+use crate::scenario::{Fault, LessonStep, Pause, PauseStart, Run, Scenario, Task};
 use crate::time::{Duration, Instant, TimeRange};
 
 /// The most schedules to show, not counting the harmful one.
@@ -59,10 +59,13 @@ struct Candidate<T> {
 }
 
 impl Volley {
-    /// Simulates `attempt` under the task's schedules and under single faults within `window`, the
-    /// part of the run that is drawn. The result is deterministic and the work is bounded.
-    pub fn new(task: &Task, attempt: &Scenario, window: TimeRange) -> Self {
+    /// Simulates `attempt` under the schedules of `task`, and under single faults in the part of
+    /// the run that `step` draws. The result is deterministic and the work is bounded.
+    pub fn new(step: &LessonStep, task: &Task, attempt: &Scenario) -> Self {
         let mut budget = WorkBudget::new(MAX_RECORDS);
+        let Ok(own_run) = budget.run(attempt) else { return Self::default() };
+        let [from, to] = step.window.unwrap_or([Instant::ZERO, own_run.plan.until()]);
+        let window = TimeRange::new(from, to);
         let task_schedules = task.attack.iter().flatten();
         let task_schedules = task_schedules
             .filter_map(|changes| changes.apply(attempt).ok())
@@ -70,7 +73,7 @@ impl Volley {
             .take(MAX_TASK_TRIALS);
         let mut schedules = vec![Candidate { kind: Kind::Attempt, schedule: attempt.clone() }];
         schedules.extend(task_schedules.map(|schedule| Candidate { kind: Kind::Task, schedule }));
-        schedules.extend(single_faults(attempt, window, &mut budget));
+        schedules.extend(single_faults(step, attempt, window, &mut budget));
 
         let mut harmless: Vec<Candidate<Trial>> = Vec::new();
         for Candidate { kind, schedule: scenario } in schedules {
@@ -98,6 +101,7 @@ fn stopped_write(run: &Run, window: TimeRange) -> Option<Outcome> {
 
 /// Returns the design with one fault at a time, each aimed at one of its reads or writes.
 fn single_faults(
+    step: &LessonStep,
     attempt: &Scenario,
     window: TimeRange,
     budget: &mut WorkBudget,
@@ -125,8 +129,11 @@ fn single_faults(
         let client = run.plan.run_info.name(request.from);
         let message = request.name.format(client);
         let before = |ticks: u64| round(request.sent_at - Duration::from_micros(ticks * tick));
-        let mut paused = vec![request.from];
-        paused.extend(design.group.is_some().then_some(request.to));
+        // The Simple view draws the way of a write to a resource, or that of a read to a replica.
+        let is_group = design.group.is_some();
+        let is_drawn = !step.hides(client) && is_group == (request.name.kind == RequestKind::Read);
+        let has_lane = is_drawn || !(is_group || step.hides(client));
+        let paused = [has_lane.then_some(request.from), is_group.then_some(request.to)];
         for (percent, lead_ticks) in END_PERCENTS.into_iter().zip([2, 8, 5].into_iter().cycle()) {
             let end = round(window.from + window.duration().times(percent).divided_by(100));
             if end <= request.sent_at {
@@ -135,26 +142,25 @@ fn single_faults(
             let start = before(lead_ticks);
             let duration = end.since(start);
             let pause = Pause { start: PauseStart::At(start), duration, ..Pause::default() };
-            for &process in &paused {
+            for process in paused.into_iter().flatten() {
                 add(Kind::Pause(process), &|scenario| {
                     if let Some(pauses) = scenario.pauses_mut(process.index()) {
                         pauses.push(pause.clone());
                     }
                 });
             }
-            // The Simple view of a lock does not draw a read's way through the network.
-            if request.name.kind == RequestKind::Write || design.group.is_some() {
+            if is_drawn {
                 let by = end.since(round(request.sent_at));
                 let delay = Fault::Delay { message: message.clone(), by };
                 add(Kind::Delay(request.from), &|scenario| scenario.faults.push(delay.clone()));
             }
         }
-        if request.name.kind == RequestKind::Write {
+        if is_drawn {
             let drop = Fault::Drop { message };
             add(Kind::Drop, &|scenario| scenario.faults.push(drop.clone()));
+            let crash = Fault::Crash { process: client.into(), restart_after: None, at: before(2) };
+            add(Kind::Crash, &|scenario| scenario.faults.push(crash.clone()));
         }
-        let crash = Fault::Crash { process: client.into(), restart_after: None, at: before(2) };
-        add(Kind::Crash, &|scenario| scenario.faults.push(crash.clone()));
     }
     // The budget may end early, so shuffle the candidates to get a fair sample.
     let mut draws = (0..).map(|index| splitmix64(0, index));
@@ -173,8 +179,13 @@ fn select(mut candidates: Vec<Candidate<Trial>>) -> Vec<Trial> {
     while chosen.len() + usize::from(finale.is_some()) < MAX_TRIALS {
         let rank = |candidate: &Candidate<Trial>| {
             let repeats = chosen.iter().filter(|other| other.kind == candidate.kind).count();
-            let dullness = if candidate.schedule.stopped.is_some() { 0 } else { 2 };
-            (candidate.kind != Kind::Task, repeats + dullness)
+            let penalty = match candidate.kind {
+                _ if candidate.schedule.stopped.is_some() => 0,
+                // A write that never arrives is harmless, but a student may take it for lost data.
+                Kind::Drop | Kind::Crash => 5,
+                _ => 2,
+            };
+            (candidate.kind != Kind::Task, repeats + penalty)
         };
         let best = (0..candidates.len()).min_by_key(|index| rank(&candidates[*index]));
         let Some(best) = best else { break };
