@@ -1,7 +1,10 @@
 // The Export dialog: scenario files, and images that match the CLI's.
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
 import { test } from "node:test";
+import { inflateRawSync } from "node:zlib";
 import { useBrowser } from "./support/browser.mjs";
 import { press } from "./support/leaseline.mjs";
 import { runCli } from "./support/programs.mjs";
@@ -67,6 +70,47 @@ test("the PNG is a magnified figure of the chosen width", async (t) => {
   assert.deepEqual([...bytes.subarray(0, 8)], PNG);
   assert.deepEqual([bytes.readUInt32BE(16), bytes.readUInt32BE(20)], [6.5 * 96 * 4, size[1] * 4]);
   assert.equal(await page.locator(".figure-export [role=status]").innerText(), "Saved.");
+});
+
+/** Reads the files of a zip archive through its central directory. */
+function unzip(zip) {
+  const end = zip.length - 22;
+  let entry = zip.readUInt32LE(end + 16);
+  return Array.from({ length: zip.readUInt16LE(end + 10) }, () => {
+    const nameLength = zip.readUInt16LE(entry + 28);
+    const name = zip.toString("utf8", entry + 46, entry + 46 + nameLength);
+    const start = zip.readUInt32LE(entry + 42) + 30 + nameLength;
+    const bytes = inflateRawSync(zip.subarray(start, start + zip.readUInt32LE(entry + 20)));
+    entry += 46 + nameLength;
+    return { name, bytes };
+  });
+}
+
+test("the story is a zip file of numbered images that match the CLI's", async (t) => {
+  const directory = await mkdtemp(path.join(tmpdir(), "leaseline-story-"));
+  t.after(() => rm(directory, { recursive: true }));
+  renderWithCli("paused-holder", "--theme", "dark", "--width", "720", "--story", directory);
+  const expected = (await readdir(directory)).sort();
+  const page = await open(t, { query: "?scenario=paused-holder" });
+  await press(page, "export");
+  await page.getByTestId("export-theme").selectOption("dark");
+  await page.getByTestId("export-width").fill("720");
+  assert.equal(await page.locator("[data-caption]").count(), 0, "the images are rendered on demand");
+
+  const archive = await clickAndDownload(page, page.locator("[data-story=svg]"));
+  assert.equal(archive.name, "paused-holder-story.zip");
+  const files = unzip(archive.bytes);
+  assert.deepEqual(files.map(({ name }) => name), expected.map((name) => `paused-holder-${name}`));
+  for (const index of [0, files.length - 1]) {
+    const fromCli = await readFile(path.join(directory, expected[index]), "utf8");
+    assert.deepEqual(await flattenSvg(page, files[index].bytes.toString("utf8")), await flattenSvg(page, fromCli));
+  }
+
+  const pngs = unzip((await clickAndDownload(page, page.locator("[data-story=png]"))).bytes);
+  assert.equal(pngs.length, files.length);
+  assert.deepEqual([...pngs[0].bytes.subarray(0, 8)], PNG);
+  const sizes = pngs.map(({ bytes }) => `${bytes.readUInt32BE(16)}x${bytes.readUInt32BE(20)}`);
+  assert.equal(new Set(sizes).size, 1);
 });
 
 test("exports the edited scenario as JSON and as a check", async (t) => {

@@ -1,6 +1,6 @@
 // Saves the Export dialog's drawing with the selected theme (pictures/*.css). The output matches
 // `leaseline svg`. This is rarely used, so it stays out of the WebAssembly bundle.
-// Also saves the page as one HTML file.
+// Also saves a story's images as a zip file, and the page as one HTML file.
 (() => {
   const SVG = "http://www.w3.org/2000/svg";
   // A PNG is magnified to at least this many pixels across, which keeps it sharp in print.
@@ -16,14 +16,18 @@
     return node;
   };
 
-  /** Returns the drawing as a self-contained SVG file. */
-  async function toSvg(card, svg) {
+  async function loadTheme(card) {
     const response = await fetch(`pictures/${card.querySelector("[name=theme]").value}.css`);
     if (!response.ok) throw new Error(`its colors could not be loaded (${response.status})`);
+    return response.text();
+  }
+
+  /** Returns the drawing as a self-contained SVG file. */
+  function toSvg(svg, { title, desc, style }) {
     svg.prepend(
-      element("title", card.dataset.title),
-      element("desc", card.dataset.desc),
-      element("style", await response.text()),
+      element("title", title),
+      element("desc", desc),
+      element("style", style),
       element("rect", "", { class: "paper", width: "100%", height: "100%" }),
     );
     const xml = new XMLSerializer().serializeToString(svg).replace(NOT_XML, "\ufffd");
@@ -47,11 +51,59 @@
     });
   }
 
-  async function save(card, kind) {
-    const svg = card.querySelector("svg.ll").cloneNode(true);
-    let picture = await toSvg(card, svg);
-    if (kind === "png") picture = await toPng(picture, svg);
-    download(picture, `${card.dataset.export}.${kind}`);
+  /** Returns a drawing on the page as a file of the given kind, "svg" or "png". */
+  async function toImage(drawing, kind, parts) {
+    const svg = drawing.cloneNode(true);
+    const picture = toSvg(svg, parts);
+    return kind === "png" ? toPng(picture, svg) : picture;
+  }
+
+  async function savePicture(card, kind) {
+    const parts = { ...card.dataset, style: await loadTheme(card) };
+    download(await toImage(card.querySelector(".preview svg.ll"), kind, parts), `${card.dataset.export}.${kind}`);
+    return "Saved.";
+  }
+
+  async function saveStory(card, kind) {
+    const style = await loadTheme(card);
+    // The app renders the slides in response to the same click, before the next frame.
+    await new Promise(requestAnimationFrame);
+    const slides = [...card.querySelectorAll("[data-caption]")];
+    if (slides.length === 0) throw new Error("its settings have changed");
+    const name = card.dataset.export;
+    const files = [];
+    for (const slide of slides) {
+      const parts = { title: card.dataset.title, desc: slide.dataset.caption, style };
+      const number = String(files.length + 1).padStart(2, "0");
+      files.push({ name: `${name}-${number}.${kind}`, blob: await toImage(slide.firstElementChild, kind, parts) });
+    }
+    download(await zip(files), `${name}-story.zip`);
+    return `Saved ${files.length} ${files.length === 1 ? "image" : "images"} in ${name}-story.zip.`;
+  }
+
+  /**
+   * Packs files into a zip archive (PKWARE's APPNOTE.TXT, section 4.3). The browser does the real
+   * work: a gzip stream holds the same deflated data and CRC-32 that a zip entry needs (RFC 1952).
+   */
+  async function zip(files) {
+    const [GZIP_HEADER, GZIP_TRAILER] = [10, 8];
+    const [VERSION, UTF8_NAMES, DEFLATE, JANUARY_1_1980] = [20, 0x800, 8, 0x21];
+    const u16 = (...values) => new Uint8Array(values.flatMap((value) => [value, value >> 8]));
+    const u32 = (...values) => u16(...values.flatMap((value) => [value, value >> 16]));
+    let entries = new Blob();
+    let directory = new Blob();
+    for (const file of files) {
+      const gzip = await new Response(file.blob.stream().pipeThrough(new CompressionStream("gzip"))).blob();
+      const data = gzip.slice(GZIP_HEADER, -GZIP_TRAILER);
+      const crc = gzip.slice(-GZIP_TRAILER, -GZIP_TRAILER + 4);
+      const name = new Blob([file.name]);
+      const header = [u16(VERSION, UTF8_NAMES, DEFLATE, 0, JANUARY_1_1980), crc, u32(data.size, file.blob.size), u16(name.size, 0)];
+      // The zeros are the comment's length, the disk number and the file attributes.
+      directory = new Blob([directory, "PK\x01\x02", u16(VERSION), ...header, u16(0, 0, 0), u32(0, entries.size), name]);
+      entries = new Blob([entries, "PK\x03\x04", ...header, name, data]);
+    }
+    const end = ["PK\x05\x06", u16(0, 0, files.length, files.length), u32(directory.size, entries.size), u16(0)];
+    return new Blob([entries, directory, ...end], { type: "application/zip" });
   }
 
   function download(blob, name) {
@@ -89,14 +141,14 @@
     button.removeAttribute("aria-busy");
   });
 
-  document.addEventListener("click", (event) => {
-    const kind = event.target.closest?.("[data-picture]")?.dataset.picture;
-    if (!kind) return;
-    const card = event.target.closest("[data-export]");
-    const setStatus = (text) => (card.querySelector(".figure-export [role=status]").textContent = text);
-    save(card, kind).then(
-      () => setStatus("Saved."),
-      (error) => setStatus(`Could not export the image: ${error.message}.`),
-    );
+  document.addEventListener("click", async (event) => {
+    const button = event.target.closest?.("[data-picture], [data-story]");
+    if (!button) return;
+    const card = button.closest("[data-export]");
+    const status = card.querySelector(".figure-export [role=status]");
+    const { picture, story } = button.dataset;
+    if (story) status.textContent = "Preparing the images…";
+    const saved = story ? saveStory(card, story) : savePicture(card, picture);
+    status.textContent = await saved.catch((error) => `Could not export the ${story ? "story" : "image"}: ${error.message}.`);
   });
 })();

@@ -1,6 +1,6 @@
 //! `leaseline svg`: draws the timeline of a scenario.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use crate::input::{Input, ScenarioArgs};
@@ -34,6 +34,10 @@ pub(crate) struct Arguments {
     /// Write to this file instead of standard output.
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
+    /// Write a captioned image for each event, and one for the outcome, to this directory: 01.svg,
+    /// 02.svg and so on. The images line up, for use on slides.
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["at", "output"])]
+    story: Option<PathBuf>,
 }
 
 /// The position of the playhead.
@@ -76,9 +80,43 @@ fn parse_playhead(text: &str) -> Result<Playhead, String> {
 pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
     let Arguments { view, width, theme, at, .. } = *arguments;
     let input = arguments.input.load()?;
+    if let Some(directory) = &arguments.story {
+        return write_story(&input, arguments, directory);
+    }
     let mut output = draw(&input, width, view, theme, at)?;
     if let Some(file) = &arguments.output {
         write_file(file, &std::mem::take(&mut output.stdout))?;
+    }
+    Ok(output)
+}
+
+/// Writes the slides of a scenario's story, and prints each file's path and caption.
+fn write_story(input: &Input<'_>, arguments: &Arguments, directory: &Path) -> Result<Output> {
+    let Arguments { view, width, theme, .. } = *arguments;
+    let run = input.run(&input.document.scenario)?;
+    let slides = width.slides(&run, view);
+    std::fs::create_dir_all(directory)
+        .map_err(|error| Error(format!("{}: cannot be created: {error}", directory.display())))?;
+    let path = |number: usize| directory.join(format!("{number:02}.svg"));
+    let mut output = Output::default();
+    for (slide, number) in slides.iter().zip(1..) {
+        let picture = Picture {
+            scene: Rc::clone(&slide.scene),
+            playhead: slide.playhead,
+            title: &input.title(),
+            description: &slide.caption,
+            theme,
+        };
+        write_file(&path(number), &pictures::svg(&picture))?;
+        output.stdout += &format!("{}  {}\n", path(number).display(), slide.caption);
+    }
+    output.warn(input.name, &run.warnings);
+    output.warn(input.name, slides.last().and_then(|slide| width.warning(&slide.scene)).as_slice());
+    let leftover = path(slides.len() + 1);
+    if leftover.exists() {
+        let file = leftover.display();
+        output
+            .warn(input.name, &[format!("{file} and any later images are not part of this story")]);
     }
     Ok(output)
 }

@@ -9,7 +9,7 @@ use std::str::FromStr;
 use leaseline::Run;
 use leaseline::time::Instant;
 
-use crate::view::{Font, Layout, Orientation, Scene, SceneOptions, ViewMode};
+use crate::view::{Font, Layout, Orientation, Scene, SceneOptions, Slide, ViewMode, slides};
 
 const PIXELS_PER_INCH: f64 = 96.0;
 const POINTS_PER_INCH: f64 = 72.0;
@@ -42,6 +42,17 @@ impl Width {
 
     /// Lays out a run as it stands at the instant `now`, in the frame of the whole run.
     pub fn lay_out_at(self, run: &Run, now: Instant, read_modes: &[Run], view: ViewMode) -> Scene {
+        let options = SceneOptions { read_modes, shows_summary: true, ..SceneOptions::default() };
+        self.fit(run, now, view, options)
+    }
+
+    /// Lays out a captioned image for each event of a run's story, and a last one for the outcome.
+    /// All have the same size, axis and lanes.
+    pub fn slides(self, run: &Run, view: ViewMode) -> Vec<Slide> {
+        slides(run, |now| self.fit(run, now, view, SceneOptions::default()))
+    }
+
+    fn fit(self, run: &Run, now: Instant, view: ViewMode, options: SceneOptions<'_>) -> Scene {
         let mut layout = Layout::full(self.pixels).with_view(view);
         if self.is_on_paper {
             layout.axis_length = Some(PAPER_AXIS_LENGTH);
@@ -49,7 +60,7 @@ impl Width {
                 layout.orientation = Orientation::Horizontal;
             }
         }
-        let options = SceneOptions { read_modes, shows_summary: true, ..SceneOptions::default() };
+
         let preferred = Scene::at(run, now, &layout, options);
         if layout.is_simple() || self.label_points(&preferred) >= MIN_LABEL_POINTS {
             return preferred;

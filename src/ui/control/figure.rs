@@ -1,4 +1,4 @@
-//! The part of the Export dialog that saves the timeline as an image.
+//! The part of the Export dialog that saves the timeline as an image, or its story as several.
 //!
 //! This module renders the SVG; `www/export.js` adds the theme's style sheet and saves the file.
 //! The style sheets are separate build outputs to keep the WebAssembly binary small.
@@ -10,7 +10,7 @@ use crate::ui::control::keyword_menu;
 use crate::ui::panel::{Icon, icon};
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::ViewMode;
+use leaseline_draw::view::{Slide, ViewMode};
 use leaseline_draw::{Shared, Width};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -34,7 +34,13 @@ pub(super) struct Props {
 #[component]
 pub(super) fn FigureExport(Props { shown, view, dispatch }: &Props) -> Html {
     let text = use_state(|| PRESETS[0].0.to_owned());
-    let (scene, problem) = match text.parse::<Width>() {
+    // The slides are rendered only after a click, and only until their settings change.
+    let requested_story = use_state(|| None::<StorySettings>);
+    let width = text.parse::<Width>();
+    let story = width.ok().map(|width| StorySettings { shown: shown.clone(), view: *view, width });
+    let slides = story.clone().filter(|_| story == *requested_story);
+    let request_story = Callback::from(move |_| requested_story.set(story.clone()));
+    let (scene, problem) = match width {
         Ok(width) => {
             let scene = width.lay_out(shown.run(), &[], *view);
             let warning = width.warning(&scene);
@@ -77,10 +83,35 @@ pub(super) fn FigureExport(Props { shown, view, dispatch }: &Props) -> Html {
                 <button type="button" class="button" data-picture="svg" {disabled}>{ "Image (SVG)" }</button>
                 <button type="button" class="button" data-picture="png" {disabled}>{ "Image (PNG)" }</button>
             </p>
+            <p class="row">
+                <span>{ "One captioned image per event, for slides:" }</span>
+                <button type="button" class="button" data-story="svg" {disabled} onclick={&request_story}>{ "Story (SVG)" }</button>
+                <button type="button" class="button" data-story="png" {disabled} onclick={&request_story}>{ "Story (PNG)" }</button>
+            </p>
             <p role="status" />
             <div class="preview picture">
                 { for scene.map(|scene| part(TimelineProps::file(scene, "picture"), timeline)) }
             </div>
+            <div hidden=true>{ for slides.map(|settings| part(settings, story_slides)) }</div>
         </section>
     }
+}
+
+/// The inputs of a story's images.
+#[derive(Clone, PartialEq)]
+struct StorySettings {
+    shown: Shared<ShownScenario>,
+    view: ViewMode,
+    width: Width,
+}
+
+/// Renders the images of a story for `www/export.js` to save.
+fn story_slides(StorySettings { shown, view, width }: &StorySettings) -> Html {
+    let slides = width.slides(shown.run(), *view).into_iter().zip(1..);
+    let render = |(slide, number): (Slide, u32)| {
+        let file = TimelineProps::file(slide.scene, format!("slide{number}"));
+        let props = TimelineProps { playhead: slide.playhead, ..file };
+        html! { <div data-caption={slide.caption}>{ part(props, timeline) }</div> }
+    };
+    slides.map(render).collect()
 }

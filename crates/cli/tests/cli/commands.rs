@@ -617,3 +617,21 @@ fn began_switches_output_to_times_of_day() {
 fn check_counts_the_steps_of_a_lesson() {
     assert!(stdout(&leaseline(&["check", "course/two-holders"]), 0).contains("; 4 lesson steps"));
 }
+
+#[test]
+fn svg_writes_a_story_as_numbered_files() {
+    let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("story");
+    let _ = std::fs::remove_dir_all(&directory);
+    let arguments = ["svg", "paused-holder", "--story", directory.to_str().unwrap()];
+    let listing = stdout(&leaseline(&arguments), 0);
+    assert!(listing.lines().count() > 3, "{listing}");
+    assert_eq!(std::fs::read_dir(&directory).unwrap().count(), listing.lines().count());
+    for (line, number) in listing.lines().zip(1..) {
+        let (file, caption) = line.split_once(".svg  ").unwrap();
+        assert!(file.ends_with(&format!("{number:02}")), "{line}");
+        let picture = std::fs::read_to_string(format!("{file}.svg")).unwrap();
+        let caption = caption.replace('<', "&lt;");
+        assert!(picture.contains(&format!("<desc>{caption}</desc>")), "{line}");
+    }
+    assert_bad_input(&leaseline(&[&arguments[..], &["--at", "1s"]].concat()), &["--story", "--at"]);
+}

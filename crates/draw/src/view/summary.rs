@@ -11,7 +11,7 @@ use leaseline::trace::describe::{self, capitalized};
 use leaseline::trace::history::{GroupHistory, Operation};
 
 use super::resource::{Effect, has_balance_or_effects, short_name, writes};
-use super::{Canvas, Depth, Figure, Font, Label, Point, Px, Shape, Tone, px};
+use super::{Canvas, Depth, Figure, Font, Frame, Label, Point, Px, Shape, Tone, px};
 
 /// The maximum number of resources that are summarized.
 const MAX_RESOURCES: usize = 2;
@@ -264,23 +264,30 @@ pub(super) fn height(summaries: &[Summary]) -> Px {
 pub(super) fn draw(canvas: &mut Canvas<'_>, summaries: &[Summary], top: Px) {
     let frame = canvas.frame;
     for (summary, line) in summaries.iter().zip(1..) {
-        let parts = [
-            (&*summary.prefix, Tone::Plain, ""),
-            (&summary.value, Tone::Value, if summary.cost.is_some() { "t-bad" } else { "" }),
-            (&summary.note, Tone::Plain, ""),
-            (summary.cost.as_deref().unwrap_or(""), Tone::BadStrong, ""),
-        ];
-        let (mut at, mut shapes) =
-            (Point::new(frame.margin(), top + px(line * LINE_HEIGHT)), Vec::new());
-        for (text, tone, class) in parts {
-            let room = frame.size.x - at.x - px(4);
-            if !text.is_empty() && room > px(40) {
-                let label = Label::truncated(text, at, tone, room).with_class(class);
-                canvas.placer.block(label.area());
-                at.x = label.area().right() + px(7);
-                shapes.push(Shape::Text(label));
-            }
-        }
+        let labels = labels(summary, frame, top + px(line * LINE_HEIGHT));
+        labels.iter().for_each(|label| canvas.placer.block(label.area()));
+        let shapes: Vec<_> = labels.into_iter().map(Shape::Text).collect();
         canvas.add(Depth::Text, Figure::new(shapes).test_id("picture-summary"));
     }
+}
+
+/// Lays out the parts of a summary that fit on one line.
+pub(super) fn labels(summary: &Summary, frame: &Frame, baseline: Px) -> Vec<Label> {
+    let parts = [
+        (&*summary.prefix, Tone::Plain, ""),
+        (&summary.value, Tone::Value, if summary.cost.is_some() { "t-bad" } else { "" }),
+        (&summary.note, Tone::Plain, ""),
+        (summary.cost.as_deref().unwrap_or(""), Tone::BadStrong, ""),
+    ];
+    let mut at = Point::new(frame.margin(), baseline);
+    let mut labels = Vec::new();
+    for (text, tone, class) in parts {
+        let room = frame.size.x - at.x - px(4);
+        if !text.is_empty() && room > px(40) {
+            let label = Label::truncated(text, at, tone, room).with_class(class);
+            at.x = label.area().right() + px(7);
+            labels.push(label);
+        }
+    }
+    labels
 }
