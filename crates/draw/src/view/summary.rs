@@ -225,7 +225,7 @@ fn summarize_read(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summa
         let prefix = format!("{} got", describe::heading(info, read.client));
         return Some(Summary {
             prefix: capitalized(&prefix),
-            value: "no answer".to_owned(),
+            value: if now < run.plan.until() { "no answer yet" } else { "no answer" }.to_owned(),
             ..Summary::default()
         });
     };
