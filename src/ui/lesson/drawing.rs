@@ -5,11 +5,11 @@ use crate::ui::lesson::figure::switches;
 use crate::ui::lesson::targets::AnswerTarget;
 use leaseline::id::ProcessId;
 use leaseline::protocol::MessageName;
-use leaseline::scenario::{Control, Mark, ViewMode};
+use leaseline::scenario::{Control, LessonStep, Mark, ViewMode};
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::RunInfo;
 use leaseline_draw::Shared;
-use leaseline_draw::view::{Folding, Layers, Layout, Scene, SceneOptions};
+use leaseline_draw::view::{Folding, Layers, Layout, LeaseBars, Scene, SceneOptions};
 
 /// The timeline options for one lesson step.
 #[derive(Clone, PartialEq)]
@@ -41,6 +41,7 @@ pub(crate) struct LessonDrawing {
     headings: Vec<(String, String)>,
     hidden_lanes: Vec<ProcessId>,
     hidden_messages: Vec<MessageName>,
+    lease_bars: LeaseBars,
     /// The headings of the lanes that exist only as answers.
     extra_lanes: Vec<String>,
     /// The instant before which messages are faded, because an earlier step covered them.
@@ -91,6 +92,7 @@ impl LessonDrawing {
             headings: step.rows.clone(),
             hidden_lanes: hidden_names.filter_map(|name| find_process(run_info, name)).collect(),
             hidden_messages: step.hidden_messages(messages),
+            lease_bars: lease_bars(step),
             extra_lanes: lanes.filter(|lane| find_process(run_info, lane).is_none()).collect(),
             fade_before: fade_before(lesson),
         }
@@ -117,10 +119,21 @@ impl LessonDrawing {
             highlighted: &self.marks.iter().filter_map(message).collect::<Vec<_>>(),
             hidden_lanes: &self.hidden_lanes,
             hidden_messages: &self.hidden_messages,
+            lease_bars: self.lease_bars,
             extra_lanes: &self.extra_lanes,
             ..options
         };
         Scene::at(run, now, &layout.with_view(self.view), options)
+    }
+}
+
+fn lease_bars(step: &LessonStep) -> LeaseBars {
+    if step.hides("leases") {
+        LeaseBars::None
+    } else if step.hides("promises") {
+        LeaseBars::Leader
+    } else {
+        LeaseBars::All
     }
 }
 

@@ -57,7 +57,7 @@ pub use orientation::Orientation;
 pub use original::OriginalOverlay;
 pub use px::{Area, Point, Px, Span, px};
 pub use scale::{TimeScale, snap, tick_for_range};
-pub use scene::{Handle, Lane, Scene, SceneOptions, idle_gaps};
+pub use scene::{Handle, Lane, LeaseBars, Scene, SceneOptions, idle_gaps};
 pub use shape::{Appearance, Arrow, Class, Delivery, Figure, Hatch, Shape, Sign, Subject};
 pub use slides::Slide;
 pub(crate) use slides::slides;

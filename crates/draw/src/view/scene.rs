@@ -82,6 +82,18 @@ pub struct Handle {
     pub(crate) stem: Option<Area>,
 }
 
+/// The bars that the Simple view of a Raft group draws to explain a read.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum LeaseBars {
+    /// The leader's lease and the followers' promises.
+    #[default]
+    All,
+    /// Only the leader's lease.
+    Leader,
+    /// Neither the lease nor the promises.
+    None,
+}
+
 /// Optional inputs of a scene.
 #[derive(Clone, Copy, Default)]
 pub struct SceneOptions<'a> {
@@ -109,6 +121,8 @@ pub struct SceneOptions<'a> {
     pub hidden_lanes: &'a [ProcessId],
     /// The requests whose arrows the Simple view omits.
     pub hidden_messages: &'a [MessageName],
+    /// The leases and promises that the Simple view of a Raft group draws.
+    pub lease_bars: LeaseBars,
     /// The headings of thin, empty lanes that the Simple view of a lock adds before the resources.
     pub extra_lanes: &'a [String],
 }

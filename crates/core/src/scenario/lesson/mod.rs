@@ -40,7 +40,8 @@ pub struct Lesson<Text: Default = Vec<Paragraph>, Line: Default = Paragraph> {
     /// The first and last instant on the time axis (default: the whole run).
     #[schemars(extend("x-kind" = "json"))]
     pub window: Option<[Instant; 2]>,
-    /// What to leave out: `tokens`, `badge`, processes, messages and kinds of request.
+    /// What to leave out: `tokens`, `badge`, `leases`, `promises`, processes, messages and kinds
+    /// of request.
     #[schemars(extend("x-kind" = "json"))]
     pub hide: Option<Vec<String>>,
     /// The steps.
@@ -85,8 +86,8 @@ pub struct LessonStep<Text: Default = Vec<Paragraph>, Line: Default = Paragraph>
     /// The first and last instant on the time axis (default: the lesson's).
     #[schemars(extend("x-kind" = "json"))]
     pub window: Option<[Instant; 2]>,
-    /// What to leave out: `tokens`, `badge`, processes, messages and kinds of request
-    /// (default: the lesson's list).
+    /// What to leave out: `tokens`, `badge`, `leases`, `promises`, processes, messages and kinds
+    /// of request (default: the lesson's list).
     #[schemars(extend("x-kind" = "json"))]
     pub hide: Option<Vec<String>>,
     /// The possible answers to the question in the last paragraph.
@@ -148,7 +149,7 @@ impl LessonStep {
         self.tasks().count().max(usize::from(!self.ask.is_empty()))
     }
 
-    /// Returns whether the step hides `tokens`, the `badge`, or the process with this name.
+    /// Returns whether the step hides the part of the drawing or the process with this name.
     pub fn hides(&self, name: &str) -> bool {
         self.hide.iter().flatten().any(|hidden| hidden == name)
     }

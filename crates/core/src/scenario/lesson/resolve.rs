@@ -235,12 +235,12 @@ impl<'a> Resolver<'a> {
         let kinds = RequestKind::ADDRESSABLE.map(RequestKind::keyword);
         for (i, name) in hide.into_iter().flatten().take(MAX_NAMES).enumerate() {
             let is_message = || name_tables.iter().any(|names| names.message(name).is_ok());
-            if !(name == "badge" || kinds.contains(&name.as_str()) || is_row(name) || is_message())
-            {
+            let is_part = ["badge", "leases", "promises"].contains(&name.as_str());
+            if !(is_part || kinds.contains(&name.as_str()) || is_row(name) || is_message()) {
                 let (kinds, found) = (kinds.join(", "), quoted(name));
                 let message = format!(
-                    "must be \"tokens\", \"badge\", a process, a message (A.read#1) or a kind of \
-                     request: {kinds} (found {found})"
+                    "must be \"tokens\", \"badge\", \"leases\", \"promises\", a process, a message \
+                     (A.read#1) or a kind of request: {kinds} (found {found})"
                 );
                 self.errors.add(path.key("hide").item(i), message);
             }

@@ -180,13 +180,16 @@ fn stamped_expiry(canvas: &Canvas<'_>, grant: &Grant) -> Option<Instant> {
     Some(Instant::from_micros(expiry))
 }
 
-/// Returns the event that raises the fence to the highest written token: the holder's read if
-/// `on_reads` is true, or else its write.
+/// Returns the event that raises the fence above the lowest written token: the next holder's read
+/// if `on_reads` is true, or else its write. With only one token, uses that token's holder.
 fn fence_rise(canvas: &Canvas<'_>, resource: ProcessId, on_reads: bool) -> Option<Event> {
     let history = canvas.history;
     let writes = history.writes.iter().filter(|write| write.resource == resource);
-    let write =
-        writes.rev().max_by_key(|write| write.token).filter(|write| write.token.is_some())?;
+    let lowest = writes.clone().filter_map(|write| write.token).min()?;
+    let successors = writes.clone().filter(|write| write.token > Some(lowest));
+    let write = successors
+        .min_by_key(|write| write.token)
+        .or_else(|| writes.clone().find(|write| write.token.is_some()))?;
     let read = history.reads.iter().find(|read| {
         (read.resource, read.grant) == (resource, write.grant) && read.decided_at < write.decided_at
     })?;

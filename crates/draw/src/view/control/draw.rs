@@ -38,14 +38,15 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     let rail = canvas.find_rail(slider.target).map(|rail| rail.across);
     let across = rail.or(area.map(|area| orientation.across(area.middle()))).unwrap_or(line);
     let (mut along, mut shapes) = (frame.along(at), Vec::new());
-    // A ring surrounds a symbol that a solid knob would hide.
+    // A ring moves a whole symbol or block, whereas a solid knob moves the end of one.
     let mut is_ring = false;
     match (slider.target, area) {
         (Target::Start(item), Some(area)) if has_duration(canvas, item) => {
             // The caption is at the start of the block, so the knob sits near the block's end.
             let (span, _) = orientation.spans(area);
-            along = (span.1 - px(14)).max(center(span));
+            along = (span.1 - px(16)).max(center(span));
             shapes.push(Shape::rect(area, "knob-target"));
+            is_ring = true;
         }
         (
             Target::Start(_)

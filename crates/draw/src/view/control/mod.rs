@@ -174,7 +174,7 @@ impl Slider {
             (Target::ClockStep(..), by) => clock_step_text(by),
             (Target::ClockRate(_), ..0) => format!("{percent}% slow"),
             (Target::ClockRate(_), _) => format!("{percent}% fast"),
-            (Target::Allowance, _) => format!("allows for {percent}%"),
+            (Target::Allowance, _) => format!("covers {percent}% drift"),
             (Target::Retention(_), ENDLESS) => "kept forever".to_owned(),
             (Target::Retention(_), _) => format!("kept {time}"),
             (Target::Fence(_), 0) => "rises on writes".to_owned(),

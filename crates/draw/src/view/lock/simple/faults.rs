@@ -8,8 +8,8 @@ use super::ProgramTrack;
 use crate::view::control::{clock_rate_texts, clock_step_text};
 use crate::view::fault::{self, Fault};
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Figure, LabelRequest, Placement, Priority, Px, Room, Shape, Site,
-    Span, Tone, center, px,
+    Anchor, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Px, Room, Shape,
+    Site, Span, Tone, center, px,
 };
 
 pub(super) fn draw_for_service(canvas: &mut Canvas<'_>, bar: Span) {
@@ -39,13 +39,16 @@ pub(super) fn draw_for_client(canvas: &mut Canvas<'_>, track: &ProgramTrack, is_
         } else if fault.info.is_instantaneous {
             draw_instantaneous(canvas, &fault, track.pause, texts!["{description}"]);
         } else {
+            let name = info.name(track.client);
             let cuts = &fault.info.cuts;
             let cuts_only_service = cuts.iter().all(|(from, to)| {
                 info.role(*from) == Role::Service || info.role(*to) == Role::Service
             });
             let texts = match (cuts.is_empty(), cuts_only_service && info.node_count == 1) {
                 (true, _) => texts!["{description}", "slow network", "slow"],
-                (false, true) => texts!["network outage", "outage"],
+                (false, true) => {
+                    texts!["outage between {name} and the lock service", "network outage", "outage"]
+                }
                 (false, false) => texts!["{description}", "network outage", "outage"],
             };
             let side = if is_above_data {
@@ -124,6 +127,7 @@ pub(in crate::view) fn draw_clock_steps(canvas: &mut Canvas<'_>, client: Process
         let [from, to] =
             [step.at, clock_reading].map(|at| frame.line_at(at, (line - px(10), line)));
         canvas.add(Depth::Lines, Shape::lines([from, (from.0, to.0), to], "clock-step"));
+        draw_clock_face(canvas, from.1);
         let top = Area::between(from.0, to.0).grown(px(1));
         canvas.placer.block(top);
         let mut placements = canvas.strategy.placements(frame, Site::Beside(top));
@@ -137,6 +141,15 @@ pub(in crate::view) fn draw_clock_steps(canvas: &mut Canvas<'_>, client: Process
         let request = LabelRequest::new(texts, Tone::Strong, placements, within);
         canvas.queue_label_request(Priority::Fault, LabelRequest { max_crossings: 3, ..request });
     }
+}
+
+fn draw_clock_face(canvas: &mut Canvas<'_>, at: Point) {
+    const RADIUS: Px = px(8);
+
+    let hands = vec![at.shifted(Px::ZERO, px(-5)), at, at.shifted(px(4), px(2))];
+    let face = [Shape::circle(at, RADIUS, "clock-face"), Shape::polyline(hands, "clock-face")];
+    canvas.extend(Depth::Marks, face);
+    canvas.placer.block(Area::around(at, RADIUS));
 }
 
 /// Draws a line across the lock's bar at each step of a lock server's clock.

@@ -187,7 +187,8 @@ pub(super) fn draw_last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tra
     let (at, tone) =
         (Point::new(from.x, leader.lease_bar.1 + px(12)), Tone::Holder(leader.appearance().hue));
     let mut texts = texts!["last heartbeat a majority answered", "last heartbeat"];
-    if frame.is_narrow() {
+    // A lesson leaves out remarks, and the lease's own caption names the majority.
+    if frame.is_narrow() || !canvas.layout.layers.remarks {
         texts.remove(0);
     }
     label_beside(canvas, Priority::Event, &[at], tone, texts);
@@ -206,6 +207,6 @@ pub(super) fn draw_overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &T
     canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
     canvas.mark_shaded(area, "on-wash");
     let row = |dy| [area.right(), area.x].map(|x| Point::new(x, old.lease_bar.1 + px(dy)));
-    let texts = texts!["both answer", "both"];
+    let texts = texts!["two leaders", "both lead"];
     label_beside(canvas, Priority::Event, &[row(31), row(12)].concat(), Tone::Plain, texts);
 }

@@ -32,7 +32,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
         for follower in &cut_off {
             draw_above(canvas, &fault, follower, texts!["cut off from {name}", "cut off"]);
         }
-        if cut_off.is_empty() {
+        let is_hidden = |process| canvas.options.hidden_lanes.contains(process);
+        let cuts_only_hidden_links =
+            !cuts.is_empty() && cuts.iter().all(|(from, to)| is_hidden(from) || is_hidden(to));
+        if cut_off.is_empty() && !cuts_only_hidden_links {
             let replica = tracks.replica(fault.process).unwrap_or(leader);
             draw_above(canvas, &fault, replica, vec![fault.info.description.clone()]);
         }

@@ -22,8 +22,8 @@ use super::{Group, Replica, Row, client, drawing_order, replica};
 use crate::view::resource::ResourceTrack;
 use crate::view::scene::CoordinatorLanes;
 use crate::view::{
-    Anchor, Canvas, Class, Depth, Heading, LabelRequest, Metrics, Placement, Point, Priority, Px,
-    SceneOptions, Shape, Span, Tone, center, px,
+    Anchor, Canvas, Class, Depth, Heading, LabelRequest, LeaseBars, Metrics, Placement, Point,
+    Priority, Px, SceneOptions, Shape, Span, Tone, center, px,
 };
 
 const CLIENT_ROW_HEIGHT: Px = px(24);
@@ -64,9 +64,14 @@ impl Tracks {
         let explains_reads = has_value && steps.any(|step| step.kind == "read");
         let has_lease_bar = |process| {
             group.filter(|_| explains_reads).is_some_and(|group| {
-                metrics.steady
-                    || process == group.change.old.replica
-                    || group.promises(process).any(|promise| promise.range.from > Instant::ZERO)
+                let is_leader = process == group.change.old.replica;
+                let has_promised =
+                    || group.promises(process).any(|promise| promise.range.from > Instant::ZERO);
+                match options.lease_bars {
+                    LeaseBars::All => metrics.steady || is_leader || has_promised(),
+                    LeaseBars::Leader => is_leader,
+                    LeaseBars::None => false,
+                }
             })
         };
 
@@ -95,7 +100,11 @@ impl Tracks {
             let (lane, rate_ppm) = ((link.0, end), settings.rates_ppm[index]);
             replicas.push(Replica { process, index, rate_ppm, lane, role_bar, lease_bar, link });
         }
-        let value = has_value.then(|| (end + px(12), end + px(12) + VALUE_BAR_HEIGHT));
+        // A knob on the last promise needs a row for its label.
+        let has_knob_row = !metrics.steady
+            && replicas.last().is_some_and(|last| last.lease_bar.0 != last.lease_bar.1);
+        let value_start = end + px(if has_knob_row { 30 } else { 12 });
+        let value = has_value.then_some((value_start, value_start + VALUE_BAR_HEIGHT));
         let end = value.map_or(end + px(36), |value| value.1 + px(2));
         Self { clients, replicas, value, explains_reads, end }
     }
@@ -137,11 +146,11 @@ impl CoordinatorLanes for Tracks {
         }
         if let Some(group) = group {
             requests::draw(canvas, group, self, resources);
-            if self.explains_reads {
+            if !self.explains_reads {
+                terms::draw(canvas, group, self);
+            } else if canvas.options.lease_bars == LeaseBars::All {
                 clocks::draw_last_heartbeat(canvas, group, self);
                 clocks::draw_overlap(canvas, group, self);
-            } else {
-                terms::draw(canvas, group, self);
             }
         } else if let Some(first) = self.replicas.first() {
             let at = Point::new(canvas.frame.scale.start(), center(first.link));

@@ -1,7 +1,7 @@
 //! The clients' reads and writes, and the value that the group stores.
 
 use leaseline::protocol::MessageName;
-use leaseline::time::TimeRange;
+use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::describe::{capitalized, duration, quoted};
 use leaseline::trace::history::{Operation, RegisterOperation};
 
@@ -106,7 +106,37 @@ fn draw_request(
     label_beside(canvas, priority, &sites, tone, texts);
     if op.quorum_confirmed {
         draw_confirmation(canvas, tracks, replica, TimeRange::new(op.sent_at, at));
+    } else if group.change.reads_without_quorum.contains(&op.sent_record) {
+        draw_lost_question(canvas, tracks, replica, message.arrives_at.unwrap_or(op.sent_at));
     }
+}
+
+/// Draws the first message that a leader sent after `since` to confirm its leadership, if the
+/// message was lost. One arrow stands for the whole round.
+fn draw_lost_question(canvas: &mut Canvas<'_>, tracks: &Tracks, leader: &Replica, since: Instant) {
+    let Canvas { frame, history, .. } = *canvas;
+    let lost = tracks.replicas.iter().find_map(|follower| {
+        let question = history.messages.iter().find(|message| {
+            message.from == leader.process
+                && message.to == follower.process
+                && message.sent_at >= since
+        })?;
+        question.arrival?.loss.map(|_| (follower, question.sent_at))
+    });
+    let Some((follower, sent_at)) = lost.filter(|(_, sent_at)| frame.shows(*sent_at)) else {
+        return;
+    };
+    let near = facing_edge((leader.role_bar.0, leader.lease_bar.1), center(follower.role_bar));
+    let from = frame.point(sent_at, near);
+    let to = from.lerp(frame.point(sent_at, facing_edge(follower.role_bar, near)), 0.7);
+    canvas.placer.avoid_line(from, to);
+    canvas
+        .add(Depth::BackLines, Shape::lines([(from, to)], leader.appearance().stroke().with("m")));
+    canvas.add(Depth::Marks, Shape::cross(to, px(4), "lost"));
+    canvas.placer.block(Area::around(to, px(5)));
+    let texts = texts!["still the leader? no reply", "no reply"];
+    let tone = Tone::Holder(leader.appearance().hue);
+    label_beside(canvas, Priority::Fault, &[from.lerp(to, 0.45)], tone, texts);
 }
 
 /// Draws the round trips with which a leader confirmed its leadership while a read waited.

@@ -62,8 +62,10 @@ fn visible_roles(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica) -> Ve
     let mut roles: Vec<_> = group.roles(replica.process).copied().collect();
     roles.dedup_by(|span, previous| {
         let (from, to) = canvas.frame.span(span.range);
+        // A candidacy without room for its label would be a blank box.
+        let min_width = if span.role == ReplicaRole::Candidate { px(40) } else { px(6) };
         let is_brief =
-            to - from < px(6) && ![span.role, previous.role].contains(&ReplicaRole::Leader);
+            to - from < min_width && ![span.role, previous.role].contains(&ReplicaRole::Leader);
         let repeats = (span.role, span.term) == (previous.role, previous.term);
         let merges = previous.range.to == span.range.from && (is_brief || repeats);
         if merges {

@@ -26,6 +26,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     let has_fences = shows_appends && canvas.layout.layers.tokens;
     let followers =
         tracks.replicas.iter().filter(|replica| replica.process != group.change.old.replica);
+    let mut stale_appends = 0;
     for (position, follower) in (0..).zip(followers) {
         canvas.select_lane(Some(follower.process));
         let new_term_role =
@@ -38,8 +39,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
         if let Some((leader, new_term_role)) =
             tracks.replica(group.change.old.replica).zip(new_term_role)
             && shows_appends
+            && first_stale_append(canvas.history, group, follower, new_term_role.range.from)
+                .is_some()
         {
-            draw_stale_append(canvas, group, [leader, follower], new_term_role, position);
+            draw_stale_append(canvas, group, [leader, follower], new_term_role, stale_appends);
+            stale_appends += 1;
         }
     }
     draw_election(canvas, group, tracks);

@@ -5,7 +5,7 @@ use serde_json::json;
 
 use crate::view::raft::tests::{edited_run, raft_runs, signs};
 use crate::view::tests::{gallery_run, has_text, label_defects};
-use crate::view::{Layout, Scene, SceneOptions, Sign, ViewMode};
+use crate::view::{Layout, LeaseBars, Scene, SceneOptions, Sign, ViewMode};
 
 fn layout(width: u32) -> Layout {
     Layout::full(width).with_view(ViewMode::Simple)
@@ -21,7 +21,8 @@ fn stale_read_is_explained_on_a_laptop_and_on_a_phone() {
     let run = gallery_run("fast-follower-clock");
     for width in [868, 390] {
         let scene = Scene::new(&run, &layout(width));
-        for text in [": stale", "A's lease", "A and B", "B's promise", "cut off", "both", "term 8"]
+        for text in
+            [": stale", "A's lease", "A and B", "B's promise", "cut off", "two leaders", "term 8"]
         {
             assert!(has_text(&scene, text), "{text} at {width}");
         }
@@ -71,4 +72,25 @@ fn labels_are_neither_clipped_nor_overlapping() {
         [868, 390, 320].map(|width| label_defects(&name, &run, &layout(width))).concat()
     });
     assert_eq!(defects.collect::<Vec<_>>(), [""; 0]);
+}
+
+#[test]
+fn promises_and_leases_can_be_left_out() {
+    let run = gallery_run("fast-follower-clock");
+    let drawn = |lease_bars| {
+        let options = SceneOptions { lease_bars, ..SceneOptions::default() };
+        let scene = Scene::with_options(&run, &layout(868), options);
+        ["A's lease", "B's promise"].map(|text| has_text(&scene, text))
+    };
+    assert_eq!(drawn(LeaseBars::Leader), [true, false]);
+    assert_eq!(drawn(LeaseBars::None), [false, false]);
+}
+
+#[test]
+fn cut_off_leader_is_seen_asking_for_a_majority() {
+    let asks = |run: &Run| has_text(&Scene::new(run, &layout(868)), "no reply");
+    assert!(asks(&edited_run("fast-follower-clock", |file| {
+        file["group"]["reads"] = json!("read-index");
+    })));
+    assert!(!asks(&gallery_run("fast-follower-clock")));
 }
