@@ -3,6 +3,7 @@
 use crate::explore::{Answer, Conclusion, Options};
 use crate::judge::WorkBudget;
 use crate::property::{FindingId, Verdict};
+use crate::protocol::Outcome;
 use crate::scenario::{Errors, Run, Scenario, Task};
 use crate::trace::describe::quoted;
 
@@ -130,8 +131,23 @@ pub(super) fn attack_with_budget(
 
 /// Describes the harm that a run does, if any.
 fn describe_harm(run: &Run) -> Option<String> {
-    (run.report.verdict == Verdict::Violated)
-        .then(|| describe_repeat(run).unwrap_or_else(|| run.report.headline.to_string()))
+    if run.report.verdict != Verdict::Violated {
+        return None;
+    }
+    let Some(repeat) = describe_repeat(run) else { return Some(run.report.headline.to_string()) };
+    Some(describe_loss(run).map_or_else(|| repeat.clone(), |loss| format!("{loss} {repeat}")))
+}
+
+/// Describes the first balance that ends lower than it should.
+fn describe_loss(run: &Run) -> Option<String> {
+    let info = &run.plan.run_info;
+    let history = &run.report.history;
+    info.resources().find_map(|resource| {
+        let numeric = info.numeric(resource)?;
+        let balance = history.balance_at(resource, history.end)?;
+        let loss = balance.expected - balance.actual;
+        (loss > 0).then(|| format!("An update was lost: {} is missing.", numeric.format(loss)))
+    })
 }
 
 /// Describes the first duplicate effect in a student's words.
@@ -143,5 +159,15 @@ fn describe_repeat(run: &Run) -> Option<String> {
         write.decided_at == finding.at && history.tally(write.resource, &write.effect) > 1
     })?;
     let (effect, client) = (quoted(&write.effect), run.plan.run_info.name(write.client));
-    Some(format!("{effect} had already gone through, and {client} sent it again."))
+    let repeat = format!("{effect} had already gone through, and {client} sent it again.");
+    let had_seen_key = history.writes.iter().any(|earlier| {
+        earlier.resource == write.resource
+            && earlier.record < write.record
+            && earlier.outcome == Outcome::Accepted
+            && earlier.key.is_some_and(|key| write.key == Some(key))
+    });
+    if had_seen_key && run.plan.run_info.checks_keys(write.resource) {
+        return Some(format!("{repeat} By then, its key had been forgotten."));
+    }
+    Some(repeat)
 }

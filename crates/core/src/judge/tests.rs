@@ -335,6 +335,18 @@ fn an_attack_describes_a_duplicate_effect_in_plain_words() {
 }
 
 #[test]
+fn an_attack_says_that_a_key_was_forgotten() {
+    let write = json!({ "value": "a", "idempotency_key": "k" });
+    let repeat = attempt(json!({
+        "/resources/0/kind": "effects", CHECK: "idempotency-key", "/resources/0/retention": "1ms",
+        "/clients/0/steps": [{ "write": write }, { "work": "1s" }, { "write": write }],
+        "/clients/1/steps": []
+    }));
+    let result = attack(&task(json!({ "expect": { "protected": true } })), &repeat, None).unwrap();
+    assert!(result.feedback.ends_with("its key had been forgotten."), "{}", result.feedback);
+}
+
+#[test]
 fn verification_stops_when_its_budget_is_exhausted() {
     let document = lesson([r#"{ "say": "" }"#; 20].join(",")).unwrap();
     let problems = verify::verify_within(&document, Budget::QUICK, WorkBudget::new(2_000));
