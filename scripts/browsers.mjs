@@ -135,7 +135,7 @@ const layoutChecks = (driver, home) => ({
     await find(driver, ".task[data-state=solved]");
   },
   async switch() {
-    await open(driver, `${home}?lesson=forgotten-counter&step=2`);
+    await open(driver, `${home}?lesson=challenges&step=1`);
     const option = await find(driver, ".lane-switch [aria-pressed=false]");
     const [button, slot] = [await measure(driver, option), await measure(driver, find(driver, ".lane-switch foreignObject"))];
     assert.ok(Math.abs(button.y - slot.y) < slot.height / 2, "the switch is not on its lane");

@@ -19,6 +19,7 @@ const option = (page, group, name) =>
 /** Converts a file's value to a slider's: seconds, percent, or the far end for any other value. */
 function sliderValue(value) {
   if (typeof value === "number") return value / 10_000;
+  if (/\dms$/.test(value)) return parseFloat(value) / 1000;
   return /\ds$/.test(value) ? parseFloat(value) : Infinity;
 }
 

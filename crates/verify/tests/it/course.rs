@@ -16,6 +16,7 @@ const TTL: &str = "/service/ttl";
 const CHECK: &str = "/resources/0/check";
 const MARGIN: &str = "/clients/0/lease/safety_margin";
 const RETENTION: &str = "/resources/0/retention";
+const READ: &str = "/clients/0/steps/0/work";
 const ALLOWANCE: &str = "/group/drift_allowance_ppm";
 
 /// Every step with its number, such as "5.3".
@@ -84,9 +85,13 @@ fn a_handle_solves_its_task_only_within_the_boundaries() {
         ("7.1", PAUSE, json!([["23s", "50s"], ["22s"]])),
         ("7.3", RETENTION, json!([["5s", "32s"], ["33s"]])),
         ("8.1", FAULT, json!([["1s", "10.4s"], ["10.6s"]])),
-        ("9.1", "/group/replicas/0/pauses/0/for", json!([["980ms", "1.6s"], ["970ms"]])),
-        ("9.3", "/group/replicas/1/clock/rate_ppm", json!([[210_000, 400_000], [200_000]])),
-        ("9.4", ALLOWANCE, json!([[300_000, 500_000], [160_000, 250_000]])),
+        ("9.1", "/group/replicas/0/pauses/0/for", json!([["1.1s", "1.6s"], ["950ms"]])),
+        ("9.3", READ, json!([["1.65s", "1.9s"], ["1.55s"]])),
+        ("9.4", READ, json!([["100ms", "650ms"], ["800ms"]])),
+        ("9.5", READ, json!([["400ms", "1.2s"], ["350ms", "1.25s"]])),
+        ("9.6", "/group/replicas/1/clock/rate_ppm", json!([[210_000, 400_000], [200_000]])),
+        ("9.7", ALLOWANCE, json!([[300_000, 500_000], [160_000, 250_000]])),
+        ("10.3", ALLOWANCE, json!([[300_000, 450_000], [250_000, 500_000]])),
     ];
     let mut failures = Vec::new();
     for (number, pointer, values) in boundaries {
@@ -110,12 +115,10 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
         ("6.4", json!({ CHECK: "token", MARGIN: "9.9s" })),
         ("7.3", json!({ RETENTION: "24h" })),
         ("8.2", json!({ FAULT: "19s" })),
-        ("8.3", json!({ "/faults/0/service": "restart" })),
-        ("9.5", json!({ "/group/replicas/0/pauses": null })),
         ("10.1", json!({ PAUSE: "1s" })),
         ("10.1", json!({ TTL: "18s" })),
         ("10.1", json!({ CHECK: "token" })),
-        ("10.3", json!({ ALLOWANCE: 250_000, "/group/without": null })),
+        ("10.3", json!({ ALLOWANCE: 250_000 })),
     ];
     for (number, values) in shortcuts {
         let (task, attempt) = (
@@ -133,11 +136,26 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
 
 #[test]
 fn a_guided_fix_names_what_is_missing_before_any_attack() {
-    let causes = [("5.4", "fence"), ("8.2", "counter"), ("8.3", "tokens"), ("9.5", "ReadIndex")];
+    let causes = [("5.4", "fence"), ("9.4", "outage"), ("10.3", "lease")];
     for (number, cause) in causes {
         let step = step(number);
         let unmet = judge(step.task.as_ref().unwrap(), &step.scenario, None).expect_err(number);
         assert!(unmet.feedback.contains(cause), "{number}: {}", unmet.feedback);
+    }
+}
+
+#[test]
+fn the_length_of_an_answer_does_not_give_it_away() {
+    for (number, step) in &*STEPS {
+        for task in step.tasks().filter(|task| !task.ask.is_empty()) {
+            let longest = |right: bool| {
+                let answers = task.ask.iter().filter(|answer| answer.right == right);
+                answers
+                    .map(|answer| answer.answer.iter().map(|span| span.text().len()).sum::<usize>())
+                    .max()
+            };
+            assert!(longest(true) <= longest(false), "{number}");
+        }
     }
 }
 
@@ -167,5 +185,13 @@ fn the_challenges_accept_only_sound_designs() {
         solving_switches("10.2", json!({})),
         [["token, reads too", "month"], ["version", "month"]]
     );
-    assert_eq!(solving_switches("10.3", json!({ ALLOWANCE: 300_000 })), [["lease", "each read"]]);
+    assert_eq!(solving_switches("10.3", json!({ ALLOWANCE: 300_000 })), [["lease"]]);
+}
+
+#[test]
+fn feedback_on_a_repeated_email_also_names_the_lost_money() {
+    let task = step("10.2").task.as_ref().expect("a task");
+    let result = attack(task, &step("10.2").scenario, None).expect("the run does harm");
+    assert!(result.feedback.contains("$20 is missing"), "{}", result.feedback);
+    assert!(result.feedback.contains("sent it again"), "{}", result.feedback);
 }
