@@ -1,7 +1,7 @@
 // The course, played as a student would.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { currentUrl, idle, useBrowser, PHONE } from "./support/browser.mjs";
+import { currentUrl, idle, ready, useBrowser, PHONE } from "./support/browser.mjs";
 import { COURSE, handle, solve, taskState } from "./support/course.mjs";
 import { touch, keyboard, mouse } from "./support/input.mjs";
 import { press, verdict } from "./support/leaseline.mjs";
@@ -29,6 +29,8 @@ for (const [method, input, screen] of INPUT_METHODS) {
       }
     }
     assert.equal(await page.getByTestId("lesson").count(), 0, "the last step leads to the playground");
+    await press(page, "learn");
+    assert.equal(await page.locator(".score", { hasText: "finished" }).count(), COURSE.length);
   });
 }
 
@@ -42,8 +44,8 @@ test("the URL and the browser's history follow the steps", async (t) => {
 });
 
 test("a link past a lesson's end opens its last step", async (t) => {
-  const page = await open(t, lesson("old-leader", 8));
-  assert.equal(await step(page), 5);
+  const page = await open(t, lesson("old-leader", 99));
+  assert.equal(await step(page), COURSE[8].steps.length);
 });
 
 test("a gallery scenario that shares a lesson's name keeps its variants and links to the lesson", async (t) => {
@@ -53,10 +55,26 @@ test("a gallery scenario that shares a lesson's name keeps its variants and link
   assert.equal(await title(page), COURSE[1].title);
 });
 
-test("an answer can be given on the time axis", async (t) => {
-  const page = await open(t, lesson("two-holders-fenced", 2));
+test("answers can be given in the drawing, and the menu remembers them", async (t) => {
+  const page = await open(t, lesson("two-holders-fenced", 1));
+  await mouse.drop(page, page.getByTestId("guard"), page.getByTestId("answer-1"));
+  await mouse.drop(page, page.getByTestId("placed-guard"), page.getByRole("button", { name: "Storage", exact: true }));
+  assert.equal(await taskState(page), "solved", "a placed guard can be moved");
+  await press(page, "lesson-next");
   await press(page, "instant-3");
   assert.equal(await taskState(page), "solved");
+  await page.reload();
+  await ready(page);
+  assert.equal(await page.getByTestId("score-two-holders-fenced").textContent(), "2 of 5");
+});
+
+test("the second half of a double-click on Next presses no other button", async (t) => {
+  const page = await open(t, lesson("crashed-holder", 1));
+  await press(page, "show-me");
+  await press(page, "lesson-next");
+  await page.getByTestId("show-me").evaluate((button) => button.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 2 })));
+  await idle(page);
+  assert.deepEqual([await step(page), await taskState(page)], [2, "open"]);
 });
 
 test("leaving a lesson opens the edited scenario in the playground", async (t) => {

@@ -1,6 +1,7 @@
 use crate::app::form::{new_item, new_object};
 use crate::app::lesson::{LESSONS, LessonCommand};
 use crate::app::{App, Command, Draft, Edit, Path, PauseEdit, PauseRef, Route, ValueEdit, page};
+use leaseline::Verdict;
 use leaseline::scenario::{ViewMode, link};
 use leaseline::time::Duration;
 
@@ -160,4 +161,29 @@ fn solving_a_step_reveals_the_tokens_that_answer_its_question() {
     assert!(!app.lesson().unwrap().shows_tokens());
     send(&mut app, LessonCommand::Advance);
     assert!(app.lesson().unwrap().shows_tokens());
+}
+
+#[test]
+fn only_solved_steps_count_as_progress() {
+    let mut app = at_step("check-then-write", 3);
+    send(&mut app, LessonCommand::Next);
+    assert_eq!(app.course.score("check-then-write"), None, "step 3 was skipped");
+    send(&mut app, LessonCommand::Advance);
+    send(&mut app, LessonCommand::Next);
+
+    let mut other_tab = at_step("check-then-write", 1);
+    send(&mut other_tab, LessonCommand::Advance);
+    send(&mut other_tab, LessonCommand::Next);
+    app.course.merge(other_tab.course);
+    let score = app.course.score("check-then-write").expect("two steps are solved");
+    assert_eq!((&score.solved, score.is_complete()), (&[0, 3].into(), false));
+}
+
+#[test]
+fn the_course_ends_in_a_playground_where_fencing_works() {
+    let mut app = at_step(LESSONS[LESSONS.len() - 1], 99);
+    send(&mut app, LessonCommand::Next);
+    assert_eq!(app.shown().run().report.verdict, Verdict::Violated);
+    app.apply(Command::Edit(Edit::Fencing(true)));
+    assert_eq!(app.shown().run().report.verdict, Verdict::Safe);
 }

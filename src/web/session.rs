@@ -7,10 +7,11 @@
 //!
 //! Both storage writes are synchronous, so saving never depends on a timer or an unload event.
 
-use crate::app::{App, Draft, Navigation};
+use crate::app::{App, CourseProgress, Draft, Navigation};
 use crate::web::{is_standalone, url};
 use gloo_timers::callback::Timeout;
 use leaseline_draw::Shared;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::cell::{Cell, RefCell};
 use wasm_bindgen::JsValue;
@@ -18,6 +19,9 @@ use web_sys::{Storage, window};
 
 /// The `localStorage` key of the latest draft. `index.html` also reads it.
 const LATEST_DRAFT_KEY: &str = "leaseline.draft.1";
+
+/// The `localStorage` key of the progress in the course.
+const PROGRESS_KEY: &str = "leaseline.progress.1";
 
 /// The minimum time between updates of a history entry. Safari allows 100 updates in 10 seconds.
 const THROTTLE_MS: u32 = 200;
@@ -43,12 +47,14 @@ thread_local! {
 /// Restores the state for this page load.
 pub(crate) fn open() -> Shared<App> {
     let latest = read(local_storage(), &latest_draft_key());
-    let app =
-        Shared::new(App::from_page_load(&url::parse(), entry_draft().as_ref(), latest.as_ref()));
+    let mut app = App::from_page_load(&url::parse(), entry_draft().as_ref(), latest.as_ref());
+    app.course.merge(stored_progress());
+    let app = Shared::new(app);
     LAST_SAVED.set(Some(app.clone()));
     // Merely opening a page does not overwrite the latest draft or rewrite an accurate URL.
     if !app.settings.is_embedded() {
-        let is_stale = app.document.is_edited() || read(session_storage(), &entry_key()).is_some();
+        let is_stale =
+            app.document.is_edited() || read::<Draft>(session_storage(), &entry_key()).is_some();
         write_entry(&app, Navigation::Replace, is_stale);
     }
     app
@@ -87,6 +93,20 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
     if !is_logged || entry().is_none() || THROTTLE.with_borrow(Option::is_none) {
         flush();
     }
+}
+
+/// Saves the progress in the course, and keeps what other tabs have saved. Embedded pages store
+/// nothing.
+pub(crate) fn save_progress(app: &App) {
+    if !app.settings.is_embedded() {
+        let mut progress = app.course.clone();
+        progress.merge(stored_progress());
+        write(local_storage(), PROGRESS_KEY, &progress);
+    }
+}
+
+fn stored_progress() -> CourseProgress {
+    read(local_storage(), PROGRESS_KEY).unwrap_or_default()
 }
 
 /// Stops saving after a panic, and returns the last saved state.
@@ -182,12 +202,12 @@ fn session_storage() -> Option<Storage> {
     window()?.session_storage().ok()?
 }
 
-fn read(storage: Option<Storage>, key: &str) -> Option<Draft> {
+fn read<T: DeserializeOwned>(storage: Option<Storage>, key: &str) -> Option<T> {
     serde_json::from_str(&storage?.get_item(key).ok()??).ok()
 }
 
-/// Stores a draft. Returns `false` if the storage is unavailable or full.
-fn write(storage: Option<Storage>, key: &str, draft: &Draft) -> bool {
-    let json = serde_json::to_string(draft).ok();
+/// Stores a value as JSON. Returns `false` if the storage is unavailable or full.
+fn write(storage: Option<Storage>, key: &str, value: &impl Serialize) -> bool {
+    let json = serde_json::to_string(value).ok();
     storage.zip(json).is_some_and(|(storage, json)| storage.set_item(key, &json).is_ok())
 }

@@ -103,7 +103,13 @@ impl App {
             Command::SetTheme(theme) => self.settings.theme = theme,
             Command::SetView(view) => self.settings.view = view,
         }
-        self.sync_exercise_text(&before);
+        self.finish_command(&before);
+    }
+
+    /// Updates the state that any command can affect, given the version before the command.
+    fn finish_command(&mut self, before: &Version) {
+        self.sync_exercise_text(before);
+        self.record_progress();
     }
 
     fn set_panels(&mut self, layout: PanelState) {

@@ -49,6 +49,13 @@ impl App {
         demo.filter(|_| !self.document.is_previewing()).unwrap_or(self.shown())
     }
 
+    /// Adds the current step to the progress in the course, if the step is solved.
+    pub(super) fn record_progress(&mut self) {
+        if let Some(lesson) = &self.lesson {
+            self.course.record(lesson);
+        }
+    }
+
     /// Shows the playground instead of the lesson.
     pub(super) fn leave_lesson(&mut self) {
         if let Some(lesson) = &mut self.lesson {
@@ -164,6 +171,7 @@ impl App {
 
     fn go_to_step(&mut self, index: usize) {
         self.finish_interaction();
+        self.record_progress();
         if let Some(lesson) = &mut self.lesson {
             (lesson.is_suspended, lesson.is_resumed) = (false, false);
             lesson.go_to(index);

@@ -13,6 +13,7 @@ mod task;
 #[cfg(test)]
 mod task_tests;
 
+use crate::app::course_progress::CourseProgress;
 use crate::app::document::OpenDocument;
 use crate::app::lesson::{LessonCommand, OpenLesson};
 use crate::app::panels::Panels;
@@ -44,6 +45,8 @@ pub(crate) struct App {
     pub panels: Panels,
     /// The display options from the URL.
     pub settings: Settings,
+    /// The solved steps of the course.
+    pub course: CourseProgress,
     /// The place to show while no lesson is open.
     page: Place,
     lesson: Option<OpenLesson>,
@@ -75,6 +78,7 @@ impl App {
             viewport,
             panels,
             settings: route.settings,
+            course: CourseProgress::default(),
             page: Place::Playground,
             lesson: None,
             set_aside: None,

@@ -106,6 +106,14 @@ impl TaskRunner<'_> {
                 }
                 self.complete_task(attempt);
             }
+            // The successful attack left its schedule behind, and the goals were not set for that.
+            Err(_)
+                if task.has_attack()
+                    && !task.wants_protection()
+                    && !self.lesson.needs_solution() =>
+            {
+                self.set_status(TaskStatus::Solved);
+            }
             Err(unmet) => {
                 self.set_status(TaskStatus::failed(unmet.feedback));
                 // Skip a counterexample that would move a handle that the student controls.

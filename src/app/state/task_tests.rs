@@ -304,3 +304,14 @@ fn an_attack_on_a_harmful_run_ends_on_that_run_with_the_feedback_of_its_goal() {
     assert_eq!(&last.scenario, app.scenario());
     assert_eq!(lesson(&app).progress.status, TaskStatus::failed("Raise the fence."));
 }
+
+#[test]
+fn a_successful_attack_is_not_held_against_later_attempts() {
+    let task = json!({
+        "controls": [{ "path": PAUSE }], "expect": { "verdict": "safe" }, "attack": [{ PAUSE: "13s" }]
+    });
+    let mut app = open(json!([{ "say": "Attack it.", "task": task }]));
+    perform(&mut app, TaskCommand::Attack);
+    app.apply(Command::Edit(pause_for(14)));
+    assert!(lesson(&app).is_solved());
+}

@@ -1,8 +1,8 @@
 //! The list of lessons.
 
 use crate::app::{
-    App, Card, Command, ExerciseCommand, LESSONS, LessonCommand, OpenLesson, PanelState,
-    entry_title,
+    App, Card, Command, CourseProgress, ExerciseCommand, LESSONS, LessonCommand, OpenLesson,
+    PanelState, entry_title,
 };
 use crate::ui::panel::{Icon, icon};
 use leaseline::scenario::course;
@@ -11,19 +11,36 @@ use yew::prelude::*;
 
 #[derive(PartialEq)]
 struct MenuProps {
-    /// The lesson's place in the course, such as "1 of 10". Empty for a custom lesson.
-    position: String,
+    /// The open lesson's index in the course.
+    current: Option<usize>,
+    progress: CourseProgress,
     panels: PanelState,
     dispatch: Callback<Command>,
 }
 
 /// Renders the lesson list popover and its button.
-pub(super) fn lesson_menu(
-    position: String,
-    panels: &PanelState,
-    dispatch: &Callback<Command>,
-) -> Html {
-    part(MenuProps { position, panels: panels.clone(), dispatch: dispatch.clone() }, menu)
+pub(super) fn lesson_menu(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
+    let props = MenuProps {
+        current: lesson.gallery_index(),
+        progress: app.course.clone(),
+        panels: app.panels.layout.clone(),
+        dispatch: dispatch.clone(),
+    };
+    part(props, menu)
+}
+
+/// Renders how much of a lesson is solved: nothing, a count of steps, or a check mark.
+fn score(progress: &CourseProgress, lesson: &str) -> Option<Html> {
+    let score = progress.score(lesson)?;
+    Some(html! {
+        <span class="score" data-testid={format!("score-{lesson}")}>
+            if score.is_complete() {
+                { icon(Icon::CHECK) }<span class="hidden">{ "finished" }</span>
+            } else {
+                { format!("{} of {}", score.solved.len(), score.total) }
+            }
+        </span>
+    })
 }
 
 fn menu(props: &MenuProps) -> Html {
@@ -33,16 +50,19 @@ fn menu(props: &MenuProps) -> Html {
         let onclick = props.dispatch.reform(move |_: MouseEvent| Command::Lesson(open.clone()));
         html! {
             <li key={*name}>
-                <button type="button" class="plain" popovertarget="lesson-list" {onclick}>
+                <button type="button" class="plain" popovertarget="lesson-list" {onclick}
+                    aria-current={(props.current == Some(n)).then_some("page")}>
                     <span class="number">{ n + 1 }</span>{ crate::app::describe::typeset(&title) }
+                    { score(&props.progress, name) }
                 </button>
             </li>
         }
     });
+    let position = props.current.map(|index| format!("{} of {}", index + 1, LESSONS.len()));
     html! {
         <>
             <button type="button" class="quiet-button" popovertarget="lesson-list" data-testid="lessons">
-                <span class={(!props.position.is_empty()).then_some("wide-only")}>{ "Lesson " }</span>{ &props.position }
+                <span class={position.is_some().then_some("wide-only")}>{ "Lesson " }</span>{ position }
                 { icon(Icon::DOWN) }
             </button>
             <div id="lesson-list" popover="auto" class="card lesson-list">

@@ -10,6 +10,7 @@ mod overlay;
 mod page;
 mod prerender;
 mod present;
+mod press;
 mod question;
 mod recap;
 mod solution;

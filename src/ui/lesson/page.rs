@@ -1,7 +1,7 @@
 //! The full-page layout of a lesson: title, step text and timeline.
 
 use crate::app::describe::typeset;
-use crate::app::{App, Command, LESSONS, LessonCommand, OpenLesson, Place};
+use crate::app::{App, Command, LessonCommand, OpenLesson, Place};
 use crate::ui::control::places;
 use crate::ui::lesson::menu::lesson_menu;
 use crate::ui::lesson::task::task_panel;
@@ -43,10 +43,6 @@ pub(crate) fn lesson_page(
 
 fn top_bar(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
     let panels = &app.panels.layout;
-    let menu_label = match lesson.gallery_index() {
-        Some(number) => format!("{} of {}", number + 1, LESSONS.len()),
-        None => String::new(),
-    };
     let leave = if panels.presenting {
         panels.update(|panels| panels.presenting = false)
     } else {
@@ -70,7 +66,7 @@ fn top_bar(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
                 <button type="button" class="quiet-button restart" data-testid="restart-lesson"
                     onclick={click(dispatch, Command::Lesson(LessonCommand::Restart))}>{ "Start over" }</button>
             }
-            if app.settings.playground { { lesson_menu(menu_label, panels, dispatch) } }
+            if app.settings.playground { { lesson_menu(app, lesson, dispatch) } }
             <nav class="lesson-steps" aria-label="Steps">{ for steps }</nav>
             if app.settings.playground {
                 <button type="button" class="quiet-button leave" data-testid="leave-lesson" onclick={click(dispatch, leave)}>

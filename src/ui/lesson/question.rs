@@ -2,8 +2,9 @@
 
 use crate::app::describe::typeset;
 use crate::app::{Command, OpenLesson, TaskCommand, marks_in, plain_text};
+use crate::ui::lesson::press::press;
 use crate::ui::lesson::text::highlight_handler;
-use crate::ui::panel::{Icon, click, icon};
+use crate::ui::panel::{Icon, icon};
 use leaseline::scenario::{AnswerStyle, Mark};
 use yew::prelude::*;
 
@@ -22,7 +23,7 @@ pub(super) fn answers(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
                 <button type="button" class={classes!("answer", is_right.map(correctness_class))}
                     data-testid={format!("answer-{}", index + 1)}
                     aria-pressed={(chosen.last() == Some(&index)).to_string()}
-                    onclick={click(dispatch, Command::Task(TaskCommand::Answer(index)))}
+                    onclick={press("answer", dispatch, Command::Task(TaskCommand::Answer(index)))}
                     onmouseenter={highlight_handler(dispatch, mark)} onmouseleave={highlight_handler(dispatch, None)}
                     onfocus={highlight_handler(dispatch, mark)} onblur={highlight_handler(dispatch, None)}>
                     <span class="choice">{ is_right.map(|right| icon(if right { Icon::CHECK } else { Icon::CLOSE })) }</span>

@@ -7,7 +7,7 @@ use crate::ui::panel::click;
 use crate::web;
 use leaseline::scenario::Answer;
 use leaseline::trace::RunInfo;
-use leaseline_draw::view::{Area, Px, Scene, px};
+use leaseline_draw::view::{Area, Point, Px, Scene, px};
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
@@ -72,6 +72,8 @@ impl AnswerTarget {
         let area @ Area { x, y, w, h } = lane_band(scene, self.answer.lane.as_ref()?, run_info)?;
         let ((_, end), _) = frame.orientation.spans(area);
         let slot = frame.orientation.point(end - px(11), frame.orientation.across(area.middle()));
+        let shield =
+            self.is_chosen.then(|| html! { <Shield {slot} dispatch={dispatch.clone()} /> });
         let dispatch = dispatch.clone();
         let onkeydown = move |event: KeyboardEvent| {
             if matches!(event.key().as_str(), "Enter" | " ") {
@@ -85,6 +87,7 @@ impl AnswerTarget {
                 data-testid={format!("answer-{}", self.index + 1)} {onclick} {onpointerdown} {onkeydown}>
                 <rect {x} {y} width={w} height={h} rx="6" />
                 <path d={SHIELD_PATH} transform={format!("translate({} {})", slot.x, slot.y)} />
+                { shield }
             </g>
         })
     }
@@ -101,7 +104,11 @@ fn head_position(pins: &[Px], index: usize) -> Px {
 /// Properties of [`Shield`].
 #[derive(PartialEq, Properties)]
 pub(super) struct ShieldProps {
+    #[prop_or_default]
     pub(super) label: String,
+    /// The place in the drawing where the shield has been dropped. `None` is above the drawing.
+    #[prop_or_default]
+    pub(super) slot: Option<Point>,
     pub(super) dispatch: Callback<Command>,
 }
 
@@ -120,10 +127,24 @@ pub(super) fn Shield(props: &ShieldProps) -> Html {
             }
         })
     };
+    let onpointerdown = on(ShieldDrag::start);
+    let onpointermove = on(ShieldDrag::follow_pointer);
+    let onpointerup = on(ShieldDrag::release);
+    let onpointercancel = on(|drag, shield, event| drag.release(shield, event).and(None));
+    if let Some(slot) = props.slot {
+        // The click that ends a drag would choose the lane that the shield has just left.
+        let onclick = |event: MouseEvent| event.stop_propagation();
+        return html! {
+            <g ref={node} class="placed-piece" data-testid="placed-guard" {onclick}
+                {onpointerdown} {onpointermove} {onpointerup} {onpointercancel}>
+                <circle cx={slot.x} cy={slot.y} r="20" />
+                <path d={SHIELD_PATH} transform={format!("translate({} {})", slot.x, slot.y)} />
+            </g>
+        };
+    }
     html! {
-        <span ref={node.clone()} class="piece" data-testid="guard" onpointerdown={on(ShieldDrag::start)}
-            onpointermove={on(ShieldDrag::follow_pointer)} onpointerup={on(ShieldDrag::release)}
-            onpointercancel={on(|drag, shield, event| drag.release(shield, event).and(None))}>
+        <span ref={node} class="piece" data-testid="guard"
+            {onpointerdown} {onpointermove} {onpointerup} {onpointercancel}>
             <svg viewBox="-10 -10 20 20" width="20" height="20" aria-hidden="true"><path d={SHIELD_PATH} /></svg>
             { &props.label }
         </span>

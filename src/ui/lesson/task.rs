@@ -7,10 +7,11 @@ use crate::app::{
     TaskStatus, ValueEdit, count_attacks, plain_text,
 };
 use crate::ui::control::{Choice, TimeField, menu, time_field};
+use crate::ui::lesson::press::press;
 use crate::ui::lesson::question::{answers, earlier_answers};
 use crate::ui::lesson::solution::solution_button;
 use crate::ui::lesson::text::MarkupRenderer;
-use crate::ui::panel::click;
+
 use leaseline::scenario::{Paragraph, Span, Task};
 use leaseline::time::Duration;
 use yew::prelude::*;
@@ -105,14 +106,23 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
         let label = control.label.clone().unwrap_or(default.label);
         Some(field(TaskField { label, ..default }, dispatch))
     });
+    // A later question is asked by the success text of the task before it, so that text stays above
+    // the answers instead of appearing as feedback.
+    let question = Some(&lesson.progress.previous_success)
+        .filter(|text| !text.is_empty() && !lesson.answers().is_empty());
+    let is_asking = question.is_some() && lesson.progress.status == TaskStatus::Unattempted;
+    let feedback = Feedback::new(lesson).filter(|_| !is_asking);
     html! {
         <div class={classes!("task", app.document.is_dragging().then_some("is-dragging"))}
             data-testid={lesson.task().map(|_| "task")} data-solved={lesson.is_solved().to_string()}
             data-stage={(lesson.progress.task_index + 1).to_string()} data-state={state} tabindex="-1">
             { earlier_answers(lesson) }
+            if let Some(question) = question {
+                <p class="instruction"><strong>{ typeset(&plain_text(question)) }</strong></p>
+            }
             { answers(lesson, dispatch) }
             { for fields }
-            { Feedback::new(lesson).map(|feedback| feedback.view(lesson, dispatch)) }
+            { feedback.map(|feedback| feedback.view(lesson, dispatch)) }
             if let Some(hint) = visible_hint(lesson) {
                 <p class="task-hint" data-testid="hint"><b>{ "Hint: " }</b>{ typeset(hint) }</p>
             }
@@ -127,9 +137,9 @@ fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
     let (is_last, is_embedded) =
         (lesson.index() + 1 == lesson.steps().len(), app.settings.is_embedded());
     let mut buttons = Vec::new();
-    let mut add = |testid: &'static str, class: &'static str, label: &str, command| {
+    let mut add = |testid: &'static str, class: &'static str, label: &'static str, command| {
         buttons.push(html! {
-            <button key={label} type="button" {class} data-testid={testid} onclick={click(dispatch, command)}>
+            <button key={label} type="button" {class} data-testid={testid} onclick={press(label, dispatch, command)}>
                 { label }if class == "next" { <span aria-hidden="true">{ " →" }</span> }
             </button>
         });

@@ -30,6 +30,9 @@ fn execute(previous: &App, command: Command) -> Shared<App> {
     let traversal = matches!(command, Command::OpenDraft(_)).then_some(Navigation::Replace);
     let mut app = previous.clone();
     app.apply(command);
+    if app.course != previous.course {
+        session::save_progress(&app);
+    }
     let app = Shared::new(app);
     if let Some(navigation) = traversal.or_else(|| Navigation::between(previous, &app)) {
         session::save(&app, navigation);
