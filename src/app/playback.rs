@@ -59,7 +59,7 @@ impl Playback {
     /// Plays for `elapsed` wall-clock time.
     pub(super) fn advance(&mut self, story: &Story, elapsed: Duration) {
         let step = Duration::from_micros(elapsed.micros() * u64::from(self.speed.0) / 4);
-        self.elapsed = self.elapsed + step;
+        self.elapsed += step;
         self.move_to(story.instant_after(self.elapsed));
     }
 

@@ -121,7 +121,7 @@ pub(super) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
 pub(crate) fn play_button(playing: bool, dispatch: &Callback<Command>) -> Html {
     let (label, symbol) = if playing { ("Stop", Icon::PAUSE) } else { ("Play", Icon::PLAY) };
     html! {
-        <button type="button" class="button play" aria-label={label} data-testid="play"
+        <button type="button" class="button play" aria-label={label} title={label} data-testid="play"
             onclick={click(dispatch, Command::Play(!playing))}>
             { icon(symbol) }<span class="wide-only">{ label }</span>
         </button>

@@ -55,12 +55,12 @@ pub(crate) fn lesson_figure(
                         </span>
                     }
                 </div>
+                <div class="drawing-playback">
+                    { caption(app) }
+                    { play_button(app.viewport.playback.playing, dispatch) }
+                </div>
             </div>
             { timeline }
-            <div class="drawing-playback">
-                { play_button(app.viewport.playback.playing, dispatch) }
-                { caption(app) }
-            </div>
         </section>
     }
 }

@@ -6,7 +6,7 @@ use leaseline::trace::describe::duration;
 
 use super::{Group, MILLION, Replica};
 use crate::view::control::Target;
-use crate::view::{Anchor, Canvas, Class, Depth, Font, Hatch, Px, Shape, Tone, center, px};
+use crate::view::{Anchor, Canvas, Class, Depth, Font, Hatch, Px, Shape, Tone, center, motion, px};
 
 /// The maximum number of ticks on a bar. More would merge into a gray band.
 const MAX_TICKS: u64 = 100;
@@ -26,7 +26,7 @@ pub(super) fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Rep
     }
     canvas.draw_bar(earlier, bar, appearance.tint().with("past"));
     canvas.draw_bar(range, bar, appearance.tint());
-    crate::view::motion::draw_countdown(canvas, range.to, bar, appearance);
+    motion::draw_countdown(canvas, range.to, bar, appearance);
     draw_ruler(canvas, group, leader, range, bar.1, appearance.stroke());
 
     let is_released = group.history.lease_releases(leader.process).any(|at| at == range.to);

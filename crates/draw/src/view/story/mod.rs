@@ -138,7 +138,7 @@ fn pace(run: &Run, range: TimeRange, beats: &[Beat]) -> Vec<Keyframe> {
     let mut keyframes = vec![Keyframe { at: range.from, elapsed: Duration::ZERO }];
     let mut elapsed = Duration::ZERO;
     for segment in instants.array_windows() {
-        elapsed = elapsed + scaled(Duration::from_seconds(1), seconds(segment) * compression);
+        elapsed += scaled(Duration::from_seconds(1), seconds(segment) * compression);
         keyframes.push(Keyframe { at: segment[1], elapsed });
     }
     keyframes

@@ -10,7 +10,7 @@ use super::{Tracks, arrow, draw_bar, fits_on_bar, label_beside};
 use crate::view::control::{Target, clock_rate_texts};
 use crate::view::raft::lease::{has_full_duration, misuse_range, true_duration};
 use crate::view::raft::{Group, Replica};
-use crate::view::{Anchor, Canvas, Depth, Point, Priority, Shape, Tone, center, px};
+use crate::view::{Anchor, Canvas, Depth, Point, Priority, Shape, Tone, center, motion, px};
 
 /// The number of equal parts into which ticks divide a promise.
 const RULER_PARTS: u64 = 10;
@@ -53,7 +53,7 @@ fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
     });
     let texts = texts!["{name}'s lease, renewed by each heartbeat", "{name}'s lease"];
     draw_renewals(canvas, leader, all_spans.map(|lease| lease.range), range, &texts);
-    crate::view::motion::draw_countdown(canvas, range.to, across, leader.appearance());
+    motion::draw_countdown(canvas, range.to, across, leader.appearance());
     draw_bar(canvas, range, across, leader.appearance().tint());
     let quorum = canvas
         .info
