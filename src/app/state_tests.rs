@@ -217,6 +217,15 @@ fn a_presentation_starts_with_the_ending_hidden_and_goes_from_beat_to_beat() {
 }
 
 #[test]
+fn paused_playback_keeps_the_ending_hidden_until_the_playhead_is_moved() {
+    let tick = Command::Tick(Duration::from_seconds(2));
+    let mut app = after([Command::Play(true), tick, Command::Play(false)]);
+    assert!(app.is_in_playback());
+    app.apply(Command::SetPlayhead(at(12_000)));
+    assert!(!app.is_in_playback());
+}
+
+#[test]
 fn a_clicker_starts_again_after_an_edit() {
     let app = after([Command::Edit(pause_for(13_000)), Command::GoToBeat(Direction::Forward)]);
     assert_eq!(app.now(), Some(Instant::ZERO));

@@ -20,7 +20,15 @@ impl App {
     /// Returns the sentence that says what is happening, or `None` if the whole run is visible.
     pub(crate) fn caption(&self) -> Option<String> {
         let now = self.now()?;
-        Some(self.story().caption_at(now).unwrap_or_default().to_owned())
+        // A lesson step can continue a run, and has its own text to look at meanwhile.
+        let opening = if self.lesson().is_some() { "" } else { "The run begins." };
+        Some(self.story().caption_at(now).unwrap_or(opening).to_owned())
+    }
+
+    /// Returns whether playback is running, or was paused and the playhead has not moved since.
+    pub(crate) fn is_in_playback(&self) -> bool {
+        let playback = self.viewport.playback;
+        self.now() == Some(playback.now) && playback.now < playback.stop
     }
 
     fn story(&self) -> Rc<Story> {

@@ -53,7 +53,7 @@ fn why(AppProps { app, dispatch }: &AppProps) -> Html {
     let chain = CausalChainProps {
         shown: app.shown().clone(),
         current: reached_count.checked_sub(1),
-        playing: app.viewport.playback.playing,
+        playing: app.is_in_playback(),
         dispatch: dispatch.clone(),
     };
     html! {
@@ -108,7 +108,7 @@ fn details(props: &AppProps) -> Html {
 fn tab_content(AppProps { app, dispatch }: &AppProps, detail: Detail, is_active: bool) -> Html {
     let run = app.shown().run().clone();
     let at = app.viewport.playhead;
-    let playing = app.viewport.playback.playing;
+    let playing = app.is_in_playback();
     let panels = app.panels.layout.clone();
     let dispatch = dispatch.clone();
     match detail {
