@@ -46,6 +46,8 @@ test("a layout change cancels a drag", async (t) => {
   await idle(page);
   await page.setViewportSize({ width: 600, height: 900 });
   await page.waitForFunction(() => document.querySelector('[data-testid="timeline"]').matches(".is-down"));
+  // The drag is canceled in an effect, which can run later than the render.
+  await idle(page);
   await page.mouse.up();
   await idle(page);
   assert.equal(await end.getAttribute("aria-valuenow"), "15.2");

@@ -16,16 +16,17 @@ async function fitViewport(page) {
 // Others rely on these names, so they must not change; docs/decisions.md lists them.
 const TEST_IDS = `timeline lane-A lane-service lane-storage pause-A-1 pause-A-1-start pause-A-1-end step-A-3
   message-A.write#1 grant-1 grant-2 write-A-1 control-service-ttl verdict answer findings fencing service ttl gallery
-  check-design variant playhead event-table storage-data reset undo redo share embed export`;
+  check-design variant event-table storage-data reset undo redo share embed export`;
 
 test("each public test id appears exactly once", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder", searches: true });
   const assertUnique = async (names) => {
     for (const name of names.split(/\s+/)) assert.equal(await page.getByTestId(name).count(), 1, name);
   };
-  // "Reset" appears after an edit, and the playhead after a click on the axis.
-  await press(page, "fencing");
+  // The playhead appears after a click on the axis. An edit puts it away, and brings "Reset".
   await press(page, "time-axis");
+  await assertUnique("playhead");
+  await press(page, "fencing");
   await assertUnique(TEST_IDS);
   await press(page, "view-detailed");
   await select(page, "name-storage");
@@ -85,7 +86,7 @@ test("axe reports no violations in any panel", async (t) => {
   await press(page, "present");
   await assertAccessible("presenting");
 
-  await page.evaluate(() => (document.querySelector("h1").style.color = "black"));
+  await page.evaluate(() => (document.querySelector("[data-testid=leave]").style.color = "black"));
   assert.match((await axeViolationsInBothThemes(page)).join(), /^dark theme: color-contrast/, "black on dark is detected");
 });
 
