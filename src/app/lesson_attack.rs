@@ -1,15 +1,16 @@
 //! An attack as the student watches it: one simulated schedule after another.
 
+use crate::app::describe::typeset;
 use crate::app::run::ShownScenario;
 use leaseline::explore::format_count;
-use leaseline::judge::{Attack, Trial, Volley};
+use leaseline::judge::{Attack, Trial, Volley, describe_schedule};
 use leaseline::protocol::Outcome;
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
 use std::rc::Rc;
 
 /// The time for which a schedule is shown, in milliseconds. The last one gets twice as long.
-const FRAME_MS: f64 = 350.0;
+const FRAME_MS: f64 = 450.0;
 
 /// The schedules of an attack, and the outcome that is applied after them.
 #[derive(Debug)]
@@ -27,6 +28,8 @@ pub(crate) struct AttackFrame {
     pub(super) shown: Shared<ShownScenario>,
     /// The running line, such as "Attack 4: rejected".
     pub(crate) caption: String,
+    /// The fault that was tried, such as "A pauses for 8.5 s".
+    pub(crate) fault: String,
     pub(crate) outcome: FrameOutcome,
 }
 
@@ -43,12 +46,18 @@ pub(crate) enum FrameOutcome {
 impl AttackReel {
     /// Lines up the volley and then the harmful schedule, if there is one. `searched` is the number
     /// of harmless schedules in the search. Returns `None` if there is nothing to show.
-    pub(super) fn new(attack: Attack, volley: Volley, searched: u64) -> Option<Self> {
+    pub(super) fn new(
+        attempt: &Scenario,
+        attack: Attack,
+        volley: Volley,
+        searched: u64,
+    ) -> Option<Self> {
         let mut frames = Vec::new();
         let mut add = |scenario: Scenario, result: &str, outcome| {
+            let fault = typeset(&describe_schedule(attempt, &scenario));
             if let Ok(shown) = ShownScenario::new(Rc::new(scenario)) {
                 let caption = format!("Attack {}: {result}", frames.len() + 1);
-                frames.push(AttackFrame { shown: Shared::new(shown), caption, outcome });
+                frames.push(AttackFrame { shown: Shared::new(shown), caption, fault, outcome });
             }
         };
         for Trial { scenario, stopped } in volley.trials {

@@ -136,12 +136,12 @@ impl TaskRunner<'_> {
         let (lesson, answer) = (&self.lesson, self.lesson.answers().get(index)?.clone());
         self.load(answer.scenario(&lesson.source.document, &lesson.progress.task_start).ok()?)?;
         self.lesson.progress.chosen_answers.push(index);
-        self.lesson.truncate(self.document.shown());
         if answer.right {
             self.complete_task(self.attempt());
         } else {
             self.set_status(TaskStatus::Failed(answer.reply));
         }
+        self.lesson.truncate(self.document.shown());
         Some(())
     }
 
@@ -174,7 +174,7 @@ impl TaskRunner<'_> {
             false => Volley::default(),
         };
         let searched = search.map_or(0, |search| search.survived);
-        let Some(reel) = AttackReel::new(attack.clone(), volley, searched) else {
+        let Some(reel) = AttackReel::new(&attempt, attack.clone(), volley, searched) else {
             return self.apply_attack(&attack);
         };
         self.set_status(TaskStatus::ReadyToAttack);
@@ -248,7 +248,7 @@ impl TaskRunner<'_> {
         }
         let success_text = lesson.task().and_then(|task| task.done.clone());
         let reply = lesson.chosen_answer().map(|answer| answer.reply.clone());
-        let result = success_text.map(|text| vec![Span::Text(text)]).or(reply);
+        let result = success_text.as_deref().map(with_instruction).or(reply);
         lesson.progress.next_task(result.unwrap_or_default());
         self.document.clear_history();
         self.begin_task();
@@ -340,4 +340,13 @@ fn search_result(state: &DesignState) -> SearchResult {
         counterexample: state.counterexample.as_deref().cloned(),
         assumes: assumes.collect(),
     }
+}
+
+/// Parses the text that leads to the next task, in which `**text**` is the instruction.
+fn with_instruction(text: &str) -> Vec<Span> {
+    let span = |(index, part): (usize, &str)| {
+        let text = Span::Text(part.to_owned());
+        if index % 2 == 1 { Span::Strong(vec![text]) } else { text }
+    };
+    text.split("**").enumerate().map(span).collect()
 }

@@ -230,6 +230,7 @@ fn watch_attack(app: &mut App) -> Vec<Seen> {
         if frame.outcome == FrameOutcome::Stopped {
             assert!(report.history.writes.iter().any(|write| write.outcome != Outcome::Accepted));
         }
+        assert_ne!(frame.fault, "A different schedule", "every frame says what was tried");
         let scenario = shown.scenario.clone();
         seen.push(Seen { caption: frame.caption.clone(), scenario, outcome: frame.outcome });
     }

@@ -45,7 +45,15 @@ pub(crate) fn lesson_figure(
                     <Shield label={answer_label(lesson)} dispatch={dispatch.clone()} />
                 }
                 <div class="drawing-outcome">
-                    { summary(run, at, badge.is_none() && attack.is_none()) }
+                    if let Some(frame) = attack {
+                        // The attempt's summary is invisible, but keeps the row at one height.
+                        <div class="attack-fault">
+                            { summary(app.shown().run(), None, false) }
+                            <b data-testid="attack-fault">{ &frame.fault }</b>
+                        </div>
+                    } else {
+                        { summary(run, at, badge.is_none()) }
+                    }
                     if let Some(frame) = attack {
                         { attack_line(frame) }
                     } else if let Some(answer) = badge {

@@ -23,7 +23,7 @@ pub use grade::{
 };
 pub use progress::requires_progress;
 pub use verify::{verify_lesson, verify_lesson_with_budget};
-pub use volley::{Trial, Volley};
+pub use volley::{Trial, Volley, describe_schedule};
 
 use crate::property::FindingId;
 use crate::scenario::{Errors, Goal, Scenario, Task};

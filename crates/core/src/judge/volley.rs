@@ -10,8 +10,9 @@ use crate::judge::WorkBudget;
 use crate::kernel::splitmix64;
 use crate::property::Verdict;
 use crate::protocol::{Outcome, RequestKind};
-use crate::scenario::{Fault, LessonStep, Pause, PauseStart, Run, Scenario, Task};
+use crate::scenario::{Fault, LessonStep, Names, Pause, PauseStart, Run, Scenario, Task};
 use crate::time::{Duration, Instant, TimeRange};
+use crate::trace::describe;
 
 /// The most schedules to show, not counting the harmful one.
 const MAX_TRIALS: usize = 8;
@@ -82,6 +83,12 @@ impl Volley {
             }
             match budget.run(&scenario) {
                 Ok(run) if run.report.verdict != Verdict::Violated => {
+                    // A retry beyond the edge of the drawing would look like a lost write.
+                    let is_injected = !matches!(kind, Kind::Attempt | Kind::Task);
+                    let last_write = run.report.history.writes.last();
+                    if is_injected && last_write.is_some_and(|write| write.decided_at > window.to) {
+                        continue;
+                    }
                     let stopped = stopped_write(&run, window);
                     harmless.push(Candidate { kind, schedule: Trial { scenario, stopped } });
                 }
@@ -90,6 +97,51 @@ impl Volley {
             }
         }
         Self { survived: harmless.len() as u64, trials: select(harmless) }
+    }
+}
+
+/// Names the first change that `schedule` makes to `attempt`, such as "A pauses for 8.5 s".
+pub fn describe_schedule(attempt: &Scenario, schedule: &Scenario) -> String {
+    let names = Names::new(schedule);
+    let message = |text: &str| match names.message(text) {
+        Ok(name) => {
+            let client = schedule.clients[name.client.index()].name.as_str();
+            let reply = if name.reply { "the response to " } else { "" };
+            format!("{reply}{client}'s {}", name.kind.keyword())
+        }
+        Err(_) => text.to_owned(),
+    };
+    let mut clauses = Vec::new();
+    for (client, before) in schedule.clients.iter().zip(&attempt.clients) {
+        if let Some(start) = client.starts.filter(|_| client.starts != before.starts) {
+            let time = describe::duration(start.since(Instant::ZERO));
+            clauses.push(format!("{} starts at {time}", client.name));
+        }
+    }
+    let clients = schedule.clients.iter().map(|client| client.name.to_string());
+    let nodes = schedule.nodes().into_iter().map(|node| node.name.to_string());
+    for (index, name) in clients.chain(nodes).enumerate() {
+        let is_new = |pause: &&Pause| !attempt.pauses(index).contains(pause);
+        for pause in schedule.pauses(index).iter().filter(is_new) {
+            clauses.push(format!("{name} pauses for {}", describe::duration(pause.duration)));
+        }
+    }
+    for fault in schedule.faults.iter().filter(|fault| !attempt.faults.contains(fault)) {
+        clauses.push(match fault {
+            Fault::Delay { message: name, by } => {
+                format!("{} takes {} longer", message(name), describe::duration(*by))
+            }
+            Fault::Drop { message: name } => format!("{} is lost", message(name)),
+            Fault::Duplicate { message: name, .. } => format!("{} arrives twice", message(name)),
+            Fault::Crash { process, .. } => format!("{process} crashes"),
+            Fault::Partition { .. } => "a link fails".to_owned(),
+            _ => "a fault strikes".to_owned(),
+        });
+    }
+    match clauses.first() {
+        _ if schedule == attempt => "Your own run".to_owned(),
+        None => "A different schedule".to_owned(),
+        Some(first) => describe::capitalized(first),
     }
 }
 
