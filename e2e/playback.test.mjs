@@ -76,9 +76,15 @@ test("a clicker goes from event to event, and never edits", async (t) => {
   assert.deepEqual([await end.getAttribute("aria-valuenow"), await verdict(page)], [length, outcome]);
 });
 
-for (const [viewport, minimum] of [[{ width: 1920, height: 1080 }, 24], [{ width: 1024, height: 768 }, 18]]) {
-  test(`presented labels measure at least ${minimum} px at ${viewport.width}×${viewport.height}`, async (t) => {
-    const page = await open(t, { viewport, reducedMotion: "reduce" });
+const PRESENTED = [
+  { scenario: "paused-holder", viewport: { width: 1920, height: 1080 }, minimum: 24 },
+  { scenario: "paused-holder", viewport: { width: 1024, height: 768 }, minimum: 18 },
+  // One of the tallest drawings.
+  { scenario: "leader-paused", viewport: { width: 1920, height: 1080 }, minimum: 24 },
+];
+for (const { scenario, viewport, minimum } of PRESENTED) {
+  test(`presented labels of ${scenario} measure at least ${minimum} px at ${viewport.width}×${viewport.height}`, async (t) => {
+    const page = await open(t, { query: `?scenario=${scenario}`, viewport, reducedMotion: "reduce" });
     await press(page, "present");
     await click(page, "PageDown", 8);
     const sizes = await page.locator("[data-testid=timeline] text").evaluateAll((labels) =>

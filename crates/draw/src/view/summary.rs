@@ -153,6 +153,13 @@ impl Resource<'_> {
     fn log(&self) -> Summary {
         let accepted = self.with_outcome(Outcome::Accepted).count();
         let noun = if accepted == 1 { "write" } else { "writes" };
+        // The large number is red if there is harm, so it must count the harmful writes.
+        let harmful = self.writes.iter().filter(|op| self.run.report.harm(op.record).is_some());
+        if let harmful @ 1.. = harmful.filter(|op| op.outcome == Outcome::Accepted).count() {
+            let note = format!("of {accepted} accepted {noun} did harm");
+            let value = harmful.to_string();
+            return Summary { prefix: String::new(), value, note, cost: self.harm() };
+        }
         let detail = match self.rejections().count() {
             0 => self.describe_writers().map_or(String::new(), |writers| format!(" {writers}")),
             rejected => format!(", {rejected} rejected"),

@@ -58,6 +58,15 @@ pub fn quoted(text: &str) -> String {
     quoted_prefix(text, 48)
 }
 
+/// Formats a stored value. Words need quotation marks, but amounts do not.
+pub fn value(text: &str) -> String {
+    if text.is_empty() || text.contains(char::is_alphabetic) {
+        quoted(text)
+    } else {
+        text.to_owned()
+    }
+}
+
 /// Quotes the first line of a string, truncated to `max_chars` characters.
 pub(crate) fn quoted_prefix(text: &str, max_chars: usize) -> String {
     let line = text.lines().next().unwrap_or_default();

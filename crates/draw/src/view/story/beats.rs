@@ -3,11 +3,11 @@
 use leaseline::Run;
 use leaseline::id::{FencingToken, ProcessId, RecordId};
 use leaseline::kernel::Thread;
-use leaseline::protocol::{GrantEnd, Outcome};
+use leaseline::protocol::{GrantEnd, Outcome, ReadMode};
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::describe::{self, EventFormatter, TimeFormat};
 use leaseline::trace::history::{Grant, History, Operation, PauseSpan, RegisterOperation};
-use leaseline::trace::{RecordKind, RunInfo};
+use leaseline::trace::{FaultInfo, RecordKind, RunInfo};
 
 use super::Beat;
 
@@ -134,7 +134,7 @@ impl Narrator<'_> {
                     faults_told.push(fault);
                     let info = self.info.faults.get(usize::from(fault));
                     let Some(info) = info.filter(|info| info.crashed.is_none()) else { continue };
-                    format!("fault: {}", info.description)
+                    self.fault_start(info)
                 }
                 RecordKind::Crashed | RecordKind::Restarted | RecordKind::ClockStepped { .. } => {
                     self.clause(record.number)
@@ -147,6 +147,15 @@ impl Narrator<'_> {
         }
     }
 
+    fn fault_start(&self, fault: &FaultInfo) -> String {
+        match fault.cuts[..] {
+            [(first, second), reverse] if reverse == (second, first) => {
+                format!("the link between {} and {} fails", self.name(first), self.name(second))
+            }
+            _ => format!("fault: {}", fault.description),
+        }
+    }
+
     /// Describes the start of a pause without saying how long it will last.
     fn pause_start(&self, process: ProcessId, pause: &PauseSpan) -> String {
         let info = &self.info.pauses[usize::from(pause.pause)];
@@ -155,7 +164,9 @@ impl Narrator<'_> {
         let holder = self.history.holder_at(pause.range.from);
         let has_lease =
             holder.is_some_and(|grant| grant.client == process && grant.first_expiry.is_some());
-        if has_lease && info.scope == Thread::Any {
+        if info.stops_clock {
+            format!("{subject} {verb}, and so is its clock")
+        } else if has_lease && info.scope == Thread::Any {
             format!("{subject} {verb}, but its lease keeps running")
         } else {
             format!("{subject} {verb}")
@@ -245,11 +256,37 @@ impl Narrator<'_> {
     fn tell_group(&mut self) {
         let Some(group) = &self.history.group else { return };
         for (index, leader) in group.leaders().enumerate() {
-            let name = self.name(leader.replica);
-            let clause = format!("{name} becomes the leader in term {}", leader.term);
+            let name = describe::process(self.info, leader.replica);
+            let verb = if leader.range.from == Instant::ZERO { "is" } else { "is elected" };
+            let clause = format!("{name} {verb} leader in term {}", leader.term);
             self.tell(leader.record, Rank::nth(index), clause);
+            let mut later_roles = group.roles.iter().filter(|role| role.record > leader.record);
+            if let Some(next) = later_roles.find(|role| role.replica == leader.replica)
+                && next.range.from == leader.range.to
+            {
+                let clause = match self.mentions_tokens && next.term > leader.term {
+                    true => format!("{name} hears of term {} and steps down", next.term),
+                    false => format!("{name} steps down"),
+                };
+                self.tell(next.record, Rank::nth(index), clause);
+            }
+        }
+        let lease = self.run.report.leader_change.as_ref().and_then(|change| change.lease);
+        let serves_reads =
+            self.info.group.as_ref().is_some_and(|info| info.reads == ReadMode::Lease)
+                && group.reads().next().is_some();
+        if let Some(lease) = lease.filter(|_| serves_reads) {
+            let name = self.name(lease.leader);
+            let clause =
+                format!("a majority answers {name}'s heartbeat, which renews {name}'s lease");
+            let renewal =
+                Candidate { at: lease.acked_at, record: None, rank: Rank::Context, clause };
+            self.candidates.push(renewal);
         }
         for (index, operation) in group.operations.iter().enumerate() {
+            if let Some(clause) = self.question(operation) {
+                self.tell(operation.sent_record, Rank::nth(index), clause);
+            }
             let Some((at, clause)) = operation.completed_at.zip(self.answer(operation)) else {
                 continue;
             };
@@ -257,16 +294,25 @@ impl Narrator<'_> {
         }
     }
 
+    /// Describes the departure of a read. Returns `None` for a write.
+    fn question(&self, operation: &RegisterOperation) -> Option<String> {
+        let request =
+            self.history.message(operation.sent_record).filter(|_| !operation.is_write)?;
+        Some(format!("{} asks {} for the value", self.name(request.from), self.name(request.to)))
+    }
+
     fn answer(&self, operation: &RegisterOperation) -> Option<String> {
-        let client = self.name(operation.client);
         let replica = self.name(operation.responder?);
-        let value = describe::quoted(&operation.value);
+        let client = self.name(operation.client);
+        let value = describe::value(&operation.value);
         Some(if operation.is_write {
-            format!("{replica} confirms {client}'s write of {value}")
+            format!("{replica} confirms a write of {value}")
+        } else if self.run.report.harm(operation.sent_record).is_some() {
+            format!("{replica} gives {client} a stale answer: {value}")
         } else if operation.quorum_confirmed {
-            format!("{replica} has asked a majority, and {client} receives {value}")
+            format!("a majority confirms that {replica} leads, so {replica} answers {value}")
         } else {
-            format!("{client} receives {value} from {replica}")
+            format!("{replica} answers {client} on its own: {value}")
         })
     }
 

@@ -1,4 +1,5 @@
 use leaseline::Run;
+use leaseline::protocol::Outcome;
 use leaseline::time::{Duration, Instant};
 
 use super::Story;
@@ -48,6 +49,29 @@ fn reach(shape: &Shape) -> Option<Px> {
     }
 }
 
+/// Returns the words that only an event after `now` could put into a label.
+fn words_of_the_future(run: &Run, now: Instant) -> Vec<String> {
+    let history = &run.report.history;
+    let so_far = || run.trace.records.iter().take_while(|record| record.at <= now);
+    let mut operations = history.writes.iter().chain(&history.reads);
+    let mut words = Vec::new();
+    if !operations.any(|op| op.decided_at <= now && op.outcome == Outcome::Rejected) {
+        words.push(": rejected".to_owned());
+    }
+    if !so_far().any(|record| run.report.harm(record.number).is_some()) {
+        words.extend(["should be", "0 lost", "charged again", ": stale"].map(str::to_owned));
+    }
+    for client in run.plan.run_info.clients() {
+        if !history.grants.iter().any(|grant| grant.client == client && grant.at <= now) {
+            words.push(format!("held by {}", run.plan.run_info.name(client)));
+        }
+    }
+    let leaders = history.group.iter().flat_map(|group| group.leaders());
+    let future_leaders = leaders.filter(|leader| leader.range.from > now);
+    words.extend(future_leaders.map(|leader| format!("leader, term {}", leader.term)));
+    words
+}
+
 #[test]
 fn no_shipped_scenario_draws_anything_after_the_playhead() {
     let mut leaks = std::collections::BTreeSet::new();
@@ -58,6 +82,11 @@ fn no_shipped_scenario_draws_anything_after_the_playhead() {
                 let scene = scene_at(&run, now, view);
                 if (scene.frame.size, scene.frame.scale) != (whole.frame.size, whole.frame.scale) {
                     leaks.insert(format!("{name}, {view:?}: the frame moves"));
+                }
+                for word in words_of_the_future(&run, now) {
+                    if let Some(label) = scene.labels().find(|label| label.text.contains(&word)) {
+                        leaks.insert(format!("{name}, {view:?}, at {now}: {}", label.text));
+                    }
                 }
                 let limit = scene.frame.along(now) + px(12);
                 let is_countdown = |shape: &&Shape| {
@@ -148,6 +177,28 @@ fn the_textbook_story_has_a_caption_for_each_step() {
             "B’s write is accepted.",
             "A wakes up and still thinks it holds the lock. A sends a write with token 33.",
             "A’s write is rejected: token 33 is lower than 34.",
+        ]
+    );
+}
+
+#[test]
+fn a_raft_story_tells_who_leads_and_what_was_answered() {
+    let (_, run) = gallery_runs().into_iter().find(|(name, _)| name == "leader-paused").unwrap();
+    let story = story(&run);
+    let captions: Vec<_> = story.beats().iter().map(|beat| beat.caption.as_str()).collect();
+    assert_eq!(
+        captions,
+        [
+            "A is leader in term 7.",
+            "A majority answers A’s heartbeat, which renews A’s lease.",
+            "early-reader asks A for the value.",
+            "A is paused.",
+            "B is elected leader in term 8.",
+            "B confirms a write of “x = 2”.",
+            "reader asks A for the value.",
+            "A wakes up.",
+            "A hears of term 8 and steps down.",
+            "A answers early-reader on its own: “x = 1”. A gives reader a stale answer: “x = 1”."
         ]
     );
 }

@@ -55,16 +55,21 @@ fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
     draw_renewals(canvas, leader, all_spans.map(|lease| lease.range), range, &texts);
     motion::draw_countdown(canvas, range.to, across, leader.appearance());
     draw_bar(canvas, range, across, leader.appearance().tint());
-    let quorum = canvas
-        .info
-        .nodes()
-        .filter(|node| *node == leader.process || acknowledged_at(group, lease, *node).is_some());
-    let quorum = list(&quorum.map(|node| canvas.info.name(node)).collect::<Vec<_>>());
-    let texts = texts![
-        "{name}'s lease, backed by a majority: {quorum}",
-        "{name}'s lease, backed by {quorum}",
-        "{name}'s lease"
-    ];
+    let is_backer = |node: &ProcessId| {
+        *node == leader.process || acknowledged_at(group, lease, *node).is_some()
+    };
+    let backers: Vec<_> = canvas.info.nodes().filter(is_backer).collect();
+    // A name without a lane would puzzle the reader.
+    let texts = if backers.iter().any(|node| canvas.options.hidden_lanes.contains(node)) {
+        texts!["{name}'s lease, backed by a majority", "{name}'s lease"]
+    } else {
+        let names = list(&backers.iter().map(|node| canvas.info.name(*node)).collect::<Vec<_>>());
+        texts![
+            "{name}'s lease, backed by a majority: {names}",
+            "{name}'s lease, backed by {names}",
+            "{name}'s lease"
+        ]
+    };
     draw_caption(canvas, leader, range, &texts);
 
     if let Some(overrun) =
@@ -207,6 +212,13 @@ pub(super) fn draw_overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &T
     canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
     canvas.mark_shaded(area, "on-wash");
     let row = |dy| [area.right(), area.x].map(|x| Point::new(x, old.lease_bar.1 + px(dy)));
-    let texts = texts!["two leaders", "both lead"];
+    let old_name = canvas.info.name(old.process);
+    let new_name = canvas.info.name(new.process);
+    let texts = match group.info.reads {
+        ReadMode::Lease => {
+            texts!["{old_name} trusts its lease, but {new_name} leads", "two leaders"]
+        }
+        _ => texts!["two leaders", "both lead"],
+    };
     label_beside(canvas, Priority::Event, &[row(31), row(12)].concat(), Tone::Plain, texts);
 }

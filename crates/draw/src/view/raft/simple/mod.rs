@@ -86,6 +86,8 @@ impl Tracks {
                 _ if settings.writes_externally => 46,
                 _ if !explains_reads => 78,
                 1 if is_short => 62,
+                // A knob on the lease needs a row for its label.
+                1 if !metrics.steady && options.lease_bars == LeaseBars::All => 58,
                 1 => 44,
                 _ => 34,
             };

@@ -2,7 +2,7 @@
 
 use leaseline::protocol::MessageName;
 use leaseline::time::{Instant, TimeRange};
-use leaseline::trace::describe::{capitalized, duration, quoted};
+use leaseline::trace::describe::{self, capitalized, duration};
 use leaseline::trace::history::{Operation, RegisterOperation};
 
 use super::{Tracks, arrow, draw_bar, facing_edge, label_beside};
@@ -34,15 +34,6 @@ pub(super) fn draw(
     }
     if let Some(across) = tracks.value {
         draw_values(canvas, group, tracks, across);
-    }
-}
-
-/// Formats a value for a label. Words need quotation marks, but amounts do not.
-fn format_value(value: &str) -> String {
-    if value.is_empty() || value.contains(char::is_alphabetic) {
-        quoted(value)
-    } else {
-        value.to_owned()
     }
 }
 
@@ -170,7 +161,8 @@ fn draw_confirmation(canvas: &mut Canvas<'_>, tracks: &Tracks, leader: &Replica,
         let end = frame.point(back.to, near);
         let answer = arrow(canvas, frame.point(back.from, far), end, follower);
         canvas.extend(Depth::BackLines, question.into_iter().chain(answer));
-        sites.push(Point::new(end.x, end.y + px(if far > near { 20 } else { -20 })));
+        let outward = if far > near { 1 } else { -1 };
+        sites.extend([20, 11].map(|gap| Point::new(end.x, end.y + px(outward * gap))));
     }
     let texts = texts!["still the leader? yes", "still leader?"];
     label_beside(canvas, Priority::Event, &sites, Tone::Holder(leader.appearance().hue), texts);
@@ -183,7 +175,7 @@ fn describe(
     op: &RegisterOperation,
     replica: &Replica,
 ) -> (Vec<String>, bool) {
-    let (value, name) = (format_value(&op.value), canvas.info.name(replica.process));
+    let (value, name) = (describe::value(&op.value), canvas.info.name(replica.process));
     let Some(time) = op.completed_at.map(|at| duration(at.since(op.sent_at))) else {
         if canvas.frame.is_in_progress {
             return (texts!["waiting"], false);
@@ -290,7 +282,7 @@ fn draw_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, acros
     for (index, (range, leader, value)) in
         group.confirmed_values(frame.until).into_iter().enumerate()
     {
-        let value = format_value(value);
+        let value = describe::value(value);
         if let Some(leader) = leader.filter(|_| index > 0).and_then(|leader| tracks.replica(leader))
         {
             let (name, appearance) = (canvas.info.name(leader.process), leader.appearance());
