@@ -77,6 +77,14 @@ test("the second half of a double-click on Next presses no other button", async 
   assert.deepEqual([await step(page), await taskState(page)], [2, "open"]);
 });
 
+test("a double-click on an answer does not answer the question that replaces it", async (t) => {
+  const page = await open(t, lesson("old-leader", 9));
+  await press(page, "answer-3");
+  await page.getByTestId("answer-1").evaluate((button) => button.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 2 })));
+  await idle(page);
+  assert.equal(await taskState(page), "open");
+});
+
 test("leaving a lesson opens the edited scenario in the playground", async (t) => {
   const page = await open(t, lesson("crashed-holder", 2));
   await keyboard.slide(page, handle(page, "/service/ttl"), 6);

@@ -309,10 +309,12 @@ impl OpenLesson {
         }
     }
 
-    /// Hides the part of the run after the step's end time, unless the step has a task or an answer
-    /// has changed the scenario.
+    /// Hides the part of the run after the step's end time, which would give a question away. The
+    /// right answer reveals it, and so does an answer that changes the scenario.
     pub(super) fn truncate(&mut self, shown: &ShownScenario) {
-        let hides_rest = self.task().is_none() && self.progress.attempt == self.progress.start;
+        let is_open_question = !self.answers().is_empty() && self.progress.solution.is_none();
+        let hides_rest = (self.task().is_none() || is_open_question)
+            && self.progress.attempt == self.progress.start;
         let until = self.step().until.filter(|until| hides_rest && *until < shown.plan().until());
         self.truncated = until.map(|until| Shared::new(shown.truncated(until)));
     }

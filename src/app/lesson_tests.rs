@@ -1,3 +1,4 @@
+use crate::app::TaskCommand;
 use crate::app::form::{new_item, new_object};
 use crate::app::lesson::{LESSONS, LessonCommand};
 use crate::app::{App, Command, Draft, Edit, Path, PauseEdit, PauseRef, Route, ValueEdit, page};
@@ -161,6 +162,15 @@ fn solving_a_step_reveals_the_tokens_that_answer_its_question() {
     assert!(!app.lesson().unwrap().shows_tokens());
     send(&mut app, LessonCommand::Advance);
     assert!(app.lesson().unwrap().shows_tokens());
+}
+
+#[test]
+fn a_question_hides_the_end_of_the_run_until_it_is_answered_correctly() {
+    let mut app = at_step("old-leader", 3);
+    app.apply(Command::Task(TaskCommand::Answer(0)));
+    assert!(app.lesson().unwrap().visible_until().is_some());
+    app.apply(Command::Task(TaskCommand::Answer(2)));
+    assert_eq!(app.lesson().unwrap().visible_until(), None);
 }
 
 #[test]

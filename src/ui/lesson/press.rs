@@ -1,25 +1,26 @@
 //! Click handling for a lesson's buttons, which replace each other under the pointer.
 
 use crate::app::Command;
-use std::cell::Cell;
+use std::cell::RefCell;
 use yew::prelude::*;
 
 thread_local! {
     /// The name of the button that was pressed last.
-    static LAST_PRESSED: Cell<&'static str> = const { Cell::new("") };
+    static LAST_PRESSED: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
 /// Returns a click handler for the button called `name`. It ignores the second half of a
 /// double-click that began on another button.
 pub(super) fn press(
-    name: &'static str,
+    name: &str,
     dispatch: &Callback<Command>,
     command: Command,
 ) -> Callback<MouseEvent> {
+    let name = name.to_owned();
     let dispatch = dispatch.clone();
     Callback::from(move |event: MouseEvent| {
-        if event.detail() <= 1 || LAST_PRESSED.get() == name {
-            LAST_PRESSED.set(name);
+        if event.detail() <= 1 || LAST_PRESSED.with_borrow(|last| *last == name) {
+            LAST_PRESSED.set(name.clone());
             dispatch.emit(command.clone());
         }
     })

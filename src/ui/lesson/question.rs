@@ -18,16 +18,17 @@ pub(super) fn answers(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
         let is_right = chosen.contains(&index).then_some(answer.right);
         let mark = answer.at.map(Mark::Instant).or_else(|| marks_in(&answer.answer).pop());
         let mark = mark.as_ref();
+        let text = typeset(&plain_text(&answer.answer));
         html! {
             <li key={index}>
                 <button type="button" class={classes!("answer", is_right.map(correctness_class))}
                     data-testid={format!("answer-{}", index + 1)}
                     aria-pressed={(chosen.last() == Some(&index)).to_string()}
-                    onclick={press("answer", dispatch, Command::Task(TaskCommand::Answer(index)))}
+                    onclick={press(&text, dispatch, Command::Task(TaskCommand::Answer(index)))}
                     onmouseenter={highlight_handler(dispatch, mark)} onmouseleave={highlight_handler(dispatch, None)}
                     onfocus={highlight_handler(dispatch, mark)} onblur={highlight_handler(dispatch, None)}>
                     <span class="choice">{ is_right.map(|right| icon(if right { Icon::CHECK } else { Icon::CLOSE })) }</span>
-                    <span>{ typeset(&plain_text(&answer.answer)) }</span>
+                    <span>{ &text }</span>
                     if let Some(at) = answer.at { <small>{ time.instant(at) }</small> }
                     if let Some(right) = is_right { <span class="hidden">{ if right { ", right" } else { ", wrong" } }</span> }
                 </button>

@@ -28,10 +28,13 @@ impl Feedback {
     fn new(lesson: &OpenLesson) -> Option<Self> {
         let (progress, done) = (&lesson.progress, &lesson.step().done);
         let plain = |text: &str| vec![vec![Span::Text(text.to_owned())]];
+        let lost_to_attack = lesson.task().is_some_and(Task::has_attack) && !progress.is_protected;
         let (class, prefix, mut text) = match &progress.status {
             _ if lesson.animation.is_some() => return None,
             TaskStatus::Failed(reason) => ("is-wrong", "Not yet. ", vec![reason.clone()]),
             TaskStatus::Searching => ("is-busy", "", plain("Trying pauses, delays, and crashes…")),
+            // The step is done, but green would read as praise for a design that has just failed.
+            TaskStatus::Solved if lost_to_attack && !done.is_empty() => ("", "", done.clone()),
             TaskStatus::Solved => match lesson.chosen_answer() {
                 Some(answer) => (
                     "is-right",

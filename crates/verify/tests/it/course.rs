@@ -86,11 +86,10 @@ fn a_handle_solves_its_task_only_within_the_boundaries() {
         ("7.3", RETENTION, json!([["5s", "32s"], ["33s"]])),
         ("8.1", FAULT, json!([["1s", "10.4s"], ["10.6s"]])),
         ("9.1", "/group/replicas/0/pauses/0/for", json!([["1.1s", "1.6s"], ["950ms"]])),
-        ("9.3", READ, json!([["1.65s", "1.9s"], ["1.55s"]])),
-        ("9.4", READ, json!([["100ms", "650ms"], ["800ms"]])),
-        ("9.5", READ, json!([["400ms", "1.2s"], ["350ms", "1.25s"]])),
-        ("9.6", "/group/replicas/1/clock/rate_ppm", json!([[210_000, 400_000], [200_000]])),
-        ("9.7", ALLOWANCE, json!([[300_000, 500_000], [160_000, 250_000]])),
+        ("9.4", READ, json!([["1.8s", "1.9s"], ["1.7s"]])),
+        ("9.6", READ, json!([["400ms", "1.1s"], ["350ms", "1.25s"]])),
+        ("9.7", "/group/replicas/1/clock/rate_ppm", json!([[210_000, 400_000], [200_000]])),
+        ("9.8", ALLOWANCE, json!([[300_000, 500_000], [160_000, 250_000]])),
         ("10.3", ALLOWANCE, json!([[300_000, 450_000], [250_000, 500_000]])),
     ];
     let mut failures = Vec::new();
@@ -136,7 +135,7 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
 
 #[test]
 fn a_guided_fix_names_what_is_missing_before_any_attack() {
-    let causes = [("5.4", "fence"), ("9.4", "outage"), ("10.3", "lease")];
+    let causes = [("5.4", "fence"), ("10.3", "lease")];
     for (number, cause) in causes {
         let step = step(number);
         let unmet = judge(step.task.as_ref().unwrap(), &step.scenario, None).expect_err(number);

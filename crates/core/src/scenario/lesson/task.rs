@@ -52,7 +52,7 @@ pub struct Task<Line: Default = Paragraph> {
     /// A hint.
     #[schemars(extend("x-kind" = "prose"))]
     pub hint: Option<String>,
-    /// The text shown when the task is solved.
+    /// The text shown when the task is solved. If another task follows, `**text**` is its instruction.
     #[schemars(extend("x-kind" = "prose"))]
     pub done: Option<String>,
     /// The outcome after the answer and the attack.
