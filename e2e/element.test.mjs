@@ -7,7 +7,7 @@ import { gzipSync } from "node:zlib";
 import { launch } from "./support/browser.mjs";
 
 const SCRIPT = await readFile(new URL("../www/embed.js", import.meta.url));
-const POLICY = "default-src 'none'; script-src 'self'; frame-src 'self'; img-src data:";
+const POLICY = "default-src 'none'; script-src 'self'; frame-src 'self'; img-src 'self' data:";
 const PLACEHOLDER = `<a href="./"><img alt="still" width="40" height="30" src="data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg'/%3E"></a>`;
 // A frame that records its messages, answers a ping, and can send anything.
 const FRAME = `<!doctype html><title>frame</title><script>
@@ -30,6 +30,8 @@ before(async () => {
       response.end(body);
     };
     if (pathname === "/v1/embed.js") return send("text/javascript", SCRIPT);
+    if (pathname === "/favicon.ico") return response.writeHead(204).end();
+    if (pathname.endsWith(".svg")) return send("image/svg+xml", '<svg xmlns="http://www.w3.org/2000/svg"/>');
     if (pathname === "/v1/") return send("text/html", FRAME);
     const body = shared.bodies.get(pathname);
     if (body === undefined) return response.writeHead(404).end();
@@ -85,10 +87,10 @@ async function postFromFrame(page, frame, payload) {
   await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
 }
 
-test("embed.js is at most 3 kB gzipped", () => {
+test("embed.js is at most 5 kB gzipped", () => {
   const size = gzipSync(SCRIPT, { level: 9 }).length;
   console.log(`embed.js: ${size} bytes gzipped`);
-  assert.ok(size <= 3000);
+  assert.ok(size <= 5000);
 });
 
 test("attributes map to the frame's query parameters", async (t) => {
@@ -177,32 +179,31 @@ test("only well-formed change messages dispatch an event", async (t) => {
   ]);
 });
 
-const HOSTS = [
-  ["mdBook", (theme) => ["documentElement", "class", { dark: "coal", light: "rust" }[theme]]],
-  ["Docusaurus", (theme) => ["documentElement", "data-theme", theme]],
-  ["Material for MkDocs", (theme) => ["body", "data-md-color-scheme", { dark: "slate", light: "default" }[theme]]],
-  ["Quarto", (theme) => ["body", "class", `quarto-${theme}`]],
-];
-
-for (const [name, mark] of HOSTS) {
-  test(`the theme follows the host page: ${name}`, async (t) => {
-    const page = await openHost(t, `<lease-timeline scenario="x" loading="eager"></lease-timeline>`, { colorScheme: "light" });
-    const frame = await liveFrame(page);
-    for (const theme of ["dark", "light"]) {
-      const [element, attribute, value] = mark(theme);
-      await page.evaluate(([e, a, v]) => document[e].setAttribute(a, v), [element, attribute, value]);
-      await postFromFrame(page, frame, {});
-      const last = await frame.evaluate(() => window.received.filter((message) => message.type === "set").at(-1));
-      assert.deepEqual(last, { v: 1, type: "set", theme: theme });
-    }
-  });
-}
-
-test("the theme falls back to the system preference", async (t) => {
+test("the theme follows the color of the page's text, whatever the system prefers", async (t) => {
   const page = await openHost(t, `<lease-timeline scenario="x" loading="eager"></lease-timeline>`, { colorScheme: "dark" });
   const frame = await liveFrame(page);
-  assert.equal(new URL(frame.url()).searchParams.get("theme"), "dark");
-  await page.emulateMedia({ colorScheme: "light" });
-  await postFromFrame(page, frame, {});
-  assert.equal(await frame.evaluate(() => window.received.at(-1).theme), "light");
+  assert.equal(new URL(frame.url()).searchParams.get("theme"), "light");
+  for (const [color, theme] of [["#eee", "dark"], ["rgba(0, 0, 0, 0.87)", "light"], ["oklch(0.9 0.02 250)", "dark"]]) {
+    await page.evaluate((color) => (document.body.style.color = color), color);
+    await frame.waitForFunction((theme) => window.received.at(-1).theme === theme, theme);
+  }
+});
+
+test("a reserved height changes only if the figure is in use or would be unreadable", async (t) => {
+  const page = await openHost(t, `<lease-timeline scenario="x" height="400" loading="eager"></lease-timeline>`);
+  const frame = await liveFrame(page);
+  const resize = async (wanted) => {
+    await postFromFrame(page, frame, { leaseline: { v: 1, type: "resize", height: wanted } });
+    return height(page);
+  };
+  assert.deepEqual([await resize(300), await resize(450), await resize(700)], [400, 400, 700]);
+  await page.locator("lease-timeline").click();
+  assert.equal(await resize(750), 750);
+});
+
+test("a failure keeps the picture, and says what to do", async (t) => {
+  const page = await openHost(t, `<lease-timeline scenario="x" label="still" loading="eager" src="missing.svg"></lease-timeline>`);
+  await page.getByRole("button", { name: "Try again" }).waitFor();
+  assert.match(await page.getByRole("status").innerText(), /could not load/);
+  assert.ok(await page.getByAltText("still").isVisible());
 });

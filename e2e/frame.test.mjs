@@ -36,11 +36,30 @@ for (const width of [320, 640, 900]) {
   });
 }
 
-test("a frame of the default size shows the whole verdict", async (t) => {
+test("a frame of any height shows the whole verdict and does not scroll", async (t) => {
   const page = await open(t);
-  const frame = await mountFrame(page, "?ui=min&scenario=paused-holder", { width: "760", height: "420" });
-  const hidden = await frame.evaluate(() => document.documentElement.scrollHeight - innerHeight);
-  assert.ok(hidden <= 0, `${hidden} px are below the frame`);
+  for (const [scenario, width, height] of [["paused-holder", 760, 420], ["paused-holder", 320, 300], ["leader-paused", 390, 400], ["billing-twice", 900, 150]]) {
+    const frame = await mountFrame(page, `?ui=min&scenario=${scenario}`, { width: String(width), height: String(height) });
+    const hidden = await frame.evaluate(() => document.documentElement.scrollHeight - innerHeight);
+    assert.ok(hidden <= 0, `${hidden} px of ${scenario} are below a frame of ${height} px`);
+  }
+});
+
+test("a frame asks a learning platform for the height that its drawing needs", async (t) => {
+  const page = await open(t);
+  await page.evaluate(() => addEventListener("message", ({ data }) => data.subject === "lti.frameResize" && (window.wanted = data.height)));
+  await mountFrame(page, "?ui=min&scenario=leader-paused", { height: "200" });
+  await page.waitForFunction(() => window.wanted > 400);
+});
+
+test("a failed download is reported above the placeholder, which no longer invites a drag", async (t) => {
+  const page = await open(t, { expectErrors: true, firstVisit: true });
+  await page.route(/leaseline-web.*\.wasm/, (route) => route.abort());
+  await page.evaluate(() => localStorage.clear());
+  await page.goto(page.url().split("?")[0]);
+  assert.match(await page.getByRole("alert").innerText(), /could not load\. Check your connection/);
+  assert.ok(await page.locator("#first-paint .ll-wide svg").isVisible());
+  assert.doesNotMatch(await page.locator("body").innerText(), /Drag me|Loading/);
 });
 
 test("on a slide, clicker keys go to the deck instead of the handle that was just dragged", async (t) => {
@@ -141,7 +160,7 @@ test("the element loads the real page, resizes, follows the theme and reports ch
   const frame = await mountElement(page, 'scenario="paused-holder"');
   const overflow = await frame.evaluate(() => document.documentElement.scrollHeight - innerHeight);
   assert.ok(overflow <= 1, `${overflow} px do not fit`);
-  await page.evaluate(() => document.documentElement.classList.add("coal"));
+  await page.evaluate(() => (document.body.style.color = "white"));
   await frame.waitForFunction(() => document.documentElement.dataset.theme === "dark");
   await frame.getByTestId("fencing").click();
   await page.waitForFunction(() => window.changes.at(-1).verdict === "violated");
@@ -153,7 +172,7 @@ test("the Embed dialog offers a snippet per tool and a working preview", async (
   const page = await open(t);
   await press(page, "embed");
   const text = page.getByTestId("embed-text");
-  assert.match(await text.inputValue(), /^<iframe src="http.*\?ui=min&amp;scenario=paused-holder"/);
+  assert.match(await text.inputValue(), /<lease-timeline scenario="paused-holder" .*height: \d+px/);
   const tools = await page.getByTestId("embed-tool").locator("option").allInnerTexts();
   assert.equal(tools.length, 10);
   const src = await page.getByTestId("embed-preview").getAttribute("src");

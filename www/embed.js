@@ -1,57 +1,84 @@
 // <lease-timeline scenario="paused-holder" variant="fencing off"> embeds a timeline in any page; see
-// docs/embedding.md. Its content (a link around a picture) is shown until the timeline runs, in
-// print, and without scripts.
+// docs/embedding.md. Its content, or else the gallery's picture, is shown until the timeline runs
+// and in print.
 (() => {
   const NAME = "lease-timeline";
   const script = document.currentScript ?? document.querySelector('script[src*="embed.js"]');
   const BASE_URL = new URL(script?.dataset.page ?? ".", script?.src ?? location.href);
-  const [MIN_HEIGHT, MAX_HEIGHT] = [120, 2000];
+  const SETTINGS = ["scenario", "variant", "lesson", "step", "ui", "edit", "view", "t", "workbench"];
+  const MIN_HEIGHT = 120;
+  const MAX_HEIGHT = 2000;
+  /** A figure whose content is this many times taller than its reserved height grows anyway. */
+  const MAX_SQUEEZE = 1.35;
   const PING_INTERVAL_MS = 250;
-  const MAX_PINGS = 40;
-  const DARK = /^(dark|slate|coal|navy|ayu|quarto-dark)$/;
-  const LIGHT = /^(light|default|rust|quarto-light)$/;
-  const prefersDark = matchMedia("(prefers-color-scheme: dark)");
+  /** A frame that has loaded and ignores this many pings holds something other than Leaseline. */
+  const MAX_PINGS = 12;
+  /** The share of a figure that must be in view before it plays. */
+  const IN_VIEW = 0.75;
   const instances = new Set();
 
-  /** Returns the host page's theme, falling back to the system preference. */
-  const hostTheme = () => {
-    for (const element of [document.documentElement, document.body]) {
-      const data = element.dataset;
-      const names = [data.theme, data.bsTheme, data.mdColorScheme, data.colorMode, ...element.classList];
-      for (const name of names) {
-        if (DARK.test(name)) return "dark";
-        if (LIGHT.test(name)) return "light";
-      }
-    }
-    return prefersDark.matches ? "dark" : "light";
+  const create = (tag, properties) => Object.assign(document.createElement(tag), properties);
+  const pixel = create("canvas").getContext("2d", { willReadFrequently: true });
+
+  /** Returns whether an element's text is light. A canvas understands every CSS color syntax. */
+  const hasLightText = (element) => {
+    pixel.clearRect(0, 0, 1, 1);
+    pixel.fillStyle = getComputedStyle(element).color;
+    pixel.fillRect(0, 0, 1, 1);
+    const [red, green, blue] = pixel.getImageData(0, 0, 1, 1).data;
+    return red + green + blue > 3 * 128;
   };
 
   const style = new CSSStyleSheet();
   style.replaceSync(`
-    :host { display: block; position: relative }
-    iframe { display: block; width: 100%; height: 420px; border: 0 }
-    :host(:not([live])) iframe { position: absolute; inset: 0; visibility: hidden }
-    :host([live]) slot { display: none }
+    :host { display: block; position: relative; height: 440px; margin: 1em 0; contain: inline-size; break-inside: avoid }
+    :host([lesson]) { height: 600px }
+    iframe { position: absolute; inset: 0; width: 100%; height: 100%; border: 0; border-radius: 6px; outline: 1px solid #8884 }
+    div { display: flex; flex-direction: column; height: 100% }
+    figure { flex: 1; min-height: 0; margin: 0; overflow: hidden }
+    img, ::slotted(img) { display: block; width: 100%; height: 100%; object-fit: contain }
+    p { margin: 0; padding: 8px; font-size: 14px; line-height: 1.3; text-align: center }
+    p:empty, :host([live]) div { display: none }
+    :host(:not([live])) iframe { visibility: hidden }
+    @media screen { .spoiler { visibility: hidden } }
     @media print {
-      iframe.still { display: none }
-      iframe.still + slot { display: contents !important }
+      :host(:not([live])), :host([still]) { height: auto !important }
+      :host([still]) iframe, p { display: none }
+      :host([still]) div { display: block }
+      img { height: auto; color-scheme: light !important }
     }`);
 
   class LeaseTimeline extends HTMLElement {
-    static observedAttributes = ["scenario", "variant", "lesson", "step", "theme", "ui", "src", "edit", "view", "t"];
+    static observedAttributes = [...SETTINGS, "theme", "src"];
 
     #frame = null;
     #timer = 0;
-    #observer = new IntersectionObserver(
+    #unansweredPings = 0;
+    #picture = create("img", { loading: "lazy" });
+    #fallback = create("figure");
+    #note = create("p", { role: "status" });
+    /** Whether the author has set the height. */
+    #isSized = null;
+    /** Whether the figure has yet to play. */
+    #isCued = false;
+    #isInView = false;
+    #nearObserver = new IntersectionObserver(
       (entries) => entries.some((entry) => entry.isIntersecting) && this.load(),
       { rootMargin: "50% 0px" },
     );
+    #viewObserver = new IntersectionObserver((entries) => {
+      const { intersectionRect, boundingClientRect } = entries.at(-1);
+      this.#isInView = intersectionRect.height > IN_VIEW * Math.min(boundingClientRect.height, innerHeight);
+      this.#playIfSeen();
+    }, { threshold: Array.from({ length: 11 }, (_, tenths) => tenths / 10) });
 
     constructor() {
       super();
       const root = this.attachShadow({ mode: "open" });
       root.adoptedStyleSheets = [style];
-      root.append(document.createElement("slot"));
+      const slot = this.#fallback.appendChild(create("slot"));
+      slot.addEventListener("slotchange", () => this.#showPicture());
+      root.appendChild(create("div")).append(this.#fallback, this.#note);
       // Interaction triggers loading in every `loading` mode.
       for (const type of ["pointerenter", "pointerdown", "focusin"]) {
         this.addEventListener(type, () => this.load());
@@ -60,68 +87,122 @@
 
     connectedCallback() {
       instances.add(this);
+      if (this.hasAttribute("height")) this.style.height = `${parseInt(this.getAttribute("height"))}px`;
+      this.#isSized ??= Boolean(this.style.height);
+      this.#isCued = this.hasAttribute("autoplay") && !matchMedia("(prefers-reduced-motion: reduce)").matches;
+      if (this.#isCued) this.#viewObserver.observe(this);
+      this.#showPicture();
       const loading = this.getAttribute("loading");
       if (loading === "eager") this.load();
-      else if (loading !== "touch") this.#observer.observe(this);
+      else if (loading !== "touch") this.#nearObserver.observe(this);
     }
 
     disconnectedCallback() {
       instances.delete(this);
+      this.#viewObserver.disconnect();
       this.#unload();
     }
 
     attributeChangedCallback(name, before, after) {
-      if (before === after || !this.#frame) return;
+      if (before === after || !instances.has(this)) return;
       if (name === "theme") return this.syncTheme();
+      this.#showPicture();
+      if (!this.#frame) return;
       this.#unload();
       this.load();
     }
 
     get theme() {
       const theme = this.getAttribute("theme");
-      return theme === "light" || theme === "dark" ? theme : hostTheme();
+      if (theme === "light" || theme === "dark") return theme;
+      return hasLightText(this) ? "dark" : "light";
     }
 
     /** The frame's URL. */
     get url() {
       const url = new URL(this.getAttribute("src") ?? "", BASE_URL);
-      for (const name of ["scenario", "variant", "lesson", "step", "ui", "edit", "view", "t"]) {
+      for (const name of SETTINGS) {
         if (this.hasAttribute(name)) url.searchParams.set(name, this.getAttribute(name));
       }
       if (!url.searchParams.has("ui")) url.searchParams.set("ui", "min");
+      if (this.#isCued) url.searchParams.set("t", "0s");
       url.searchParams.set("theme", this.theme);
       return url;
+    }
+
+    get #label() {
+      return this.getAttribute("label") ?? `Lease timeline ${this.getAttribute("scenario") ?? ""}`.trim();
+    }
+
+    /** Shows the gallery's picture, unless the element has content. Keep in sync with `picture_name`. */
+    #showPicture() {
+      const { searchParams, hash } = this.url;
+      const scenario = searchParams.get("scenario");
+      // A figure that is about to play must not show its ending first.
+      this.#fallback.classList.toggle("spoiler", this.#isCued && this.getAttribute("loading") !== "touch");
+      const hasPicture = Boolean(scenario) && !hash && !searchParams.has("lesson");
+      const hasContent = this.childElementCount > 0;
+      this.toggleAttribute("still", hasContent ? Boolean(this.querySelector("img, svg")) : hasPicture);
+      if (hasContent || !hasPicture) return this.#picture.remove();
+      const variant = searchParams.get("variant")?.replace(/[^a-z\d]/giu, "-");
+      this.#picture.alt = this.#label;
+      this.#picture.style.colorScheme = this.theme;
+      this.#picture.src = new URL(`pictures/${scenario}${variant ? `.${variant}` : ""}.svg`, BASE_URL);
+      this.#fallback.append(this.#picture);
     }
 
     /** Loads the timeline. */
     load() {
       if (this.#frame || !this.isConnected) return;
-      this.#observer.disconnect();
-      const frame = document.createElement("iframe");
-      frame.src = this.url;
-      frame.title = this.getAttribute("label") ?? `Lease timeline ${this.getAttribute("scenario") ?? ""}`.trim();
-      frame.allow = "clipboard-write";
-      frame.classList.toggle("still", this.childElementCount > 0);
-      // Messages are lost until the frame starts listening, so ping until it responds.
-      frame.addEventListener("load", () => {
-        let pingsLeft = MAX_PINGS;
+      this.#nearObserver.disconnect();
+      if (this.#isCued || !this.hasAttribute("still")) this.#note.textContent = "Loading the timeline…";
+      this.#frame = create("iframe", { src: this.url, title: this.#label, allow: "clipboard-write" });
+      // Messages are lost until the frame starts listening, so ping until it is ready.
+      this.#frame.addEventListener("load", () => {
+        this.#unansweredPings = 0;
         clearInterval(this.#timer);
         this.#timer = setInterval(() => {
-          if (pingsLeft-- > 0) return this.#post({ type: "ping" });
-          clearInterval(this.#timer);
-          this.toggleAttribute("live", true); // timed out: show the frame anyway
+          if (this.#unansweredPings++ < MAX_PINGS) return this.#post({ type: "ping" });
+          this.#fail(`The interactive timeline could not load from ${BASE_URL}. Check your connection.`);
         }, PING_INTERVAL_MS);
       });
-      this.#frame = frame;
-      this.shadowRoot.prepend(frame);
+      this.shadowRoot.prepend(this.#frame);
     }
 
     #unload() {
       clearInterval(this.#timer);
-      this.#observer.disconnect();
+      this.#nearObserver.disconnect();
       this.#frame?.remove();
       this.#frame = null;
+      this.#note.replaceChildren();
       this.removeAttribute("live");
+    }
+
+    /** Keeps the picture, and says what went wrong. */
+    #fail(message) {
+      clearInterval(this.#timer);
+      this.#fallback.classList.remove("spoiler");
+      const retry = () => {
+        this.#unload();
+        this.load();
+      };
+      this.#note.replaceChildren(`${message} `, create("button", { textContent: "Try again", onclick: retry }));
+    }
+
+    #playIfSeen() {
+      if (!this.#isCued || !this.#isInView || !this.hasAttribute("live")) return;
+      this.#isCued = false;
+      this.#viewObserver.disconnect();
+      this.#post({ type: "play" });
+    }
+
+    #resize(height) {
+      // Keep a reserved height, so that the text below stays put. A slide cannot grow at all.
+      const isInUse = this.shadowRoot.activeElement === this.#frame;
+      const isReserved = this.#isSized || this.hasAttribute("autoplay");
+      const needsRoom = height > this.offsetHeight * (isInUse ? 1 : MAX_SQUEEZE);
+      if (isReserved && (!needsRoom || this.closest(".reveal"))) return;
+      this.style.height = `${Math.min(MAX_HEIGHT, Math.max(MIN_HEIGHT, Math.ceil(height)))}px`;
     }
 
     #post(message) {
@@ -129,9 +210,11 @@
       this.#frame?.contentWindow?.postMessage({ leaseline: { v: 1, ...message } }, "*");
     }
 
-    /** Sends the theme to the frame. */
+    /** Applies the page's theme to the picture and the frame. */
     syncTheme() {
-      this.#post({ type: "set", theme: this.theme });
+      const theme = this.theme;
+      this.#picture.style.colorScheme = theme;
+      this.#post({ type: "set", theme });
     }
 
     /** Handles a message; returns whether it came from this element's frame. */
@@ -139,14 +222,19 @@
       if (event.source !== this.#frame?.contentWindow) return false;
       const data = event.data?.leaseline;
       if (data?.v !== 1) return true;
+      this.#unansweredPings = 0;
       if (data.type === "ready" || data.type === "pong") {
         clearInterval(this.#timer);
         this.toggleAttribute("live", true);
+        this.#note.replaceChildren();
         this.syncTheme();
+        this.#playIfSeen();
         // reveal.js sends this message to its frames, but cannot see a frame in a shadow root.
         if (this.closest(".reveal .slides")) event.source.postMessage("slide:start", "*");
+      } else if (data.type === "failed") {
+        this.#fail(String(data.message));
       } else if (data.type === "resize" && Number.isFinite(data.height)) {
-        this.#frame.style.height = `${Math.min(MAX_HEIGHT, Math.max(MIN_HEIGHT, Math.ceil(data.height)))}px`;
+        this.#resize(data.height);
       } else if (data.type === "change" && typeof data.verdict === "string" && Array.isArray(data.findings)) {
         const findings = data.findings.filter((id) => typeof id === "string");
         const detail = { verdict: data.verdict, findings };
@@ -157,15 +245,19 @@
     }
   }
 
+  if (customElements.get(NAME)) return;
   const syncTheme = () => instances.forEach((element) => element.syncTheme());
-  const start = () => {
+  const watchTheme = () => {
     const changes = new MutationObserver(syncTheme);
     for (const element of [document.documentElement, document.body]) changes.observe(element, { attributes: true });
-    prefersDark.addEventListener("change", syncTheme);
-    addEventListener("message", (event) => [...instances].some((element) => element.handle(event)));
-    customElements.define(NAME, LeaseTimeline);
+    matchMedia("(prefers-color-scheme: dark)").addEventListener("change", syncTheme);
+    // A page may fade to its new colors, or load its style sheet late.
+    addEventListener("transitionend", ({ propertyName }) => propertyName === "color" && syncTheme());
+    document.addEventListener("load", ({ target }) => target.localName === "link" && syncTheme(), true);
+    syncTheme();
   };
-  if (customElements.get(NAME)) return;
-  if (document.body) start();
-  else addEventListener("DOMContentLoaded", start);
+  addEventListener("message", (event) => [...instances].some((element) => element.handle(event)));
+  customElements.define(NAME, LeaseTimeline);
+  if (document.body) watchTheme();
+  else addEventListener("DOMContentLoaded", watchTheme);
 })();

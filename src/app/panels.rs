@@ -259,7 +259,7 @@ impl Default for PanelState {
             compare: Compare::Nothing,
             presenting: false,
             embed: Embed {
-                tool: Tool::Iframe,
+                tool: Tool::Element,
                 settings: Settings { ui: Ui::Minimal, ..Settings::default() },
                 lesson: true,
                 step: None,

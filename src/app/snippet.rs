@@ -2,19 +2,21 @@
 //! A test keeps `docs/embedding.md` in sync with them.
 
 use crate::app::lesson::LessonPosition;
-use crate::app::route::{Settings, Theme};
+use crate::app::route::{Settings, Theme, Ui};
+use leaseline::Run;
 use leaseline::scenario::picture_name;
 use leaseline::setting::keyword_enums;
+use leaseline_draw::view::{Layout, Scene};
 use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, utf8_percent_encode};
 use std::fmt::Write as _;
 
 keyword_enums! {
     /// A publishing tool. Its keyword is the menu label.
     pub enum Tool {
-        /// HTML without scripts, as on learning platforms.
-        Iframe = "Plain HTML: iframe",
         /// HTML with scripts.
         Element = "Plain HTML: custom element",
+        /// HTML without scripts, as on learning platforms.
+        Iframe = "Plain HTML: iframe",
         /// mdBook.
         MdBook = "mdBook",
         /// Docusaurus.
@@ -65,9 +67,19 @@ pub struct Snippet {
     pub height: u32,
 }
 
-/// The frame height in pixels. It fits a timeline with two clients, or an exercise with one client.
-/// Taller content scrolls.
-pub const HEIGHT: u32 = 520;
+/// A frame height in pixels that fits a timeline with two clients, for examples.
+pub const HEIGHT: u32 = 440;
+
+/// The height of an embed's header and footer on a phone, in pixels (`.frame` in `page.css`).
+const CHROME_HEIGHT: u32 = 98;
+
+/// Returns the frame height in pixels at which a run's drawing fits a typical column of text.
+pub(crate) fn height_for(run: &Run, settings: Settings) -> u32 {
+    const COLUMN_WIDTH: u32 = 700;
+    let layout = Layout { steady: true, ..Layout::minimal(COLUMN_WIDTH) }.with_view(settings.view);
+    let drawing = Scene::new(run, &layout).frame.size.y.get().ceil() as u32;
+    if settings.ui == Ui::Bare { drawing } else { drawing + CHROME_HEIGHT }
+}
 
 /// The frame height for a lesson, in pixels. It fits every step of the course with its feedback.
 pub(crate) const LESSON_HEIGHT: u32 = 660;
@@ -131,17 +143,32 @@ impl Snippet {
     /// Renders the snippet for a tool.
     pub fn render(&self, tool: Tool) -> String {
         match tool {
-            Tool::Iframe | Tool::MkDocs => self.frame("style=\"border: 0\""),
-            Tool::Element | Tool::MdBook => self.element(),
+            Tool::Iframe => self.frame("style=\"border: 0\""),
+            Tool::Element | Tool::MdBook | Tool::MkDocs => self.element(),
             Tool::Docusaurus => {
                 self.frame("style={{ border: 0 }}").replacen("></iframe>", " />", 1)
             }
             Tool::Myst => self.myst(),
             Tool::Quarto => self.quarto(),
             Tool::Hugo => self.hugo(),
-            Tool::Reveal => format!("<section>\n{}</section>\n", self.render(Tool::Iframe)),
-            Tool::Jupyter => format!("%%html\n{}", self.render(Tool::Iframe)),
+            Tool::Reveal => format!("<section>\n{}</section>\n", self.element()),
+            Tool::Jupyter => format!("%%html\n{}", self.element()),
         }
+    }
+
+    /// Returns the URL for a plain frame. A frame cannot see its page, and most pages stay white
+    /// whatever the reader's system prefers.
+    fn frame_url(&self) -> String {
+        let mut light = self.clone();
+        if light.settings.theme == Theme::Auto {
+            light.settings.theme = Theme::Light;
+        }
+        light.url()
+    }
+
+    /// Returns the attribute that reserves the element's space, even before its script has loaded.
+    fn element_style(&self) -> String {
+        format!("style=\"display: block; height: {}px\"", self.height)
     }
 
     fn frame(&self, style: &str) -> String {
@@ -150,7 +177,7 @@ impl Snippet {
         format!(
             "<iframe src=\"{}\" title=\"{}\" width=\"100%\" height=\"{}\" loading=\"lazy\" \
              {allow}{style}></iframe>\n",
-            escape_html(&self.url()),
+            escape_html(&self.frame_url()),
             escape_text(&self.title),
             self.height,
         )
@@ -177,14 +204,23 @@ impl Snippet {
         for (name, value) in self.settings() {
             let _ = write!(text, " {name}=\"{value}\"");
         }
-        let (title, url) = (escape_text(&self.title), escape_html(&self.full_url()));
+        if !self.settings.playground {
+            text.push_str(" workbench=\"0\"");
+        }
+        let title = escape_text(&self.title);
+        let url = escape_html(&self.full_url());
+        let style = self.element_style();
         let fallback = match self.picture_url() {
-            Some(picture) => format!("<img src=\"{}\" alt=\"{title}\">", escape_html(&picture)),
+            Some(picture) => format!(
+                "<img src=\"{}\" alt=\"{title}\" loading=\"lazy\" \
+                 style=\"max-width: 100%; max-height: 100%\">",
+                escape_html(&picture)
+            ),
             None => title.clone(),
         };
         let _ = writeln!(
             text,
-            " label=\"{title}\">\n<a href=\"{url}\">{fallback}</a>\n</lease-timeline>"
+            " label=\"{title}\" {style}>\n<a href=\"{url}\">{fallback}</a>\n</lease-timeline>"
         );
         text
     }
@@ -194,7 +230,7 @@ impl Snippet {
             Some(picture) => format!(":placeholder: {picture}\n"),
             None => String::new(),
         };
-        let url = self.url();
+        let url = self.frame_url();
         format!(
             ":::{{iframe}} {url}\n:width: 100%\n{placeholder}{}\n:::\n",
             escape_text(&self.title)
@@ -202,14 +238,14 @@ impl Snippet {
     }
 
     fn quarto(&self) -> String {
-        let frame = self.frame("style=\"border: 0\"");
+        let element = self.element();
         let title = escape_text(&self.title);
         let fallback = match self.picture_url() {
             Some(picture) => format!("![{title}]({})", escape_markdown_url(&picture)),
             None => format!("[{title}]({})", escape_markdown_url(&self.full_url())),
         };
         format!(
-            "::: {{.content-visible when-format=\"html\"}}\n```{{=html}}\n{frame}```\n:::\n\n\
+            "::: {{.content-visible when-format=\"html\"}}\n```{{=html}}\n{element}```\n:::\n\n\
              ::: {{.content-visible unless-format=\"html\"}}\n{fallback}\n:::\n"
         )
     }
@@ -218,11 +254,13 @@ impl Snippet {
         let title = escape_text(&self.title);
         format!(
             "layouts/shortcodes/lease-timeline.html, once:\n\n\
-             <iframe src=\"{{{{ .Get \"src\" }}}}\" title=\"{{{{ .Get \"title\" | htmlUnescape }}}}\" \
-             width=\"100%\" height=\"{}\" loading=\"lazy\" style=\"border: 0\"></iframe>\n\n\
+             <script src=\"{}embed.js\" async></script>\n\
+             <lease-timeline src=\"{{{{ .Get \"src\" }}}}\" \
+             label=\"{{{{ .Get \"title\" | htmlUnescape }}}}\" {}></lease-timeline>\n\n\
              In the page:\n\n\
              {{{{< lease-timeline src=\"{}\" title=\"{title}\" >}}}}\n",
-            self.height,
+            escape_html(&self.base_url),
+            self.element_style(),
             self.url()
         )
     }
@@ -282,7 +320,6 @@ pub(crate) fn solution_url(base_url: &str, link: String, is_standalone: bool) ->
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::Ui;
 
     fn snippet() -> Snippet {
         Snippet {
@@ -366,6 +403,8 @@ mod tests {
         for (tool, part) in [
             (Tool::Iframe, "style=\"border: 0\"></iframe>"),
             (Tool::Element, "<lease-timeline scenario=\"paused-holder\" variant=\"fencing off\""),
+            (Tool::Iframe, "theme=light"),
+            (Tool::MkDocs, "style=\"display: block; height: 440px\">"),
             (Tool::Docusaurus, "style={{ border: 0 }} />"),
             (
                 Tool::Myst,

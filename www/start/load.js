@@ -13,4 +13,5 @@ async function compile(download) {
 compile(window.leaselineDownload)
   // Some hosts refuse to serve .xz files, or alter them.
   .catch(() => MODULE_URL)
-  .then((module) => init({ module_or_path: module }));
+  .then((module) => init({ module_or_path: module }))
+  .catch(window.leaselineFailed);

@@ -1,6 +1,6 @@
 //! The Share and Embed dialogs.
 
-use crate::app::snippet::{HEIGHT, LESSON_HEIGHT, LinkTarget, Snippet};
+use crate::app::snippet::{LESSON_HEIGHT, LinkTarget, Snippet, height_for};
 use crate::app::{App, Command, Embed, OpenLesson, PanelState, Settings, Ui};
 use crate::ui::control::{Choice, dialog, keyword_menu, menu};
 use crate::ui::pending::Pending;
@@ -106,7 +106,8 @@ pub(crate) fn embed_card(app: &App, base_url: &str, dispatch: &Callback<Command>
             } else {
                 Settings { view: app.settings.view, ..settings }
             };
-            let height = if shows_lesson { LESSON_HEIGHT } else { HEIGHT };
+            let height =
+                if shows_lesson { LESSON_HEIGHT } else { height_for(app.shown().run(), settings) };
             let snippet =
                 Snippet { base_url: base_url.to_owned(), target, title, settings, height };
             let text = snippet.render(tool);

@@ -2,8 +2,6 @@
 
 use crate::app::{App, Command, OpenLesson, Theme};
 use crate::ui::page::effects::use_window_event;
-use crate::ui::page::size::ResizeListener;
-use crate::web;
 use js_sys::{JSON, Object, Reflect};
 use leaseline::setting::Keyword as _;
 use serde::{Deserialize, Serialize};
@@ -30,6 +28,7 @@ struct Versioned<T> {
 #[serde(tag = "type", rename_all = "lowercase")]
 enum Incoming {
     Ping,
+    Play,
     Set { theme: String },
 }
 
@@ -39,9 +38,6 @@ enum Incoming {
 enum Outgoing {
     Ready,
     Pong,
-    Resize {
-        height: f64,
-    },
     Change {
         verdict: &'static str,
         findings: Vec<&'static str>,
@@ -51,7 +47,8 @@ enum Outgoing {
     },
 }
 
-/// Handles messages from the parent and reports the outcome and the height to it.
+/// Handles messages from the parent and reports the outcome to it. `www/start/frame.js` reports
+/// the height.
 #[hook]
 pub(super) fn use_parent_messages(app: &App, dispatch: &Callback<Command>) {
     let report = &app.shown().run().report;
@@ -65,12 +62,10 @@ pub(super) fn use_parent_messages(app: &App, dispatch: &Callback<Command>) {
     latest.replace(change.clone());
     use_window_event("message", move |event: &Event| match receive(event) {
         Some(Incoming::Ping) => {
-            // The parent will resize the frame to fit the content (see `page.css`).
-            web::set_root_data("height", Some("own"));
             post(&Outgoing::Pong);
-            post_height();
             post(&latest.borrow());
         }
+        Some(Incoming::Play) => dispatch.emit(Command::Play(true)),
         Some(Incoming::Set { theme }) => {
             if let Some(theme) = Theme::from_keyword(&theme) {
                 dispatch.emit(Command::SetTheme(theme));
@@ -78,12 +73,7 @@ pub(super) fn use_parent_messages(app: &App, dispatch: &Callback<Command>) {
         }
         None => {}
     });
-    use_effect_with((), |()| {
-        let resize_listener =
-            parent().and_then(|_| ResizeListener::new(&web::mount_point()?, post_height));
-        post(&Outgoing::Ready);
-        move || drop(resize_listener)
-    });
+    use_effect_with((), |()| post(&Outgoing::Ready));
     use_effect_with(change, post);
 }
 
@@ -113,11 +103,5 @@ fn post(message: &Outgoing) {
         && let Ok(value) = JSON::parse(&json)
     {
         let _ = parent.post_message(&value, "*");
-    }
-}
-
-fn post_height() {
-    if let Some(content) = web::mount_point() {
-        post(&Outgoing::Resize { height: content.get_bounding_client_rect().height() });
     }
 }

@@ -69,7 +69,6 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
         <main class="app frame">
             <header>
                 <h1>{ &app.scenario().title }</h1>
-                <span class="grow" />
                 { view_switch(app.settings.view, &context.dispatch) }
                 { fencing_control(app, &context.dispatch) }
             </header>
@@ -79,8 +78,9 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
             <footer>
                 { verdict_row(app, context) }
                 { play_button(app.viewport.playback.playing, &context.dispatch) }
-                <a class="open" href={full_page_url(app, context)} target="_blank" data-testid="open">
-                    { logo() }{ "Open in Leaseline" }
+                <a class="open" href={full_page_url(app, context)} target="_blank" data-testid="open"
+                    aria-label="Open in Leaseline" title="Open in Leaseline">
+                    { logo() }<span>{ "Open in Leaseline" }</span>
                 </a>
             </footer>
         </main>

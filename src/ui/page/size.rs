@@ -26,13 +26,13 @@ pub(crate) fn use_width(node: &NodeRef) -> u32 {
 }
 
 /// Calls a function whenever an element is resized, until dropped.
-pub(super) struct ResizeListener {
+struct ResizeListener {
     observer: ResizeObserver,
     _callback: Closure<dyn Fn()>,
 }
 
 impl ResizeListener {
-    pub(super) fn new(element: &Element, callback: impl Fn() + 'static) -> Option<Self> {
+    fn new(element: &Element, callback: impl Fn() + 'static) -> Option<Self> {
         let callback = Closure::<dyn Fn()>::new(callback);
         let observer = ResizeObserver::new(callback.as_ref().unchecked_ref()).ok()?;
         observer.observe(element);

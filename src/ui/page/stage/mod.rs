@@ -122,11 +122,15 @@ impl StageProps {
             TimeRange::new(Instant::ZERO, self.shown.axis_end().max(story_range(&other.run).to))
         });
         let base = if self.embedded { Layout::minimal(width) } else { Layout::full(width) };
+        // In a figure, tokens that nothing checks would only distract.
+        let info = &self.shown.plan().run_info;
+        let is_checked = info.resources().any(|resource| info.compares_tokens(resource));
+        let tokens = is_checked || !self.embedded || self.view == ViewMode::Detailed;
         let layout = Layout {
             range: pinned_range.or(self.window).or(common_range),
             collapse: self.collapse,
             steady: self.lesson.is_none(),
-            layers: Layers { folds: self.folding, ..Layers::ALL },
+            layers: Layers { tokens, folds: self.folding, ..Layers::ALL },
             ..base
         };
         layout.with_view(self.view)

@@ -305,7 +305,8 @@ impl StageState {
 
     /// Zooms on Ctrl+wheel or a touchpad pinch, and pans on Shift+wheel or a horizontal scroll.
     pub(super) fn wheel(&self, event: &WheelEvent) {
-        if self.props.lesson.is_some() {
+        // In an embed, the wheel belongs to the host page.
+        if self.props.lesson.is_some() || self.props.embedded {
             return;
         }
         let Some(screen_map) = self.screen_map(0) else { return };
