@@ -13,9 +13,18 @@ import { promisify } from "node:util";
 import { launch, ready } from "../e2e/support/browser.mjs";
 import { center, drag, verdict } from "../e2e/support/leaseline.mjs";
 import { serve } from "../e2e/support/server.mjs";
+import { chapterFor } from "./chapter.mjs";
 
 const TOOLS = path.resolve(".tools");
 const BEFORE = "Read this first.\n\n";
+const MKDOCS_CONFIG = `site_name: Notes
+theme:
+  name: material
+  font: false
+  palette:
+    - { media: "(prefers-color-scheme: light)", scheme: default }
+    - { media: "(prefers-color-scheme: dark)", scheme: slate }
+`;
 const AFTER = "\nAnd this after.\n";
 
 /** Runs a command asynchronously, because MyST fetches an image from this process's server. */
@@ -37,25 +46,27 @@ function write(dir, files) {
 
 // Each builder returns the output directory, the pages to open and the tool's version.
 
-async function mdbook(dir, snippets) {
+async function mdbook(dir, snippets, home) {
   write(dir, {
     "book.toml": '[book]\ntitle = "Notes"\n',
-    "src/SUMMARY.md": "# Summary\n\n- [Leases](leases.md)\n",
+    "src/SUMMARY.md": "# Summary\n\n- [Leases](leases.md)\n- [Chapter](chapter.md)\n",
+    "src/chapter.md": chapterFor(home),
     "src/leases.md": `# Leases\n\n${BEFORE}${snippets.mdBook}${AFTER}`,
   });
   const command = path.join(TOOLS, "bin/mdbook");
   await run(command, ["build"], dir);
-  return { site: "book", pages: ["leases.html"], by: await run(command, ["--version"]) };
+  return { site: "book", pages: ["leases.html"], chapter: "chapter.html", by: await run(command, ["--version"]) };
 }
 
-async function mkdocs(dir, snippets) {
+async function mkdocs(dir, snippets, home) {
   write(dir, {
-    "mkdocs.yml": "site_name: Notes\n",
+    "mkdocs.yml": MKDOCS_CONFIG,
+    "docs/chapter.md": chapterFor(home),
     "docs/index.md": `# Leases\n\n${BEFORE}${snippets.MkDocs}${AFTER}`,
   });
   const command = path.join(TOOLS, "mkdocs/bin/mkdocs");
   await run(command, ["build", "--strict", "--quiet"], dir);
-  return { site: "site", pages: ["index.html"], by: (await run(command, ["--version"])).replace(/ from .*/, "").replace(", version", "") };
+  return { site: "site", pages: ["index.html"], chapter: "chapter/index.html", by: (await run(command, ["--version"])).replace(/ from .*/, "").replace(", version", "") };
 }
 
 async function hugo(dir, snippets) {
@@ -136,7 +147,7 @@ async function reveal(dir, snippets, home) {
     <link rel="stylesheet" href="reveal/reveal.css"><link rel="stylesheet" href="reveal/theme/white.css">
     <div class="reveal"><div class="slides">${slide}<section>Tokens</section><section>Fences</section></div></div>
     <script src="reveal/reveal.js"></script><script>Reveal.initialize({ transition: "none" })</script>`;
-  const slides = { iframe: snippets["reveal.js"], element: `<section>${snippets["Plain HTML: custom element"]}</section>` };
+  const slides = { iframe: `<section>${snippets["Plain HTML: iframe"]}</section>`, element: snippets["reveal.js"] };
   const files = Object.fromEntries(Object.entries(slides).flatMap(([name, slide]) => [
     [`${name}-cross-origin.html`, deck(slide)],
     [`${name}-same-origin.html`, deck(slide.replaceAll(home, "leaseline/"))],
@@ -163,8 +174,8 @@ async function testEmbed(browser, url) {
     // Some themes load fonts and MathJax from other hosts, which the test must not depend on.
     await page.route(/^https:/, (route) => route.abort());
     await page.goto(url);
+    await page.locator("lease-timeline, iframe").first().scrollIntoViewIfNeeded();
     const iframe = page.locator("iframe").first();
-    await iframe.scrollIntoViewIfNeeded();
     const frame = await (await iframe.elementHandle()).contentFrame();
     await frame.waitForURL(/scenario=/);
     await ready(frame);
@@ -194,6 +205,31 @@ async function testEmbed(browser, url) {
   }
 }
 
+/** Scrolls through the chapter on each screen, and saves screenshots and a PDF in target/embeds/. */
+async function testChapter(browser, url, tool) {
+  const screens = {
+    light: { viewport: { width: 1280, height: 900 }, colorScheme: "light" },
+    dark: { viewport: { width: 1280, height: 900 }, colorScheme: "dark" },
+    phone: { viewport: { width: 360, height: 740 }, colorScheme: "light", hasTouch: true },
+  };
+  for (const [name, screen] of Object.entries(screens)) {
+    const page = await browser.newPage({ ...screen, reducedMotion: "reduce" });
+    await page.goto(url);
+    const figures = await page.locator("lease-timeline").all();
+    assert.ok(figures.length >= 8, `${figures.length} figures`);
+    if (name === "light") await page.pdf({ path: `target/embeds/${tool}.pdf` });
+    for (const figure of figures.toReversed()) {
+      await figure.evaluate((element) => element.scrollIntoView({ block: "center" }));
+      await figure.and(page.locator("[live]")).waitFor();
+      assert.equal(await figure.evaluate((element) => element.theme), screen.colorScheme);
+    }
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), screen.viewport.width);
+    await page.screenshot({ path: `target/embeds/${tool}-${name}.png` });
+    await page.close();
+  }
+  return "every figure runs in light, in dark and on a phone";
+}
+
 const chosen = process.argv.slice(2);
 for (const name of chosen) assert.ok(Object.hasOwn(BUILDS, name), `unknown tool ${name}; expected one of ${Object.keys(BUILDS).join(", ")}`);
 const leaseline = await serve();
@@ -206,9 +242,10 @@ try {
   for (const name of chosen.length > 0 ? chosen : Object.keys(BUILDS)) {
     let notes;
     try {
-      const { site, pages, by } = await BUILDS[name](path.join(dir, name), snippets, leaseline.url);
+      const { site, pages, chapter, by } = await BUILDS[name](path.join(dir, name), snippets, leaseline.url);
       notes = await serve(path.join(dir, name, site) + path.sep);
       for (const page of pages) console.log(`${name}, ${page}: ${await testEmbed(browser, notes.url + page)} (${by.trim()})`);
+      if (chapter) console.log(`${name}, ${chapter}: ${await testChapter(browser, notes.url + chapter, name)}`);
     } catch (error) {
       failed += 1;
       console.error(`${name}: FAILED: ${error.message}`);

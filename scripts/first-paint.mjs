@@ -5,6 +5,7 @@ import { execFileSync, execSync, spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { writeCards } from "./cards.mjs";
+import { writeChapter } from "./chapter.mjs";
 import { setPreviewUrls, hashExplorerFiles, injectGallery, addContentSecurityPolicy, writeIncidents, writeStandaloneManifest } from "./hosting.mjs";
 
 const SCENARIO = "paused-holder";
@@ -37,7 +38,7 @@ const run = (program, args) => {
 /** Builds the native programs that render the pictures, and returns their directory. */
 function buildPrograms() {
   const profile = IS_RELEASE ? "dev" : "serve";
-  const messages = run("cargo", ["build", "--bin", "leaseline", "--bin", "first-lesson", "--profile", profile, "--message-format", "json-render-diagnostics"]);
+  const messages = run("cargo", ["build", "--bin", "leaseline", "--bin", "first-lesson", "--bin", "chapter", "--profile", profile, "--message-format", "json-render-diagnostics"]);
   const artifact = messages.trim().split("\n").map((line) => JSON.parse(line)).find((message) => message.executable);
   return path.dirname(artifact?.executable ?? fail("cargo built no program"));
 }
@@ -58,9 +59,9 @@ const programDirectory = process.env.LEASELINE_PROGRAM_DIR ?? buildPrograms();
 const executable = (name) => path.join(programDirectory, name);
 const leaseline = (...args) => run(executable("leaseline"), args);
 
-// CSS picks the wide or the narrow drawing. 
+// CSS picks the wide or the narrow drawing.
 const draw = (width) => {
-  const svg = leaseline("svg", SCENARIO,  "--width", String(width));
+  const svg = leaseline("svg", SCENARIO, "--width", String(width));
   const start = svg.indexOf("<svg");
   if (start < 0) fail("the command line printed no picture");
   // Strip the embedded styles, which the page already has.
@@ -82,11 +83,12 @@ if (IS_RELEASE) {
   inject("startup", `<script type="module" src="${bundleLoader(staging, { bindings, wasm })}"></script>`);
   html = minifyPage(startDownloadEarly(html, wasm), staging);
 } else {
-  inject("startup", `<script type="module">import init from "./${bindings}"; init({ module_or_path: "${wasm}" });</script>`);
+  inject("startup", `<script type="module">import init from "./${bindings}"; init({ module_or_path: "${wasm}" }).catch(window.leaselineFailed);</script>`);
 }
 
 // Only link previews need the public URL.
 writeFileSync(file, addContentSecurityPolicy(setPreviewUrls(html, process.env.LEASELINE_HOME)));
 writeIncidents(staging);
 writeCards(staging);
+writeChapter(staging, { converter: executable("chapter"), home: process.env.LEASELINE_HOME });
 writeStandaloneManifest(staging);

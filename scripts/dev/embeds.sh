@@ -3,6 +3,7 @@
 
 MDBOOK_VERSION=0.5.4
 MKDOCS_VERSION=1.6.1
+MKDOCS_MATERIAL_VERSION=9.8.3
 MYST_VERSION=1.8.3
 QUARTO_VERSION=1.9.38
 NBCONVERT_VERSION=7.18.0
@@ -19,7 +20,7 @@ need_site_generator() {
         env -u CARGO_TARGET_DIR cargo install mdbook --version "$MDBOOK_VERSION" --locked --root .tools --no-default-features --debug
       fi
       ;;
-    mkdocs) pip_tool mkdocs "mkdocs==$MKDOCS_VERSION" ;;
+    mkdocs) pip_tool mkdocs "mkdocs==$MKDOCS_VERSION" "mkdocs-material==$MKDOCS_MATERIAL_VERSION" ;;
     myst) npm_tool myst mystmd "$MYST_VERSION" ;;
     quarto) conda_tool quarto "$QUARTO_VERSION" ;;
     jupyter) pip_tool jupyter "nbconvert==$NBCONVERT_VERSION" "ipykernel==$IPYKERNEL_VERSION" ;;

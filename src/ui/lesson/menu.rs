@@ -5,6 +5,7 @@ use crate::app::{
     PanelState, entry_title,
 };
 use crate::ui::panel::{Icon, icon};
+use crate::web;
 use leaseline::scenario::course;
 use leaseline_draw::part::part;
 use yew::prelude::*;
@@ -67,6 +68,10 @@ fn menu(props: &MenuProps) -> Html {
             </button>
             <div id="lesson-list" popover="auto" class="card lesson-list">
                 <ol>{ for lessons }</ol>
+                // A single HTML file has no other pages.
+                if !web::is_standalone() {
+                    <a class="plain" href="chapter.html" data-testid="chapter">{ icon(Icon::TEXT) }{ "Read it all as one chapter" }</a>
+                }
                 { actions(props) }
             </div>
         </>

@@ -7,6 +7,7 @@ mod assessment;
 mod availability;
 mod cards;
 mod causes;
+mod chapter;
 mod clock_skew;
 mod conformance;
 mod contrast;

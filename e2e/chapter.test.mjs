@@ -1,0 +1,60 @@
+// The chapter, as a reader scrolls through it.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { PHONE, useBrowser } from "./support/browser.mjs";
+import { press, verdict } from "./support/leaseline.mjs";
+
+const open = useBrowser();
+
+/** Opens the chapter from the lesson menu. */
+async function openChapter(t, options) {
+  const page = await open(t, { query: "?lesson=two-holders", ...options });
+  await page.addInitScript(() => {
+    window.shifts = [];
+    new PerformanceObserver((list) => window.shifts.push(...list.getEntries())).observe({ type: "layout-shift", buffered: true });
+  });
+  await press(page, "lessons");
+  await page.getByTestId("chapter").click();
+  await page.waitForURL(/chapter/);
+  return page;
+}
+
+/** Scrolls to a figure, and returns its frame once it runs. */
+async function scrollTo(page, index) {
+  const figure = page.locator("lease-timeline").nth(index);
+  await figure.evaluate((element) => element.scrollIntoView({ block: "center" }));
+  await figure.and(page.locator("[live]")).waitFor();
+  return (await figure.locator("iframe").elementHandle()).contentFrame();
+}
+
+test("figures load when they are near, without moving the text", async (t) => {
+  const page = await openChapter(t, { viewport: PHONE, reducedMotion: "reduce" });
+  assert.ok(page.frames().length <= 3, `${page.frames().length - 1} figures have loaded`);
+  const size = () => page.evaluate(() => [document.documentElement.scrollWidth, document.documentElement.scrollHeight]);
+  const before = await size();
+  assert.equal(before[0], PHONE.width);
+  for (const index of [1, 8]) assert.equal(await verdict(await scrollTo(page, index)), "violated");
+  assert.deepEqual(await size(), before);
+  assert.equal(await page.evaluate(() => window.shifts.length), 0);
+});
+
+test("a figure hides its ending until it comes into view and plays", async (t) => {
+  const page = await openChapter(t, { reducedMotion: "no-preference" });
+  const figure = page.locator("lease-timeline").nth(4);
+  await figure.evaluate((element) => element.load());
+  await figure.and(page.locator("[live]")).waitFor();
+  const frame = await (await figure.locator("iframe").elementHandle()).contentFrame();
+  assert.doesNotMatch(await frame.locator("main").innerText(), /rejected/);
+  await scrollTo(page, 4);
+  await frame.locator(".stage.is-playing").waitFor();
+});
+
+test("every figure prints as a picture", async (t) => {
+  const page = await openChapter(t, { reducedMotion: "no-preference" });
+  await page.emulateMedia({ media: "print" });
+  for (const figure of await page.locator("lease-timeline").all()) {
+    await figure.locator("img").scrollIntoViewIfNeeded();
+    await figure.locator("img").evaluate((image) => image.decode());
+    assert.ok(await figure.locator("img").isVisible());
+  }
+});
