@@ -46,7 +46,9 @@ test("a figure hides its ending until it comes into view and plays", async (t) =
   const frame = await (await figure.locator("iframe").elementHandle()).contentFrame();
   assert.doesNotMatch(await frame.locator("main").innerText(), /rejected/);
   await scrollTo(page, 4);
-  await frame.locator(".stage.is-playing").waitFor();
+  await frame.locator(".stage.is-playing").click({ position: { x: 20, y: 10 } });
+  await frame.evaluate(() => window.leaseline.idle());
+  assert.match(await frame.locator("main").innerText(), /rejected/, "a press shows the whole run");
 });
 
 test("every figure prints as a picture", async (t) => {

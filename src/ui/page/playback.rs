@@ -19,7 +19,12 @@ const STEP_INTERVAL_MS: u32 = 1500;
 #[hook]
 pub(super) fn use_playback(app: &App, dispatch: &Callback<Command>) {
     let playback = app.viewport.playback;
-    use_interruption(playback.playing && app.lesson().is_some(), dispatch);
+    let interruption = match app.lesson() {
+        _ if !playback.playing => None,
+        Some(_) => Some(Command::Play(false)),
+        None => app.settings.is_embedded().then_some(Command::Rest),
+    };
+    use_interruption(interruption, dispatch);
     let last_frame = use_mut_ref(|| None::<f64>);
     let dispatch = dispatch.clone();
     use_effect_with(playback, move |playback| {
@@ -43,23 +48,25 @@ pub(super) fn use_playback(app: &App, dispatch: &Callback<Command>) {
     });
 }
 
-/// Ends a lesson's playback on any key, or on a press on the drawing, so that nobody waits to act.
+/// Sends `command`, which ends playback, on any key or on a press on the drawing, so that nobody
+/// waits to act.
 #[hook]
-fn use_interruption(is_playing: bool, dispatch: &Callback<Command>) {
+fn use_interruption(command: Option<Command>, dispatch: &Callback<Command>) {
     let dispatch = dispatch.clone();
-    use_effect_with(is_playing, move |is_playing| {
-        let listen = |document: web_sys::Document| {
-            ["keydown", "pointerdown"].map(|name| {
+    use_effect_with(command, move |command| {
+        let listen = |(document, command): (web_sys::Document, &Command)| {
+            ["keydown", "pointerdown", "pointerup"].map(|name| {
                 let dispatch = dispatch.clone();
+                let command = command.clone();
                 let options = EventListenerOptions::run_in_capture_phase();
                 EventListener::new_with_options(&document, name, options, move |event| {
                     if is_interruption(event) {
-                        dispatch.emit(Command::Play(false));
+                        dispatch.emit(command.clone());
                     }
                 })
             })
         };
-        let listeners = web::document().filter(|_| *is_playing).map(listen);
+        let listeners = web::document().zip(command.as_ref()).map(listen);
         move || drop(listeners)
     });
 }
@@ -72,8 +79,16 @@ fn is_interruption(event: &Event) -> bool {
     match event.dyn_ref::<KeyboardEvent>() {
         // The button stops playback by itself. If it had stopped already, it would start again.
         Some(key) => !(is_inside(".play") && matches!(key.key().as_str(), "Enter" | " ")),
-        None => is_inside(".stage"),
+        // A finger on a figure may be scrolling the host page, in which case it is never lifted here.
+        None if is_touch(event) && is_inside(".frame:not(.lesson)") => {
+            event.type_() == "pointerup" && is_inside(".stage")
+        }
+        None => event.type_() == "pointerdown" && is_inside(".stage"),
     }
+}
+
+fn is_touch(event: &Event) -> bool {
+    event.dyn_ref::<PointerEvent>().is_some_and(|pointer| pointer.pointer_type() == "touch")
 }
 
 pub(super) fn prefers_reduced_motion() -> bool {
