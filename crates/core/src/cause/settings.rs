@@ -399,7 +399,12 @@ impl Suspects<'_> {
                 "never stopped renewing",
             );
         }
-        if finding.id == FindingId::HeldByAStuckWorker && lease.renewal.sender == RenewedBy::Thread
+        // A pause of the whole process stops the thread too, so its renewals explain nothing.
+        let grants = self.run.report.history.grants.iter().filter(|grant| grant.client == client);
+        let mut renewals = grants.flat_map(|grant| &grant.renewals);
+        if finding.id == FindingId::HeldByAStuckWorker
+            && lease.renewal.sender == RenewedBy::Thread
+            && renewals.any(|(at, _)| finding.range().contains(*at))
         {
             self.add_lease_setting(
                 client,

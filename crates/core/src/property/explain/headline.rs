@@ -196,7 +196,13 @@ impl Facts<'_> {
             }
             (Some(Reason::NoToken), _) => "the write carried no token".to_owned(),
             (Some(Reason::TokenDiffers), _) => format!("it accepts only {noun} {highest}"),
-            (Some(Reason::VersionChanged), _) => "the version had changed".to_owned(),
+            (Some(Reason::VersionChanged), _) => match self.superseding_operation(write) {
+                // The check did its job. The holder was hindered by the write that came before.
+                Some(earlier) if is_rightful && earlier.late => {
+                    format!("{}'s late write had changed the version", self.sender_name(earlier))
+                }
+                _ => "the version had changed".to_owned(),
+            },
             (Some(Reason::NotTheHolder), _) if self.reuses_token(write) => {
                 format!("another client had already used {noun} {highest}")
             }

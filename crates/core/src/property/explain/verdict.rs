@@ -62,10 +62,8 @@ impl Facts<'_> {
         let formatter = FindingFormatter { facts: *self, with_times: false };
         let findings = self.monitors.findings();
         let mut notes = Vec::new();
-        let mut is_about_hindrance = false;
         match subject {
             Subject::Finding(finding) => {
-                is_about_hindrance = finding.id.severity() == Severity::Hindrance;
                 // The chain about an operation ends with the decision and its reason.
                 let is_told = self.operation(finding.records[1]).is_some()
                     && finding.id != FindingId::WriteSwallowed;
@@ -84,15 +82,25 @@ impl Facts<'_> {
                 format!("{name} stepped down because {reason}")
             })),
         }
-        let aside = match self.monitors.verdict() {
-            Verdict::Safe => self.caveat(),
-            Verdict::Degraded if !is_about_hindrance => {
-                findings.iter().find(|finding| finding.id.severity() == Severity::Hindrance)
-            }
-            Verdict::Degraded | Verdict::Violated => None,
-        };
-        notes.extend(aside.map(|finding| formatter.clause(finding)));
+        notes.extend(match self.monitors.verdict() {
+            Verdict::Safe => self.caveat().map(|finding| formatter.clause(finding)),
+            Verdict::Degraded => self.late_write_note(&formatter),
+            Verdict::Violated => None,
+        });
         notes
+    }
+
+    /// Says what became of a late write in a run whose headline is about a hindrance.
+    fn late_write_note(&self, formatter: &FindingFormatter<'_>) -> Option<String> {
+        let mut writes = self.history.writes.iter();
+        if let Some(write) = writes.find(|write| write.late && write.outcome == Outcome::Rejected) {
+            let resource = self.name(write.resource);
+            let sender = self.sender_name(write);
+            return Some(format!("{resource} rejected {sender}'s late write, so it did no harm"));
+        }
+        let mut findings = self.monitors.findings().iter();
+        let accepted = findings.find(|finding| finding.id == FindingId::LateWriteAccepted)?;
+        Some(formatter.clause(accepted))
     }
 
     /// Returns a finding that may be harmful, depending on what the writes mean.
@@ -156,11 +164,8 @@ fn select_subject<'a>(
             harms().filter(is_same_operation).max_by_key(|raw| raw.id).map(Subject::Finding)
         }
         Verdict::Degraded => {
-            // Late writes take precedence, because they matter most to the user.
-            let is_late_rejection =
-                |write: &&Operation| write.outcome == Outcome::Rejected && write.late;
-            let rejected =
-                || facts.history.writes.iter().find(is_late_rejection).map(Subject::Write);
+            // Only a hindrance explains this verdict. A check that stopped a late write did its
+            // job, so it must not stand where the reader expects the cause.
             let final_stop =
                 findings.iter().find(|raw| raw.id == WorkStopped && raw.records[1].is_none());
             // A step-down explains the wait that follows it.
@@ -171,8 +176,7 @@ fn select_subject<'a>(
             (first(&HeldByTheDead).filter(|dead| !is_stepped_down(dead)).map(Subject::Finding))
                 .or_else(|| finding(&[WriteSwallowed, RightfulWriteRefused, NeedlessStepDown]))
                 .or_else(|| final_stop.map(Subject::Finding))
-                .or_else(rejected)
-                .or_else(|| finding(&[LateWriteAccepted, HeldByAStuckWorker, HeldWithoutKnowing]))
+                .or_else(|| finding(&[HeldByAStuckWorker, HeldWithoutKnowing]))
                 .or_else(|| finding(&[Unavailability, ExpiredLate, LockDelay, WorkStopped]))
         }
         Verdict::Safe => finding(&[StaleWriteRejected])
