@@ -134,11 +134,14 @@ fn describe_side_effects(before: &Scenario, after: &Scenario) -> String {
 /// Returns the titles of the faults that the new lock service does not support.
 fn dropped_faults(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
     let mut titles = Vec::new();
-    for fault in &before.faults {
-        let Fault::Service { fault, .. } = fault else { continue };
-        let title = before.service.system.fault(fault).map(|fault| fault.title);
-        let is_dropped = after.service.system.fault(fault).is_none();
-        titles.extend(title.filter(|title| is_dropped && !titles.contains(title)));
+    for fault in before.faults.iter().filter(|fault| !after.faults.contains(fault)) {
+        let title = match fault {
+            Fault::Service { fault, .. } => {
+                before.service.system.fault(fault).map(|fault| fault.title)
+            }
+            _ => Some("faults of individual nodes"),
+        };
+        titles.extend(title.filter(|title| !titles.contains(title)));
     }
     titles
 }

@@ -5,7 +5,7 @@ use crate::app::run::Run;
 use leaseline::lease::System;
 use leaseline::protocol::LeaseOverrides;
 use leaseline::resource::Check;
-use leaseline::scenario::{Fault, Library, Preset, Resource, Scenario, settings_error};
+use leaseline::scenario::{Fault, Library, Preset, Resource, Scenario, compile, settings_error};
 use leaseline::setting::{Kind, Value};
 
 /// Switches to `system` and drops the settings and faults that it does not support. If `system`
@@ -39,6 +39,7 @@ pub(super) fn set(scenario: &mut Scenario, system: System) {
             }
         }
     }
+    drop_invalid_faults(scenario);
     if Run::from_scenario(scenario).is_ok_and(|run| issues_tokens(&run) == Some(false)) {
         fencing::turn_off(scenario);
     }
@@ -52,6 +53,19 @@ pub(super) fn set_preset(scenario: &mut Scenario, preset: &'static Preset) {
     (service.ttl, service.preset) = (None, Some(library));
     scenario.clients.iter_mut().for_each(|client| client.lease = LeaseOverrides::default());
     set(scenario, preset.system);
+}
+
+/// Drops the faults that have become invalid, such as those of a node that no longer exists.
+fn drop_invalid_faults(scenario: &mut Scenario) {
+    if compile(scenario).is_ok() {
+        return;
+    }
+    let base = Scenario { faults: Vec::new(), ..scenario.clone() };
+    if compile(&base).is_ok() {
+        scenario.faults.retain(|fault| {
+            compile(&Scenario { faults: vec![fault.clone()], ..base.clone() }).is_ok()
+        });
+    }
 }
 
 fn remove_lock_key_check(resource: &mut Resource) {
