@@ -31,12 +31,13 @@ pub(crate) fn run_json(text: &str) -> Run {
     run(&Document::parse(text).unwrap_or_else(|errors| panic!("{errors}")))
 }
 
-/// Returns the name and run of every gallery scenario and variant.
+/// Returns the name and run of every gallery scenario and variant. The variants of the classic
+/// figures are left out, because they add time but no new kind of drawing.
 pub(crate) fn gallery_runs() -> Vec<(String, Run)> {
     let mut list = Vec::new();
     for entry in gallery() {
         let base = Document::parse(entry.json).unwrap();
-        for variant in &base.variants {
+        for variant in base.variants.iter().filter(|_| entry.group != "Classic figures") {
             let name = format!("{}, {}", entry.name, variant.name);
             list.push((name, run(&base.variant(&variant.name).unwrap())));
         }

@@ -2,13 +2,13 @@
 
 use fastrand::Rng;
 use leaseline::lease::System;
+use leaseline::scenario::{Changes, gallery_entry};
 use leaseline::scenario::{Clock, compile, simulate};
 use leaseline::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Run, Scenario};
 use leaseline_verify::advice::{NO_SEARCH, changes};
-use leaseline_verify::files;
 use leaseline_verify::random::{self, Coordinator};
 use serde_json::{Value, json};
 
@@ -189,19 +189,35 @@ fn story(scenario: &Scenario) -> String {
     plain(&lines.collect::<Vec<_>>().join("\n"))
 }
 
-fn classic(name: &str, variant: &str) -> Scenario {
-    let text = files::read(&format!("scenarios/classics/{name}.json"));
-    let document = Document::parse(&text).expect("a valid file");
-    document.variant(variant).expect("a known variant").scenario
+fn classic(name: &str) -> Document {
+    Document::parse(gallery_entry(name).expect("a gallery scenario").json).expect("a valid file")
+}
+
+fn classic_variant(name: &str, variant: &str) -> Scenario {
+    classic(name).variant(variant).expect("a known variant").scenario
+}
+
+/// Leaves each client only its first and last step, so that two leaders overlap without writing.
+fn without_writes(mut scenario: Scenario) -> Scenario {
+    for client in &mut scenario.clients {
+        let last = client.steps.len() - 1;
+        client.steps.drain(1..last);
+    }
+    // The leader now works through the time at which it used to write.
+    let work = Changes::single("/clients/0/steps/1/work", "90s".into());
+    work.apply(&scenario).expect("the last step is work")
 }
 
 #[test]
 fn the_story_names_the_wrong_clock() {
     let stories = [
-        classic("ddia-lease-loop", "clock 15 s behind"),
-        classic("morling-clocks", "leader behind"),
-        classic("morling-clocks", "other ahead"),
-        classic("morling-clocks", "leader behind, as a row that it stamps itself"),
+        classic_variant("ddia-lease-loop", "clock 15 s behind"),
+        without_writes(classic("morling-clocks").scenario),
+        without_writes(classic_variant("morling-clocks", "other ahead")),
+        without_writes(classic_variant(
+            "morling-clocks",
+            "leader behind, as a row that it stamps itself",
+        )),
     ];
     insta::assert_snapshot!(stories.each_ref().map(story).join("\n\n"));
 }
@@ -218,7 +234,7 @@ fn a_clock_is_not_blamed_for_an_overlap_that_a_pause_caused() {
 
 #[test]
 fn a_remedy_stops_the_holder_from_trusting_the_timestamp() {
-    let scenario = classic("ddia-lease-loop", "clock 15 s behind");
+    let scenario = classic_variant("ddia-lease-loop", "clock 15 s behind");
     let remedies = changes(&scenario, NO_SEARCH);
     let remedy = remedies.iter().find(|remedy| remedy.id == "server-clock").expect("a remedy");
     assert!(remedy.scenario.run().unwrap().report.overlaps.is_empty());

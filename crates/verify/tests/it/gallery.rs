@@ -20,8 +20,7 @@ pub(crate) fn differences(document: &Document) -> Vec<String> {
 #[test]
 fn every_scenario_and_variant_meets_its_expectation() {
     let gallery = gallery().iter().map(|entry| (entry.name.to_owned(), entry.json.to_owned()));
-    let cases = ["scenarios/cases", "scenarios/classics"].into_iter().flat_map(files::walk);
-    let cases = cases.map(|file| {
+    let cases = files::walk("scenarios/cases").into_iter().map(|file| {
         let text = files::read(&file);
         (file, text)
     });
@@ -41,6 +40,18 @@ fn every_scenario_and_variant_meets_its_expectation() {
         }
     }
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+}
+
+#[test]
+fn a_classic_figure_cites_its_source_and_has_a_summary_of_two_sentences() {
+    let classics: Vec<_> =
+        gallery().iter().filter(|entry| entry.group == "Classic figures").collect();
+    assert!(!classics.is_empty());
+    for entry in classics {
+        let scenario = Document::parse(entry.json).expect("a valid file").scenario;
+        assert!(scenario.source.is_some_and(|source| source.url.is_some()), "{}", entry.name);
+        assert_eq!(scenario.summary.split(". ").count(), 2, "{}", entry.name);
+    }
 }
 
 /// Runs a scenario. Returns a summary of its outcome and any mismatches with `expect`.

@@ -91,7 +91,8 @@ fn a_band_shows_a_whole_token_or_none() {
                 .map(|token| token.to_string())
                 .collect();
             let lanes = lanes(&run);
-            let service = lanes.lines().find(|line| line.starts_with("service"));
+            let is_service = |line: &&str| line.starts_with("service") || line.starts_with("node-");
+            let service = lanes.lines().find(is_service);
             for band in service.expect("a service lane").split('[').skip(1) {
                 let digits: String = band.chars().take_while(char::is_ascii_digit).collect();
                 assert!(digits.is_empty() || tokens.contains(&digits), "{}: [{band}", entry.name);

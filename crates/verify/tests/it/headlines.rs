@@ -1,7 +1,8 @@
 //! Headlines are short, and keep names as the user typed them.
 
+use leaseline::scenario::gallery_entry;
 use leaseline::trace::describe::plain;
-use leaseline::{Document, Headline, Scenario};
+use leaseline::{Document, Headline, Scenario, Verdict};
 use leaseline_verify::files;
 use leaseline_verify::strategy::scenarios;
 use proptest::prelude::*;
@@ -131,4 +132,38 @@ fn a_wait_lasts_until_the_successor_has_the_lock() {
         { "name": "B", "starts": "1s", "steps": [{ "acquire": { "retry_every": "25s" } }] }
     ], "faults": [{ "at": "1s", "crash": { "process": "A" } }] }));
     assert!(text.starts_with("No client could work for 25 s."), "{text}");
+}
+
+#[test]
+fn a_check_that_did_its_job_is_not_blamed_for_a_wait() {
+    // B waits for two TTLs. If it then works for a minute, A's late write is accepted.
+    for (check, rival_works) in
+        [("token", "0s"), ("lock-key", "0s"), ("version", "0s"), ("token", "1m")]
+    {
+        let file = json!({ "leaseline": 1, "service": { "ttl": "10s" },
+            "resources": [{ "name": "storage", "kind": "register", "check": check }],
+            "clients": [
+                { "name": "A", "steps": [{ "acquire": {} }, { "work": "2s" }, { "write": "a" }],
+                  "pauses": [{ "at": "1s", "for": "30s" }] },
+                { "name": "B", "starts": "1s", "steps": [{ "acquire": { "retry_every": "20s" } },
+                    { "work": rival_works }, { "write": "b" }] }
+            ] });
+        let scenario = Document::from_value(file).expect("a valid file").scenario;
+        let report = scenario.explain().expect("a valid scenario").report;
+        let text = plain(&report.headline.to_string());
+        assert_eq!(report.verdict, Verdict::Degraded, "{check}: {text}");
+        assert!(!text.contains("Storage rejected A") && !text.contains("accepted"), "{text}");
+        assert!(report.notes.iter().any(|note| note.contains("A's")), "{:?}", report.notes);
+    }
+}
+
+#[test]
+fn the_exam_question_blames_the_pause_for_the_wait_and_credits_the_guard() {
+    let entry = gallery_entry("mit-2024-zookeeper").expect("a gallery scenario");
+    let scenario = Document::parse(entry.json).expect("a valid file").scenario;
+    let report = scenario.explain().expect("a valid scenario").report;
+    let text = plain(&report.headline.to_string());
+    assert!(text.contains("for 11 s") && text.contains("paused"), "{text}");
+    let note = "znode A rejected S1's late write, so it did no harm.";
+    assert!(report.notes.iter().any(|other| plain(other) == note), "{:?}", report.notes);
 }

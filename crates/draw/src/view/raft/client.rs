@@ -10,8 +10,8 @@ use leaseline::trace::history::{Operation, RegisterOperation};
 use super::{Group, Replica, Row, Tracks};
 use crate::view::resource::{MARK_RADIUS, ResourceTrack, highest_accepted};
 use crate::view::{
-    Anchor, Appearance, Area, Canvas, Depth, Figure, Heading, Label, LabelRequest, Point, Px,
-    Shape, Sign, Site, Tone, center, pause, px,
+    Anchor, Appearance, Area, Canvas, Depth, Figure, Heading, Label, LabelRequest, Orientation,
+    Point, Px, Shape, Sign, Site, Tone, center, pause, px,
 };
 
 /// A read or write, from request to response.
@@ -315,6 +315,9 @@ impl Request {
             canvas.add(Depth::Activity, Shape::lines([frame.line(range, row.line)], "late-dim"));
             let (texts, across) = ([duration(range.duration())], row.line - px(10));
             let label = frame.fit(&texts, frame.span(range), across, Anchor::Middle, Tone::Bad);
+            // Columns are narrow, so the label could reach into the text of the next one.
+            let is_horizontal = frame.orientation == Orientation::Horizontal;
+            let label = label.filter(|label| is_horizontal || within.covers(label.area()));
             label.iter().for_each(|label| canvas.placer.block(label.area()));
             canvas.extend(Depth::Text, label.map(|label| label.with_class("halo t-em")));
         }
