@@ -11,7 +11,7 @@ use leaseline::scenario::{self, Scenario};
 use leaseline::time::Instant;
 use leaseline_draw::Width;
 use leaseline_draw::pictures::{self, Picture, Theme};
-use leaseline_draw::view::ViewMode;
+use leaseline_draw::view::{SceneOptions, ViewMode};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -25,8 +25,12 @@ pub(crate) struct Arguments {
     view: ViewMode,
     /// The width on paper (12cm, 120mm, 4.8in, 345pt) or in pixels. Labels are at least 8 pt at
     /// this width. In a narrow figure, time runs from top to bottom in the detailed view.
+    /// `slide` draws a 16:9 image that fills a slide.
     #[arg(long, default_value = "1034")]
     width: Width,
+    /// Leave out the heading, which states the final value of the data.
+    #[arg(long, conflicts_with = "story")]
+    no_heading: bool,
     /// Hide everything after this time: a duration such as 15.3s, a time of day such as 03:00:07 if
     /// the scenario sets `began`, or `verdict` for the deciding moment.
     #[arg(long, value_name = "TIME", value_parser = parse_playhead)]
@@ -78,12 +82,12 @@ fn parse_playhead(text: &str) -> Result<Playhead, String> {
 }
 
 pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
-    let Arguments { view, width, theme, at, .. } = *arguments;
+    let Arguments { view, width, theme, at, no_heading, .. } = *arguments;
     let input = arguments.input.load()?;
     if let Some(directory) = &arguments.story {
         return write_story(&input, arguments, directory);
     }
-    let mut output = draw(&input, width, view, theme, at)?;
+    let mut output = draw(&input, Style { width, view, theme, has_heading: !no_heading }, at)?;
     if let Some(file) = &arguments.output {
         write_file(file, &std::mem::take(&mut output.stdout))?;
     }
@@ -123,23 +127,35 @@ fn write_story(input: &Input<'_>, arguments: &Arguments, directory: &Path) -> Re
 
 /// Draws a scenario as the playground first shows it.
 pub(crate) fn preview(input: &Input<'_>) -> Result<String> {
-    Ok(draw(input, Width::SCREEN, ViewMode::Simple, Theme::Auto, None)?.stdout)
+    let style = Style {
+        width: Width::SCREEN,
+        view: ViewMode::Simple,
+        theme: Theme::Auto,
+        has_heading: true,
+    };
+    Ok(draw(input, style, None)?.stdout)
 }
 
-fn draw(
-    input: &Input<'_>,
+/// The appearance of a picture.
+#[derive(Clone, Copy)]
+struct Style {
     width: Width,
     view: ViewMode,
     theme: Theme,
-    at: Option<Playhead>,
-) -> Result<Output> {
+    has_heading: bool,
+}
+
+fn draw(input: &Input<'_>, style: Style, at: Option<Playhead>) -> Result<Output> {
+    let Style { width, view, theme, has_heading } = style;
     let scenario = &input.document.scenario;
     let run = input.run(scenario)?;
     let variants = scenario.with_each_read_mode();
     let runs =
         variants.iter().map(|(_, variant)| input.run(variant)).collect::<Result<Vec<_>>>()?;
     let playhead = at.map(|at| at.resolve(scenario, &run)).transpose()?;
-    let scene = width.lay_out_at(&run, playhead.unwrap_or(run.plan.until()), &runs, view);
+    let options =
+        SceneOptions { read_modes: &runs, shows_summary: has_heading, ..SceneOptions::default() };
+    let scene = width.lay_out_at(&run, playhead.unwrap_or(run.plan.until()), view, options);
     let warning = width.warning(&scene);
     let mut output = Output::text(pictures::svg(&Picture {
         scene: Rc::new(scene),
@@ -180,6 +196,16 @@ mod tests {
         assert!(picture.contains("<desc>Unsafe: "));
         assert!(picture.contains(r#"data-testid="write-A-1" data-outcome="accepted""#));
         assert!(picture.contains(r#"data-testid="playhead""#));
+    }
+
+    #[test]
+    fn a_slide_can_go_without_its_heading() {
+        let slide = run_svg(&["paused-holder", "--width", "slide"]).unwrap().stdout;
+        assert!(
+            slide.contains(r#"width="1280" height="720""#) && slide.contains("picture-summary")
+        );
+        let bare = run_svg(&["paused-holder", "--width", "slide", "--no-heading"]).unwrap().stdout;
+        assert!(!bare.contains("picture-summary"));
     }
 
     #[test]

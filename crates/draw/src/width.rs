@@ -1,15 +1,20 @@
 //! The width of an exported figure, and the layout that fits that width.
 //!
 //! A figure is laid out for its width instead of being scaled to it. At the 96 pixels per inch
-//! that SVG assumes, its smallest labels measure 8.25 pt.
+//! that SVG assumes, its smallest labels measure 8.25 pt. A slide is the exception: it always has
+//! the same size, and the drawing is magnified to fill it.
 
 use std::ops::RangeInclusive;
+use std::rc::Rc;
 use std::str::FromStr;
 
 use leaseline::Run;
+use leaseline::resource::Check;
 use leaseline::time::Instant;
 
-use crate::view::{Font, Layout, Orientation, Scene, SceneOptions, Slide, ViewMode, slides};
+use crate::view::{
+    Font, Layout, Orientation, Scene, SceneOptions, Slide, ViewMode, Widescreen, slides,
+};
 
 const PIXELS_PER_INCH: f64 = 96.0;
 const POINTS_PER_INCH: f64 = 72.0;
@@ -18,43 +23,81 @@ const UNITS: [(&str, f64); 4] = [("cm", 2.54), ("mm", 25.4), ("in", 1.0), ("pt",
 const PIXEL_RANGE: RangeInclusive<u32> = 240..=8000;
 /// The size below which printed labels are hard to read, in points.
 const MIN_LABEL_POINTS: f64 = 8.0;
+/// The corresponding size on a slide.
+const MIN_SLIDE_LABEL_POINTS: f64 = 10.0;
 /// The minimum width at which time runs to the right in the Detailed view on paper, in pixels (14 cm).
 const MIN_HORIZONTAL_WIDTH: u32 = 529;
 /// The length of a vertical time axis on paper, in pixels. The figure and a caption fit on a page.
 const PAPER_AXIS_LENGTH: u32 = 520;
 
-/// The width of a figure, parsed from a length such as `12cm` or from a number of pixels.
+/// The width of a figure, parsed from a length such as `12cm`, a number of pixels, or `slide`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Width {
     pixels: u32,
-    is_on_paper: bool,
+    medium: Medium,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Medium {
+    Screen,
+    Paper,
+    Slide,
 }
 
 impl Width {
     /// The width of the page's timeline on a large screen.
-    pub const SCREEN: Self = Self { pixels: 1034, is_on_paper: false };
+    pub const SCREEN: Self = Self { pixels: 1034, medium: Medium::Screen };
+    /// A whole 16:9 slide, of 1280 by 720 pixels.
+    pub const SLIDE: Self = Self { pixels: Widescreen::WIDTH, medium: Medium::Slide };
 
     /// Lays out a whole run and its summary. The scene is wider than requested only if its lanes
     /// fit in neither orientation. For `read_modes`, see [`SceneOptions::read_modes`].
     pub fn lay_out(self, run: &Run, read_modes: &[Run], view: ViewMode) -> Scene {
-        self.lay_out_at(run, run.plan.until(), read_modes, view)
+        let options = SceneOptions { read_modes, shows_summary: true, ..SceneOptions::default() };
+        self.lay_out_at(run, run.plan.until(), view, options)
     }
 
-    /// Lays out a run as it stands at the instant `now`, in the frame of the whole run.
-    pub fn lay_out_at(self, run: &Run, now: Instant, read_modes: &[Run], view: ViewMode) -> Scene {
-        let options = SceneOptions { read_modes, shows_summary: true, ..SceneOptions::default() };
-        self.fit(run, now, view, options)
+    /// Lays out a run as it stands at the instant `now`, in the frame of the whole run. Tokens are
+    /// drawn only if something checks them.
+    pub fn lay_out_at(
+        self,
+        run: &Run,
+        now: Instant,
+        view: ViewMode,
+        options: SceneOptions<'_>,
+    ) -> Scene {
+        if self.medium != Medium::Slide {
+            return self.fit(run, now, view, options);
+        }
+        let draw = |area| lay_out_in(area, run, now, view, options);
+        let area = Widescreen::around(|area| draw(area).frame.size);
+        let mut scene = draw(area);
+        area.apply(&mut scene);
+        scene
     }
 
     /// Lays out a captioned image for each event of a run's story, and a last one for the outcome.
     /// All have the same size, axis and lanes.
     pub fn slides(self, run: &Run, view: ViewMode) -> Vec<Slide> {
-        slides(run, |now| self.fit(run, now, view, SceneOptions::default()))
+        let options = SceneOptions::default();
+        if self.medium != Medium::Slide {
+            return slides(run, uses_tokens(run), |now| self.fit(run, now, view, options));
+        }
+        let draw =
+            |area| slides(run, uses_tokens(run), |now| lay_out_in(area, run, now, view, options));
+        // A story has at least the slide with the outcome.
+        let area = Widescreen::around(|area| draw(area)[0].scene.frame.size);
+        let mut story = draw(area);
+        for slide in &mut story {
+            area.apply(Rc::make_mut(&mut slide.scene));
+        }
+        story
     }
 
     fn fit(self, run: &Run, now: Instant, view: ViewMode, options: SceneOptions<'_>) -> Scene {
         let mut layout = Layout::full(self.pixels).with_view(view);
-        if self.is_on_paper {
+        layout.layers.tokens = uses_tokens(run);
+        if self.medium == Medium::Paper {
             layout.axis_length = Some(PAPER_AXIS_LENGTH);
             if self.pixels >= MIN_HORIZONTAL_WIDTH {
                 layout.orientation = Orientation::Horizontal;
@@ -82,13 +125,43 @@ impl Width {
     /// Returns a warning if `scene` is hard to read at this width.
     pub fn warning(self, scene: &Scene) -> Option<String> {
         let points = self.label_points(scene);
-        (points < MIN_LABEL_POINTS).then(|| {
-            format!(
-                "The lanes need a wider figure. Scaled to this width, its labels are only {:.1} pt.",
-                (points * 10.0).floor() / 10.0
-            )
-        })
+        let shown = (points * 10.0).floor() / 10.0;
+        match self.medium {
+            Medium::Slide => (points < MIN_SLIDE_LABEL_POINTS).then(|| {
+                format!("The lanes are too tall for a slide. Its labels are only {shown:.1} pt.")
+            }),
+            Medium::Screen | Medium::Paper => (points < MIN_LABEL_POINTS).then(|| {
+                format!(
+                    "The lanes need a wider figure. Scaled to this width, its labels are only \
+                     {shown:.1} pt."
+                )
+            }),
+        }
     }
+}
+
+/// Lays out a run in the area of a slide.
+fn lay_out_in(
+    area: Widescreen,
+    run: &Run,
+    now: Instant,
+    view: ViewMode,
+    options: SceneOptions<'_>,
+) -> Scene {
+    let mut layout = area.layout(view);
+    layout.layers.tokens = uses_tokens(run);
+    Scene::at(run, now, &layout, SceneOptions { top_margin: area.top_margin, ..options })
+}
+
+/// Returns whether tokens decide anything in a run. In a figure without fencing, they would suggest
+/// a protection that the design does not have. A Raft group always needs its terms.
+fn uses_tokens(run: &Run) -> bool {
+    let info = &run.plan.run_info;
+    let is_fenced = |resource| {
+        info.compares_tokens(resource)
+            || info.checks_epoch && info.has_check(resource, Check::LockKey)
+    };
+    info.group.is_some() || info.resources().any(is_fenced)
 }
 
 impl FromStr for Width {
@@ -96,26 +169,30 @@ impl FromStr for Width {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let text = text.trim().to_ascii_lowercase().replace(',', ".");
+        if text == "slide" {
+            return Ok(Self::SLIDE);
+        }
         let length =
             UNITS.iter().find_map(|(unit, count)| Some((text.strip_suffix(unit)?, *count)));
         let (number, per_inch) =
             length.unwrap_or((text.strip_suffix("px").unwrap_or(&text), PIXELS_PER_INCH));
         let number: f64 = (number.trim().parse())
-            .map_err(|_| "must be a number with the unit cm, mm, in, pt or px, such as 12cm")?;
+            .map_err(|_| "must be a number with the unit cm, mm, in, pt or px, such as 12cm, or the word slide")?;
         // Round down, so that the figure never extends into the margin.
         let pixels = (number * PIXELS_PER_INCH / per_inch) as u32;
         if !PIXEL_RANGE.contains(&pixels) {
             return Err("must be from 240 to 8000 pixels, or from 6.4cm to 211cm");
         }
-        Ok(Self { pixels, is_on_paper: length.is_some() })
+        let medium = if length.is_some() { Medium::Paper } else { Medium::Screen };
+        Ok(Self { pixels, medium })
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::px;
-    use crate::view::tests::{gallery_run, gallery_runs};
+    use crate::view::tests::{gallery_run, gallery_runs, paused_holder, stress_runs};
+    use crate::view::{Point, px};
 
     #[test]
     fn lengths_are_converted_to_pixels() {
@@ -140,6 +217,47 @@ mod tests {
                     assert!(size.y <= px((points * 2.1) as i32), "too tall for a page: {case}");
                 }
             }
+        }
+    }
+
+    #[test]
+    fn a_slide_is_16_to_9_and_the_drawing_fills_it() {
+        let names = ["paused-holder", "jepsen-etcd", "leader-paused", "billing-twice"];
+        let runs = names.map(|name| (name.to_owned(), gallery_run(name)));
+        for (name, run) in runs.into_iter().chain(stress_runs().into_iter().take(1)) {
+            for (view, shows_summary) in
+                [(ViewMode::Simple, true), (ViewMode::Simple, false), (ViewMode::Detailed, true)]
+            {
+                let options = SceneOptions { shows_summary, ..SceneOptions::default() };
+                let scene = Width::SLIDE.lay_out_at(&run, run.plan.until(), view, options);
+                let frame = scene.frame;
+                let case = format!("{name}, {view:?}: {frame:?}");
+                assert_eq!(frame.pixel_size(), Point::new(px(1280), px(720)), "{case}");
+                assert_eq!(frame.size.x.0 * 9, frame.size.y.0 * 16, "{case}");
+
+                let areas: Vec<_> = scene.labels().map(|label| label.area()).collect();
+                assert!(areas.iter().all(|area| frame.bounds().covers(*area)), "{case}");
+                let top = areas.iter().map(|area| area.y).min().unwrap();
+                let bottom = areas.iter().map(|area| area.bottom()).max().unwrap();
+                assert!((bottom - top).get() > 0.8 * frame.size.y.get(), "{case}");
+                assert!(frame.scale.end().get() > 0.85 * frame.size.x.get(), "{case}");
+            }
+        }
+    }
+
+    #[test]
+    fn only_a_fenced_figure_shows_tokens() {
+        for is_fenced in [true, false] {
+            let run = paused_holder(is_fenced);
+            for width in [Width::SCREEN, Width::SLIDE] {
+                for view in [ViewMode::Simple, ViewMode::Detailed] {
+                    let scene = width.lay_out(&run, &[], view);
+                    let has_token = scene.labels().any(|label| label.text.contains("33"));
+                    assert_eq!(has_token, is_fenced, "{width:?}, {view:?}");
+                }
+            }
+            let story = Width::SCREEN.slides(&run, ViewMode::Simple);
+            assert_eq!(story.iter().any(|slide| slide.caption.contains("33")), is_fenced);
         }
     }
 

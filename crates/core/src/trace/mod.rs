@@ -64,7 +64,7 @@ pub struct RunInfo {
     /// Whether a lock request compares the expiry with the requesting client's wall clock.
     pub(crate) compares_client_clocks: bool,
     /// Whether the `lock-key` check accepts a former holder until the next grant.
-    pub(crate) checks_epoch: bool,
+    pub checks_epoch: bool,
     /// The error names that clients report for denied requests and rejected writes.
     pub errors: ErrorNames,
     /// The format of instants in text about this run.

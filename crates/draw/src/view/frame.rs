@@ -17,6 +17,8 @@ pub struct Frame {
     pub view: ViewMode,
     /// The magnification of the whole drawing, in percent.
     pub(crate) zoom: i32,
+    /// The size on the screen, if it does not follow from `zoom`.
+    pub(crate) fixed_size: Option<Point>,
     /// The direction of the time axis.
     pub orientation: Orientation,
     /// The mapping from time to positions along the axis.
@@ -37,6 +39,9 @@ pub struct Frame {
 impl Frame {
     /// Returns the width and height of the drawing on the screen.
     pub const fn pixel_size(&self) -> Point {
+        if let Some(size) = self.fixed_size {
+            return size;
+        }
         Point::new(Px(self.size.x.0 * self.zoom / 100), Px(self.size.y.0 * self.zoom / 100))
     }
 

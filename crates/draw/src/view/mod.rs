@@ -41,6 +41,7 @@ mod stroke;
 mod summary;
 mod text;
 mod ticks;
+mod widescreen;
 
 #[cfg(test)]
 mod playground_tests;
@@ -69,6 +70,7 @@ pub use summary::Summary;
 pub(crate) use px::center;
 pub(crate) use shape::Depth;
 pub(crate) use text::Font;
+pub(crate) use widescreen::Widescreen;
 
 use canvas::{Canvas, Priority};
 use labels::{LabelRequest, Placement, Placer};

@@ -111,6 +111,8 @@ pub struct SceneOptions<'a> {
     pub headings: &'a [(String, String)],
     /// Whether to write the [`Summary`] into the drawing, as in a standalone picture.
     pub shows_summary: bool,
+    /// Blank space above a horizontal drawing.
+    pub top_margin: Px,
     /// A replacement for the word "token".
     pub token_name: Option<&'a str>,
     /// Fades the messages sent before this instant, except for those in `highlighted`.
@@ -233,7 +235,7 @@ impl Scene {
         let mut metrics = metrics(run, complete, layout, &resources);
         // The summary goes at the top of a horizontal layout and at the bottom of a vertical one.
         let (header, footer) = layout.orientation.transform(summary::height(summaries), Px::ZERO);
-        metrics.origin += header;
+        metrics.origin += options.top_margin + header;
 
         let (mut coordinator, folding): (Box<dyn CoordinatorLanes>, _) = match &info.group {
             None if layout.is_simple() => {
@@ -262,12 +264,13 @@ impl Scene {
         }
         lanes.1 = coordinator.arrange_after_resources(lanes.1);
         let (size, axis) = orientation.strategy().size_and_axis(layout, &scale, lanes);
-        let summary_top = if footer > Px::ZERO { size.y } else { Px::ZERO };
+        let summary_top = if footer > Px::ZERO { size.y } else { options.top_margin };
         let notice_height = notice.map_or(Px::ZERO, |_| excerpt::NOTICE_HEIGHT);
         let size = size.shifted(Px::ZERO, footer + notice_height);
         let frame = Frame {
             view: layout.view,
             zoom: layout.zoom(),
+            fixed_size: None,
             orientation,
             scale,
             size,

@@ -34,9 +34,15 @@ struct Draft {
 
 /// Returns a slide for each beat and one for the outcome, all of the same size. `lay_out` draws the
 /// run at an instant. It must leave out the summary, whose height changes during a run.
-pub(crate) fn slides(run: &Run, lay_out: impl Fn(Instant) -> Scene) -> Vec<Slide> {
+pub(crate) fn slides(
+    run: &Run,
+    mentions_tokens: bool,
+    lay_out: impl Fn(Instant) -> Scene,
+) -> Vec<Slide> {
     let complete = lay_out(run.plan.until());
-    let story = Story::new(run, complete.frame.scale.range());
+    let range = complete.frame.scale.range();
+    let story =
+        if mentions_tokens { Story::new(run, range) } else { Story::without_tokens(run, range) };
     let beats = story.beats().iter();
     let mut drafts: Vec<_> = beats
         .map(|beat| Draft::new(run, lay_out(beat.at), Some(beat.at), beat.caption.clone()))
@@ -109,7 +115,11 @@ mod tests {
     fn slides_line_up_and_contain_their_captions() {
         // The Raft run has no summary at first, and gains one later.
         for run in [paused_holder(true), paused_holder(false), gallery_run("leader-paused")] {
-            for (width, view) in [("720", ViewMode::Simple), ("12cm", ViewMode::Detailed)] {
+            for (width, view) in [
+                ("720", ViewMode::Simple),
+                ("12cm", ViewMode::Detailed),
+                ("slide", ViewMode::Simple),
+            ] {
                 let slides = width.parse::<Width>().unwrap().slides(&run, view);
                 let (outcome, events) = slides.split_last().unwrap();
                 assert!(events.len() >= 3 && events.iter().all(|slide| slide.playhead.is_some()));

@@ -17,8 +17,8 @@ pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
         let texts = long.into_iter().chain([harm.cost.clone(), short.to_owned()]).collect();
         return canvas.queue_label(Priority::Outcome, Site::Outcome(at), Tone::Outcome, texts);
     }
-    // Staleness cannot be explained without tokens.
-    if op.stale && !canvas.layout.layers.tokens {
+    // The decision of a fence cannot be explained without tokens.
+    if op.stale && !canvas.layout.layers.tokens && canvas.info.compares_tokens(op.resource) {
         return;
     }
     let (tone, texts) = match Sign::from_operation(report, op) {
