@@ -22,7 +22,11 @@ test("a teacher writes an exercise, hands it out and grades the solutions", asyn
   const template = await editor.inputValue();
   await editor.fill(template.replace('"9s"', '"4s"'));
   await bar.getByText("does not solve the task").waitFor();
-  await editor.fill(template.replace("from A", "my own value"));
+  await press(teacher, "exercise-link");
+  await teacher.getByTestId("not-ready").waitFor();
+  assert.equal(await teacher.getByTestId("student-link").count(), 0);
+  await teacher.keyboard.press("Escape");
+  await editor.fill(template.replace("from A", "my own value").replace('"lesson": {', '"lesson": { "lang": "en-GB",'));
   await bar.getByText("Your answers solve every task").waitFor();
   await press(teacher, "exercise-link");
   const { search, hash } = new URL(await teacher.getByTestId("student-link").inputValue());
@@ -30,6 +34,8 @@ test("a teacher writes an exercise, hands it out and grades the solutions", asyn
 
   const student = await open(t, { query: search, hash, permissions: ["clipboard-read", "clipboard-write"] });
   assert.equal(await student.getByTestId("show-me").count(), 0);
+  assert.equal(await student.title(), "When does the storage reject A's write?");
+  assert.equal(await student.locator("html").getAttribute("lang"), "en-GB");
   const scale = (await student.locator(".pause").first().boundingBox()).width / 3;
   const handIn = async (seconds, button) => {
     await drag(student, student.getByTestId("pause-A-1-end"), { x: seconds * scale, y: 0 });

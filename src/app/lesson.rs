@@ -281,10 +281,12 @@ impl OpenLesson {
             && (self.progress.was_defeated || !self.task().is_some_and(is_challenge))
     }
 
-    /// Returns `true` if the file has a solution that [`TaskCommand::ShowMe`] can perform.
+    /// Returns `true` if the file has a solution that [`TaskCommand::ShowMe`] may perform.
     pub(crate) fn has_solution(&self) -> bool {
-        self.answers().iter().any(|answer| answer.right)
-            || self.task().is_some_and(|task| task.answer.is_some() || task.playhead.is_some())
+        let lesson = self.source.document.lesson.as_ref();
+        let is_known = self.answers().iter().any(|answer| answer.right)
+            || self.task().is_some_and(|task| task.answer.is_some() || task.playhead.is_some());
+        is_known && lesson.is_some_and(|lesson| lesson.show_me != Some(false))
     }
 
     /// Returns `true` if the current task allows this change.
@@ -336,7 +338,7 @@ pub(crate) fn plain_text(spans: &[Span]) -> String {
 }
 
 /// Returns the 32-bit FNV-1a hash, which is the same on every platform and in every release.
-fn stable_hash(text: &str) -> u32 {
+pub(super) fn stable_hash(text: &str) -> u32 {
     text.bytes().fold(0x811c_9dc5, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193))
 }
 

@@ -39,6 +39,10 @@ impl Source {
                     .for_each(|(step, json)| strip_answers(step, json, &mut budget));
             }
             drop_steps_before(lesson, steps, first_step);
+            // A question keeps its right answer, and a playhead its target, to judge the student.
+            if !include_answers {
+                value["lesson"]["show_me"] = false.into();
+            }
         }
         value
     }

@@ -36,6 +36,30 @@ pub(crate) fn set_root_data(name: &str, value: Option<&str>) {
     };
 }
 
+/// The title and language of the page.
+#[derive(PartialEq)]
+pub(crate) struct PageLabel {
+    pub title: String,
+    /// A BCP 47 language tag.
+    pub lang: String,
+}
+
+/// Sets the title and language of the page, and returns the previous ones.
+pub(crate) fn replace_page_label(label: &PageLabel) -> Option<PageLabel> {
+    let document = document()?;
+    let root: HtmlElement = document.document_element()?.unchecked_into();
+    let previous = PageLabel { title: document.title(), lang: root.lang() };
+    document.set_title(&label.title);
+    root.set_lang(&label.lang);
+    Some(previous)
+}
+
+/// Returns whether a sandbox may discard downloads, which it does without telling the page. Returns
+/// `None` if `www/export.js`, which makes this decision and saves most files, has not loaded.
+pub(crate) fn may_block_downloads() -> Option<bool> {
+    Reflect::get(&js_sys::global(), &"leaselineMayBlockDownloads".into()).ok()?.as_bool()
+}
+
 /// Removes the prerendered placeholder and signals to tests that the page is ready.
 pub(crate) fn mark_ready() {
     if let Some(placeholder) = document().and_then(|page| page.get_element_by_id("first-paint")) {

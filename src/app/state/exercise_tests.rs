@@ -2,11 +2,13 @@ use super::exercise::TEMPLATE;
 use crate::app::snippet::{LinkTarget, solution_url};
 use crate::app::{
     App, Command, Edit, ExerciseCommand, LESSONS, LessonCommand, Problem, Route, TaskCommand,
+    TaskStatus, plain_text,
 };
 use leaseline::judge::{Grade, GradeStatus, Grader, parse_submissions, verify_lesson};
 use leaseline::scenario::link::{Attempt, Solution, encode_solution};
 use leaseline::scenario::{Changes, Document, Lesson, LessonStep, Task, course};
 use leaseline_verify::files;
+use serde_json::{Value, json};
 use std::rc::Rc;
 
 const PAUSE: &str = "/clients/0/pauses/0/for";
@@ -189,4 +191,44 @@ fn text_is_unsaved_until_it_is_applied() {
     }
     app.apply(Command::Exercise(ExerciseCommand::Show(crate::app::Card::Embed)));
     assert!(!app.has_unsaved_text());
+}
+
+/// Opens an exercise as it arrives in the link for students.
+fn as_student(text: &str) -> App {
+    let exercise = try_exercise(text).exercise().unwrap();
+    let LinkTarget::Link(link) = exercise.lesson_target(0, false).unwrap() else {
+        panic!("the link must hold the exercise");
+    };
+    App::new(&Route { link: Some(link), ..Route::default() })
+}
+
+#[test]
+fn the_link_for_students_solves_nothing_for_them() {
+    let ask = json!([{ "answer": "A" }, { "answer": "B", "right": true }]);
+    for step in [
+        json!({ "say": "Who writes last?", "ask": ask }),
+        json!({ "say": "Who writes last?", "task": { "ask": ask } }),
+        json!({ "say": "Find the write.", "task": { "playhead": { "min": "7s" } } }),
+    ] {
+        let mut file: Value = TEMPLATE.parse().unwrap();
+        file["lesson"]["steps"] = json!([step]);
+        assert!(try_exercise(&file.to_string()).lesson().unwrap().has_solution(), "{step}");
+
+        let mut student = as_student(&file.to_string());
+        assert!(!student.lesson().unwrap().has_solution(), "{step}");
+        perform(&mut student, TaskCommand::ShowMe);
+        assert!(student.lesson().unwrap().needs_solution(), "{step}");
+    }
+}
+
+#[test]
+fn feedback_says_whether_the_pause_is_too_short_or_too_long() {
+    let mut student = as_student(TEMPLATE);
+    for (pause, advice) in [("4s", "Try a longer pause."), ("17s", "Try a shorter pause.")] {
+        set(&mut student, PAUSE, pause);
+        let TaskStatus::Failed(feedback) = &student.lesson().unwrap().progress.status else {
+            panic!("a pause of {pause} must not solve the task");
+        };
+        assert!(plain_text(feedback).ends_with(advice), "{feedback:?}");
+    }
 }

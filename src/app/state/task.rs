@@ -52,7 +52,10 @@ impl TaskRunner<'_> {
             TaskCommand::SearchFinished(_) if !self.lesson.is_searching() => {}
             TaskCommand::SearchFinished(Some(state)) => self.attack(Some(&state))?,
             TaskCommand::SearchFinished(None) => {
-                self.set_status(TaskStatus::failed("The search could not run. Attack again."));
+                self.set_status(TaskStatus::failed(
+                    "The search could not run. Attack again. If that fails too, reload the page, \
+                     because the site may have been updated.",
+                ));
             }
             TaskCommand::ShowMe => self.demonstrate()?,
             TaskCommand::Hint => self.lesson.progress.shows_hint = true,
@@ -115,7 +118,13 @@ impl TaskRunner<'_> {
                 self.set_status(TaskStatus::Solved);
             }
             Err(unmet) => {
-                self.set_status(TaskStatus::failed(unmet.feedback));
+                // The course words its own feedback for each way of missing a goal.
+                let direction = (self.lesson.is_exercise())
+                    .then(|| judge::suggest_direction(&task, &attempt, Some(*self.playhead)));
+                self.set_status(TaskStatus::failed(match direction.flatten() {
+                    Some(direction) => format!("{} {direction}", unmet.feedback),
+                    None => unmet.feedback,
+                }));
                 // Skip a counterexample that would move a handle that the student controls.
                 let example = unmet
                     .example
@@ -216,6 +225,9 @@ impl TaskRunner<'_> {
 
     /// Performs the next action of the solution: an answer, a gesture or the attack.
     fn demonstrate(&mut self) -> Option<()> {
+        if !self.lesson.has_solution() {
+            return self.attack(None);
+        }
         if let Some(right) = self.lesson.answers().iter().position(|answer| answer.right) {
             return self.answer(right);
         }

@@ -4,9 +4,10 @@ use crate::app::snippet::{LESSON_HEIGHT, LinkTarget, Snippet, height_for};
 use crate::app::{App, Command, Embed, OpenLesson, PanelState, Settings, Ui};
 use crate::ui::control::{Choice, dialog, keyword_menu, menu};
 use crate::ui::pending::Pending;
+use crate::ui::teacher::WhenReady;
 use js_sys::Reflect;
-use leaseline::scenario::Lesson;
 use leaseline::scenario::link::LONG_LINK_LEN;
+use leaseline::scenario::{Lesson, LessonStep};
 use leaseline::trace::describe::capitalized;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -50,20 +51,21 @@ pub(crate) fn share_card(app: &App, base_url: &str, dispatch: &Callback<Command>
 
 /// Renders the dialog with a link that opens the exercise without its answers or the playground.
 pub(crate) fn student_link_card(app: &App, base_url: &str, dispatch: &Callback<Command>) -> Html {
-    let children = match app.exercise().map(|source| source.lesson_target(0, false)) {
+    let exercise = app.exercise().map(|source| (source.lesson_target(0, false), source));
+    let children = match exercise {
         None => html! { <p>{ "This scenario has no exercise." }</p> },
-        Some(Err(error)) => html! { <p>{ capitalized(&error.to_string()) }{ "." }</p> },
-        Some(Ok(target)) => {
+        Some((Err(error), _)) => html! { <p>{ capitalized(&error.to_string()) }{ "." }</p> },
+        Some((Ok(target), source)) => {
             let url = target.url(base_url, &["workbench=0".to_owned()]);
             html! {
-                <>
+                <WhenReady exercise={source.document.value.to_string()}>
                     <p>{ "This link contains the exercise without your answer. Keep it: you can grade \
                           against it later. If you change the exercise, hand out a new link." }</p>
                     <input type="text" readonly=true class="copy" aria-label="Link"
                         data-testid="student-link" value={url.clone()} onfocus={select_on_focus()} />
                     { copy_button(&app.panels.layout, dispatch, url, "student-link-copy") }
                     <p>{ "Exercises are for practice, because the answer can always be computed." }</p>
-                </>
+                </WhenReady>
             }
         }
     };
@@ -185,10 +187,7 @@ fn fields(
     });
     let set_step =
         embed_setter(panels, dispatch, |embed, step: String| embed.step = step.parse().ok());
-    let has_answers = steps[first_step..]
-        .iter()
-        .flat_map(leaseline::scenario::LessonStep::tasks)
-        .any(|task| task.answer.is_some());
+    let has_answers = steps[first_step..].iter().any(LessonStep::has_solution);
     let onanswers =
         embed_setter(panels, dispatch, |embed, _: Event| embed.answers = !embed.answers);
     let step_choice = |index: usize| {

@@ -42,6 +42,24 @@ pub(super) fn use_theme(theme: Theme) {
     });
 }
 
+/// Gives the page the title and language of a teacher's own lesson while that lesson is open.
+#[hook]
+pub(super) fn use_lesson_label(app: &App) {
+    let lesson = app.lesson().filter(|lesson| lesson.gallery_index().is_none());
+    let label = lesson.map(|lesson| {
+        let lang = lesson.source.document.lesson.as_ref().and_then(|lesson| lesson.lang.as_deref());
+        let title = Some(lesson.title()).filter(|title| !title.is_empty());
+        web::PageLabel {
+            title: title.unwrap_or("Leaseline").to_owned(),
+            lang: lang.unwrap_or("en").to_owned(),
+        }
+    });
+    use_effect_with(label, |label| {
+        let previous = label.as_ref().and_then(web::replace_page_label);
+        move || drop(previous.as_ref().and_then(web::replace_page_label))
+    });
+}
+
 /// Handles the browser's Back and Forward buttons, and links entered in the address bar.
 #[hook]
 pub(super) fn use_popstate(dispatch: &Callback<Command>) {

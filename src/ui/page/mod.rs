@@ -82,6 +82,7 @@ pub fn Page() -> Html {
     use_undo_keys(&dispatch);
     use_region_keys();
     effects::use_input_mode();
+    effects::use_lesson_label(app);
     use_popstate(&dispatch);
     effects::use_unload_warning(app.has_unsaved_text());
     use_parent_messages(app, &dispatch);

@@ -37,7 +37,11 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
             ("invalid", "Not ready for students.", &problems[..])
         }
         (Reply::Ready(_), Some(document)) => ("valid", success(document), &[][..]),
-        (Reply::Failed, _) => ("failed", "The check could not run.", &[][..]),
+        (Reply::Failed, _) => (
+            "failed",
+            "The check could not run. Download the exercise and reload the page.",
+            &[][..],
+        ),
         _ => ("busy", "Checking…", &[][..]),
     };
     let problems = problems.iter().map(|message| match text {
@@ -45,8 +49,10 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
         None => html! { <li>{ message.to_string() }</li> },
     });
     let button = |testid: &'static str, label: &str, command| {
+        // The link's dialog checks for itself. Downloads stay available, to keep unfinished work.
+        let is_held_back = state == "invalid" && command == ExerciseCommand::Show(Card::Embed);
         html! {
-            <button type="button" class="button" data-testid={testid} disabled={document.is_none()}
+            <button type="button" class="button" data-testid={testid} disabled={document.is_none() || is_held_back}
                 onclick={click(dispatch, Command::Exercise(command))}>{ label }</button>
         }
     };

@@ -2,6 +2,8 @@
 
 mod bar;
 mod grade;
+mod ready;
 
 pub(crate) use bar::exercise_bar;
 pub(crate) use grade::grade_card;
+pub(crate) use ready::WhenReady;

@@ -6,6 +6,7 @@
 
 mod attack;
 mod budget;
+mod direction;
 mod feedback;
 mod grade;
 mod progress;
@@ -17,6 +18,7 @@ mod volley;
 
 pub use attack::{Assumption, Attack, SearchResult, attack};
 pub use budget::WorkBudget;
+pub use direction::suggest_direction;
 pub use grade::{
     Grade, GradeStatus, Grader, MAX_SUBMISSIONS_BYTES, Submission, grades_to_csv,
     parse_submissions, summarize_grades,

@@ -363,3 +363,31 @@ fn an_attack_that_exhausts_its_budget_fails() {
     assert!(passes(WorkBudget::task()));
     assert!(!passes(WorkBudget::new(10)));
 }
+
+#[test]
+fn a_pause_that_is_too_short_and_one_that_is_too_long_get_opposite_advice() {
+    let advice = |expect: Value, pause: &str| {
+        let task = task(json!({ "expect": expect }));
+        suggest_direction(&task, &attempt(json!({ PAUSE: pause })), None)
+    };
+    let stale = || json!({ "stale_writes_accepted": 1 });
+    assert_eq!(advice(stale(), "3s").as_deref(), Some("Try a longer pause."));
+    // The run ends before A writes.
+    assert_eq!(advice(stale(), "40s").as_deref(), Some("Try a shorter pause."));
+    assert_eq!(advice(json!({ "stale_writes_rejected": 1 }), "3s"), None, "no pause helps");
+}
+
+#[test]
+fn the_language_of_a_lesson_must_be_a_tag() {
+    let parse = |lang: &str| {
+        Document::from_value(json!({ "leaseline": 1, "clients": [{ "name": "A", "steps": [] }],
+            "lesson": { "lang": lang, "steps": [{ "say": "Hallo." }] } }))
+    };
+    for lang in ["de", "pt-BR", "zh-Hant-TW", "es-419"] {
+        assert_eq!(parse(lang).unwrap().lesson.unwrap().lang.as_deref(), Some(lang));
+    }
+    for lang in ["", "German", "de_DE", "de-"] {
+        let error = parse(lang).unwrap_err().to_string();
+        assert!(error.starts_with("lesson.lang: must be a language tag"), "{error}");
+    }
+}

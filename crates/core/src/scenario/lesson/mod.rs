@@ -27,10 +27,14 @@ use crate::scenario::{Names, Scenario};
 use crate::setting::keyword_enums;
 use crate::time::Instant;
 
-/// A lesson. Its title is the scenario's.
+/// A lesson. Its title is the scenario's, and also becomes the title of the page.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Lesson<Text: Default = Vec<Paragraph>, Line: Default = Paragraph> {
+    /// The language of the lesson's text, as a BCP 47 tag such as `de` or `pt-BR` (default `en`).
+    pub lang: Option<String>,
+    /// Whether students can have a task or question solved for them (default `true`).
+    pub show_me: Option<bool>,
     /// Labels for the rows of the drawing, by process name. The key `tokens` renames tokens.
     #[serde(default, deserialize_with = "pairs::deserialize")]
     #[schemars(with = "BTreeMap<String, String>", extend("x-kind" = "json"))]
@@ -147,6 +151,13 @@ impl LessonStep {
     /// Returns the number of tasks. A question in a step without tasks counts as one task.
     pub fn task_count(&self) -> usize {
         self.tasks().count().max(usize::from(!self.ask.is_empty()))
+    }
+
+    /// Returns whether the step has a task or a question that *Show me* could solve.
+    pub fn has_solution(&self) -> bool {
+        let is_known =
+            |task: &Task| task.answer.is_some() || task.playhead.is_some() || !task.ask.is_empty();
+        !self.ask.is_empty() || self.tasks().any(is_known)
     }
 
     /// Returns whether the step hides the part of the drawing or the process with this name.

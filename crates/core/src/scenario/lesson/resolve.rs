@@ -41,6 +41,11 @@ pub(in crate::scenario) fn resolve(
     } else if steps.len() > MAX_STEPS {
         errors.add(list, format!("must have at most {MAX_STEPS} steps (found {})", steps.len()));
     }
+    if let Some(lang) = lesson.lang.as_deref().filter(|lang| !is_language_tag(lang)) {
+        let found = crate::codec::quoted(lang);
+        let message = format!("must be a language tag such as \"de\" or \"pt-BR\" (found {found})");
+        errors.add(path.key("lang"), message);
+    }
     let mut resolver = Resolver {
         lesson: &lesson,
         base,
@@ -59,8 +64,20 @@ pub(in crate::scenario) fn resolve(
         &step_scenarios,
         &path,
     );
-    let Lesson { rows, view, window, hide, .. } = lesson;
-    Lesson { rows, view, window, hide, steps }
+    let Lesson { lang, show_me, rows, view, window, hide, .. } = lesson;
+    Lesson { lang, show_me, rows, view, window, hide, steps }
+}
+
+/// Returns whether a text has the form of a language tag (RFC 5646, section 2.1).
+fn is_language_tag(text: &str) -> bool {
+    let is_subtag = |subtag: &str| {
+        (1..=8).contains(&subtag.len()) && subtag.bytes().all(|byte| byte.is_ascii_alphanumeric())
+    };
+    // Only two- and three-letter languages are registered, so "German" is a mistake.
+    let language = text.split('-').next().unwrap_or_default();
+    (2..=3).contains(&language.len())
+        && language.bytes().all(|byte| byte.is_ascii_alphabetic())
+        && text.split('-').all(is_subtag)
 }
 
 struct Resolver<'a> {
