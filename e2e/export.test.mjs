@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { test } from "node:test";
 import { inflateRawSync } from "node:zlib";
-import { useBrowser } from "./support/browser.mjs";
+import { ready, useBrowser } from "./support/browser.mjs";
 import { press } from "./support/leaseline.mjs";
 import { runCli } from "./support/programs.mjs";
 
@@ -48,7 +48,7 @@ for (const theme of ["light", "dark", "print"]) {
     assert.equal(await page.getByTestId("export-theme").inputValue(), "light", "the default theme");
     await page.getByTestId("export-theme").selectOption(theme);
     const { name, bytes } = await clickAndDownload(page, page.locator("[data-picture=svg]"));
-    assert.equal(name, "paused-holder.svg");
+    assert.equal(name, "paused-holder-fencing-off.svg");
     const svg = bytes.toString("utf8");
     assert.match(svg, /^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg" /);
     assert.doesNotMatch(svg, /var\(/);
@@ -70,6 +70,24 @@ test("the PNG is a magnified figure of the chosen width", async (t) => {
   assert.deepEqual([...bytes.subarray(0, 8)], PNG);
   assert.deepEqual([bytes.readUInt32BE(16), bytes.readUInt32BE(20)], [6.5 * 96 * 4, size[1] * 4]);
   assert.equal(await page.locator(".figure-export [role=status]").innerText(), "Saved.");
+});
+
+test("a slide is 16:9, and the dialog remembers its settings", async (t) => {
+  const page = await open(t, { query: "?scenario=ddia-zombie" });
+  await press(page, "export");
+  await page.getByRole("button", { name: "Slide (16:9)" }).click();
+  await page.getByTestId("export-heading").uncheck();
+  await page.reload();
+  await ready(page);
+  await press(page, "export");
+  const png = await clickAndDownload(page, page.locator("[data-picture=png]"));
+  assert.equal(png.name, "ddia-zombie-slide-no-heading.png");
+  assert.deepEqual([png.bytes.readUInt32BE(16), png.bytes.readUInt32BE(20)], [2560, 1440]);
+  await page.getByTestId("export-view").selectOption("detailed");
+  const svg = await clickAndDownload(page, page.locator("[data-picture=svg]"));
+  assert.equal(svg.name, "ddia-zombie-detailed-slide-no-heading.svg");
+  const expected = renderWithCli("ddia-zombie", "--width", "slide", "--no-heading", "--view", "detailed");
+  assert.deepEqual(await flattenSvg(page, svg.bytes.toString("utf8")), await flattenSvg(page, expected));
 });
 
 /** Reads the files of a zip archive through its central directory. */

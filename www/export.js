@@ -7,7 +7,24 @@
   const MIN_PNG_WIDTH = 2000;
   // XML 1.0 forbids these characters (section 2.2), but XMLSerializer passes them through.
   const NOT_XML = /[^\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu;
+  const RELOAD_ADVICE = "Check your connection and reload the page, because the site may have been updated.";
   let objectUrl = "";
+
+  // A sandbox without allow-downloads discards a download, and the page cannot tell. A tab can be
+  // sandboxed too, which gives it the same origin, "null", that a local file has.
+  const mayBlockDownloads = window.top !== window || (window.origin === "null" && location.protocol !== "file:");
+  window.leaselineMayBlockDownloads = mayBlockDownloads;
+
+  /** A failure to load a file of the site. */
+  class LoadError extends Error {
+    constructor(name) {
+      super(`${name} could not be loaded`);
+    }
+  }
+
+  /** Says what failed and what to do about it. */
+  const explain = (failure, error) =>
+    `${failure}: ${error.message}. ${error instanceof LoadError ? RELOAD_ADVICE : "Try again, or choose other settings."}`;
 
   const element = (name, text, attributes = {}) => {
     const node = document.createElementNS(SVG, name);
@@ -16,10 +33,8 @@
     return node;
   };
 
-  async function loadTheme(card) {
-    const response = await fetch(`pictures/${card.querySelector("[name=theme]").value}.css`);
-    if (!response.ok) throw new Error(`its colors could not be loaded (${response.status})`);
-    return response.text();
+  async function loadTheme(figure) {
+    return (await readSiteFile(`pictures/${figure.dataset.colors}.css`)).text();
   }
 
   /** Returns the drawing as a self-contained SVG file. */
@@ -58,27 +73,27 @@
     return kind === "png" ? toPng(picture, svg) : picture;
   }
 
-  async function savePicture(card, kind) {
-    const parts = { ...card.dataset, style: await loadTheme(card) };
-    download(await toImage(card.querySelector(".preview svg.ll"), kind, parts), `${card.dataset.export}.${kind}`);
-    return "Saved.";
+  async function savePicture(card, figure, kind) {
+    const parts = { ...card.dataset, style: await loadTheme(figure) };
+    const image = await toImage(figure.querySelector(".preview svg.ll"), kind, parts);
+    return download(image, `${figure.dataset.imageName}.${kind}`, "Saved.");
   }
 
-  async function saveStory(card, kind) {
-    const style = await loadTheme(card);
+  async function saveStory(card, figure, kind) {
+    const style = await loadTheme(figure);
     // The app renders the slides in response to the same click, before the next frame.
     await new Promise(requestAnimationFrame);
     const slides = [...card.querySelectorAll("[data-caption]")];
     if (slides.length === 0) throw new Error("its settings have changed");
-    const name = card.dataset.export;
+    const name = figure.dataset.storyName;
     const files = [];
     for (const slide of slides) {
       const parts = { title: card.dataset.title, desc: slide.dataset.caption, style };
       const number = String(files.length + 1).padStart(2, "0");
       files.push({ name: `${name}-${number}.${kind}`, blob: await toImage(slide.firstElementChild, kind, parts) });
     }
-    download(await zip(files), `${name}-story.zip`);
-    return `Saved ${files.length} ${files.length === 1 ? "image" : "images"} in ${name}-story.zip.`;
+    const success = `Saved ${files.length} ${files.length === 1 ? "image" : "images"} in ${name}-story.zip.`;
+    return download(await zip(files), `${name}-story.zip`, success);
   }
 
   /**
@@ -106,29 +121,37 @@
     return new Blob([entries, directory, ...end], { type: "application/zip" });
   }
 
-  function download(blob, name) {
+  /** Starts a download. Returns `success` as the message for the user, unless it may be untrue. */
+  function download(blob, name, success) {
     URL.revokeObjectURL(objectUrl);
     objectUrl = URL.createObjectURL(blob);
     const link = document.createElement("a");
     link.href = objectUrl;
     link.download = name;
     link.click();
+    return mayBlockDownloads ? `Asked the browser to download ${name}. If no file appears, open Leaseline in its own tab and export it there.` : success;
   }
 
   async function readSiteFile(name) {
-    const response = await fetch(name);
-    if (!response.ok) throw new Error(`${name} could not be loaded (${response.status})`);
-    return response.blob();
+    try {
+      const response = await fetch(name);
+      // Some hosts answer a request for a missing file with their home page.
+      if (response.ok && !response.headers.get("content-type")?.startsWith("text/html")) return await response.blob();
+    } catch {
+      // The browser's own message, such as "Failed to fetch", does not name the file.
+    }
+    throw new LoadError(name);
   }
 
   /** Saves the single HTML file that a button's data describes, and returns a message for the user. */
   async function saveHtml({ standalone: contents, title, query, scenario }) {
-    const { pack } = await import(window.leaselineFile?.moduleUrl("standalone.js") ?? "./standalone.js");
+    const { pack } = await import(window.leaselineFile?.moduleUrl("standalone.js") ?? "./standalone.js").catch(() => {
+      throw new LoadError("standalone.js");
+    });
     const file = await pack(readSiteFile, { title: title || undefined, query, scenario });
     const words = title.toLowerCase().slice(0, 60).match(/[\p{L}\p{M}\p{N}]+/gu) ?? ["leaseline", contents];
     const name = `${words.join("-")}.html`;
-    download(file, name);
-    return `Saved ${name} (${(file.size / 1e6).toFixed(1)}\u00a0MB).`;
+    return download(file, name, `Saved ${name} (${(file.size / 1e6).toFixed(1)}\u00a0MB).`);
   }
 
   document.addEventListener("click", async (event) => {
@@ -137,7 +160,7 @@
     const status = button.closest(".standalone").querySelector("[aria-live]");
     status.textContent = "Preparing the file…";
     button.setAttribute("aria-busy", "true");
-    status.textContent = await saveHtml(button.dataset).catch((error) => `Could not create the file: ${error.message}.`);
+    status.textContent = await saveHtml(button.dataset).catch((error) => explain("Could not create the file", error));
     button.removeAttribute("aria-busy");
   });
 
@@ -145,10 +168,11 @@
     const button = event.target.closest?.("[data-picture], [data-story]");
     if (!button) return;
     const card = button.closest("[data-export]");
-    const status = card.querySelector(".figure-export [role=status]");
+    const figure = button.closest(".figure-export");
+    const status = figure.querySelector("[role=status]");
     const { picture, story } = button.dataset;
     if (story) status.textContent = "Preparing the images…";
-    const saved = story ? saveStory(card, story) : savePicture(card, picture);
-    status.textContent = await saved.catch((error) => `Could not export the ${story ? "story" : "image"}: ${error.message}.`);
+    const saved = story ? saveStory(card, figure, story) : savePicture(card, figure, picture);
+    status.textContent = await saved.catch((error) => explain(`Could not export the ${story ? "story" : "image"}`, error));
   });
 })();

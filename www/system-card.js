@@ -131,7 +131,7 @@ customElements.define(
           : [facts(card), ...conformance(card), ...code(card.snippets), sources(card)];
         this.replaceChildren(...parts.filter(Boolean));
       } catch {
-        if (this.getAttribute("system") === system) this.replaceChildren(make("p", {}, "This card could not be loaded. Check your connection."));
+        if (this.getAttribute("system") === system) this.replaceChildren(make("p", {}, "This card could not be loaded. Check your connection and reload the page, because the site may have been updated."));
       }
     }
   },

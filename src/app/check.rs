@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 
 use crate::app::Version;
+use crate::app::edit::fencing::is_fenced;
+use crate::app::lesson::stable_hash;
 use leaseline::property::Protection;
 use leaseline::scenario::json::pretty_print;
 use leaseline::scenario::{print, write_outcome};
@@ -47,28 +49,68 @@ impl Version {
         if let Some(name) = self.source.lesson_name().or(self.source.name.as_deref()) {
             return name.to_owned();
         }
-        let title = self.scenario.title.to_lowercase();
-        let words = title.split(|character: char| !character.is_alphanumeric());
-        let mut name = String::new();
-        for word in words.filter(|word| !word.is_empty()) {
-            if name.chars().count() + word.chars().count() > 50 {
-                break;
-            }
-            name.push_str(if name.is_empty() { "" } else { "-" });
-            name.push_str(word);
-        }
+        let name = slug(&self.scenario.title);
         if name.is_empty() { "scenario".to_owned() } else { name }
     }
+
+    /// Returns the file name of a figure, without an extension. Different scenarios get different
+    /// names, so that one figure does not overwrite another in a lecturer's folder.
+    pub(crate) fn figure_name(&self) -> String {
+        let mut parts = vec![self.file_name()];
+        if self.edited || self.source.name.is_none() {
+            let fencing = if is_fenced(&self.scenario) { "fenced" } else { "unfenced" };
+            let hash = stable_hash(&print(&self.scenario).to_string());
+            parts.extend([fencing.to_owned(), format!("{:06x}", hash >> 8)]);
+        } else {
+            parts.extend(self.variant.as_deref().map(slug));
+        }
+        parts.join("-")
+    }
+}
+
+/// Joins the first words of a text with hyphens, in lowercase.
+fn slug(text: &str) -> String {
+    const MAX_CHARS: usize = 50;
+    let text = text.to_lowercase();
+    let words = text.split(|character: char| !character.is_alphanumeric());
+    let mut name = String::new();
+    for word in words.filter(|word| !word.is_empty()) {
+        if name.chars().count() + word.chars().count() > MAX_CHARS {
+            break;
+        }
+        name.push_str(if name.is_empty() { "" } else { "-" });
+        name.push_str(word);
+    }
+    name
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::app::{Command, DesignForm, page};
+    use crate::app::{Command, DesignForm, Edit, page};
     use leaseline::availability::Metric;
     use leaseline::questionnaire::Work;
-    use leaseline::scenario::Document;
+    use leaseline::scenario::{Changes, Document};
     use leaseline::time::Duration;
     use std::rc::Rc;
+
+    #[test]
+    fn different_figures_get_different_file_names() {
+        let mut app = page("paused-holder");
+        let mut names = vec![app.document.version().figure_name()];
+        let with_ttl = |ttl: &str| {
+            let changes = Changes::single("/service/ttl", ttl.into());
+            let scenario = changes.apply(page("paused-holder").scenario()).unwrap();
+            Command::Edit(Edit::Replace(Rc::new(scenario), String::new()))
+        };
+        let variant = Command::SelectVariant(Some("fencing off".to_owned()));
+        for command in [variant, with_ttl("8s"), with_ttl("9s")] {
+            app.apply(command);
+            names.push(app.document.version().figure_name());
+        }
+        assert_eq!(names[..2], ["paused-holder", "paused-holder-fencing-off"]);
+        assert!(names[2].starts_with("paused-holder-fenced-"), "{names:?}");
+        assert_ne!(names[2], names[3]);
+    }
 
     #[test]
     fn protected_design_is_expected_to_stay_protected() {

@@ -2,6 +2,7 @@
 
 use crate::app::describe::typeset;
 use crate::app::{Command, Example, PanelState};
+use crate::ui::RELOAD_ADVICE;
 use crate::ui::control::follow;
 use crate::ui::pending::Pending;
 use crate::web;
@@ -60,7 +61,7 @@ pub(super) fn Examples(ExamplesProps { panels, dispatch }: &ExamplesProps) -> Ht
     let status = match &*incidents {
         Incidents::Loading => "Loading the incidents…".to_owned(),
         Incidents::Failed => {
-            "The incidents could not be loaded. Reload the page to try again.".to_owned()
+            format!("The incidents could not be loaded. {RELOAD_ADVICE}")
         }
         Incidents::Loaded(_) if found.is_empty() => {
             format!("No example mentions “{}”.", query.trim())

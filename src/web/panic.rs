@@ -41,6 +41,11 @@ fn show_failure(message: &str, app: Option<&App>) -> Option<()> {
         let json = format!("{:#}", scenario::print(&app.document.version().scenario));
         let href = format!("data:application/json,{}", js_sys::encode_uri_component(&json));
         add_link("Save the scenario", &href)?.set_attribute("download", "scenario.json").ok()?;
+        if super::may_block_downloads() == Some(true) {
+            let advice = "If this frame blocks the download, copy the scenario from here:";
+            card.append_child(&*element("p", "", advice)?).ok()?;
+            card.append_child(&*element("pre", "", &json)?).ok()?;
+        }
     }
     // Reload instead of following the link. Following it would drop the URL fragment and navigate
     // away from the history entry that holds the draft.

@@ -23,6 +23,9 @@ const LATEST_DRAFT_KEY: &str = "leaseline.draft.1";
 /// The `localStorage` key of the progress in the course.
 const PROGRESS_KEY: &str = "leaseline.progress.1";
 
+/// The `localStorage` key of the choices in the Export dialog.
+const FIGURE_KEY: &str = "leaseline.figure.1";
+
 /// The minimum time between updates of a history entry. Safari allows 100 updates in 10 seconds.
 const THROTTLE_MS: u32 = 200;
 
@@ -35,6 +38,8 @@ struct Entry {
 }
 
 thread_local! {
+    /// Whether the browser refused to store the latest draft.
+    static IS_UNSAVED: Cell<bool> = const { Cell::new(false) };
     /// The log key and the state of an update that has not reached its history entry yet.
     static PENDING_UPDATE: RefCell<Option<(String, Shared<App>)>> = const { RefCell::new(None) };
     /// The timer that holds back the next history update for `THROTTLE_MS`.
@@ -78,7 +83,7 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
         return;
     }
     let draft = Draft::new(app);
-    write(local_storage(), &latest_draft_key(), &draft);
+    IS_UNSAVED.set(!write(local_storage(), &latest_draft_key(), &draft));
     // If the current entry has no draft, the browser has just created it for a link pasted into
     // the address bar. Fill in that entry instead of pushing another.
     if navigation == Navigation::Push && entry_draft().is_some_and(|current| current != draft) {
@@ -103,6 +108,21 @@ pub(crate) fn save_progress(app: &App) {
         progress.merge(stored_progress());
         write(local_storage(), PROGRESS_KEY, &progress);
     }
+}
+
+/// Returns `true` if the latest change could not be stored for the next visit.
+pub(crate) fn is_unsaved() -> bool {
+    IS_UNSAVED.get()
+}
+
+/// Returns the latest choices in the Export dialog.
+pub(crate) fn figure_preferences<T: DeserializeOwned>() -> Option<T> {
+    read(local_storage(), FIGURE_KEY)
+}
+
+/// Stores the choices in the Export dialog, if the browser allows it.
+pub(crate) fn save_figure_preferences(preferences: &impl Serialize) {
+    write(local_storage(), FIGURE_KEY, preferences);
 }
 
 fn stored_progress() -> CourseProgress {

@@ -4,6 +4,7 @@ use crate::app::{App, Command, Version};
 use crate::ui::control::dialog;
 use crate::ui::control::figure::FigureExport;
 use crate::ui::control::standalone::standalone_form;
+use crate::web;
 use leaseline::availability::Metric;
 use leaseline::explore::Answer;
 use leaseline::trace::describe::short_duration;
@@ -17,6 +18,18 @@ pub(crate) fn data_url(text: &str) -> String {
     format!("data:application/json,{}", js_sys::encode_uri_component(text))
 }
 
+/// Renders advice for a page whose downloads may be discarded without an error.
+pub(crate) fn blocked_download_notice() -> Html {
+    html! {
+        if web::may_block_downloads() == Some(true) {
+            <p class="warnings" data-testid="download-notice">
+                { "This page is in a frame or sandbox, which may block downloads. If no file appears, copy \
+                   a link with Share and open it in a new tab." }
+            </p>
+        }
+    }
+}
+
 /// Renders the export dialog. `file` is the scenario's file name and download URL.
 pub(crate) fn export_card(
     app: &App,
@@ -25,10 +38,9 @@ pub(crate) fn export_card(
     dispatch: &Callback<Command>,
 ) -> Html {
     let run = app.shown().run();
-    let name = file.0.strip_suffix(".json").unwrap_or(&file.0).to_owned();
     let check = app.document.version().to_regression_check(answer == Some(Answer::Protected));
     let children = html! {
-        <div data-export={name} data-title={title(app.document.version())} data-desc={run.report.description()}>
+        <div data-export="" data-title={title(app.document.version())} data-desc={run.report.description()}>
             <p class="row">
                 <a class="button" data-testid="export-json" download={&file.0} href={&file.1}>{ "Scenario (JSON)" }</a>
                 { check_link(app, check, "As a check (JSON)") }
@@ -36,7 +48,7 @@ pub(crate) fn export_card(
             <p class="about-check" data-testid="about-check">
                 <b>{ "As a check: " }</b>{ check_scope(app, answer) }{ " " }{ check_usage(app) }
             </p>
-            <FigureExport shown={app.shown().clone()} view={app.settings.view} {dispatch} />
+            <FigureExport shown={app.shown().clone()} name={app.document.version().figure_name()} view={app.settings.view} {dispatch} />
         </div>
     };
     dialog(
@@ -54,6 +66,7 @@ pub(crate) fn ci_card(app: &App, answer: Option<Answer>, dispatch: &Callback<Com
     let children = html! {
         <div class="about-check" data-testid="about-check">
             <p class="row">{ check_link(app, check, "Download the check (JSON)") }</p>
+            { blocked_download_notice() }
             <p>{ check_scope(app, answer) }</p>
             <p>{ check_usage(app) }</p>
         </div>

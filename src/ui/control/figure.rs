@@ -6,12 +6,13 @@
 use std::rc::Rc;
 
 use crate::app::{Command, ShownScenario};
-use crate::ui::control::keyword_menu;
-use crate::ui::panel::{Icon, icon};
+use crate::ui::control::{Choice, keyword_menu, menu};
+use crate::web::session;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{Slide, ViewMode};
+use leaseline_draw::view::{SceneOptions, Slide, ViewMode};
 use leaseline_draw::{Shared, Width};
+use serde::{Deserialize, Serialize};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -19,52 +20,87 @@ use yew::prelude::*;
 const PRESETS: [(&str, &str); 4] = [
     ("12 cm", "LaTeX article"),
     ("16 cm", "Word processor"),
-    ("720 px", "Slide"),
+    ("slide", "Slide (16:9)"),
     ("1034 px", "Wide screen"),
 ];
+
+/// The style sheets in `pictures/` and their labels. The first is the default.
+const THEMES: [(&str, &str); 3] =
+    [("light", "light"), ("dark", "dark"), ("print", "black and white, for print")];
+
+/// The choices that are remembered for the next figure.
+#[derive(Clone, Serialize, Deserialize)]
+struct Preferences {
+    /// The text in the width field.
+    width: String,
+    theme: String,
+    has_heading: bool,
+}
+
+impl Default for Preferences {
+    fn default() -> Self {
+        Self { width: PRESETS[0].0.to_owned(), theme: THEMES[0].0.to_owned(), has_heading: true }
+    }
+}
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
     pub shown: Shared<ShownScenario>,
+    /// The start of the files' names.
+    pub name: AttrValue,
     pub view: ViewMode,
     pub dispatch: Callback<Command>,
 }
 
 /// Renders the settings of the image, its download buttons and a preview.
 #[component]
-pub(super) fn FigureExport(Props { shown, view, dispatch }: &Props) -> Html {
-    let text = use_state(|| PRESETS[0].0.to_owned());
+pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Html {
+    let preferences =
+        use_state(|| session::figure_preferences::<Preferences>().unwrap_or_default());
     // The slides are rendered only after a click, and only until their settings change.
     let requested_story = use_state(|| None::<StorySettings>);
-    let width = text.parse::<Width>();
+    let width = preferences.width.parse::<Width>();
     let story = width.ok().map(|width| StorySettings { shown: shown.clone(), view: *view, width });
     let slides = story.clone().filter(|_| story == *requested_story);
     let request_story = Callback::from(move |_| requested_story.set(story.clone()));
+    let has_heading = preferences.has_heading;
     let (scene, problem) = match width {
         Ok(width) => {
-            let scene = width.lay_out(shown.run(), &[], *view);
+            let run = shown.run();
+            let options = SceneOptions { shows_summary: has_heading, ..SceneOptions::default() };
+            let scene = width.lay_out_at(run, run.plan.until(), *view, options);
             let warning = width.warning(&scene);
             (Some(Rc::new(scene)), warning)
         }
         Err(reason) => (None, Some(format!("The width {reason}."))),
     };
     let disabled = scene.is_none();
-    let setter = text.setter();
-    let set_text = Callback::from(move |text| setter.set(text));
-    let oninput = set_text
+
+    let set_width = setter(&preferences, |preferences, width| preferences.width = width);
+    let set_theme = setter(&preferences, |preferences, theme| preferences.theme = theme);
+    let toggle_heading = setter(&preferences, |preferences, _: Event| {
+        preferences.has_heading = !preferences.has_heading;
+    });
+    let oninput = set_width
         .reform(|event: InputEvent| event.target_unchecked_into::<HtmlInputElement>().value());
     let presets = PRESETS.map(|(width, name)| {
         html! {
-            <button type="button" class="button" aria-pressed={(*text == width).to_string()}
-                onclick={set_text.reform(move |_| width.to_owned())}>{ name }</button>
+            <button type="button" class="button" aria-pressed={(preferences.width == width).to_string()}
+                onclick={set_width.reform(move |_| width.to_owned())}>{ name }</button>
         }
     });
+    let themes = THEMES.map(|(value, label)| Choice::new(value, label)).into();
+
+    let view_suffix = if *view == ViewMode::Detailed { "-detailed" } else { "" };
+    let slide_suffix = if width == Ok(Width::SLIDE) { "-slide" } else { "" };
+    let story_name = format!("{name}{view_suffix}{slide_suffix}");
+    let image_name = format!("{story_name}{}", if has_heading { "" } else { "-no-heading" });
     html! {
-        <section class="figure-export">
+        <section class="figure-export" data-colors={preferences.theme.clone()} data-image-name={image_name} data-story-name={story_name}>
             <h3>{ "Figure for a handout or slide" }</h3>
             <p class="row">
                 <label class="menu"><span class="label">{ "Width" }</span>
-                    <input data-testid="export-width" value={(*text).clone()} {oninput}
+                    <input data-testid="export-width" value={preferences.width.clone()} {oninput}
                         aria-invalid={disabled.to_string()} aria-describedby="width-problem" />
                 </label>
                 { for presets }
@@ -72,13 +108,9 @@ pub(super) fn FigureExport(Props { shown, view, dispatch }: &Props) -> Html {
             <p id="width-problem" data-testid="export-width-problem" aria-live="polite">{ problem }</p>
             <p class="row">
                 { keyword_menu("View", "export-view", *view, |view| view.keyword().into(), dispatch.reform(Command::SetView)) }
-                <label class="menu"><span class="label">{ "Theme" }</span>
-                    <span class="select"><select name="theme" data-testid="export-theme">
-                        // Yew inserts options in reverse, and browsers select the first one inserted.
-                        <option value="light" selected=true>{ "light" }</option>
-                        <option value="dark">{ "dark" }</option>
-                        <option value="print">{ "black and white, for print" }</option>
-                    </select>{ icon(Icon::DOWN) }</span>
+                { menu("Theme", "export-theme", &preferences.theme, themes, set_theme) }
+                <label class="check">
+                    <input type="checkbox" data-testid="export-heading" checked={has_heading} onchange={toggle_heading} />{ "Heading" }
                 </label>
                 <button type="button" class="button" data-picture="svg" {disabled}>{ "Image (SVG)" }</button>
                 <button type="button" class="button" data-picture="png" {disabled}>{ "Image (PNG)" }</button>
@@ -95,6 +127,20 @@ pub(super) fn FigureExport(Props { shown, view, dispatch }: &Props) -> Html {
             <div hidden=true>{ for slides.map(|settings| part(settings, story_slides)) }</div>
         </section>
     }
+}
+
+/// Returns a callback that changes a preference and stores it.
+fn setter<T: 'static>(
+    state: &UseStateHandle<Preferences>,
+    change: fn(&mut Preferences, T),
+) -> Callback<T> {
+    let state = state.clone();
+    Callback::from(move |value| {
+        let mut preferences = Preferences::clone(&state);
+        change(&mut preferences, value);
+        session::save_figure_preferences(&preferences);
+        state.set(preferences);
+    })
 }
 
 /// The inputs of a story's images.

@@ -17,7 +17,7 @@ mod systems;
 mod text;
 
 pub(crate) use dialog::{CLOSE_BUTTON_ID, dialog};
-pub(crate) use export::{ci_card, data_url, export_card};
+pub(crate) use export::{blocked_download_notice, ci_card, data_url, export_card};
 pub(crate) use field::{TimeField, focused_text, restore_on_blur, time_field};
 pub(crate) use filter::event_filter;
 pub(crate) use header::{HeaderProps, header};

@@ -3,7 +3,9 @@
 //! The button's attributes describe the file; `www/export.js` handles the click.
 
 use crate::app::{App, Command, FileContents, StandaloneFile};
-use crate::ui::control::{Choice, dialog, menu};
+use crate::ui::RELOAD_ADVICE;
+use crate::ui::control::{Choice, blocked_download_notice, dialog, menu};
+use crate::web;
 use leaseline::scenario::LessonStep;
 use leaseline::setting::Keyword as _;
 use yew::prelude::*;
@@ -42,7 +44,7 @@ pub(super) fn standalone_form(app: &App, dispatch: &Callback<Command>) -> Html {
         }
         _ => (StandaloneFile::scenario(app), "It opens in the playground."),
     };
-    let has_answers = steps.iter().flat_map(LessonStep::tasks).any(|task| task.answer.is_some());
+    let has_answers = steps.iter().any(LessonStep::has_solution);
     let toggle_answers = panels.update(|panels| panels.embed.answers = !answers);
     let onchange = dispatch.reform(move |_: Event| toggle_answers.clone());
     let choose = dispatch.reform(move |keyword: String| {
@@ -50,6 +52,12 @@ pub(super) fn standalone_form(app: &App, dispatch: &Callback<Command>) -> Html {
     });
     html! {
         <div class="standalone">
+            if web::may_block_downloads().is_none() {
+                <p class="warnings" role="alert">
+                    { "The script that saves images and HTML files could not be loaded. " }{ RELOAD_ADVICE }
+                </p>
+            }
+            { blocked_download_notice() }
             <div class="fields">
                 { menu("Contents", "export-contents", contents.keyword(), choices.collect(), choose) }
                 if contents == FileContents::Lesson && has_answers {

@@ -4,9 +4,11 @@ use crate::app::describe::capitalized;
 use crate::app::snippet::solution_url;
 use crate::app::{App, OpenLesson, TaskStatus};
 use crate::ui::control::{copy, select_on_focus};
+use crate::ui::panel::{Icon, icon};
 use crate::web;
 use leaseline::scenario::link::{Solution, encode_solution};
 use std::rc::Rc;
+use web_sys::Element;
 use yew::prelude::*;
 
 #[derive(PartialEq, Properties)]
@@ -50,7 +52,16 @@ fn CopySolution(props: &CopyProps) -> Html {
             Err(_) => done.emit(false),
         }
     });
+    let setter = copied.setter();
+    let dismiss = Callback::from(move |_: MouseEvent| setter.set(None));
     let copied = copied.as_ref().filter(|(solution, _)| *solution == props.solution);
+    let field = use_node_ref();
+    let must_copy_by_hand = copied.is_some_and(|(_, is_copied)| !is_copied);
+    use_effect_with((must_copy_by_hand, field.clone()), |(must_copy_by_hand, field)| {
+        if let Some(field) = field.cast::<Element>().filter(|_| *must_copy_by_hand) {
+            web::focus(&field);
+        }
+    });
     let coverage = match (props.solution.iter().flatten().count(), props.task_count) {
         (_, 1) => String::new(),
         (count, total) => format!(" It covers {count} of {total} tasks."),
@@ -58,9 +69,9 @@ fn CopySolution(props: &CopyProps) -> Html {
     let result = copied.map(|(solution, is_copied)| match url(solution) {
         Ok(link) => html! {
             <>
-                { if *is_copied { "Copied. Send this link to your teacher." } else { "Copy this link and send it to your teacher." } }
+                { if *is_copied { "Copied. Send this link to your teacher." } else { "The browser blocked clipboard access. Copy this link and send it to your teacher." } }
                 { coverage }
-                <input type="text" readonly=true aria-label="Link to your solution"
+                <input ref={&field} type="text" readonly=true aria-label="Link to your solution"
                     data-testid="solution-link" value={link} onfocus={select_on_focus()} />
             </>
         },
@@ -72,7 +83,12 @@ fn CopySolution(props: &CopyProps) -> Html {
                 data-testid={if props.is_solved { "copy-solution" } else { "copy-attempt" }} {onclick}>
                 { if props.is_solved { "Copy my solution" } else { "Copy my attempt" } }
             </button>
-            if let Some(result) = result { <p class="solution-link" role="alert">{ result }</p> }
+            if let Some(result) = result {
+                <p class="solution-link" role="alert">
+                    { result }
+                    <button type="button" class="plain" aria-label="Dismiss" onclick={dismiss}>{ icon(Icon::CLOSE) }</button>
+                </p>
+            }
         </>
     }
 }

@@ -115,6 +115,9 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
         Some(Answer::Protected) => " by design",
         Some(Answer::Lucky) => ", not protected",
         Some(Answer::Unsafe) => ": see what fixes it",
+        Some(Answer::NotKnown) if context.explorer.retry.is_some() => {
+            ": the search failed. Reload the page"
+        }
         Some(Answer::Blocked | Answer::NotKnown) => ": see why",
         None => "Checking the design…",
     };

@@ -19,6 +19,7 @@ use crate::ui::page::{PageContext, Stage};
 use crate::ui::panel::click;
 use crate::ui::report::worst_case_bar;
 use crate::ui::teacher::exercise_bar;
+use crate::web::session;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use popover::Popover;
@@ -58,6 +59,12 @@ pub(super) fn playground(app: &Shared<App>, context: &PageContext) -> Html {
                     <p class="changed" role="status" data-testid="changed">{ typeset(&text) }</p>
                 }
                 { cut_off_notice(settled, dispatch) }
+                if settled.document.is_edited() && session::is_unsaved() {
+                    <p class="warnings" role="alert" data-testid="unsaved">
+                        { "This browser or frame does not let Leaseline store your changes. To keep them, \
+                           copy a link with Share." }
+                    </p>
+                }
                 { warnings(settled) }
                 { incident(settled) }
                 <Story ..props(settled) />

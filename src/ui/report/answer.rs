@@ -1,6 +1,7 @@
 //! The two answers, and the counterexample or the assumptions behind the first.
 
 use crate::app::{App, Command, Run, describe};
+use crate::ui::RELOAD_ADVICE;
 use crate::ui::control::with_code;
 use crate::ui::page::{Reports, use_width};
 use crate::ui::panel::{click, headline};
@@ -27,9 +28,10 @@ pub(super) fn cards(reports: &Reports, retry: Option<&Callback<()>>, can_edit: b
     let latest = reports.latest.as_ref().filter(|_| retry.is_none());
     let cards = match latest {
         Some(shown) => shown.report.cards(),
-        None if retry.is_some() => {
-            placeholders("Not known", "The simulation failed to load or crashed.")
-        }
+        None if retry.is_some() => placeholders(
+            "Not known",
+            &format!("The simulation failed to load or crashed. {RELOAD_ADVICE}"),
+        ),
         None => placeholders("Simulating…", ""),
     };
     let is_outdated = latest.is_some_and(|shown| shown.is_outdated);

@@ -1,6 +1,7 @@
 //! A chart of the availability figures at other TTLs.
 
 use crate::app::{App, Command, describe};
+use crate::ui::RELOAD_ADVICE;
 use crate::ui::panel::on_toggle;
 use crate::ui::request::{Reply, use_reply};
 use leaseline::Scenario;
@@ -38,7 +39,7 @@ fn TtlChart(TtlChartProps { scenario, ttl }: &TtlChartProps) -> Html {
     let content = match &*reply {
         Reply::Ready(WorkerResponse::TtlSeries(_, points)) => bars(points, *ttl),
         Reply::Waiting => html! { <p>{ "Simulating other TTLs…" }</p> },
-        _ => html! { <p>{ "The simulation failed to load or crashed." }</p> },
+        _ => html! { <p>{ "The simulation failed to load or crashed. " }{ RELOAD_ADVICE }</p> },
     };
     html! { <div class="card ttl-chart" data-testid="ttl-chart">{ content }</div> }
 }

@@ -2,7 +2,8 @@
 
 use crate::app::describe::capitalized;
 use crate::app::{App, Command, ExerciseCommand};
-use crate::ui::control::dialog;
+use crate::ui::RELOAD_ADVICE;
+use crate::ui::control::{blocked_download_notice, dialog};
 use crate::ui::request::{Reply, use_reply};
 use leaseline::judge::{Grade, GradeStatus, grades_to_csv, summarize_grades};
 use leaseline_worker::{WorkerRequest, WorkerResponse};
@@ -76,9 +77,7 @@ fn Results(props: &ResultsProps) -> Html {
             (summarize_grades(grades), Some(grades))
         }
         Reply::Ready(WorkerResponse::Grades(_, Err(error))) => (capitalized(error) + ".", None),
-        Reply::Failed => {
-            ("Grading could not run. Reopen this dialog to try again.".to_owned(), None)
-        }
+        Reply::Failed => (format!("Grading could not run. {RELOAD_ADVICE}"), None),
         _ => ("Grading…".to_owned(), None),
     };
     let headings = ["Name", "Result", "Tasks", "Answer", "Details"];
@@ -91,6 +90,7 @@ fn Results(props: &ResultsProps) -> Html {
                 }
             </p>
             if let Some(grades) = grades {
+                { blocked_download_notice() }
                 <table class="grades" data-testid="grades">
                     <thead><tr>{ for headings.map(|heading| html! { <th scope="col">{ heading }</th> }) }</tr></thead>
                     <tbody>{ for grades.iter().map(row) }</tbody>
