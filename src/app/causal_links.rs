@@ -2,6 +2,7 @@
 
 use leaseline::id::{GrantId, RecordId};
 use leaseline::protocol::{Note, Payload};
+use leaseline::sort::SortCompact as _;
 use leaseline::trace::{Record, RecordKind, Trace};
 
 /// The causes and effects of one record.
@@ -28,7 +29,7 @@ impl CausalLinks {
                 pending.extend(causes[record.index()].into_iter().flatten());
             }
         }
-        links.causes.sort_unstable();
+        links.causes.sort_compact();
         // A cause comes before its effects, so one pass finds them all.
         let mut affected = vec![false; trace.records.len()];
         for (index, record) in trace.records.iter().enumerate().skip(origin.index()) {

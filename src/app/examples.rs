@@ -2,6 +2,7 @@
 
 use crate::app::Command;
 use leaseline::scenario::{Document, Scenario, gallery, link};
+use leaseline::sort::SortCompact as _;
 use serde_json::Value;
 use std::rc::Rc;
 
@@ -56,7 +57,7 @@ impl Example {
             }))
         });
         let mut examples: Vec<_> = examples.collect::<Option<_>>()?;
-        examples.sort_by_key(|example| example.group.to_lowercase());
+        examples.sort_compact_by_key(|example| example.group.to_lowercase());
         Some(examples)
     }
 

@@ -9,6 +9,7 @@ use leaseline::scenario::link::Solution;
 use leaseline::scenario::{
     Answer, AnswerStyle, Control, LessonStep, Mark, Scenario, Span, Task, ViewMode, print,
 };
+use leaseline::sort::SortCompact as _;
 use leaseline::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_worker::DesignState;
@@ -236,8 +237,9 @@ impl OpenLesson {
     pub(crate) fn ordered_answers(&self) -> Vec<(usize, &Answer)> {
         let mut answers: Vec<_> = self.answers().iter().enumerate().collect();
         if self.task().is_some() {
-            answers
-                .sort_by_key(|(_, answer)| (answer.at, stable_hash(&plain_text(&answer.answer))));
+            answers.sort_compact_by_key(|(_, answer)| {
+                (answer.at, stable_hash(&plain_text(&answer.answer)))
+            });
         }
         answers
     }

@@ -1,6 +1,7 @@
 //! The contents of the text editor, with the locations of any errors.
 
 use leaseline::scenario::{Document, Error, json};
+use leaseline::sort::SortCompact as _;
 use std::ops::Range;
 
 /// A scenario's source text and its errors.
@@ -30,7 +31,7 @@ impl SourceText {
             Ok(_) => Vec::new(),
             Err(errors) => errors.0.iter().map(|error| problem(text, error)).collect(),
         };
-        problems.sort_by_key(|problem| problem.range.start);
+        problems.sort_compact_by_key(|problem| problem.range.start);
         Self { text: text.to_owned(), problems }
     }
 

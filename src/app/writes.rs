@@ -2,6 +2,7 @@
 
 use leaseline::Run;
 use leaseline::protocol::{MessageName, Outcome, RequestKind};
+use leaseline::sort::SortCompact as _;
 use leaseline::time::Instant;
 use leaseline::trace::history::{Message, Operation};
 use leaseline_draw::view::Sign;
@@ -52,7 +53,7 @@ pub(crate) fn write_entries(run: &Run) -> Vec<WriteEntry> {
             entries.push(entry);
         }
     }
-    entries.sort_by_key(|entry| entry.at);
+    entries.sort_compact_by_key(|entry| entry.at);
     entries
 }
 

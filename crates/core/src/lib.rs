@@ -52,6 +52,7 @@
 //! | [`questionnaire`] | Building a scenario from three answers about a design |
 //! | [`judge`] | Judging attempts at a lesson's tasks, and verifying lessons |
 //! | [`csv`] | CSV fields that a spreadsheet cannot run as formulas |
+//! | [`sort`] | Stable sorting that keeps WebAssembly modules small |
 //! | [`time`], [`id`], [`setting`] | Basic types |
 
 #![warn(clippy::missing_errors_doc)]
@@ -76,6 +77,7 @@ pub mod raft;
 pub mod resource;
 pub mod scenario;
 pub mod setting;
+pub mod sort;
 pub mod time;
 pub mod trace;
 

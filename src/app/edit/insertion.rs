@@ -6,6 +6,7 @@ use leaseline::protocol::RequestKind;
 use leaseline::scenario::{
     ClockStep, Cut, Fault, Pause, PauseCause, PauseStart, ProcessName, Scenario, Transfer,
 };
+use leaseline::sort::SortCompact as _;
 use leaseline::time::{Duration, Instant, Offset};
 use leaseline::trace::describe::lower_first;
 use leaseline_draw::view::gesture::default_tick;
@@ -74,7 +75,7 @@ impl Insertion {
                 let client =
                     scenario.clients.get_mut(process).ok_or_else(|| not_found("client"))?;
                 client.clock.steps.push(ClockStep { at: self.stroke.from, by: self.clock_jump() });
-                client.clock.steps.sort_by_key(|step| step.at);
+                client.clock.steps.sort_compact_by_key(|step| step.at);
                 return Ok(());
             }
             Tool::Transfer => return add_transfer(scenario, process, self.stroke.to),

@@ -6,6 +6,7 @@ use crate::ui::lesson::question::correctness_class;
 use crate::ui::panel::click;
 use crate::web;
 use leaseline::scenario::Answer;
+use leaseline::sort::SortCompact as _;
 use leaseline::trace::RunInfo;
 use leaseline_draw::view::{Area, Point, Px, Scene, px};
 use web_sys::{Element, HtmlElement};
@@ -55,7 +56,7 @@ impl AnswerTarget {
         if let Some(at) = self.answer.at {
             let mut pins: Vec<_> =
                 all.iter().filter_map(|pin| Some((pin.answer.at?, pin.index))).collect();
-            pins.sort_unstable();
+            pins.sort_compact();
             let positions: Vec<_> = pins.iter().map(|(at, _)| frame.along(*at)).collect();
             let rank = pins.iter().position(|(_, index)| *index == self.index)?;
             let to = frame.orientation.point(head_position(&positions, rank), frame.lanes.1);

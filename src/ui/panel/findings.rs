@@ -3,6 +3,7 @@
 use crate::app::{Command, Run, describe};
 use crate::ui::panel::button::show_record;
 use leaseline::property::Severity;
+use leaseline::sort::SortCompact as _;
 use leaseline_draw::Shared;
 use yew::prelude::*;
 
@@ -14,9 +15,9 @@ pub(crate) fn findings((run, dispatch): &(Shared<Run>, Callback<Command>)) -> Ht
     let findings = &run.report.findings;
     // If the list must be shortened, it keeps the harm.
     let mut listed: Vec<_> = findings.iter().enumerate().collect();
-    listed.sort_by_key(|(_, finding)| finding.id.severity() != Severity::Harm);
+    listed.sort_compact_by_key(|(_, finding)| finding.id.severity() != Severity::Harm);
     listed.truncate(MAX_LISTED);
-    listed.sort_by_key(|(index, _)| *index);
+    listed.sort_compact_by_key(|(index, _)| *index);
     let omitted = findings.len() - listed.len();
     let items = listed.into_iter().map(|(index, finding)| {
         let onclick = show_record(dispatch, finding.at, finding.records.last().copied());

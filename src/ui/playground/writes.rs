@@ -2,6 +2,7 @@
 
 use crate::app::{App, Command, Selection, WriteEntry, write_entries};
 use crate::ui::panel::click;
+use leaseline::sort::SortCompact as _;
 use leaseline::trace::describe::TimeFormat;
 use leaseline_draw::part::part;
 use leaseline_draw::render::sign_icon;
@@ -33,9 +34,9 @@ pub(super) fn writes(app: &App, dispatch: &Callback<Command>) -> Html {
     let is_unfolded = app.panels.layout.all_writes;
     let max_listed = if is_long && !is_unfolded { MAX_UNFOLDED - 1 } else { MAX_LISTED };
     if count > max_listed {
-        entries.sort_by_key(WriteEntry::rank);
+        entries.sort_compact_by_key(WriteEntry::rank);
         entries.truncate(max_listed);
-        entries.sort_by_key(|entry| entry.at);
+        entries.sort_compact_by_key(|entry| entry.at);
     }
     let items = entries.into_iter().map(|entry| {
         let props = EntryProps {

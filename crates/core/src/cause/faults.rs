@@ -6,6 +6,7 @@ use crate::kernel::Thread;
 use crate::lease::FaultEffect;
 use crate::property::{Cause, CauseKind, Topic};
 use crate::scenario::{Clock, Cut, Fault, Names, Run, SERVICE, Scenario};
+use crate::sort::SortCompact as _;
 use crate::time::{Duration, Instant, Offset};
 use crate::trace::describe::{self, short_duration as duration};
 use crate::trace::history::Message;
@@ -87,7 +88,7 @@ fn pause_suspects(run: &Run, process: usize, path: &str) -> Vec<Suspect> {
     let mut pauses: Vec<_> = spans
         .filter_map(|span| Some((run_info.pauses.get(usize::from(span.pause))?, span)))
         .collect();
-    pauses.sort_by_key(|(info, _)| info.index);
+    pauses.sort_compact_by_key(|(info, _)| info.index);
     pauses.dedup_by_key(|(info, _)| info.index);
     let suspects = pauses.into_iter().map(|(info, span)| {
         let (index, at) = (info.index, span.range.from);

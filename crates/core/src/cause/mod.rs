@@ -16,6 +16,7 @@ use std::cmp::Reverse;
 
 use crate::property::{Cause, CauseKind, FindingId, Headline, Monitors, RawFinding, Topic};
 use crate::scenario::{Errors, Run, Scenario, Simulator, compile};
+use crate::sort::SortCompact as _;
 use crate::time::{Duration, Instant};
 use crate::trace::describe;
 
@@ -181,7 +182,7 @@ impl Reruns {
         faults: Vec<Suspect>,
     ) -> (Scenario, Vec<Cause>) {
         let mut order: Vec<usize> = (0..faults.len()).collect();
-        order.sort_by_key(|index| Reverse((faults[*index].at, *index)));
+        order.sort_compact_by_key(|index| Reverse((faults[*index].at, *index)));
         let mut is_removed = vec![false; faults.len()];
         let (mut reduced, mut causes) = (scenario.clone(), Vec::new());
         for index in order {

@@ -12,6 +12,7 @@ use crate::property::{
 use crate::scenario::error::Path;
 use crate::scenario::json::{Position, parse, pretty_print};
 use crate::scenario::{Document, Errors, Keyword as _, Run, Scenario};
+use crate::sort::SortCompact as _;
 use crate::time::Instant;
 
 /// Returns `text` with each `expect` updated to the current outcome of its scenario or variant.
@@ -29,7 +30,7 @@ pub fn write_outcome(text: &str) -> Result<String, Errors> {
         let (path, value) = (variants.key(&variant.name), &document.value["variants"]);
         edits.push(edit(text, &position, &path, &value[&variant.name], &variant.scenario)?);
     }
-    edits.sort_by_key(|(range, _)| range.start);
+    edits.sort_compact_by_key(|(range, _)| range.start);
     let mut updated = text.to_owned();
     for (range, new) in edits.into_iter().rev() {
         updated.replace_range(range, &new);

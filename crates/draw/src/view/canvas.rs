@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use leaseline::Run;
 use leaseline::id::{ProcessId, RecordId};
+use leaseline::sort::SortCompact as _;
 use leaseline::time::TimeRange;
 use leaseline::trace::history::{History, Message, Operation, StepStart};
 use leaseline::trace::{Role, RunInfo, describe};
@@ -78,7 +79,7 @@ impl<'a> Canvas<'a> {
     ) -> Self {
         let history = &run.report.history;
         let mut operations: Vec<_> = history.writes.iter().chain(&history.reads).collect();
-        operations.sort_by_key(|op| op.sent_record);
+        operations.sort_compact_by_key(|op| op.sent_record);
         Self {
             run,
             info: &run.plan.run_info,
@@ -105,7 +106,7 @@ impl<'a> Canvas<'a> {
     /// Places the remaining labels and returns the background and the lanes.
     pub(super) fn finish(mut self) -> (Stack, Vec<Lane>) {
         self.place_labels(Priority::Remark);
-        self.lanes.sort_by_key(|lane| lane.process);
+        self.lanes.sort_compact_by_key(|lane| lane.process);
         (self.background, self.lanes)
     }
 
@@ -461,7 +462,7 @@ impl<'a> Canvas<'a> {
     pub(super) fn place_labels(&mut self, lowest: Priority) {
         let (mut label_requests, current_lane) =
             (std::mem::take(&mut self.label_requests), self.current_lane);
-        label_requests.sort_by_key(|(priority, ..)| *priority);
+        label_requests.sort_compact_by_key(|(priority, ..)| *priority);
         label_requests.truncate(MAX_LABELS);
         self.label_requests =
             label_requests.split_off(label_requests.partition_point(|request| request.0 <= lowest));

@@ -8,6 +8,7 @@ use leaseline::id::{ProcessId, RecordId};
 use leaseline::kernel::LossCause;
 use leaseline::property::Report;
 use leaseline::protocol::{Outcome, Payload, RequestKind};
+use leaseline::sort::SortCompact as _;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::{History, Message, Operation};
 use leaseline::trace::{Record, Trace};
@@ -93,7 +94,7 @@ impl<'a> Classifier<'a> {
             .iter()
             .filter_map(|message| Some((message.in_reply_to?, message)))
             .collect();
-        responses.sort_by_key(|(request, _)| *request);
+        responses.sort_compact_by_key(|(request, _)| *request);
         let request_id =
             |record| trace.originating_request(trace.get(record)).map(|request| request.number);
         let cited_requests =
@@ -227,7 +228,7 @@ impl Folds {
             }
             open_series.iter_mut().for_each(|(_, series)| folds.finish_series(series));
         }
-        folds.hidden.sort_by_key(|(record, _)| *record);
+        folds.hidden.sort_compact_by_key(|(record, _)| *record);
         folds
     }
 

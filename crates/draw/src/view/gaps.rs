@@ -1,5 +1,6 @@
 //! Collapses long idle intervals on the time axis.
 
+use leaseline::sort::SortCompact as _;
 use leaseline::time::{Duration, Instant, TimeRange};
 
 const MAX_GAPS: usize = 4;
@@ -20,14 +21,14 @@ impl Gaps {
     pub(crate) fn from_events(mut event_times: Vec<Instant>, until: Instant) -> Self {
         event_times.retain(|at| *at < until);
         event_times.extend([Instant::ZERO, until]);
-        event_times.sort_by_key(|at| *at);
+        event_times.sort_compact_by_key(|at| *at);
         let mut idle: Vec<TimeRange> = event_times
             .windows(2)
             .map(|pair| TimeRange::new(pair[0], pair[1]))
             .filter(|range| range.duration().micros() > until.micros() / 100)
             .collect();
         // Longest first. The stable sort breaks ties by time.
-        idle.sort_by_key(|range| std::cmp::Reverse(range.duration()));
+        idle.sort_compact_by_key(|range| std::cmp::Reverse(range.duration()));
         let mut remaining = until.micros();
         let mut long = Vec::new();
         for range in idle.into_iter().take(MAX_GAPS) {
@@ -41,7 +42,7 @@ impl Gaps {
         let (margin, collapsed_duration) =
             (Duration::from_micros(remaining / 16), Duration::from_micros(remaining / 10));
         long.retain(|range| range.duration() > margin + margin + collapsed_duration);
-        long.sort_by_key(|range| range.from);
+        long.sort_compact_by_key(|range| range.from);
         let mut gaps = Self { collapsed_duration, ..Self::default() };
         for (slot, range) in gaps.ranges.iter_mut().zip(long) {
             *slot = Some(TimeRange::new(range.from + margin, range.to - margin));

@@ -6,6 +6,7 @@ use leaseline::Run;
 use leaseline::id::ProcessId;
 use leaseline::protocol::Outcome;
 use leaseline::resource::Numeric;
+use leaseline::sort::SortCompact as _;
 use leaseline::time::Instant;
 use leaseline::trace::describe::{self, capitalized};
 use leaseline::trace::history::{GroupHistory, Operation};
@@ -68,7 +69,7 @@ impl Summary {
         };
         let mut summaries: Vec<_> = info.resources().filter_map(summarize).collect();
         if summaries.len() > MAX_RESOURCES {
-            summaries.sort_by_key(|summary| summary.cost.is_none());
+            summaries.sort_compact_by_key(|summary| summary.cost.is_none());
             summaries.truncate(MAX_RESOURCES);
         }
         summaries

@@ -4,7 +4,8 @@ use leaseline_verify::files;
 use regex::Regex;
 
 /// The modules that every layer above them may use, lowest first.
-const BASE: [&str; 8] = ["csv", "codec", "time", "id", "copy", "setting", "kernel", "protocol"];
+const BASE: [&str; 9] =
+    ["csv", "sort", "codec", "time", "id", "copy", "setting", "kernel", "protocol"];
 
 /// Returns whether one top-level module of the core crate may use another.
 fn may_use(module: &str, dependency: &str) -> bool {

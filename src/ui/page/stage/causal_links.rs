@@ -4,6 +4,7 @@
 
 use crate::app::{CausalLinks, Run};
 use leaseline::id::RecordId;
+use leaseline::sort::SortCompact as _;
 use leaseline_draw::Shared;
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
@@ -66,7 +67,7 @@ pub(super) fn next_mark(stage: &Element, forward: bool) -> Option<Element> {
     let marks = stage.query_selector_all(".handle").ok()?;
     let marks = (0..marks.length()).filter_map(|n| marks.item(n)?.dyn_into::<Element>().ok());
     let mut marks: Vec<_> = marks.map(|mark| (record_of(&mark), mark)).collect();
-    marks.sort_by_key(|(record, _)| *record);
+    marks.sort_compact_by_key(|(record, _)| *record);
     let active = stage.owner_document()?.active_element();
     let current = marks.iter().position(|(_, mark)| Some(mark) == active.as_ref());
     let next = match (current, forward) {

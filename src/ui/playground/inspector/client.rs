@@ -10,6 +10,7 @@ use crate::ui::control::{TimeField, option_switch, time_field};
 use crate::ui::panel::{Icon, click, icon_button};
 use leaseline::scenario::{Action, parse_duration, print};
 use leaseline::setting::Value;
+use leaseline::sort::SortCompact as _;
 use leaseline::time::Duration;
 use yew::prelude::*;
 
@@ -84,7 +85,7 @@ fn steps(
     let scenario = &shown.scenario;
     let program = &scenario.clients[client];
     let mut steps = unroll(program);
-    steps.sort_by(|one, other| one.path.cmp(&other.path));
+    steps.sort_compact_by(|one, other| one.path.cmp(&other.path));
     steps.dedup_by(|later, first| later.path == first.path);
     let row = |(index, step): (usize, &UnrolledStep)| {
         let path = json_path(scenario, client, step.id)?;

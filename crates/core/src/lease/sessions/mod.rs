@@ -20,6 +20,7 @@ use crate::lease::{
 use crate::protocol::{
     DenialReason, GrantEnd, Membership, MessageName, Note, Payload, RequestKind, Ttl,
 };
+use crate::sort::SortCompact as _;
 use crate::time::{Duration, LocalTime};
 
 /// The parameters of one system.
@@ -703,7 +704,7 @@ impl Sessions {
         let is_ahead = |session: &mut Session| {
             next.is_none_or(|(revision, _)| session.create_revision < revision)
         };
-        self.expired_waiters.sort_by_key(|session| session.create_revision);
+        self.expired_waiters.sort_compact_by_key(|session| session.create_revision);
         for session in self.expired_waiters.extract_if(.., is_ahead) {
             let (grant, token) = (node.next_grant(), Some(session.token));
             let client = session.requester.client;

@@ -12,6 +12,7 @@ pub use model::{
 use crate::id::{FencingToken, ProcessId};
 use crate::property::{FindingId, Report};
 use crate::protocol::Reason;
+use crate::sort::SortCompact as _;
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::RunInfo;
 use crate::trace::history::{GroupHistory, RegisterOperation, RoleSpan};
@@ -321,7 +322,7 @@ impl Comparison<'_> {
             .flat_map(|grant| grant.held.iter().map(|range| (*range, grant.client)))
             .filter(|(range, _)| !range.is_empty() && range.from <= to && range.to >= from)
             .collect();
-        holders.sort_by_key(|holder| *holder);
+        holders.sort_compact_by_key(|holder| *holder);
         let matches = match expected {
             Some(name) => holders.iter().any(|(_, client)| self.run_info.name(*client) == name),
             None => {

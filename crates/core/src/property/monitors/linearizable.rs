@@ -7,6 +7,7 @@
 //! "Testing shared memories", 1997.
 
 use crate::id::RecordId;
+use crate::sort::SortCompact as _;
 use crate::trace::history::{GroupHistory, RegisterOperation};
 
 /// Returns whether the operations on a Raft group's register are linearizable.
@@ -66,7 +67,7 @@ fn minimal_violation(calls: &[RegisterCall]) -> Option<Vec<usize>> {
             });
             let mut subset: Vec<usize> = ends.iter().flatten().map(|(_, index)| *index).collect();
             subset.extend(writes.map(|(index, _)| index));
-            subset.sort_unstable_by_key(|index| calls[*index].invoked);
+            subset.sort_compact_by_key(|index| calls[*index].invoked);
             subset.dedup();
             let subset = minimize(calls, subset);
             if shortest.as_ref().is_none_or(|shortest| subset.len() < shortest.len()) {

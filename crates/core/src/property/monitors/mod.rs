@@ -27,6 +27,7 @@ use crate::id::{GrantId, RecordId};
 use crate::kernel::Observer;
 use crate::property::{FindingId, Metrics, Severity, Verdict};
 use crate::protocol::{Decision, MessageName, Note, Payload, RequestKind};
+use crate::sort::SortCompact as _;
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
 
@@ -121,7 +122,9 @@ impl Monitors {
         let mut monitors = Self::new(run_info, config);
         trace.records.iter().for_each(|record| monitors.observe(record));
         monitors.finish();
-        monitors.findings.sort_by_key(|finding| (finding.at, finding.id, finding.records[1]));
+        monitors
+            .findings
+            .sort_compact_by_key(|finding| (finding.at, finding.id, finding.records[1]));
         monitors
     }
 

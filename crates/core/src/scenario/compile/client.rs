@@ -10,6 +10,7 @@ use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
 use crate::scenario::{
     Action, CheckMethod, CheckStep, Client, Pause, PauseCause, PauseStart, ServedBy, Write,
 };
+use crate::sort::SortCompact as _;
 use crate::trace::{PauseInfo, StepInfo};
 
 impl<'a> Compiler<'a> {
@@ -34,7 +35,7 @@ impl<'a> Compiler<'a> {
             }
             self.add_pause(process, index, pause);
         }
-        pinned_pauses.sort_by_key(|pin| *pin);
+        pinned_pauses.sort_compact_by_key(|pin| *pin);
         let uses_all_nodes = self.scenario.service.system.has_independent_nodes;
         let node = client
             .connects_to

@@ -8,6 +8,7 @@ use crate::protocol::{AutoRelease, MessageName, RequestKind};
 use crate::scenario::compile::Compiler;
 use crate::scenario::names::SERVICE;
 use crate::scenario::{Cut, Fault};
+use crate::sort::SortCompact as _;
 use crate::time::{Duration, Instant, Offset};
 use crate::trace::FaultInfo;
 
@@ -82,7 +83,7 @@ impl<'a> Compiler<'a> {
                 }
             }
         }
-        self.kernel.message_faults.sort_by_key(|(label, _)| *label);
+        self.kernel.message_faults.sort_compact_by_key(|(label, _)| *label);
     }
 
     /// Finds the writes that a Raft leader forwards to a resource, and marks their messages as

@@ -20,6 +20,7 @@ use crate::resource::{self, Numeric};
 use crate::scenario::compile::network::is_hosted;
 use crate::scenario::names::Names;
 use crate::scenario::{Clock, Coordinator, Errors, FenceOn, Plan, Scenario, Simulator, validate};
+use crate::sort::SortCompact as _;
 use crate::time::{Duration, HORIZON, Instant};
 use crate::trace::{RecordKind, RunInfo, Trace};
 use crate::{client as lease_client, kernel};
@@ -208,7 +209,7 @@ impl<'a> Compiler<'a> {
 
 fn process_setup(clock: &Clock) -> ProcessSetup {
     let mut clock_steps: Vec<_> = clock.steps.iter().map(|step| (step.at, step.by)).collect();
-    clock_steps.sort_by_key(|(at, _)| *at);
+    clock_steps.sort_compact_by_key(|(at, _)| *at);
     ProcessSetup {
         rate_ppm: clock.rate_ppm.unwrap_or(0),
         offset: clock.offset.unwrap_or_default(),

@@ -5,6 +5,7 @@ use crate::id::ProcessId;
 use crate::kernel::{FaultKind, Setup};
 use crate::protocol::{CountedFrom, LeaseSettings, LossDetection};
 use crate::scenario::compile::Compiler;
+use crate::sort::SortCompact as _;
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::LeaseInfo;
 
@@ -49,7 +50,7 @@ fn quorum_outages(kernel: &Setup, client: ProcessId, settings: &Settings) -> Vec
             changes.extend([(range.from, offset, 1), (range.to, offset, -1)]);
         }
     }
-    changes.sort_unstable();
+    changes.sort_compact();
     let mut fault_counts = vec![0; usize::from(settings.fanout)];
     let mut outages = Vec::new();
     for (&(from, offset, change), &(to, ..)) in changes.iter().zip(changes.iter().skip(1)) {

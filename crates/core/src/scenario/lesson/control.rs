@@ -8,6 +8,7 @@ use crate::scenario::duration::signed_duration;
 use crate::scenario::error::Path;
 use crate::scenario::lesson::changes::validate_pointer;
 use crate::scenario::{Changes, Errors, Scenario, print};
+use crate::sort::SortCompact as _;
 use crate::time::Duration;
 
 /// The maximum number of values in a [`ValueRange`]. Judging an attempt simulates each value.
@@ -70,7 +71,7 @@ impl Control {
     pub fn paths(&self) -> Vec<&str> {
         let sets = self.options.iter().flat_map(|option| &option.set);
         let mut paths: Vec<_> = sets.flat_map(Changes::paths).chain(self.path.as_deref()).collect();
-        paths.sort_unstable();
+        paths.sort_compact();
         paths.dedup();
         paths
     }

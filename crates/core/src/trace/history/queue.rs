@@ -1,5 +1,6 @@
 //! The lock's queue over time.
 
+use crate::sort::SortCompact as _;
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::{History, Waiter};
 
@@ -21,7 +22,7 @@ impl History {
             || self.waiters.iter().filter(|waiter| waiter.in_queue && !waiter.range.is_empty());
         let mut changes: Vec<Instant> =
             queued().flat_map(|waiter| [waiter.range.from, waiter.range.to]).collect();
-        changes.sort_by_key(|at| *at);
+        changes.sort_compact_by_key(|at| *at);
         changes.dedup();
         let periods = changes.windows(2).map(|pair| TimeRange::new(pair[0], pair[1]));
         let queue_during = |range: TimeRange| {

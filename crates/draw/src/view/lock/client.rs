@@ -2,6 +2,7 @@
 
 use leaseline::id::ProcessId;
 use leaseline::kernel::Thread;
+use leaseline::sort::SortCompact as _;
 use leaseline::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe;
 use leaseline::trace::history::{Belief, History, SessionState};
@@ -99,7 +100,7 @@ fn draw_activity(canvas: &mut Canvas<'_>, track: &ClientTrack) {
         .map(|pause| pause.range)
         .chain(history.outages_of(client).map(|outage| outage.range))
         .collect();
-    gaps.sort_by_key(|gap| gap.from);
+    gaps.sort_compact_by_key(|gap| gap.from);
 
     let idle = vec![TimeRange::new(Instant::ZERO, start), TimeRange::new(end, frame.until)];
     for (class, ranges) in

@@ -1,6 +1,7 @@
 //! The lock service's lane: grants, denials, lock-delays and the wait queue.
 
 use leaseline::protocol::GrantEnd;
+use leaseline::sort::SortCompact as _;
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::history::{DeniedRequest, Grant};
 use leaseline::trace::{RunInfo, describe};
@@ -262,7 +263,7 @@ fn label_vacancies(canvas: &mut Canvas<'_>, bar: Span) {
     let Canvas { frame, history, .. } = *canvas;
     let held = history.grants.iter().flat_map(|grant| &grant.held);
     let mut unavailable: Vec<_> = held.chain(&history.lock_delays).collect();
-    unavailable.sort_by_key(|range| range.from);
+    unavailable.sort_compact_by_key(|range| range.from);
     let Some(mut free_from) = unavailable.first().map(|range| range.to) else { return };
     for next in unavailable {
         let along = (frame.along(free_from), frame.along(next.from));

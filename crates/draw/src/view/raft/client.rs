@@ -3,6 +3,7 @@
 use leaseline::Run;
 use leaseline::id::ProcessId;
 use leaseline::property::Report;
+use leaseline::sort::SortCompact as _;
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::describe::{duration, quoted};
 use leaseline::trace::history::{Operation, RegisterOperation};
@@ -212,7 +213,7 @@ fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
             canvas.add(Depth::Marks, figure.title(request.texts[0].clone()));
         }
     }
-    requests.sort_by_key(|request| request.tone() != Tone::Outcome);
+    requests.sort_compact_by_key(|request| request.tone() != Tone::Outcome);
     requests.iter().for_each(|request| request.label(canvas, row, sign_at(request)));
 }
 

@@ -17,6 +17,7 @@ mod tests;
 use leaseline::Run;
 use leaseline::id::ProcessId;
 use leaseline::property::LeaderChange;
+use leaseline::sort::SortCompact as _;
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::GroupInfo;
 use leaseline::trace::history::{GroupHistory, Promise, RoleSpan};
@@ -158,7 +159,7 @@ impl CoordinatorLanes for Tracks<'_> {
 fn drawing_order(run: &Run) -> Vec<(usize, ProcessId)> {
     let leader = Group::from_run(run).map(|group| group.change.old.replica);
     let mut order: Vec<_> = run.plan.run_info.nodes().enumerate().collect();
-    order.sort_by_key(|(_, process)| Some(*process) != leader);
+    order.sort_compact_by_key(|(_, process)| Some(*process) != leader);
     order
 }
 
@@ -200,7 +201,7 @@ impl<'a> Group<'a> {
         values.extend(
             writes.filter_map(|op| Some((op.completed_at?, op.version?, op.responder, &op.value))),
         );
-        values.sort_by_key(|(at, ..)| *at);
+        values.sort_compact_by_key(|(at, ..)| *at);
         // A late confirmation may be for a version that has already been replaced.
         values.dedup_by(|(_, later, ..), (_, earlier, ..)| later <= earlier);
         let ends = values.iter().skip(1).map(|(at, ..)| *at).chain([until]);

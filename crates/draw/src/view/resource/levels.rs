@@ -2,6 +2,7 @@
 
 use leaseline::Run;
 use leaseline::id::{FencingToken, ProcessId};
+use leaseline::sort::SortCompact as _;
 use leaseline::trace::history::{History, Operation};
 
 use super::writes;
@@ -45,7 +46,7 @@ impl Levels {
     }
 
     fn new(mut tokens: Vec<u64>, uses_ordinals: bool) -> Self {
-        tokens.sort_unstable();
+        tokens.sort_compact();
         tokens.dedup();
         Self {
             tokens,

@@ -4,6 +4,7 @@ use leaseline::Run;
 use leaseline::id::{FencingToken, ProcessId, RecordId};
 use leaseline::kernel::Thread;
 use leaseline::protocol::{GrantEnd, Outcome, ReadMode};
+use leaseline::sort::SortCompact as _;
 use leaseline::time::{Instant, TimeRange};
 use leaseline::trace::describe::{self, EventFormatter, TimeFormat};
 use leaseline::trace::history::{Grant, History, Operation, PauseSpan, RegisterOperation};
@@ -54,9 +55,9 @@ pub(super) fn find(run: &Run, range: TimeRange, mentions_tokens: bool) -> Vec<Be
     let mut candidates = narrator.candidates;
     let is_new = |at: Instant| at > range.from || range.from == Instant::ZERO;
     candidates.retain(|candidate| is_new(candidate.at) && candidate.at <= range.to);
-    candidates.sort_by_key(|candidate| (candidate.rank, candidate.at));
+    candidates.sort_compact_by_key(|candidate| (candidate.rank, candidate.at));
     candidates.truncate(MAX_BEATS);
-    candidates.sort_by_key(|candidate| (candidate.at, candidate.record));
+    candidates.sort_compact_by_key(|candidate| (candidate.at, candidate.record));
     candidates.dedup_by(|next, kept| next.rank == Rank::Routine && next.clause == kept.clause);
     let beat = |events: &[Candidate]| {
         // A caption has room for two sentences. The last ones are the consequences.

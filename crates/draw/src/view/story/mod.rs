@@ -6,6 +6,7 @@ mod beats;
 mod tests;
 
 use leaseline::Run;
+use leaseline::sort::SortCompact as _;
 use leaseline::time::{Duration, Instant, TimeRange};
 
 /// The playing time that each beat adds, in seconds.
@@ -126,7 +127,7 @@ fn pace(run: &Run, range: TimeRange, beats: &[Beat]) -> Vec<Keyframe> {
     }
     instants.retain(|at| range.contains(*at));
     instants.extend([range.from, range.to]);
-    instants.sort();
+    instants.sort_compact();
     instants.dedup();
 
     let seconds = |[from, to]: &[Instant; 2]| {

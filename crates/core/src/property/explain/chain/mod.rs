@@ -11,6 +11,7 @@ use crate::id::RecordId;
 use crate::property::explain::facts::{Facts, Pause};
 use crate::property::explain::verdict::Subject;
 use crate::property::{ChainLink, FindingId};
+use crate::sort::SortCompact as _;
 use crate::time::Instant;
 use crate::trace::describe;
 
@@ -60,9 +61,9 @@ pub(super) fn explain(facts: Facts<'_>, subject: Subject<'_>) -> Vec<ChainLink> 
     let last_link = chain.links.iter().map(|(_, link)| link.at).max().filter(|_| !is_uneventful);
     chain.add_shutdowns(last_link.unwrap_or(Instant::MAX));
     let mut links: Vec<_> = chain.links.into_iter().enumerate().collect();
-    links.sort_by_key(|(_, (priority, _))| *priority);
+    links.sort_compact_by_key(|(_, (priority, _))| *priority);
     links.truncate(MAX_LINKS);
-    links.sort_by_key(|(index, (_, link))| (link.at, link.record, *index));
+    links.sort_compact_by_key(|(index, (_, link))| (link.at, link.record, *index));
     links.into_iter().map(|(_, (_, link))| link).collect()
 }
 

@@ -6,6 +6,7 @@ use crate::id::{ProcessId, RecordId};
 use crate::property::explain::Facts;
 use crate::property::{FindingId, RawFinding};
 use crate::protocol::ReadMode;
+use crate::sort::SortCompact as _;
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::{
     CommittedWrite, GroupHistory, LeaseSpan, Message, RegisterOperation, RoleSpan,
@@ -162,7 +163,7 @@ impl<'a> RaftFacts<'a> {
             }
         }
         // Starts sort before ends, so that adjacent ranges merge.
-        changes.sort_by_key(|(at, is_start)| (*at, !*is_start));
+        changes.sort_compact_by_key(|(at, is_start)| (*at, !*is_start));
         let (mut blocked_count, mut since) = (0, Instant::ZERO);
         let mut exclusive_ranges = Vec::new();
         for (at, is_start) in changes {
@@ -190,7 +191,7 @@ impl<'a> RaftFacts<'a> {
         let ranges =
             leadership.into_iter().chain(promises.map(|promise| promise.range)).chain(outages);
         let mut ranges: Vec<_> = ranges.collect();
-        ranges.sort_by_key(|range| range.from);
+        ranges.sort_compact_by_key(|range| range.from);
         let mut merged: Vec<TimeRange> = Vec::new();
         for range in ranges {
             match merged.last_mut().filter(|last| range.from <= last.to) {
