@@ -176,7 +176,8 @@ impl FromStr for Width {
             UNITS.iter().find_map(|(unit, count)| Some((text.strip_suffix(unit)?, *count)));
         let (number, per_inch) =
             length.unwrap_or((text.strip_suffix("px").unwrap_or(&text), PIXELS_PER_INCH));
-        let number: f64 = (number.trim().parse())
+        // `str::parse` would add its tables to the page's download, which already has this parser.
+        let number: f64 = serde_json::from_str(number.trim_end().trim_end_matches('.'))
             .map_err(|_| "must be a number with the unit cm, mm, in, pt or px, such as 12cm, or the word slide")?;
         // Round down, so that the figure never extends into the margin.
         let pixels = (number * PIXELS_PER_INCH / per_inch) as u32;
@@ -196,7 +197,7 @@ mod tests {
 
     #[test]
     fn lengths_are_converted_to_pixels() {
-        for text in ["480", "480px", "5in", "360pt", "127.1mm", " 12,71 CM "] {
+        for text in ["480", "480px", "5in", "360pt", "127.1mm", " 12,71 CM ", "5. in"] {
             assert_eq!(text.parse::<Width>().unwrap().pixels, 480, "{text}");
         }
         for text in ["", "cm", "12", "12em", "-12cm", "NaNcm", "inf", "6.3cm", "212cm"] {
