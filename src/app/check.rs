@@ -1,13 +1,12 @@
 //! Exports a scenario as a check for `leaseline check`.
 
-use std::collections::BTreeSet;
-
 use crate::app::Version;
 use crate::app::edit::fencing::is_fenced;
 use crate::app::lesson::stable_hash;
 use leaseline::property::Protection;
 use leaseline::scenario::json::pretty_print;
 use leaseline::scenario::{print, write_outcome};
+use leaseline::sort::SortCompact as _;
 use serde_json::Value;
 
 impl Version {
@@ -33,7 +32,9 @@ impl Version {
     fn with_requirements(&self, mut file: Value, is_protected: bool) -> Option<Value> {
         if is_protected {
             let assumptions = self.scenario.guarantee().ok()?.assumptions;
-            let ids: BTreeSet<_> = assumptions.iter().map(|assumption| assumption.id).collect();
+            let mut ids: Vec<_> = assumptions.iter().map(|assumption| assumption.id).collect();
+            ids.sort_compact();
+            ids.dedup();
             let assumes = Some(ids.into_iter().map(str::to_owned).collect());
             let protection = Protection { assumes, ..Protection::default() };
             file["expect"]["protected"] = serde_json::to_value(protection).ok()?;

@@ -44,7 +44,8 @@ pub(crate) fn write_entries(run: &Run) -> Vec<WriteEntry> {
         let name = message.name;
         name.kind == RequestKind::Write && !name.reply && message.from == name.client
     });
-    let mut listed: BTreeSet<_> = entries.iter().map(|entry| entry.message.label()).collect();
+    let mut listed = BTreeSet::new();
+    listed.extend(entries.iter().map(|entry| entry.message.label()));
     for request in requests {
         if !listed.contains(&request.name.label())
             && let Some(entry) = committed(run, request).or_else(|| undecided(run, request))

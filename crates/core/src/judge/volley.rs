@@ -11,6 +11,7 @@ use crate::kernel::splitmix64;
 use crate::property::Verdict;
 use crate::protocol::{Outcome, RequestKind};
 use crate::scenario::{Fault, LessonStep, Names, Pause, PauseStart, Run, Scenario, Task};
+use crate::sort::SortCompact as _;
 use crate::time::{Duration, Instant, TimeRange};
 use crate::trace::describe;
 
@@ -215,9 +216,10 @@ fn single_faults(
         }
     }
     // The budget may end early, so shuffle the candidates to get a fair sample.
-    let mut draws = (0..).map(|index| splitmix64(0, index));
-    candidates.sort_by_cached_key(|_| draws.next());
-    candidates
+    let draws = (0..).map(|index| splitmix64(0, index));
+    let mut shuffled: Vec<_> = draws.zip(candidates).collect();
+    shuffled.sort_compact_by_key(|(draw, _)| *draw);
+    shuffled.into_iter().map(|(_, candidate)| candidate).collect()
 }
 
 /// Picks the task's schedules and a variety of others, preferring those that a check stopped.

@@ -29,7 +29,7 @@ impl Scenario {
             None if resource.initial.is_some() => return Kind::Register,
             Some(Kind::Log) | None => {}
         }
-        let mut value_sets = BTreeSet::new();
+        let mut value_sets = Vec::new();
         let (mut has_keys, mut repeats_value) = (true, false);
         for client in &self.clients {
             let mut values = BTreeSet::new();
@@ -40,13 +40,16 @@ impl Scenario {
                 }
             });
             if !values.is_empty() {
-                value_sets.insert(values);
+                value_sets.push(values);
             }
         }
         let is_external =
             resource.check.as_ref().is_some_and(|checks| checks.contains(Check::External));
-        let all_values: BTreeSet<_> = value_sets.iter().flatten().copied().collect();
-        let is_one_job = value_sets.contains(&all_values) && (has_keys || is_external);
+        let largest_set = value_sets.iter().max_by_key(|values| values.len());
+        let one_client_writes_all = largest_set.is_some_and(|largest| {
+            value_sets.iter().flatten().all(|value| largest.contains(value))
+        });
+        let is_one_job = one_client_writes_all && (has_keys || is_external);
         let has_effects = is_one_job || is_external && resource.kind.is_none();
         if has_effects && !repeats_value { Kind::Effects } else { Kind::Log }
     }

@@ -106,8 +106,12 @@ impl<'a> Classifier<'a> {
                 *min = latency.min(*min);
             }
         }
-        let writes = history.writes.iter().rev();
-        let writes = writes.filter_map(|write| Some((write.sent_record?, write))).collect();
+        let mut writes = BTreeMap::new();
+        for write in &history.writes {
+            if let Some(request) = write.sent_record {
+                writes.entry(request).or_insert(write);
+            }
+        }
         Self { history, report, responses, writes, min_latency, cited_requests, folding }
     }
 

@@ -189,7 +189,8 @@ impl Resource<'_> {
     fn rejections(&self) -> impl Iterator<Item = &Operation> {
         let history = &self.run.report.history;
         let step = |op: &Operation| Some((op.client, history.message(op.sent_record?)?.name.n));
-        let mut seen: BTreeSet<_> = self.with_outcome(Outcome::Accepted).map(step).collect();
+        let mut seen = BTreeSet::new();
+        seen.extend(self.with_outcome(Outcome::Accepted).map(step));
         self.with_outcome(Outcome::Rejected).filter(move |op| seen.insert(step(op)))
     }
 

@@ -47,11 +47,13 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
     let between = |from, to| {
         history.messages.iter().filter(move |message| (message.from, message.to) == (from, to))
     };
-    // Collect in reverse, so that the map keeps the first response to a duplicated request.
-    let responses: BTreeMap<_, _> = between(resource.process, program.client)
-        .rev()
-        .filter_map(|response| Some((response.in_reply_to?, response)))
-        .collect();
+    // The first response to each request, which may have been duplicated.
+    let mut responses = BTreeMap::new();
+    for response in between(resource.process, program.client) {
+        if let Some(request) = response.in_reply_to {
+            responses.entry(request).or_insert(response);
+        }
+    }
     let (mut last_caption, mut last_payload) = (None, None);
     for request in between(program.client, resource.process) {
         let is_repeat = last_payload.replace(request.payload) == Some(request.payload);
