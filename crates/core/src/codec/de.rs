@@ -1,7 +1,7 @@
 //! The strict deserializer. All scenario types share it, so each derived `Deserialize`
 //! implementation is monomorphized only once.
 
-use std::{fmt, iter, slice, vec};
+use std::{fmt, iter, slice};
 
 use serde::de::value::{MapAccessDeserializer, StrDeserializer};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, Error as _, Visitor};
@@ -114,7 +114,7 @@ impl<'a> Deserializer<'a> {
                 }
             }
         }
-        Ok(Entries { parent: self.value, rest: entries.into_iter() })
+        Ok(Entries::new(self.value, entries))
     }
 
     /// Returns the one entry that selects a variant.
@@ -122,18 +122,18 @@ impl<'a> Deserializer<'a> {
         if name == "ShortOrLong" {
             let is_long = self.value.is_array() || self.value.is_object();
             let entry = (variants[usize::from(is_long)], self);
-            return Ok(Entries { parent: self.value, rest: vec![entry].into_iter() });
+            return Ok(Entries::new(self.value, vec![entry]));
         }
-        let mut entries = self.entries(&[])?;
-        let keys: Vec<&str> = entries.rest.as_slice().iter().map(|(key, _)| *key).collect();
+        let mut object = self.entries(&[])?;
+        let keys: Vec<&str> = object.entries.iter().map(|(key, _)| *key).collect();
         if let Some(key) = keys.iter().find(|key| !variants.contains(key)) {
             return Err(Error::unknown_field(key, variants));
         }
         match keys.len() {
             0 => Err(Error::custom(format!("must have {}", quoted_list(variants, "or")))),
             1 => {
-                entries.rest.as_mut_slice()[0].1.is_variant = true;
-                Ok(entries)
+                object.entries[0].1.is_variant = true;
+                Ok(object)
             }
             _ => Err(Error::custom(format!("must have only one of {}", quoted_list(&keys, "and")))),
         }
@@ -229,28 +229,47 @@ impl<'de> de::SeqAccess<'de> for Items<'de> {
 
 struct Entries<'a> {
     parent: &'a Value,
-    rest: vec::IntoIter<(&'a str, Deserializer<'a>)>,
+    entries: Vec<(&'a str, Deserializer<'a>)>,
+    /// The number of entries whose value has been requested.
+    consumed: usize,
+}
+
+// `next_value_seed` is instantiated for every field of the format, so its work is done here.
+impl<'a> Entries<'a> {
+    const fn new(parent: &'a Value, entries: Vec<(&'a str, Deserializer<'a>)>) -> Self {
+        Self { parent, entries, consumed: 0 }
+    }
+
+    /// Consumes an entry and returns its value.
+    fn advance(&mut self) -> Deserializer<'a> {
+        let (_, value) = self.entries[self.consumed];
+        self.consumed += 1;
+        value
+    }
+
+    /// Completes an error in the value that was consumed last.
+    fn locate_in_value(&self, error: Error) -> Error {
+        let (key, inner) = self.entries[self.consumed - 1];
+        // Flattened fields and the variants of `ShortOrLong` have no key in the file.
+        if std::ptr::eq(inner.value, self.parent) {
+            error.with_siblings(inner.siblings)
+        } else {
+            error.prepend_key(key)
+        }
+    }
 }
 
 impl<'de> de::MapAccess<'de> for Entries<'de> {
     type Error = Error;
 
     fn next_key_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<Option<S::Value>> {
-        let Some((key, _)) = self.rest.as_slice().first() else { return Ok(None) };
+        let Some((key, _)) = self.entries.get(self.consumed) else { return Ok(None) };
         let locate =
             |error: Error| if error.path.is_empty() { error.prepend_key(key) } else { error };
         seed.deserialize(StrDeserializer::new(key)).map(Some).map_err(locate)
     }
 
     fn next_value_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<S::Value> {
-        let (key, inner) = self.rest.next().expect("a value follows its key");
-        seed.deserialize(inner).map_err(|error| {
-            // Flattened fields and the variants of `ShortOrLong` have no key in the file.
-            if std::ptr::eq(inner.value, self.parent) {
-                error.with_siblings(inner.siblings)
-            } else {
-                error.prepend_key(key)
-            }
-        })
+        seed.deserialize(self.advance()).map_err(|error| self.locate_in_value(error))
     }
 }
