@@ -9,7 +9,6 @@ use std::rc::Rc;
 use std::str::FromStr;
 
 use leaseline::Run;
-use leaseline::resource::Check;
 use leaseline::time::Instant;
 
 use crate::view::{
@@ -81,10 +80,15 @@ impl Width {
     pub fn slides(self, run: &Run, view: ViewMode) -> Vec<Slide> {
         let options = SceneOptions::default();
         if self.medium != Medium::Slide {
-            return slides(run, uses_tokens(run), |now| self.fit(run, now, view, options));
+            return slides(run, run.plan.run_info.uses_tokens(), |now| {
+                self.fit(run, now, view, options)
+            });
         }
-        let draw =
-            |area| slides(run, uses_tokens(run), |now| lay_out_in(area, run, now, view, options));
+        let draw = |area| {
+            slides(run, run.plan.run_info.uses_tokens(), |now| {
+                lay_out_in(area, run, now, view, options)
+            })
+        };
         // A story has at least the slide with the outcome.
         let area = Widescreen::around(|area| draw(area)[0].scene.frame.size);
         let mut story = draw(area);
@@ -96,7 +100,7 @@ impl Width {
 
     fn fit(self, run: &Run, now: Instant, view: ViewMode, options: SceneOptions<'_>) -> Scene {
         let mut layout = Layout::full(self.pixels).with_view(view);
-        layout.layers.tokens = uses_tokens(run);
+        layout.layers.tokens = run.plan.run_info.uses_tokens();
         if self.medium == Medium::Paper {
             layout.axis_length = Some(PAPER_AXIS_LENGTH);
             if self.pixels >= MIN_HORIZONTAL_WIDTH {
@@ -149,19 +153,8 @@ fn lay_out_in(
     options: SceneOptions<'_>,
 ) -> Scene {
     let mut layout = area.layout(view);
-    layout.layers.tokens = uses_tokens(run);
+    layout.layers.tokens = run.plan.run_info.uses_tokens();
     Scene::at(run, now, &layout, SceneOptions { top_margin: area.top_margin, ..options })
-}
-
-/// Returns whether tokens decide anything in a run. In a figure without fencing, they would suggest
-/// a protection that the design does not have. A Raft group always needs its terms.
-fn uses_tokens(run: &Run) -> bool {
-    let info = &run.plan.run_info;
-    let is_fenced = |resource| {
-        info.compares_tokens(resource)
-            || info.checks_epoch && info.has_check(resource, Check::LockKey)
-    };
-    info.group.is_some() || info.resources().any(is_fenced)
 }
 
 impl FromStr for Width {

@@ -39,7 +39,10 @@ impl App {
     fn tell_story(&self, from: Instant) -> Rc<Story> {
         let shown = self.drawn_scenario();
         let Some(lesson) = self.lesson() else {
-            return Rc::new(Story::new(shown.run(), TimeRange::new(from, shown.axis_end())));
+            let range = TimeRange::new(from, shown.axis_end());
+            let hides_tokens = self.settings.is_embedded() && !shown.plan().run_info.uses_tokens();
+            let tell = if hides_tokens { Story::without_tokens } else { Story::new };
+            return Rc::new(tell(shown.run(), range));
         };
         let end = lesson.visible_until().unwrap_or(shown.plan().until());
         let [start, window_end] = lesson.step().window.unwrap_or([Instant::ZERO, end]);

@@ -120,7 +120,7 @@ pub fn describe_schedule(attempt: &Scenario, schedule: &Scenario) -> String {
         }
     }
     let clients = schedule.clients.iter().map(|client| client.name.to_string());
-    let nodes = schedule.nodes().into_iter().map(|node| node.name.to_string());
+    let nodes = schedule.nodes().iter().map(|node| node.name.to_string());
     for (index, name) in clients.chain(nodes).enumerate() {
         let is_new = |pause: &&Pause| !attempt.pauses(index).contains(pause);
         for pause in schedule.pauses(index).iter().filter(is_new) {

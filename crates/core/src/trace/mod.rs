@@ -295,6 +295,16 @@ impl RunInfo {
         self.checks(resource).iter().any(|check| check.compares_tokens())
     }
 
+    /// Returns whether tokens decide anything. In a figure without fencing, they would suggest a
+    /// protection that the design does not have. A Raft group always needs its terms.
+    pub fn uses_tokens(&self) -> bool {
+        let is_fenced = |resource| {
+            self.compares_tokens(resource)
+                || self.checks_epoch && self.has_check(resource, Check::LockKey)
+        };
+        self.group.is_some() || self.resources().any(is_fenced)
+    }
+
     /// Returns whether a resource deduplicates writes by idempotency key.
     pub fn checks_keys(&self, resource: ProcessId) -> bool {
         self.has_check(resource, Check::IdempotencyKey)

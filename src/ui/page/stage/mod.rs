@@ -123,8 +123,7 @@ impl StageProps {
         });
         let base = if self.embedded { Layout::minimal(width) } else { Layout::full(width) };
         // In a figure, tokens that nothing checks would only distract.
-        let info = &self.shown.plan().run_info;
-        let is_checked = info.resources().any(|resource| info.compares_tokens(resource));
+        let is_checked = self.shown.plan().run_info.uses_tokens();
         let tokens = is_checked || !self.embedded || self.view == ViewMode::Detailed;
         let layout = Layout {
             range: pinned_range.or(self.window).or(common_range),
