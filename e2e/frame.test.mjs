@@ -91,6 +91,9 @@ test("a frame in an opaque sandbox works, without storage", async (t) => {
   await frame.getByTestId("fencing").click();
   await settle(frame);
   assert.equal(await verdict(frame), "violated");
+  await frame.getByTestId("reset").click();
+  await settle(frame);
+  assert.equal(await verdict(frame), "safe");
 });
 
 test("the search falls back to the main thread when workers are blocked", async (t) => {

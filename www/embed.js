@@ -31,7 +31,7 @@
 
   const style = new CSSStyleSheet();
   style.replaceSync(`
-    :host { display: block; position: relative; height: 440px; margin: 1em 0; contain: inline-size; break-inside: avoid }
+    :host { display: block; position: relative; height: 440px; contain: inline-size; break-inside: avoid }
     :host([lesson]) { height: 600px }
     iframe { position: absolute; inset: 0; width: 100%; height: 100%; border: 0; border-radius: 6px; outline: 1px solid #8884 }
     div { display: flex; flex-direction: column; height: 100% }
@@ -78,7 +78,7 @@
       root.adoptedStyleSheets = [style];
       const slot = this.#fallback.appendChild(create("slot"));
       slot.addEventListener("slotchange", () => this.#showPicture());
-      root.appendChild(create("div")).append(this.#fallback, this.#note);
+      root.appendChild(create("div")).append(this.#note, this.#fallback);
       // Interaction triggers loading in every `loading` mode.
       for (const type of ["pointerenter", "pointerdown", "focusin"]) {
         this.addEventListener(type, () => this.load());

@@ -67,11 +67,11 @@ fn menu(props: &MenuProps) -> Html {
                 { icon(Icon::DOWN) }
             </button>
             <div id="lesson-list" popover="auto" class="card lesson-list">
-                <ol>{ for lessons }</ol>
                 // A single HTML file has no other pages.
                 if !web::is_standalone() {
                     <a class="plain" href="chapter.html" data-testid="chapter">{ icon(Icon::TEXT) }{ "Read it all as one chapter" }</a>
                 }
+                <ol>{ for lessons }</ol>
                 { actions(props) }
             </div>
         </>

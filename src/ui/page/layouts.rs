@@ -8,7 +8,7 @@ use crate::ui::control::{
 };
 use crate::ui::page::PageContext;
 use crate::ui::page::files::open_selected_file;
-use crate::ui::panel::{click, logo, notice_bar, verdict};
+use crate::ui::panel::{Icon, click, icon_button, logo, notice_bar, verdict};
 use crate::ui::playground::{cut_off_notice, editor, fencing_control, has_own_error, warnings};
 use crate::ui::report::{actions, code_card, markdown_card};
 use crate::ui::teacher::grade_card;
@@ -69,6 +69,10 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
         <main class="app frame">
             <header>
                 <h1>{ &app.scenario().title }</h1>
+                // The text around a figure describes its original state.
+                if app.document.is_edited() {
+                    { icon_button("reset", "Reset the figure", "Reset the figure", Icon::RESET, click(&context.dispatch, Command::Reset)) }
+                }
                 { view_switch(app.settings.view, &context.dispatch) }
                 { fencing_control(app, &context.dispatch) }
             </header>
