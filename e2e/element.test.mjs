@@ -32,7 +32,7 @@ before(async () => {
     if (pathname === "/v1/embed.js") return send("text/javascript", SCRIPT);
     if (pathname === "/favicon.ico") return response.writeHead(204).end();
     if (pathname.endsWith(".svg")) return send("image/svg+xml", '<svg xmlns="http://www.w3.org/2000/svg"/>');
-    if (pathname === "/v1/") return send("text/html", FRAME);
+    if (pathname === "/v1/frame.html") return send("text/html", FRAME);
     const body = shared.bodies.get(pathname);
     if (body === undefined) return response.writeHead(404).end();
     send("text/html", body, { "content-security-policy": POLICY });
@@ -99,7 +99,7 @@ test("attributes map to the frame's query parameters", async (t) => {
     `<lease-timeline scenario="paused-holder" variant="fencing off" theme="dark" t="15.4s" edit="0" view="simple">${PLACEHOLDER}</lease-timeline>`,
   );
   const url = new URL((await liveFrame(page)).url());
-  assert.equal(url.pathname, "/v1/");
+  assert.equal(url.pathname, "/v1/frame.html");
   assert.deepEqual(Object.fromEntries(url.searchParams), {
     scenario: "paused-holder",
     variant: "fencing off",
@@ -114,7 +114,7 @@ test("attributes map to the frame's query parameters", async (t) => {
 test("a fragment in src is appended to the frame's URL", async (t) => {
   const page = await openHost(t, `<lease-timeline src="#1.abc" ui="none" theme="light"></lease-timeline>`);
   const url = new URL((await liveFrame(page)).url());
-  assert.equal(`${url.pathname}${url.search}${url.hash}`, "/v1/?ui=none&theme=light#1.abc");
+  assert.equal(`${url.pathname}${url.search}${url.hash}`, "/v1/frame.html?ui=none&theme=light#1.abc");
 });
 
 test("the placeholder shows until the frame responds, and in print", async (t) => {

@@ -88,6 +88,11 @@ if (IS_RELEASE) {
 
 // Only link previews need the public URL.
 writeFileSync(file, addContentSecurityPolicy(setPreviewUrls(html, process.env.LEASELINE_HOME)));
+// The <lease-timeline> element shows its own picture. Every figure has its own URL, so each would
+// download the placeholders again.
+const frame = html.replace(/<!-- placeholders -->[\s\S]*<!-- \/placeholders -->/, "");
+if (frame === html) fail("index.html must mark its placeholders");
+writeFileSync(path.join(staging, "frame.html"), addContentSecurityPolicy(frame));
 writeIncidents(staging);
 writeCards(staging);
 writeChapter(staging, { converter: executable("chapter"), home: process.env.LEASELINE_HOME });

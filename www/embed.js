@@ -121,6 +121,7 @@
     /** The frame's URL. */
     get url() {
       const url = new URL(this.getAttribute("src") ?? "", BASE_URL);
+      if (url.origin === BASE_URL.origin && url.pathname === BASE_URL.pathname) url.pathname += "frame.html";
       for (const name of SETTINGS) {
         if (this.hasAttribute(name)) url.searchParams.set(name, this.getAttribute(name));
       }
