@@ -15,7 +15,6 @@ mod pictures;
 mod progress;
 mod run;
 mod svg;
-mod sweep;
 mod text;
 
 use std::io::{self, ErrorKind, Write as _};
@@ -36,7 +35,6 @@ Examples:
   leaseline grade exercise.json submissions.txt --csv
   leaseline explore billing-twice
   leaseline new client-go --work failover | leaseline explore - --outage 60s
-  leaseline sweep paused-holder --over ttl=5s..60s --over pause=0s..90s
   leaseline svg paused-holder -o paused-holder.svg
   leaseline link my-scenario.json --base https://example.org/v1/
 
@@ -62,8 +60,6 @@ enum Command {
     Grade(grade::Arguments),
     /// Report whether a design keeps its data safe and its work going, and what would fix it.
     Explore(explore::Arguments),
-    /// Vary a scenario's durations to see where its outcome changes.
-    Sweep(sweep::Arguments),
     /// List the scenarios in the gallery.
     List(list::Arguments),
     /// Draw a scenario's timeline as an SVG picture.
@@ -117,7 +113,6 @@ fn main() -> ExitCode {
         Command::Check(arguments) => check::check(arguments),
         Command::Grade(arguments) => grade::grade(arguments),
         Command::Explore(arguments) => explore::explore(arguments),
-        Command::Sweep(arguments) => sweep::sweep(arguments),
         Command::List(arguments) => list::list(arguments),
         Command::Svg(arguments) => svg::svg(arguments),
         Command::Pictures(arguments) => pictures::pictures(arguments),

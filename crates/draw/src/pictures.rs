@@ -81,7 +81,7 @@ fn unique_id(picture: &Picture<'_>) -> String {
 }
 
 /// Appends `text`, escaped as XML character data.
-pub fn escape(text: &str, out: &mut String) {
+fn escape(text: &str, out: &mut String) {
     for c in text.chars() {
         match c {
             '&' => out.push_str("&amp;"),
@@ -106,7 +106,7 @@ pub fn style(theme: Theme) -> String {
 }
 
 /// Replaces the CSS variables in `rules` with a theme's values.
-pub fn apply_theme(rules: &str, theme: Theme) -> String {
+fn apply_theme(rules: &str, theme: Theme) -> String {
     let rules = &rules.replace("var(--sans)", FONTS);
     let (light, dark) = (":root {", ":root[data-theme=\"dark\"] {");
     match theme {

@@ -156,7 +156,6 @@ fn names_with_spaces_and_markup_work_in_arguments_and_pictures() {
             "pauses": [{ "at": "0s", "for": "2s" }] }] });
     let run =
         |arguments: &[&str]| stdout(&with_input(arguments, scenario.to_string().as_bytes()), 0);
-    assert!(run(&["sweep", "-", "--over", &format!("pause:{name}=1s..3s")]).contains(name));
     for view in ["simple", "detailed"] {
         let picture = run(&["svg", "-", "--view", view]);
         let picture = roxmltree::Document::parse(&picture).expect("well-formed XML");
@@ -481,49 +480,10 @@ fn write_changes_nothing_if_any_input_is_invalid() {
 }
 
 #[test]
-fn sweep_prints_table_csv_and_svg() {
-    let sweep = ["sweep", "paused-holder", "--variant", "fencing off", "--over", "pause=6s..9s/1s"];
-    let list = stdout(&leaseline(&sweep), 0);
-    assert!(list.contains("\n7s  No harm "), "{list}");
-    assert!(list.contains("\n8s  Unsafe    stale_writes_accepted 1"), "{list}");
-    let two_axes = [&sweep[..], &["--over", "ttl=10s..20s/10s"]].concat();
-    let table = stdout(&leaseline(&two_axes), 0);
-    assert!(table.contains("\n     6s 7s 8s 9s\n10s   .  .  X  X\n20s   .  .  .  .\n"), "{table}");
-    assert!(table.contains("X  unsafe: harm was done (2 runs)"), "{table}");
-    let csv = stdout(&leaseline(&[&two_axes[..], &["--csv"]].concat()), 0);
-    assert!(csv.starts_with("pause_us,ttl_us,verdict,stale_writes_accepted,"), "{csv}");
-    assert!(csv.contains("\n8000000,10000000,violated,1,"), "{csv}");
-    assert_eq!(csv.lines().count(), 9);
-    let map = stdout(&leaseline(&[&two_axes[..], &["--svg"]].concat()), 0);
-    assert!(map.starts_with("<svg ") && !map.contains("var("), "{map}");
-    assert!(map.contains("unsafe: harm was done (2 runs)</text>"), "{map}");
-}
-
-#[test]
 fn pictures_are_well_formed_xml_with_any_title() {
     let scenario = br#"{ "leaseline": 1, "title": "a\uffff<&]]>",
         "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }] }"#;
-    for arguments in [&["svg", "-"][..], &["sweep", "-", "--over", "ttl=1s..2s/1s", "--svg"]] {
-        roxmltree::Document::parse(&stdout(&with_input(arguments, scenario), 0)).unwrap();
-    }
-}
-
-#[test]
-fn sweep_rejects_invalid_ranges() {
-    for (over, message) in [
-        ("ttl", "must look like ttl=5s..60s"),
-        ("ttl=5..60", "needs a unit"),
-        ("ttl=9s..5s", "must not end before it starts"),
-        ("ttl=5s..9s/0s", "longer than 0s"),
-        ("ttl=0s..9s", "with ttl=0s:\npaused-holder: service.ttl: must be longer than 0s"),
-        ("pause:B=0s..9s", "must specify a pause"),
-        ("ttl=1s..720h/1ms", "use a larger step"),
-    ] {
-        assert_bad_input(&leaseline(&["sweep", "paused-holder", "--over", over]), &[message]);
-    }
-    assert_bad_input(&leaseline(&["sweep", "paused-holder"]), &["--over"]);
-    let twice = ["sweep", "paused-holder", "--over", "ttl=1s..9s", "--over", "ttl=1s..9s"];
-    assert_bad_input(&leaseline(&twice), &["must differ", "ttl"]);
+    roxmltree::Document::parse(&stdout(&with_input(&["svg", "-"], scenario), 0)).unwrap();
 }
 
 #[test]

@@ -83,10 +83,6 @@ fn run_that_hits_the_record_limit_fails() {
     file["clients"][0]["pauses"] = json!([{ "after": "acquire", "for": "13s" }]);
     file["clients"][1]["lease"] = json!({ "retry_every": "1us" });
     assert_check_fails(&file, "cut short after 100000 records");
-    let sweep = run(&["sweep", "--over", "ttl=10s..11s/1s"], &file);
-    assert!(
-        String::from_utf8_lossy(&sweep.stderr).contains("2 of the runs reached the record limit")
-    );
 }
 
 #[test]

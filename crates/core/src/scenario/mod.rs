@@ -26,7 +26,6 @@ mod program;
 mod run;
 mod simulate;
 mod start_time;
-mod sweep;
 mod timestamp;
 mod validate;
 
@@ -61,7 +60,6 @@ pub use preset::{Library, Preset, PresetCase, PresetRemedy, PresetRule, PresetSe
 pub use program::{step_names, step_path};
 pub use run::Run;
 pub use simulate::{Quiescence, Simulator, simulate};
-pub use sweep::{Axis, Sweep, SweepOutcome};
 pub use timestamp::Timestamp;
 pub(crate) use validate::MAX_RATE_PPM;
 pub use validate::{MAX_FAULTS, MAX_STEPS, settings_error};

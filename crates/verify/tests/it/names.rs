@@ -2,7 +2,7 @@
 
 use leaseline::explore::Budget;
 use leaseline::judge::verify_lesson_with_budget;
-use leaseline::scenario::{Sweep, print};
+use leaseline::scenario::print;
 use leaseline::trace::ascii;
 use leaseline::{Document, Errors};
 use serde_json::json;
@@ -47,7 +47,6 @@ fn references_resolve() {
         assert_eq!(verify_lesson_with_budget(&document, Budget::QUICK), []);
         let scenario = &document.scenario;
         assert_eq!(Document::from_value(print(scenario)).unwrap().scenario, *scenario);
-        assert!(Sweep::new(&document, &[&format!("pause:{client}")]).is_ok());
         let outcome = scenario.run().unwrap().report.headline.outcome;
         assert_eq!(outcome, format!("{resource} rejected {client}'s late write."));
     }
