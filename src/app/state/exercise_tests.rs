@@ -107,10 +107,9 @@ fn grader_agrees_with_the_page_on_the_course() {
             }
         }
         let solved = solution(&app).iter().flatten().count();
-        if solved > 0 {
-            let grade = grade(&app, &solution(&app));
-            assert_eq!(grade.solved, solved, "{name}: {}", grade.details);
-        }
+        assert!(solved > 0, "Show me solved nothing in {name}");
+        let grade = grade(&app, &solution(&app));
+        assert_eq!(grade.solved, solved, "{name}: {}", grade.details);
     }
 }
 
@@ -154,6 +153,8 @@ fn design_is_graded_from_an_embed_that_starts_at_a_later_step() {
 
 #[test]
 fn flipping_the_switches_of_the_course_is_not_tampering() {
+    let mut expected_flips = 0;
+    let mut flips = 0;
     for entry in course() {
         let mut document = Document::parse(entry.json).unwrap();
         for step in document.lesson.take().unwrap().steps {
@@ -161,12 +162,16 @@ fn flipping_the_switches_of_the_course_is_not_tampering() {
             let mut task = Task::default();
             task.controls = step.task.iter().flat_map(|task| task.controls.clone()).collect();
             let (controls, mut scenario) = (task.controls.clone(), step.scenario.clone());
+            expected_flips += controls.iter().map(|control| control.options.len()).sum::<usize>();
             let steps = vec![LessonStep { task: Some(task), then: Vec::new(), ..step }];
             document.lesson = Some(Lesson { steps, ..Lesson::default() });
             let mut grader = Grader::new(document.clone()).unwrap();
             for option in [1, 2, 3, 0] {
-                for control in controls.iter().rev() {
-                    let Ok(next) = control.select(option, &scenario) else { continue };
+                for control in
+                    controls.iter().rev().filter(|control| option < control.options.len())
+                {
+                    let next = control.select(option, &scenario).unwrap();
+                    flips += 1;
                     scenario = next.clone();
                     let attempt = Attempt { scenario: next, choice: None, playhead: None };
                     let link = encode_solution(&vec![vec![attempt]]).unwrap();
@@ -176,6 +181,8 @@ fn flipping_the_switches_of_the_course_is_not_tampering() {
             }
         }
     }
+    assert!(flips > 0);
+    assert_eq!(flips, expected_flips, "every option of every switch was tried");
 }
 
 #[test]
