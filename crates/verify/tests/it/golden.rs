@@ -7,6 +7,10 @@ use leaseline::property::Report;
 use leaseline::scenario::{self, Document, Scenario};
 use leaseline::trace::ascii;
 
+/// The scenarios whose list of events is part of the snapshot. They pin its wording; the
+/// fingerprints pin the events of the others.
+const WITH_EVENTS: [&str; 3] = ["paused-holder", "billing-twice", "leader-paused"];
+
 pub(crate) fn run(scenario: &Scenario) -> Run {
     scenario.explain().expect("a gallery scenario compiles")
 }
@@ -41,7 +45,10 @@ fn golden_timelines_of_the_gallery() {
     for entry in scenario::gallery() {
         let document = Document::parse(entry.json).expect("a gallery scenario is valid");
         let base = run(&document.scenario);
-        let timeline = ascii(&base.plan.run_info, &base.trace, &base.report.history);
+        let timeline = match WITH_EVENTS.contains(&entry.name) {
+            true => ascii(&base.plan.run_info, &base.trace, &base.report.history),
+            false => lanes(&base),
+        };
         let mut text = format!("{}\n{timeline}", format_report(&base.report));
         for variant in &document.variants {
             let run = run(&variant.scenario);
