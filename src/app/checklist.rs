@@ -116,9 +116,9 @@ impl ShownScenario {
 
     fn check_stops_in_time(&self) -> Advice {
         let stops = |lease: &LeaseSettings| {
-            lease.loss.detection >= LossDetection::Deadline
+            lease.loss.loss_detection >= LossDetection::Deadline
                 && lease.deadline.safety_margin > Duration::ZERO
-                && lease.deadline.clock == ClockKind::Monotonic
+                && lease.deadline.deadline_clock == ClockKind::Monotonic
         };
         let followed = self.leases().all(stops);
         let evidence = match (followed, self.first_late_write()) {
@@ -139,7 +139,7 @@ impl ShownScenario {
 
     fn check_cancels_work(&self) -> Advice {
         let cancels = |lease: &LeaseSettings| {
-            lease.loss.action != OnLoss::Ignore && lease.loss.in_flight == InFlight::Cancel
+            lease.loss.on_loss != OnLoss::Ignore && lease.loss.in_flight == InFlight::Cancel
         };
         let followed = self.leases().all(cancels);
         let evidence = if followed {

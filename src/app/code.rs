@@ -146,7 +146,7 @@ fn client(run: &Run, client: ProcessId, at: Instant) -> Code {
 fn keep_alive(run: &Run, client: ProcessId, at: Instant) -> Option<Line> {
     let lease = &run.plan.clients.get(client.index())?.lease;
     let interval = describe::duration(lease.renew_every?);
-    let text = match lease.renewal.sender {
+    let text = match lease.renewal.renewed_by {
         RenewedBy::Thread => {
             format!("spawn(|| loop {{ sleep({interval}); lock.renew(lease) }});")
         }

@@ -419,7 +419,7 @@ mod tests {
     fn an_expiry_stays_in_the_table_when_the_lease_is_revived() {
         let texts = texts(
             r#"{"leaseline":1,"title":"","service":{"ttl":"2s"},"until":"9s","clients":[{"name":"A",
-            "lease":{"renew_every":"1s","renew_as":"overwrite"},"steps":[{"acquire":{}},{"work":"8s"}],
+            "lease":{"renew_every":"1s","renewal_mode":"overwrite"},"steps":[{"acquire":{}},{"work":"8s"}],
             "pauses":[{"at":"500ms","for":"4s"}]}]}"#,
         );
         let expires = texts.iter().position(|text| text == "A’s lease expires");

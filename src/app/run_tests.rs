@@ -72,7 +72,7 @@ proptest! {
         prop_assert_eq!(total, report.metrics.believed_after_expiry);
     }
 
-    /// Grants do not overlap even with `renew_as: overwrite`, which ends the holder's grant before
+    /// Grants do not overlap even with `renewal_mode: overwrite`, which ends the holder's grant before
     /// taking the lease. Only the clients' beliefs that they hold the lock can overlap.
     #[test]
     fn no_two_grants_hold_at_the_same_time(scenario in lock_scenarios()) {

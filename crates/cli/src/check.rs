@@ -173,7 +173,7 @@ fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
             None => Vec::new(),
         };
         // A run that hit the record limit proves nothing, unless the limit is what the file tests.
-        let limit = FindingId::RunCutShort;
+        let limit = FindingId::RunTruncated;
         if !expect.is_some_and(|expect| expect.findings.has.contains(&limit)) {
             let finding = run.report.findings.iter().find(|finding| finding.id == limit);
             differences.extend(finding.map(|finding| describe::plain(&finding.sentence)));

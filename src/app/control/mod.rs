@@ -146,8 +146,8 @@ fn lease_keys_in_use(shown: &ShownScenario, client: usize) -> Vec<&'static str> 
     let loses_lease =
         history.notes.iter().any(|entry| matches!(entry.note, Note::LossDetected { .. }));
     let has_deadline = loses_lease
-        && lease.loss.detection >= LossDetection::Deadline
-        && lease.deadline.limit.is_none();
+        && lease.loss.loss_detection >= LossDetection::Deadline
+        && lease.deadline.renew_deadline.is_none();
     let has_margin = has_deadline || overrides.safety_margin.is_some();
     [renews.then_some("renew_every"), has_margin.then_some("safety_margin")]
         .into_iter()
@@ -218,8 +218,13 @@ pub(crate) fn client_switches(shown: &ShownScenario, client: usize) -> Vec<Switc
         [("carry on", OnLoss::Ignore), ("quit", OnLoss::Stop), ("start over", OnLoss::Restart)];
     let work = [("finish", InFlight::Finish), ("cancel", InFlight::Cancel)];
     vec![
-        keyword_switch("clock", &path.key("deadline_clock"), lease.deadline.clock, &clocks),
-        keyword_switch("after a loss", &path.key("on_loss"), lease.loss.action, &reactions),
+        keyword_switch(
+            "clock",
+            &path.key("deadline_clock"),
+            lease.deadline.deadline_clock,
+            &clocks,
+        ),
+        keyword_switch("after a loss", &path.key("on_loss"), lease.loss.on_loss, &reactions),
         keyword_switch("unfinished work", &path.key("in_flight"), lease.loss.in_flight, &work),
     ]
 }

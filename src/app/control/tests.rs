@@ -210,7 +210,7 @@ fn a_knob_that_avoids_text_stays_inside_the_drawing() {
 fn only_a_client_that_loses_its_lease_gets_a_deadline_knob() {
     let has_knob = |pause: &str| {
         let shown = bank(&[
-            ("/clients/0/lease", json!({ "renew_every": "3s", "learns_of_loss": "deadline" })),
+            ("/clients/0/lease", json!({ "renew_every": "3s", "loss_detection": "deadline" })),
             ("/faults", json!([])),
             ("/clients/0/pauses/0/for", json!(pause)),
         ]);

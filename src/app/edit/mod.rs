@@ -136,7 +136,7 @@ impl Edit {
             }
             Self::Ttl(ttl) => {
                 let before = scenario.clone();
-                scenario.service.ttl = Some(*ttl);
+                scenario.set_ttl(*ttl);
                 scenario.fold_into_preset(&before);
             }
             Self::Preset(preset) => system::set_preset(scenario, preset),

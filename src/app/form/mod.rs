@@ -57,7 +57,7 @@ mod tests {
     fn omitted_setting_shows_its_default() {
         let lookup = |kind, key| default_text(kind, key, &Service::default());
         assert_eq!(lookup("lease", "retry_every").as_deref(), Some("500ms"));
-        assert_eq!(lookup("lease", "learns_of_loss").as_deref(), Some("reply"));
+        assert_eq!(lookup("lease", "loss_detection").as_deref(), Some("reply"));
         assert_eq!(lookup("service", "ttl").as_deref(), Some("10s"));
         assert_eq!(lookup("client", "name"), None);
     }

@@ -103,7 +103,7 @@ class ConsumerDriver extends Driver implements ConsumerRebalanceListener {
       isRevoked = true;
     }
     if (isClassic ? isRevoked : !isHeld()) {
-      if (!"never".equals(settings.get("learns_of_loss"))) event("lost");
+      if (!"never".equals(settings.get("loss_detection"))) event("lost");
       isConsuming = false;
       // Under the new protocol, the consumer confirms a revocation late unless it keeps polling.
       if (!isClassic && !isRevoked) poll();

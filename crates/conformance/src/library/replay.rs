@@ -26,7 +26,8 @@ pub fn scenario_and_title(behavior: &Behavior) -> Result<(Value, String)> {
     let Some(replay) = behavior.replay else { return Ok((design, title)) };
     let design = Document::from_value(design)?.scenario;
     let clients = compile(&design)?.plan.clients;
-    let jitter = clients.iter().map(|client| client.lease.retry.jitter).max().unwrap_or_default();
+    let jitter =
+        clients.iter().map(|client| client.lease.retry.retry_jitter).max().unwrap_or_default();
     // A successor can be late twice: in seeing the last renewal, and in taking over.
     let margin = behavior.within.0 + jitter.times(2);
     let (mut scenario, title) = match replay {

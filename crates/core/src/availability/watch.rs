@@ -65,7 +65,7 @@ impl Watch {
         let leader = plan.coordinator.raft().and_then(|group| group.leader);
         Self {
             holder: leader.map_or(0, ProcessId::index),
-            ignores_loss: plan.clients[0].lease.loss.action == OnLoss::Ignore,
+            ignores_loss: plan.clients[0].lease.loss.on_loss == OnLoss::Ignore,
             acquired_at: leader.map(|_| Instant::ZERO),
             ..Self::default()
         }

@@ -153,7 +153,7 @@ impl Reruns {
         self.work += self.simulator.run(&plan, &mut self.monitors) as usize;
         self.work += plan.clients.iter().map(|client| client.program.len()).sum::<usize>();
         self.monitors.finish();
-        if self.monitors.findings().iter().any(|other| other.id == FindingId::RunCutShort) {
+        if self.monitors.findings().iter().any(|other| other.id == FindingId::RunTruncated) {
             self.has_untested_suspects = true;
             return None;
         }

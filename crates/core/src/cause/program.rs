@@ -46,7 +46,7 @@ pub(super) fn flaw(
     });
     let missed_lease_loss = write.late
         && history.pauses_of(write.client).next().is_none()
-        && plan.clients[write.client.index()].lease.loss.detection == LossDetection::Never;
+        && plan.clients[write.client.index()].lease.loss.loss_detection == LossDetection::Never;
     match finding.id {
         LostUpdate if last_read?.record < history.grant(grant)?.record => {
             cause(write, "did not reread after acquiring the lock")

@@ -11,7 +11,7 @@ use crate::property::{Cause, CauseKind, FindingId, RawFinding, Topic};
 use crate::protocol::{
     AfterRestart, AutoRelease, ClockKind, CountedFrom, GrantEnd, InFlight, LeaseSettings,
     LocalCheck, LossDetection, Note, OnDeniedRenewal, OnDoubt, OnLoss, ReadMode, ReleaseChecks,
-    RenewAs, RenewedBy, RenewsUntil, SafetyRule, TakeoverTtl, Ttl,
+    RenewalMode, RenewedBy, RenewsUntil, SafetyRule, TakeoverTtl, Ttl,
 };
 use crate::scenario::{FenceOn, Plan, Run, Scenario, compile};
 use crate::setting::SettingType;
@@ -137,12 +137,12 @@ impl Suspects<'_> {
         }
         self.add_worker_renewal(client);
         self.add_work_limit(client);
-        if loss.detection == LossDetection::Never {
-            let default_detection = self.scenario.service.default_client(lease.ttl).loss.detection;
+        if loss.loss_detection == LossDetection::Never {
+            let default_detection = self.scenario.service.default_client(lease.ttl).loss.loss_detection;
             let safer_value = default_detection.max(LossDetection::Reply);
-            self.add_lease_setting(client, "learns_of_loss", safer_value, NEVER_NOTICED);
+            self.add_lease_setting(client, "loss_detection", safer_value, NEVER_NOTICED);
         }
-        if loss.detection != LossDetection::Never
+        if loss.loss_detection != LossDetection::Never
             && loss.on_denied_renewal == OnDeniedRenewal::Ignore
         {
             let predicate = "ignored a denied renewal";
@@ -159,13 +159,13 @@ impl Suspects<'_> {
                 "restored its old lease",
             );
         }
-        if loss.detection >= LossDetection::Deadline {
+        if loss.loss_detection >= LossDetection::Deadline {
             self.add_deadline_settings(client);
-        } else if loss.detection == LossDetection::Reply && expired_while_running && !is_fault_free
+        } else if loss.loss_detection == LossDetection::Reply && expired_while_running && !is_fault_free
         {
             self.add_lease_setting(
                 client,
-                "learns_of_loss",
+                "loss_detection",
                 LossDetection::Deadline,
                 "had no deadline of its own",
             );
@@ -275,7 +275,7 @@ impl Suspects<'_> {
     /// Adds the setting that keeps a client working after it has detected the loss of its lease.
     fn add_stopping_settings(&mut self, client: ProcessId) {
         let loss = self.run.plan.clients[client.index()].lease.loss;
-        if loss.action == OnLoss::Ignore {
+        if loss.on_loss == OnLoss::Ignore {
             self.add_lease_setting(
                 client,
                 "on_loss",
@@ -284,7 +284,7 @@ impl Suspects<'_> {
             );
         } else if loss.stop_delay > Duration::ZERO {
             let predicate = format!("took {} to stop", duration(loss.stop_delay));
-            self.add_lease_setting(client, "stop_after", Duration::ZERO, &predicate);
+            self.add_lease_setting(client, "stop_delay", Duration::ZERO, &predicate);
         } else if loss.in_flight == InFlight::Finish {
             self.add_lease_setting(
                 client,
@@ -306,13 +306,13 @@ impl Suspects<'_> {
         if deadline.grace_period != Some(Duration::ZERO) {
             let extra = deadline.grace_period.map_or(String::new(), |extra| duration(extra) + " ");
             let predicate = format!("trusted its lease {extra}past the TTL");
-            self.add_lease_setting(client, "overtime", Duration::ZERO, &predicate);
+            self.add_lease_setting(client, "grace_period", Duration::ZERO, &predicate);
         }
         let start = match deadline.counted_from {
             CountedFrom::Reply => Some("the response"),
             // Counted from the request, this deadline would end before the first renewal.
             CountedFrom::Renewal
-                if deadline.limit.is_some() && deadline.limit <= lease.renew_every =>
+                if deadline.renew_deadline.is_some() && deadline.renew_deadline <= lease.renew_every =>
             {
                 None
             }
@@ -324,7 +324,7 @@ impl Suspects<'_> {
             let predicate = format!("counted its deadline from {start}");
             self.add_lease_setting(client, "counted_from", CountedFrom::Request, &predicate);
         }
-        if deadline.clock == ClockKind::Wall {
+        if deadline.deadline_clock == ClockKind::Wall {
             self.add_lease_setting(
                 client,
                 "deadline_clock",
@@ -335,27 +335,27 @@ impl Suspects<'_> {
         if deadline.poll_interval > Duration::ZERO {
             let predicate =
                 format!("checked its deadline only every {}", duration(deadline.poll_interval));
-            self.add_lease_setting(client, "looks_every", Duration::ZERO, &predicate);
+            self.add_lease_setting(client, "poll_interval", Duration::ZERO, &predicate);
         }
     }
 
     /// Adds the settings that leave a running holder too little time to renew its lease.
     fn add_step_down_settings(&mut self, client: ProcessId) {
         let lease = self.run.plan.clients[client.index()].lease;
-        if let Some(limit) = lease.deadline.limit.or(lease.ttl.duration()) {
+        if let Some(limit) = lease.deadline.renew_deadline.or(lease.ttl.duration()) {
             if let Some(every) = lease.renew_every.filter(|every| every.times(2) > limit) {
                 let predicate = format!("renewed only every {}", duration(every));
                 self.add_lease_setting(client, "renew_every", limit.divided_by(3), &predicate);
             }
-            if lease.retry.timeout.is_none_or(|timeout| timeout.times(2) > limit) {
-                let predicate = match lease.retry.timeout {
+            if lease.retry.request_timeout.is_none_or(|timeout| timeout.times(2) > limit) {
+                let predicate = match lease.retry.request_timeout {
                     Some(timeout) => format!("had a request timeout of {}", duration(timeout)),
                     None => "had no request timeout".to_owned(),
                 };
                 self.add_lease_setting(client, "request_timeout", limit.divided_by(3), &predicate);
             }
         }
-        if let Some((limit, ttl)) = lease.deadline.limit.zip(lease.ttl.duration())
+        if let Some((limit, ttl)) = lease.deadline.renew_deadline.zip(lease.ttl.duration())
             && limit.times(3) < ttl.times(2)
         {
             let predicate = match self.scenario.service.setting_name("renew_deadline") {
@@ -378,7 +378,7 @@ impl Suspects<'_> {
     }
 
     fn add_worker_renewal(&mut self, client: ProcessId) {
-        if self.run.plan.clients[client.index()].lease.renewal.sender == RenewedBy::Worker {
+        if self.run.plan.clients[client.index()].lease.renewal.renewed_by == RenewedBy::Worker {
             let predicate = "renewed only between steps";
             self.add_lease_setting(client, "renewed_by", RenewedBy::Thread, predicate);
         }
@@ -391,7 +391,7 @@ impl Suspects<'_> {
             let ttl = Duration::from_micros(wait.micros() / 2);
             self.add_lease_setting(client, "ttl", ttl, "held a lock with no TTL");
         }
-        if lease.renewal.until == RenewsUntil::Forever {
+        if lease.renewal.renews_until == RenewsUntil::Forever {
             self.add_lease_setting(
                 client,
                 "renews_until",
@@ -402,8 +402,8 @@ impl Suspects<'_> {
         // A pause of the whole process stops the thread too, so its renewals explain nothing.
         let grants = self.run.report.history.grants.iter().filter(|grant| grant.client == client);
         let mut renewals = grants.flat_map(|grant| &grant.renewals);
-        if finding.id == FindingId::HeldByAStuckWorker
-            && lease.renewal.sender == RenewedBy::Thread
+        if finding.id == FindingId::StuckHolder
+            && lease.renewal.renewed_by == RenewedBy::Thread
             && renewals.any(|(at, _)| finding.range().contains(*at))
         {
             self.add_lease_setting(
@@ -436,17 +436,17 @@ impl Suspects<'_> {
                 format!("freed {}'s lock with a late release", plan.run_info.name(victim.client));
             self.add_lease_setting(client, "release_checks", ReleaseChecks::Grant, &predicate);
         }
-        if lease.renewal.mode == RenewAs::Overwrite {
+        if lease.renewal.renewal_mode == RenewalMode::Overwrite {
             self.add_lease_setting(
                 client,
-                "renew_as",
-                RenewAs::Grant,
+                "renewal_mode",
+                RenewalMode::Grant,
                 "overwrote the lock when it renewed",
             );
         }
         if lease.ownership.takeover_ttl == TakeoverTtl::Own {
             let predicate = "judged the holder's lease by its own TTL";
-            self.add_lease_setting(client, "judges_by", TakeoverTtl::Record, predicate);
+            self.add_lease_setting(client, "takeover_ttl", TakeoverTtl::Record, predicate);
         }
         let settings = &plan.clients[index];
         if let Some(twin) =

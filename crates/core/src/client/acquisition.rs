@@ -154,7 +154,7 @@ impl Acquisition {
         since: Readings,
         interval: Option<Duration>,
     ) {
-        let interval = interval.unwrap_or(cx.lease().retry.interval).max(MIN_INTERVAL);
+        let interval = interval.unwrap_or(cx.lease().retry.retry_every).max(MIN_INTERVAL);
         let delay = self.retry_after.take().unwrap_or_else(|| interval + jitter(cx, program));
         let due_at = since.monotonic + delay.max(MIN_INTERVAL);
         cx.sleep_until(When::Monotonic(due_at.max(cx.now.monotonic)));
@@ -199,7 +199,7 @@ pub(super) fn roll_back(cx: &mut Context<'_>, name: MessageName, attempt: Messag
 
 /// Returns a delay below the configured jitter, determined by the seed, client and attempt.
 fn jitter(cx: &Context<'_>, program: &Program) -> Duration {
-    let max = cx.lease().retry.jitter;
+    let max = cx.lease().retry.retry_jitter;
     if max == Duration::ZERO {
         return max;
     }

@@ -64,7 +64,7 @@ impl<'a> Context<'a> {
 
     /// Returns whether the client subscribes to loss events.
     pub(super) fn watches_lock(&self) -> bool {
-        self.lease().loss.detection == LossDetection::Event
+        self.lease().loss.loss_detection == LossDetection::Event
     }
 
     /// Returns whether a blocking acquire ends at its first error, instead of retrying.
@@ -76,14 +76,15 @@ impl<'a> Context<'a> {
     pub(super) fn reacquires(&self) -> bool {
         let LeaseSettings { loss, renew_every, .. } = self.lease();
         loss.after_loss == AfterLoss::Reacquire
-            && loss.action != OnLoss::Ignore
+            && loss.on_loss != OnLoss::Ignore
             && renew_every.is_some()
             && self.settings.opens_session
     }
 
     /// Returns whether the deadline clock has yet to reach `deadline`. `None` is never reached.
     pub(super) fn is_before(&self, deadline: Option<LocalTime>) -> bool {
-        deadline.is_none_or(|deadline| self.lease().deadline.clock.read(self.now) < deadline)
+        deadline
+            .is_none_or(|deadline| self.lease().deadline.deadline_clock.read(self.now) < deadline)
     }
 
     #[inline]

@@ -11,7 +11,7 @@ use crate::id::{FencingToken, GrantId};
 use crate::kernel::{Label, Readings, Thread};
 use crate::protocol::{
     AfterRestart, BeliefEnd, CountedFrom, LocalCheck, LockRecord, LossDetection, LossSignal,
-    MessageName, Note, Payload, RecordWrite, ReleaseChecks, RenewAs, TakeoverTtl, Ttl,
+    MessageName, Note, Payload, RecordWrite, ReleaseChecks, RenewalMode, TakeoverTtl, Ttl,
 };
 use crate::time::LocalTime;
 
@@ -174,7 +174,8 @@ impl Lease {
         grant: GrantId,
         token: Option<FencingToken>,
     ) {
-        let acquires_again = cx.lease().renewal.mode == RenewAs::Reacquire && !self.uses_record();
+        let acquires_again =
+            cx.lease().renewal.renewal_mode == RenewalMode::Reacquire && !self.uses_record();
         let previous = self
             .latest
             .filter(|latest| !acquires_again || (latest.loss.is_some() && cx.reacquires()));
@@ -212,8 +213,9 @@ impl Lease {
     pub(super) fn start_renewal(&mut self, cx: &mut Context<'_>) {
         let settings = &cx.lease().deadline;
         if self.renewal_deadline.is_none() && settings.counted_from == CountedFrom::Renewal {
-            let duration = settings.limit.or(cx.lease().ttl.duration());
-            self.renewal_deadline = duration.map(|duration| settings.clock.read(cx.now) + duration);
+            let duration = settings.renew_deadline.or(cx.lease().ttl.duration());
+            self.renewal_deadline =
+                duration.map(|duration| settings.deadline_clock.read(cx.now) + duration);
             set_deadline_timer(cx, self.renewal_deadline);
         }
     }
@@ -222,7 +224,7 @@ impl Lease {
     /// fire. After a pause, the timer and a response can both be waiting.
     pub(super) fn is_renewal_overdue(&self, cx: &Context<'_>) -> bool {
         !cx.is_before(self.renewal_deadline)
-            && cx.lease().loss.detection >= LossDetection::Deadline
+            && cx.lease().loss.loss_detection >= LossDetection::Deadline
             && self.is_active()
     }
 
@@ -309,8 +311,8 @@ impl Lease {
         let grant = self.grant()?;
         if !self.uses_record() {
             let (identity, wall, watch) = (cx.identity, cx.now.wall, cx.watches_lock());
-            let (ttl, renew_as) = (cx.lease().ttl, cx.lease().renewal.mode);
-            Some(Payload::Renew { identity, grant, renew_as, ttl, watch, wall })
+            let (ttl, renewal_mode) = (cx.lease().ttl, cx.lease().renewal.renewal_mode);
+            Some(Payload::Renew { identity, grant, renewal_mode, ttl, watch, wall })
         } else if self.is_unexpired(cx) {
             Some(self.record_write_payload(cx, Some(grant)))
         } else {
@@ -321,7 +323,7 @@ impl Lease {
     }
 
     fn is_within_ttl(&self, cx: &Context<'_>) -> bool {
-        let (ttl, clock) = (cx.lease().ttl.duration(), cx.lease().deadline.clock);
+        let (ttl, clock) = (cx.lease().ttl.duration(), cx.lease().deadline.deadline_clock);
         self.latest.is_some_and(|latest| {
             cx.is_before(ttl.map(|ttl| clock.read(latest.requested_at) + ttl))
         })
@@ -347,11 +349,11 @@ impl Lease {
             TakeoverTtl::Own => cx.lease().ttl,
             TakeoverTtl::Record => record.ttl,
         };
-        let clock = cx.lease().deadline.clock;
+        let clock = cx.lease().deadline.deadline_clock;
         let is_expired = ttl
             .duration()
             .is_some_and(|ttl| clock.read(since) + ttl <= clock.read(request.sent_at));
-        let recognizes_itself = is_own && cx.lease().renewal.mode == RenewAs::Owner;
+        let recognizes_itself = is_own && cx.lease().renewal.renewal_mode == RenewalMode::Owner;
         record.identity.is_none() || is_expired || recognizes_itself
     }
 
@@ -407,9 +409,9 @@ impl Lease {
     }
 }
 
-/// Returns a request to read the lock record, if the client renews with [`RenewAs::Owner`].
+/// Returns a request to read the lock record, if the client renews with [`RenewalMode::Owner`].
 pub(super) fn record_read_payload(cx: &Context<'_>) -> Option<Payload> {
-    (cx.lease().renewal.mode == RenewAs::Owner).then(|| read_payload(cx))
+    (cx.lease().renewal.renewal_mode == RenewalMode::Owner).then(|| read_payload(cx))
 }
 
 fn read_payload(cx: &Context<'_>) -> Payload {
@@ -432,7 +434,7 @@ pub(super) fn presumed_start(cx: &Context<'_>, sent_at: Readings, response: Payl
 pub(super) fn deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent_at: Readings) -> Option<LocalTime> {
     let settings = &cx.lease().deadline;
     // A limit that counts from the next renewal is applied by `Lease::start_renewal`.
-    let limit = settings.limit.filter(|_| settings.counted_from != CountedFrom::Renewal);
+    let limit = settings.renew_deadline.filter(|_| settings.counted_from != CountedFrom::Renewal);
     let limit = limit.map(|limit| lease_start(cx, sent_at) + limit);
     ttl_deadline(cx, ttl, sent_at).into_iter().chain(limit).min()
 }
@@ -446,7 +448,7 @@ fn ttl_deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent_at: Readings) -> Option
 
 fn lease_start(cx: &Context<'_>, sent_at: Readings) -> LocalTime {
     let settings = &cx.lease().deadline;
-    settings.clock.read(match settings.counted_from {
+    settings.deadline_clock.read(match settings.counted_from {
         CountedFrom::Request | CountedFrom::FirstRequest | CountedFrom::Timestamp => sent_at,
         CountedFrom::Reply | CountedFrom::Renewal => cx.now,
     })
@@ -455,9 +457,9 @@ fn lease_start(cx: &Context<'_>, sent_at: Readings) -> LocalTime {
 fn set_deadline_timer(cx: &mut Context<'_>, deadline: Option<LocalTime>) {
     let settings = cx.lease();
     if let Some(deadline) = deadline
-        && settings.loss.detection >= LossDetection::Deadline
+        && settings.loss.loss_detection >= LossDetection::Deadline
     {
         let noticed_at = deadline.next_multiple(settings.deadline.poll_interval);
-        cx.set_timer(slot::DEADLINE, Thread::Any, settings.deadline.clock.at(noticed_at));
+        cx.set_timer(slot::DEADLINE, Thread::Any, settings.deadline.deadline_clock.at(noticed_at));
     }
 }

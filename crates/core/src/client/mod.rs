@@ -131,13 +131,13 @@ impl Client {
         match self.program.phase() {
             Phase::Running | Phase::Stopping | Phase::Ending(_) => false,
             Phase::Exited | Phase::Crashed => true,
-            Phase::Idle => settings.lease.loss.action != OnLoss::Restart,
+            Phase::Idle => settings.lease.loss.on_loss != OnLoss::Restart,
         }
     }
 
     /// Returns the operations that the client may still run, unless a fault restarts it.
     pub(crate) fn remaining_ops<'a>(&self, settings: &'a Settings) -> &'a [Op] {
-        match settings.lease.loss.action {
+        match settings.lease.loss.on_loss {
             _ if self.is_finished(settings) => &[],
             OnLoss::Restart => &settings.program,
             OnLoss::Ignore | OnLoss::Stop => &settings.program[self.program.position()..],
@@ -234,7 +234,7 @@ impl Client {
     fn handle_reported_loss(&mut self, cx: &mut Context<'_>, signal: LossSignal) {
         let is_hidden = signal == LossSignal::RenewalDenied
             && cx.lease().loss.on_denied_renewal == OnDeniedRenewal::Ignore;
-        if cx.lease().loss.detection >= LossDetection::Reply && !is_hidden {
+        if cx.lease().loss.loss_detection >= LossDetection::Reply && !is_hidden {
             self.handle_loss(cx, signal);
         }
     }
@@ -257,7 +257,7 @@ impl Client {
             self.renewal.start_reacquiring(cx, &self.program, signal == LossSignal::Disconnected);
         }
         let loss = &cx.lease().loss;
-        match loss.action {
+        match loss.on_loss {
             OnLoss::Ignore => {}
             OnLoss::Stop if loss.stop_delay == Duration::ZERO => self.stop(cx, signal),
             OnLoss::Stop => {

@@ -52,7 +52,7 @@ impl Client {
         }
         let signal = if exceeded.is_some() { LossSignal::WorkLimit } else { LossSignal::Revoked };
         self.handle_reported_loss(cx, signal);
-        let restarts = self.lease.loss().is_some() && cx.lease().loss.action == OnLoss::Restart;
+        let restarts = self.lease.loss().is_some() && cx.lease().loss.on_loss == OnLoss::Restart;
         self.program.phase() == Phase::Running && !restarts
     }
 

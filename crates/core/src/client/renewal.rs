@@ -67,19 +67,24 @@ impl Renewal {
 
     /// Schedules a request one retry interval from now.
     pub(super) fn schedule_retry(&mut self, cx: &mut Context<'_>, program: &Program) {
-        self.schedule(cx, program, cx.now.monotonic + cx.lease().retry.interval.max(MIN_INTERVAL));
+        self.schedule(
+            cx,
+            program,
+            cx.now.monotonic + cx.lease().retry.retry_every.max(MIN_INTERVAL),
+        );
     }
 
     /// Returns the delay between an unanswered request and the next one, if the client has one.
     fn resend_interval(&self, cx: &Context<'_>) -> Option<Duration> {
         let retry = &cx.lease().retry;
         let is_refused = self.reacquisition.is_some_and(|state| state.is_refused);
-        is_refused.then_some(retry.interval).or(retry.renewal_timeout)
+        is_refused.then_some(retry.retry_every).or(retry.renewal_timeout)
     }
 
     /// Stops renewing, unless the client is configured to continue past `milestone`.
     pub(super) fn stop_at(&mut self, cx: &mut Context<'_>, milestone: RenewsUntil) {
-        if self.is_active && !self.is_reacquiring() && cx.lease().renewal.until <= milestone {
+        if self.is_active && !self.is_reacquiring() && cx.lease().renewal.renews_until <= milestone
+        {
             self.clear();
             cx.cancel_timer(slot::RENEW);
             cx.cancel_timer(slot::RENEW_TIMEOUT);
@@ -193,7 +198,8 @@ impl Renewal {
             CountedFrom::Request | CountedFrom::FirstRequest | CountedFrom::Timestamp => false,
             CountedFrom::Reply => true,
             CountedFrom::Renewal => self.unanswered.is_some_and(|earlier| {
-                let times_out_at = retry.timeout.map(|timeout| earlier.sent_at.monotonic + timeout);
+                let times_out_at =
+                    retry.request_timeout.map(|timeout| earlier.sent_at.monotonic + timeout);
                 earlier.is_answered_by(response)
                     && times_out_at.is_none_or(|at| cx.now.monotonic < at)
             }),
@@ -271,7 +277,7 @@ impl Renewal {
             (Some(interval), Some(usual)) if error == RequestError::ConnectionRefused => {
                 interval.min(usual)
             }
-            (interval, _) => interval.unwrap_or(retry.interval),
+            (interval, _) => interval.unwrap_or(retry.retry_every),
         };
         let due_at = request.sent_at.monotonic + interval.max(MIN_INTERVAL);
         self.schedule(cx, program, due_at.max(now));
@@ -279,7 +285,7 @@ impl Renewal {
 }
 
 fn renewal_thread(cx: &Context<'_>) -> Thread {
-    match cx.lease().renewal.sender {
+    match cx.lease().renewal.renewed_by {
         RenewedBy::Thread => Thread::Renewer,
         RenewedBy::Worker => Thread::Worker,
     }

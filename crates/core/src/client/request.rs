@@ -46,7 +46,7 @@ impl Request {
             name,
             sent_at: cx.now,
             responses_left: 1,
-            retries_left: retry.limit,
+            retries_left: retry.retries,
             reconnects_left: retry.connect_attempts.saturating_sub(1),
             is_backing_off: false,
             votes: Votes::default(),
@@ -76,7 +76,7 @@ impl Request {
         cx.note(Note::RequestFailed { request: self.name, error, is_final: *left == 0 });
         *left = left.checked_sub(1)?;
         self.is_backing_off = true;
-        Some(cx.lease().retry.backoff)
+        Some(cx.lease().retry.retry_backoff)
     }
 
     /// Ends the backoff, if there is one. Returns whether the next attempt is now due.

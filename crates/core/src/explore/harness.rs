@@ -294,7 +294,7 @@ pub(super) fn idle_timeout(plan: &Plan) -> Duration {
             OpKind::Acquire { retry_every, .. } => retry_every,
             _ => None,
         });
-        intervals.max().unwrap_or_default().max(client.lease.retry.interval)
+        intervals.max().unwrap_or_default().max(client.lease.retry.retry_every)
             + client.lease.retry.timeout_with_backoff()
     });
     plan.coordinator.failover_time(plan.ttl) + attempts.max().unwrap_or_default()
@@ -327,7 +327,7 @@ fn program_time(plan: &Plan, client: ProcessId) -> Duration {
             after.saturating_sub(std::mem::replace(&mut last_round, after))
         }
         OpKind::Acquire { retry_every, .. } => {
-            retry_every.unwrap_or(settings.lease.retry.interval) + round_trip
+            retry_every.unwrap_or(settings.lease.retry.retry_every) + round_trip
         }
         _ => round_trip,
     });

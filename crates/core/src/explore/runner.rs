@@ -165,7 +165,7 @@ impl Runner {
             is_truncated: monitors
                 .findings()
                 .iter()
-                .any(|finding| finding.id == FindingId::RunCutShort),
+                .any(|finding| finding.id == FindingId::RunTruncated),
         }
     }
 
@@ -237,7 +237,7 @@ impl Progress {
     fn starved(&self, harness: &Harness, monitors: &Monitors) -> PendingGoals {
         let goals = harness.goals;
         let swallowed =
-            monitors.findings().iter().filter(|finding| finding.id == FindingId::WriteSwallowed);
+            monitors.findings().iter().filter(|finding| finding.id == FindingId::KeyCollision);
         PendingGoals {
             swallowed: swallowed
                 .fold(ClientSet::default(), |all, finding| all.union(finding.clients)),

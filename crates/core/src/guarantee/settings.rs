@@ -9,7 +9,8 @@ use crate::client;
 use crate::lease::Owner;
 use crate::protocol::{
     AfterLoss, AfterRestart, CountedFrom, Deadline, LeaseSettings, LocalCheck, Loss, OnDoubt,
-    OnLoss, OnRejection, OnUnansweredAcquire, Ownership, RenewAs, Renewal, Retry, UnknownAcquire,
+    OnLoss, OnRejection, OnUnansweredAcquire, Ownership, Renewal, RenewalMode, Retry,
+    UnknownAcquire,
 };
 use crate::scenario::Coordinator;
 
@@ -72,13 +73,13 @@ impl Library {
         let retries = Retries::new(retry, ownership);
         let renewal = renew_every.map(|_| renewal_mode(renewal));
         let overwrites_record = match renewal {
-            None | Some(RenewAs::Grant | RenewAs::Reacquire) => false,
+            None | Some(RenewalMode::Grant | RenewalMode::Reacquire) => false,
             // Such a client reads the lock record, and writes its own grant over one that looks
             // free or has its name.
-            Some(RenewAs::Owner) => clients_decide_expiry,
-            Some(RenewAs::Overwrite) => true,
+            Some(RenewalMode::Owner) => clients_decide_expiry,
+            Some(RenewalMode::Overwrite) => true,
         };
-        let renewal_replaces_grant = renewal == Some(RenewAs::Reacquire);
+        let renewal_replaces_grant = renewal == Some(RenewalMode::Reacquire);
         Self {
             restarts_with_grant: loss.restarts || loss.restores_lease,
             restarts_with_live_grant: (loss.restarts && !knows_of_loss) || loss.restores_lease,
@@ -108,21 +109,21 @@ struct Retries {
 impl Retries {
     fn new(retry: &Retry, ownership: &Ownership) -> Self {
         let Retry {
-            timeout,
-            limit,
+            request_timeout: timeout,
+            retries: limit,
             // An attempt whose connection is refused never arrives.
             connect_attempts: _,
             // These only decide when a request is sent or arrives, or when the client gives up.
-            interval: _,
-            jitter: _,
+            retry_every: _,
+            retry_jitter: _,
             acquire_timeout: _,
             acquire_attempts: _,
             waits_for: _,
-            backoff: _,
+            retry_backoff: _,
             renewal_timeout: _,
             renewal_window: _,
             transport: _,
-            silence_limit: _,
+            reconnect_timeout: _,
         } = retry;
         let Ownership {
             unknown_acquire,
@@ -162,19 +163,19 @@ struct LossHandling {
 impl LossHandling {
     const fn new(loss: &Loss) -> Self {
         let Loss {
-            action,
+            on_loss,
             after_loss,
             after_restart,
             // These only decide whether and when the client notices a loss and acts on it. See also
             // `guesses_loss`.
-            detection: _,
+            loss_detection: _,
             on_denied_renewal: _,
             on_rejection: _,
             stop_delay: _,
             in_flight: _,
         } = loss;
         Self {
-            restarts: match action {
+            restarts: match on_loss {
                 OnLoss::Restart => true,
                 OnLoss::Ignore | OnLoss::Stop => false,
             },
@@ -192,9 +193,9 @@ impl LossHandling {
 
 /// Returns whether the client can give up a lease without being told that it has ended.
 fn guesses_loss(lease: &LeaseSettings) -> bool {
-    let Deadline { limit, grace_period, counted_from, on_doubt, .. } = lease.deadline;
+    let Deadline { renew_deadline, grace_period, counted_from, on_doubt, .. } = lease.deadline;
     let has_deadline =
-        limit.is_some() || grace_period.is_some() || counted_from == CountedFrom::Renewal;
+        renew_deadline.is_some() || grace_period.is_some() || counted_from == CountedFrom::Renewal;
     has_deadline
         || on_doubt != OnDoubt::Ignore
         || lease.loss.on_rejection != OnRejection::Ignore
@@ -209,14 +210,14 @@ const fn counts_holds(deadline: &Deadline) -> bool {
         local_check,
         // These only decide when the client believes that its lease ends. A new way to reach that
         // belief belongs in `guesses_loss` too.
-        limit: _,
+        renew_deadline: _,
         safety_margin: _,
         grace_period: _,
         poll_interval: _,
         doubt_timeout: _,
         on_doubt: _,
         counted_from: _,
-        clock: _,
+        deadline_clock: _,
     } = deadline;
     match local_check {
         LocalCheck::HoldCount => true,
@@ -224,8 +225,8 @@ const fn counts_holds(deadline: &Deadline) -> bool {
     }
 }
 
-const fn renewal_mode(renewal: &Renewal) -> RenewAs {
+const fn renewal_mode(renewal: &Renewal) -> RenewalMode {
     // The others only decide when renewals are sent, and when they stop.
-    let Renewal { mode, sender: _, until: _, work_limit: _ } = renewal;
-    *mode
+    let Renewal { renewal_mode, renewed_by: _, renews_until: _, work_limit: _ } = renewal;
+    *renewal_mode
 }

@@ -276,9 +276,7 @@ fn metric_text(metric: Metric, bounds: Bounds) -> String {
         Metric::StaleWritesRejected => ("stale write", "stale writes", "rejected"),
         Metric::LateWritesAccepted => ("write", "writes", "accepted after the lease has ended"),
         Metric::WritesWithoutLock => ("write", "writes", "accepted without the lock"),
-        Metric::RightfulWritesRefused => {
-            ("write by the holder", "writes by the holder", "rejected")
-        }
+        Metric::ValidWritesRejected => ("write by the holder", "writes by the holder", "rejected"),
         Metric::LostUpdates => ("update", "updates", "lost"),
         Metric::DuplicateEffects => ("action", "actions", "done twice"),
         Metric::StaleReads => ("answer", "answers", "stale"),

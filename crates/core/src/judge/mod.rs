@@ -134,7 +134,7 @@ fn judge_run(
         Some(explanation) => goal.feedback.clone().unwrap_or(explanation),
         // The rest of such a run is unknown, so it meets a goal only if the goal asks for it.
         None if run.report.history.is_truncated
-            && !goal.expect.findings.has.contains(&FindingId::RunCutShort) =>
+            && !goal.expect.findings.has.contains(&FindingId::RunTruncated) =>
         {
             "The run is too long to finish, so this task cannot be checked.".to_owned()
         }

@@ -71,7 +71,7 @@ fn unfinished_work(run: &Run, client: ProcessId) -> Option<String> {
         Some(format!("{name}'s write is rejected"))
     } else if history.reads.iter().any(|read| read.outcome == Outcome::Rejected) {
         Some(format!("{name}'s read is rejected"))
-    } else if run.report.findings.iter().any(|finding| finding.id == FindingId::WriteSwallowed) {
+    } else if run.report.findings.iter().any(|finding| finding.id == FindingId::KeyCollision) {
         Some(format!("one of {name}'s writes is mistaken for a repeat"))
     } else if requests.any(|request| request.completed_at.is_none()) {
         Some(format!("{name} gets no answer"))

@@ -107,7 +107,7 @@ fn avoiding_harm_by_doing_no_work_is_not_a_solution() {
     let mut task =
         task(json!({ "expect": { "stale_writes_accepted": 0 }, "answer": { PAUSE: "3s" } }));
     let timid =
-        json!({ "/clients/0/lease": { "learns_of_loss": "deadline", "safety_margin": "9.9s" } });
+        json!({ "/clients/0/lease": { "loss_detection": "deadline", "safety_margin": "9.9s" } });
     assert!(feedback(&task, timid.clone()).ends_with("A does not finish."));
     let tokenless =
         json!({ CHECK: "token", "/clients/0/steps/2/write": { "value": "a", "token": "none" } });

@@ -7,7 +7,7 @@ use crate::lease::{
     CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
     Vocabulary,
 };
-use crate::protocol::{ErrorNames, LeaseSettings, RenewAs, Ttl};
+use crate::protocol::{ErrorNames, LeaseSettings, RenewalMode, Ttl};
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
 
@@ -55,7 +55,7 @@ pub(super) const DESCRIPTION: Description = Description {
     client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         // The lease id is the client's identity.
-        lease.renewal.mode = RenewAs::Owner;
+        lease.renewal.renewal_mode = RenewalMode::Owner;
         lease
     },
     validate,

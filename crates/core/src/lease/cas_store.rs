@@ -9,7 +9,7 @@ use crate::lease::record::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::lease::{Effects, Features, Machine, Node, Requester, Settings, note_until};
 use crate::protocol::{
     DenialReason, GrantEnd, LockRecord, MessageName, Note, Payload, RecordWrite, ReleaseChecks,
-    RenewAs, RequestKind, Ttl,
+    RenewalMode, RequestKind, Ttl,
 };
 use crate::time::Duration;
 
@@ -73,7 +73,7 @@ impl Machine for CasStore {
             has_client_side_expiry: true,
             has_tokens: (self.rules.token)(settings, Counts::default()).is_some(),
             recognizes_holder: true,
-            renewal_modes: &[RenewAs::Grant, RenewAs::Owner],
+            renewal_modes: &[RenewalMode::Grant, RenewalMode::Owner],
             release_checks: &ReleaseChecks::ALL,
             tracks_requests: true,
             ..Features::default()

@@ -201,9 +201,9 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
     lease.renew_every = ttl.duration().map(|ttl| ttl.divided_by(2));
     // `RenewPeriodic` gives up after one TTL.
     lease.retry.renewal_window = ttl.duration();
-    lease.retry.interval = Duration::from_seconds(5);
+    lease.retry.retry_every = Duration::from_seconds(5);
     lease.deadline.grace_period = None;
-    lease.loss.detection = LossDetection::Event;
+    lease.loss.loss_detection = LossDetection::Event;
     lease
 }
 

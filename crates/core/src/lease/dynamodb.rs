@@ -6,7 +6,7 @@ use crate::lease::record::DELETE_RECORD;
 use crate::lease::{CodeLine, CodeValue, ConfigError, Description, Owner, Vocabulary};
 use crate::protocol::{
     CountedFrom, ErrorNames, LeaseSettings, LocalCheck, LossDetection, OnDeniedRenewal,
-    ReleaseChecks, RenewAs, RenewsUntil, Ttl,
+    ReleaseChecks, RenewalMode, RenewsUntil, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
@@ -95,24 +95,26 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
     let mut lease = LeaseSettings::plain(ttl);
     // The heartbeat period does not scale with the lease duration.
     lease.renew_every = Some(Duration::from_seconds(5));
-    lease.retry.interval = Duration::from_seconds(1);
+    lease.retry.retry_every = Duration::from_seconds(1);
     lease.retry.acquire_timeout = ttl.duration().map(|ttl| ttl + Duration::from_seconds(1));
     // This is the socket timeout of the AWS SDK.
-    lease.retry.timeout = Some(Duration::from_seconds(30));
+    lease.retry.request_timeout = Some(Duration::from_seconds(30));
     lease.deadline.counted_from = CountedFrom::Request;
     lease.deadline.local_check = LocalCheck::Ttl;
-    lease.loss.detection = LossDetection::Never;
+    lease.loss.loss_detection = LossDetection::Never;
     lease.loss.on_denied_renewal = OnDeniedRenewal::Ignore;
     lease.ownership.release_checks = ReleaseChecks::Grant;
-    lease.renewal.mode = RenewAs::Grant;
-    lease.renewal.until = RenewsUntil::Release;
+    lease.renewal.renewal_mode = RenewalMode::Grant;
+    lease.renewal.renews_until = RenewsUntil::Release;
     lease
 }
 
 /// Mirrors the validation in `AmazonDynamoDBLockClient`.
 fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
     let (ttl, heartbeat) = (lease.ttl.duration()?, lease.renew_every?);
-    if let Some(limit) = lease.deadline.limit.filter(|limit| *limit <= heartbeat || ttl <= *limit) {
+    if let Some(limit) =
+        lease.deadline.renew_deadline.filter(|limit| *limit <= heartbeat || ttl <= *limit)
+    {
         let message = format!(
             "a session monitor's safe time must be longer than the heartbeat period and shorter \
              than the lease duration (found {limit}, {heartbeat} and {ttl})"

@@ -127,7 +127,7 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
     lease.retry.transport = Transport::PersistentTcp;
     lease.retry.renewal_timeout = Some(Duration::from_millis(500));
     lease.deadline.poll_interval = Duration::from_seconds(1);
-    lease.loss.detection = LossDetection::Deadline;
+    lease.loss.loss_detection = LossDetection::Deadline;
     lease
 }
 

@@ -1,6 +1,6 @@
 //! The optional features of a lock service, which determine the settings that take effect.
 
-use crate::protocol::{ReleaseChecks, RenewAs};
+use crate::protocol::{ReleaseChecks, RenewalMode};
 use crate::time::Duration;
 
 /// The optional behavior of a lock service. Using an unsupported feature causes a warning.
@@ -41,7 +41,7 @@ pub(crate) struct Features {
     /// Whether all nodes use one record and one token counter.
     pub(crate) is_shared: bool,
     /// The kinds of renewal that a client can choose from. Empty if there is no choice.
-    pub(crate) renewal_modes: &'static [RenewAs],
+    pub(crate) renewal_modes: &'static [RenewalMode],
     /// The kinds of release that a client can choose from. Empty if there is no choice.
     pub(crate) release_checks: &'static [ReleaseChecks],
     /// Whether a former holder's release reports success, which hides the loss from that client.

@@ -71,11 +71,11 @@ pub(super) const DESCRIPTION: Description = Description {
 
 fn client_defaults(ttl: Ttl) -> LeaseSettings {
     let mut lease = LeaseSettings::plain(ttl);
-    lease.retry.interval = Duration::from_seconds(1);
+    lease.retry.retry_every = Duration::from_seconds(1);
     // A failed extension does not interrupt the handler.
-    lease.loss.action = OnLoss::Ignore;
+    lease.loss.on_loss = OnLoss::Ignore;
     lease.ownership.release_checks = ReleaseChecks::Grant;
-    lease.renewal.until = RenewsUntil::Release;
+    lease.renewal.renews_until = RenewsUntil::Release;
     lease
 }
 

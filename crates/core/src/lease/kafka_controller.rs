@@ -47,9 +47,9 @@ pub(super) const DESCRIPTION: Description = Description {
         lease.deadline.on_doubt = OnDoubt::Ignore;
         // The controller resigns only when ZooKeeper reports that its session has expired.
         lease.deadline.grace_period = None;
-        lease.loss.detection = LossDetection::Event;
+        lease.loss.loss_detection = LossDetection::Event;
         lease.loss.on_rejection = OnRejection::Ignore;
-        lease.loss.action = OnLoss::Restart;
+        lease.loss.on_loss = OnLoss::Restart;
         // Brokers use ZooKeeper's client without Curator's latch.
         lease.loss.after_loss = AfterLoss::GiveUp;
         lease.loss.stop_delay = Duration::ZERO;

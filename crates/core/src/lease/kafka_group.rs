@@ -102,9 +102,9 @@ pub(super) const DESCRIPTION: Description = Description {
         let mut lease = LeaseSettings::plain(ttl);
         lease.renew_every = ttl.duration().map(|ttl| ttl.divided_by(15));
         // A consumer also drops a connection that has been silent for the session timeout.
-        lease.retry.timeout =
+        lease.retry.request_timeout =
             Some(ttl.duration().map_or(REQUEST_TIMEOUT, |ttl| ttl.min(REQUEST_TIMEOUT)));
-        lease.loss.action = OnLoss::Ignore;
+        lease.loss.on_loss = OnLoss::Ignore;
         lease.renewal.work_limit = Some(MAX_POLL_INTERVAL);
         lease
     },

@@ -9,7 +9,7 @@ use crate::lease::{
 };
 use crate::protocol::{
     AutoRelease, CountedFrom, ErrorNames, InFlight, LeaseSettings, LossDetection, ReleaseChecks,
-    RenewAs, RenewsUntil, Transport, Ttl,
+    RenewalMode, RenewsUntil, Transport, Ttl,
 };
 use crate::setting::{Kind, Setting, Value};
 use crate::time::Duration;
@@ -110,21 +110,21 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
     const RETRY_PERIOD: Duration = Duration::from_seconds(2);
     let mut lease = LeaseSettings::plain(ttl);
     lease.renew_every = Some(RETRY_PERIOD);
-    lease.retry.interval = RETRY_PERIOD;
-    lease.retry.jitter = Duration::from_micros(RETRY_PERIOD.micros() * 6 / 5);
-    lease.retry.timeout = Some(Duration::from_seconds(5));
+    lease.retry.retry_every = RETRY_PERIOD;
+    lease.retry.retry_jitter = Duration::from_micros(RETRY_PERIOD.micros() * 6 / 5);
+    lease.retry.request_timeout = Some(Duration::from_seconds(5));
     // Requests share one HTTP/2 connection.
     lease.retry.transport = Transport::PersistentTcp;
     lease.retry.connect_attempts = 1;
-    lease.deadline.limit = Some(Duration::from_seconds(10));
+    lease.deadline.renew_deadline = Some(Duration::from_seconds(10));
     lease.deadline.counted_from = CountedFrom::Renewal;
-    lease.loss.detection = LossDetection::Deadline;
+    lease.loss.loss_detection = LossDetection::Deadline;
     // Control plane components exit when they lose leadership.
     lease.loss.in_flight = InFlight::Cancel;
     lease.ownership.release_checks = ReleaseChecks::Cached;
     lease.ownership.auto_release = AutoRelease::OnStop;
-    lease.renewal.mode = RenewAs::Owner;
-    lease.renewal.until = RenewsUntil::Release;
+    lease.renewal.renewal_mode = RenewalMode::Owner;
+    lease.renewal.renews_until = RenewsUntil::Release;
     lease
 }
 
@@ -136,7 +136,7 @@ fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
         };
         format!("{message} (found {} and {})", display(left), display(right))
     };
-    let (duration, deadline) = (lease.ttl.duration(), lease.deadline.limit);
+    let (duration, deadline) = (lease.ttl.duration(), lease.deadline.renew_deadline);
     let is_longer = |left: Option<Duration>, right: Option<Duration>| match (left, right) {
         (_, None) => false,
         (None, Some(_)) => true,
@@ -151,7 +151,7 @@ fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
         let message = with_values(message, duration, deadline);
         return Some(ConfigError { settings: &["renew_deadline", "ttl"], message });
     }
-    let periods = [Some(lease.retry.interval), lease.renew_every];
+    let periods = [Some(lease.retry.retry_every), lease.renew_every];
     let period = periods.into_iter().find(|period| {
         let with_jitter = period.map(|period| Duration::from_micros(period.micros() * 6 / 5));
         !is_longer(deadline, with_jitter)

@@ -121,7 +121,7 @@ mod tests {
         let run = |rival_starts: &str| {
             let mut a = holder("A", "0s", "1m");
             a["lease"] =
-                json!({ "renew_every": "20s", "learns_of_loss": "event", "overtime": "never" });
+                json!({ "renew_every": "20s", "loss_detection": "event", "grace_period": "never" });
             let service = json!({ "system": "object-store", "ttl": "10s" });
             decisions(
                 json!({ "service": service, "clients": [a, holder("B", rival_starts, "1s")] }),

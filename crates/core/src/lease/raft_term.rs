@@ -34,9 +34,9 @@ pub(super) const DESCRIPTION: Description = Description {
         lease.renew_every = ttl.duration().map(|ttl| Duration::from_micros(ttl.micros() / 5));
         // A leader does not wait for a response before it sends the next heartbeat.
         lease.retry.renewal_timeout = lease.renew_every;
-        lease.retry.interval = ttl.duration().unwrap_or(ELECTION_TIMEOUT);
-        lease.deadline.limit = ttl.duration();
-        lease.loss.detection = LossDetection::Deadline;
+        lease.retry.retry_every = ttl.duration().unwrap_or(ELECTION_TIMEOUT);
+        lease.deadline.renew_deadline = ttl.duration();
+        lease.loss.loss_detection = LossDetection::Deadline;
         lease.retry.transport = Transport::Datagram;
         lease
     },
@@ -89,7 +89,7 @@ mod tests {
     /// Leader A pauses for five seconds. B starts at `starts`.
     fn paused_leader(starts: &str) -> Vec<String> {
         let mut a = holder("A", "0s", "20s");
-        a["lease"] = json!({ "learns_of_loss": "reply" });
+        a["lease"] = json!({ "loss_detection": "reply" });
         a["pauses"] = json!([{ "at": "2s", "for": "5s" }]);
         let clients: Value = json!([a, holder("B", starts, "20s")]);
         let scenario =

@@ -13,7 +13,7 @@ use crate::lease::{
     notify_client,
 };
 use crate::protocol::{
-    ClockKind, DenialReason, GrantEnd, MessageName, Note, Payload, ReleaseChecks, RenewAs,
+    ClockKind, DenialReason, GrantEnd, MessageName, Note, Payload, ReleaseChecks, RenewalMode,
     RequestKind, Ttl,
 };
 use crate::time::LocalTime;
@@ -260,7 +260,7 @@ impl Machine for Record {
             stores_client_clocks: rules.is_stamped_by_client,
             compares_client_clocks: rules.is_compared_by_client,
             reports_remaining_ttl: rules.hooks.reports_remaining_ttl(),
-            renewal_modes: &RenewAs::ALL,
+            renewal_modes: &RenewalMode::ALL,
             release_checks: &[ReleaseChecks::Nothing, ReleaseChecks::Owner, ReleaseChecks::Grant],
             tracks_requests: true,
             ..Features::default()
@@ -434,16 +434,18 @@ impl Record {
                     Request { requester, kind, identity, ttl, wall, expires, stamp, watch };
                 self.acquire(node, request, out);
             }
-            Payload::Renew { identity, grant, renew_as, ttl, watch, wall } => {
+            Payload::Renew { identity, grant, renewal_mode, ttl, watch, wall } => {
                 let (expires, stamp) = self.expiry(now, ttl, wall).unzip();
                 let (kind, watch) = (RequestKind::Renew, watch && self.rules.has_events);
                 let request =
                     Request { requester, kind, identity, ttl, wall, expires, stamp, watch };
-                match renew_as {
-                    RenewAs::Reacquire => self.acquire(node, request, out),
-                    RenewAs::Overwrite => self.overwrite(now, request, grant, out),
-                    RenewAs::Grant => self.renew(now, request, |lease| lease.grant == grant, out),
-                    RenewAs::Owner => {
+                match renewal_mode {
+                    RenewalMode::Reacquire => self.acquire(node, request, out),
+                    RenewalMode::Overwrite => self.overwrite(now, request, grant, out),
+                    RenewalMode::Grant => {
+                        self.renew(now, request, |lease| lease.grant == grant, out)
+                    }
+                    RenewalMode::Owner => {
                         self.renew(now, request, |lease| lease.identity == identity, out)
                     }
                 }

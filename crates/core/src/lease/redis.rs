@@ -103,7 +103,7 @@ const LOCK_VALUE: (Setting, Value) = (
         kind: Kind::Keyword(|| vec!["random", "identity"]),
         description: "The lock key's value: a `random` one for each grant, or the client's \
             `identity`. A check at the service and the `lock-key` check both compare it. For \
-            releases and renewals, set `release_checks` and `renew_as`",
+            releases and renewals, set `release_checks` and `renewal_mode`",
     },
     Value::Keyword("random"),
 );

@@ -9,8 +9,8 @@ use crate::lease::record::{
 use crate::lease::redis::{APPENDONLY, TOKEN, promises, rules};
 use crate::lease::{CodeLine, CodeValue, Description, Owner, Vocabulary};
 use crate::protocol::{
-    DenialReason, ErrorNames, LeaseSettings, LossDetection, OnUnansweredAcquire, Payload, RenewAs,
-    Transport, Ttl,
+    DenialReason, ErrorNames, LeaseSettings, LossDetection, OnUnansweredAcquire, Payload,
+    RenewalMode, Transport, Ttl,
 };
 use crate::time::Duration;
 
@@ -44,20 +44,23 @@ pub(super) const DESCRIPTION: Description = Description {
     client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         lease.renew_every = (ttl == WATCHDOG_TTL).then_some(Duration::from_seconds(10));
-        lease.renewal.mode = RenewAs::Owner;
-        lease.retry.timeout = Some(Duration::from_seconds(3));
+        lease.renewal.renewal_mode = RenewalMode::Owner;
+        lease.retry.request_timeout = Some(Duration::from_seconds(3));
         // The pool hands out the same connection again, even after a timeout.
         lease.retry.transport = Transport::PersistentTcp;
         // A ping every 30 s closes the connection if it times out.
-        lease.retry.silence_limit = lease.retry.timeout.map(|timeout| PING_INTERVAL + timeout);
+        lease.retry.reconnect_timeout =
+            lease.retry.request_timeout.map(|timeout| PING_INTERVAL + timeout);
         // Redisson retries a command that it could not send 4 times, 1 s to 2 s apart.
         lease.retry.connect_attempts = 5;
-        lease.retry.backoff = Duration::from_millis(1500);
+        lease.retry.retry_backoff = Duration::from_millis(1500);
         // After a timeout, the watchdog waits for its usual interval.
-        lease.retry.renewal_timeout =
-            lease.renew_every.zip(lease.retry.timeout).map(|(every, timeout)| every + timeout);
+        lease.retry.renewal_timeout = lease
+            .renew_every
+            .zip(lease.retry.request_timeout)
+            .map(|(every, timeout)| every + timeout);
         lease.ownership.on_unanswered_acquire = OnUnansweredAcquire::Fail;
-        lease.loss.detection = LossDetection::Never;
+        lease.loss.loss_detection = LossDetection::Never;
         lease
     },
     validate: |_| None,

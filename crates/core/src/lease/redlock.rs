@@ -41,10 +41,10 @@ pub(super) const DESCRIPTION: Description = Description {
     client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
         // A server that is down must not keep the client from trying again.
-        lease.retry.timeout =
+        lease.retry.request_timeout =
             Some(ttl.duration().map_or(Duration::from_seconds(1), |ttl| ttl.divided_by(10)));
-        lease.retry.interval = Duration::from_millis(100);
-        lease.retry.jitter = Duration::from_millis(200);
+        lease.retry.retry_every = Duration::from_millis(100);
+        lease.retry.retry_jitter = Duration::from_millis(200);
         lease.deadline.safety_margin =
             ttl.duration().map_or(Duration::ZERO, |ttl| ttl.divided_by(100));
         lease.deadline.counted_from = CountedFrom::Request;

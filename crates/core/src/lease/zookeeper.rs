@@ -223,7 +223,7 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
     lease.deadline.local_check = LocalCheck::Flag;
     lease.loss.stop_delay = DISCONNECT_DELAY;
     lease.loss.after_loss = AfterLoss::Reacquire;
-    lease.loss.detection = LossDetection::Deadline;
+    lease.loss.loss_detection = LossDetection::Deadline;
     lease
 }
 

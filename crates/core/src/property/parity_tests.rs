@@ -47,9 +47,9 @@ fn resource_findings_do_not_depend_on_the_coordinator() {
         ("none", json!([write, write]), &wait, &duplicate, "repeated-write own-writes-reordered"),
         ("idempotency-key", json!([keyed("a")]), &wait, &duplicate, ""),
         ("idempotency-key", json!([keyed("a")]), &keyed("b"), &none, ""),
-        ("idempotency-key", json!([keyed("a"), keyed("b")]), &wait, &none, "write-swallowed"),
+        ("idempotency-key", json!([keyed("a"), keyed("b")]), &wait, &none, "key-collision"),
         ("none", json!([read, wait, update]), &write, &none, "lost-update"),
-        ("version", json!([read, wait, update]), &write, &none, "rightful-write-refused"),
+        ("version", json!([read, wait, update]), &write, &none, "valid-write-rejected"),
         ("version", json!([wait, read, update]), &write, &none, ""),
         ("none", json!([read, wait, cached]), &write, &none, "stale-read"),
     ] {

@@ -39,14 +39,14 @@ impl SettingType for Ttl {
 
 /// Declares [`LeaseSettings`], its sections and [`LeaseOverrides`] from one table.
 ///
-/// A row of a section reads `file_key => field: Type = default, kind;`. Its doc comment is also the
+/// A row of a section reads `key: Type = default, kind;`. Its doc comment is also the
 /// help text in the form and the schema. Scenario files list the keys flat, in the table's order.
 macro_rules! lease_settings {
     (
         { $($(#[doc = $top_doc:literal])+ $top:ident: $top_type:ty, $top_kind:expr;)* }
         $(#[doc = $section_doc:literal] $section:ident: $Section:ident {$(
             $(#[doc = $doc:literal])+
-            $key:ident => $field:ident: $type:ty = $default:expr, $kind:expr;
+            $field:ident: $type:ty = $default:expr, $kind:expr;
         )*})*
     ) => {
         /// A client's lease handling, with all defaults filled in.
@@ -74,7 +74,7 @@ macro_rules! lease_settings {
 
         lease_overrides! {
             $($(#[doc = $top_doc])+ $top => $top: $top_type, $top_kind;)*
-            $($($(#[doc = $doc])+ $key => $section.$field: $type, $kind;)*)*
+            $($($(#[doc = $doc])+ $field => $section.$field: $type, $kind;)*)*
         }
     };
 }
@@ -149,76 +149,76 @@ lease_settings! {
     /// Timeouts and retries of requests.
     retry: Retry {
         /// The minimum time between attempts. A retry also waits for the response or timeout
-        retry_every => interval: Duration = Duration::from_millis(500), Kind::POSITIVE;
+        retry_every: Duration = Duration::from_millis(500), Kind::POSITIVE;
         /// The maximum random delay added between attempts
-        retry_jitter => jitter: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        retry_jitter: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
         /// The time limit of an acquire step without `give_up_after`, or `never`. At the limit, a
         /// client that is not in a queue makes one last attempt before it exits
-        acquire_timeout => acquire_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        acquire_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
         /// The number of failed attempts after which an acquire step exits, or 0 for no limit
-        acquire_attempts => acquire_attempts: u16 = 0, Kind::Number(1000);
+        acquire_attempts: u16 = 0, Kind::Number(1000);
         /// The responses that the client waits for if the lock service has independent nodes: a
         /// `quorum`, or `all`. With `all`, one silent node delays every request until its timeout.
         /// With `connect_attempts`, the first connection that a node refuses counts as a denial
-        waits_for => waits_for: WaitsFor = WaitsFor::Quorum, Kind::Keyword(WaitsFor::keywords);
+        waits_for: WaitsFor = WaitsFor::Quorum, Kind::Keyword(WaitsFor::keywords);
         /// The time that the client waits for a response, or `never`. With `never`, reads, writes
         /// and checks still time out after 5 s
-        request_timeout => timeout: Option<Duration> = Some(DEFAULT_TIMEOUT),
+        request_timeout: Option<Duration> = Some(DEFAULT_TIMEOUT),
             Kind::POSITIVE_OR_NEVER;
         /// The maximum number of retries after a timeout
-        retries => limit: u16 = 0, Kind::Number(1000);
+        retries: u16 = 0, Kind::Number(1000);
         /// The number of refused connections after which a request fails while the lock service is
         /// down. With 0, the client keeps connecting until the request times out
-        connect_attempts => connect_attempts: u16 = 0, Kind::Number(1000);
+        connect_attempts: u16 = 0, Kind::Number(1000);
         /// The delay before a request is retried after a timeout or a refused connection
-        retry_backoff => backoff: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        retry_backoff: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
         /// The delay between an unanswered renewal and the next one. With `never`, the client waits
         /// for the request timeout
-        renew_retry => renewal_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        renewal_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
         /// The time without a response after which the client stops renewing, or `never`
-        renews_for => renewal_window: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        renewal_window: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
         /// The transport to the lock service. A partition loses `datagram` messages. With `tcp`,
         /// messages are retransmitted until the request times out. With `persistent-tcp`, later
-        /// messages also wait for the retransmission, until `doubts_after` or `reconnects_after`
-        transport => transport: Transport = Transport::Tcp, Kind::Keyword(Transport::keywords);
+        /// messages also wait for the retransmission, until `doubt_timeout` or `reconnect_timeout`
+        transport: Transport = Transport::Tcp, Kind::Keyword(Transport::keywords);
         /// The time after which the client replaces a silent `persistent-tcp` connection, and loses
         /// the messages in it. With `never`, the operating system gives up after 15 minutes
-        reconnects_after => silence_limit: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        reconnect_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
     }
 
     /// The client's own estimate of when its lease ends.
     deadline: Deadline {
         /// The time without a successful renewal after which the client considers its lease lost.
-        /// Implies `learns_of_loss`: `deadline`
-        renew_deadline => limit: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
-        /// The time subtracted from the TTL to get the deadline. Implies `learns_of_loss`:
+        /// Implies `loss_detection`: `deadline`
+        renew_deadline: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        /// The time subtracted from the TTL to get the deadline. Implies `loss_detection`:
         /// `deadline`
-        safety_margin => safety_margin: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        safety_margin: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
         /// The time added to the TTL to get the deadline. With `never`, the TTL sets no deadline
-        overtime => grace_period: Option<Duration> = Some(Duration::ZERO),
+        grace_period: Option<Duration> = Some(Duration::ZERO),
             Kind::Duration { allow_zero: true, allow_never: true };
         /// The interval between deadline checks. With `0s`, the client checks continuously
-        looks_every => poll_interval: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        poll_interval: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
         /// The time without a response after which the client's lease is in doubt
-        doubts_after => doubt_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        doubt_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
         /// The reaction when the lease is in doubt: `ignore` it, or treat it as a `loss`
-        on_doubt => on_doubt: OnDoubt = OnDoubt::Ignore, Kind::Keyword(OnDoubt::keywords);
+        on_doubt: OnDoubt = OnDoubt::Ignore, Kind::Keyword(OnDoubt::keywords);
         /// The event that the deadline counts from: sending the `request`; the `first-request` for
         /// the lock, even if a later one was granted; handling the `reply`; or starting the next
         /// `renewal`, so that a client gets the full time to renew even after a pause. With
         /// `renewal`, the deadline cancels the renewal, even if its response is waiting. With
         /// `timestamp`, the client compares the lease's stored expiry with its own wall clock
-        counted_from => counted_from: CountedFrom = CountedFrom::Reply,
+        counted_from: CountedFrom = CountedFrom::Reply,
             Kind::Keyword(CountedFrom::keywords);
         /// The clock that measures the deadline, and a candidate's wait before it takes over a lock
         /// record: `monotonic` or `wall`
-        deadline_clock => clock: ClockKind = ClockKind::Monotonic,
+        deadline_clock: ClockKind = ClockKind::Monotonic,
             Kind::Keyword(ClockKind::keywords);
         /// The state that a local check reads: the `deadline`; the `ttl`, which ignores
-        /// `renew_deadline`; a `flag` that is cleared once a loss is detected and `stop_after` has
+        /// `renew_deadline`; a `flag` that is cleared once a loss is detected and `stop_delay` has
         /// passed; or a `hold-count`, which a loss does not change. A hold count also lets a holder
         /// acquire again without a request
-        local_check => local_check: LocalCheck = LocalCheck::Deadline,
+        local_check: LocalCheck = LocalCheck::Deadline,
             Kind::Keyword(LocalCheck::keywords);
     }
 
@@ -226,75 +226,75 @@ lease_settings! {
     loss: Loss {
         /// The way the client detects a lost lease: `never`, from a `reply`, from its own
         /// `deadline`, or from a lock service `event`. Each option includes the previous ones
-        learns_of_loss => detection: LossDetection = LossDetection::Reply,
+        loss_detection: LossDetection = LossDetection::Reply,
             Kind::Keyword(LossDetection::keywords);
         /// The reaction to a denied renewal: treat it as a `loss`, or `ignore` it. Setting
-        /// `learns_of_loss` to `reply` implies `loss`
-        on_denied_renewal => on_denied_renewal: OnDeniedRenewal = OnDeniedRenewal::Loss,
+        /// `loss_detection` to `reply` implies `loss`
+        on_denied_renewal: OnDeniedRenewal = OnDeniedRenewal::Loss,
             Kind::Keyword(OnDeniedRenewal::keywords);
         /// The reaction to a lost lease: `ignore` the loss, or `stop` or `restart` the program
-        on_loss => action: OnLoss = OnLoss::Stop, Kind::Keyword(OnLoss::keywords);
+        on_loss: OnLoss = OnLoss::Stop, Kind::Keyword(OnLoss::keywords);
         /// The reaction to a read or write that is rejected as stale: treat it as a `loss`, or
         /// `ignore` it
-        on_rejection => on_rejection: OnRejection = OnRejection::Loss,
+        on_rejection: OnRejection = OnRejection::Loss,
             Kind::Keyword(OnRejection::keywords);
         /// Whether the client will `give-up` a lost lock, or `reacquire` it in the background. If
         /// that succeeds before the program has stopped, the program continues with its old token
-        after_loss => after_loss: AfterLoss = AfterLoss::GiveUp, Kind::Keyword(AfterLoss::keywords);
+        after_loss: AfterLoss = AfterLoss::GiveUp, Kind::Keyword(AfterLoss::keywords);
         /// Whether a restarted client will `forget` its lease, or restore it from disk and
         /// `believe` in it until the deadline
-        after_restart => after_restart: AfterRestart = AfterRestart::Forget,
+        after_restart: AfterRestart = AfterRestart::Forget,
             Kind::Keyword(AfterRestart::keywords);
         /// The time that the client keeps working after it detects a loss
-        stop_after => stop_delay: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        stop_delay: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
         /// Whether the client will `finish` or `cancel` its current step after a loss
-        in_flight => in_flight: InFlight = InFlight::Finish, Kind::Keyword(InFlight::keywords);
+        in_flight: InFlight = InFlight::Finish, Kind::Keyword(InFlight::keywords);
     }
 
     /// The conditions for taking over and releasing the lock.
     ownership: Ownership {
         /// The lease duration that a candidate waits before taking over a lock record: the one in
         /// the `record`, or its `own`. Applies only to systems in which clients decide expiry
-        judges_by => takeover_ttl: TakeoverTtl = TakeoverTtl::Record,
+        takeover_ttl: TakeoverTtl = TakeoverTtl::Record,
             Kind::Keyword(TakeoverTtl::keywords);
         /// The condition for a release: `none`, a matching `owner`, a matching `grant`, or a
         /// matching owner in the client's `cached` copy of the lock record, which may be out of
         /// date
-        release_checks => release_checks: ReleaseChecks = ReleaseChecks::Owner,
+        release_checks: ReleaseChecks = ReleaseChecks::Owner,
             Kind::Keyword(ReleaseChecks::keywords);
         /// Whether the client releases the lock by itself: `off`, or `on-stop`, which means at a
         /// clean shutdown, at an `exit` step and at its deadline. At the deadline, it keeps
         /// working until that release ends or times out
-        auto_release => auto_release: AutoRelease = AutoRelease::Off,
+        auto_release: AutoRelease = AutoRelease::Off,
             Kind::Keyword(AutoRelease::keywords);
         /// The handling of a lock request that timed out and may have been granted: `ignore` it,
         /// `release` the lock, or retry and `adopt` the lock
-        unknown_acquire => unknown_acquire: UnknownAcquire = UnknownAcquire::Ignore,
+        unknown_acquire: UnknownAcquire = UnknownAcquire::Ignore,
             Kind::Keyword(UnknownAcquire::keywords);
         /// Whether an `acquire` step will `retry` after a timeout, a lost connection or an expired
         /// session, or `fail` and end the program
-        on_unanswered_acquire => on_unanswered_acquire: OnUnansweredAcquire = OnUnansweredAcquire::Retry,
+        on_unanswered_acquire: OnUnansweredAcquire = OnUnansweredAcquire::Retry,
             Kind::Keyword(OnUnansweredAcquire::keywords);
         /// Whether a holder that acquires the lock again will send another `request`, or `fail`
         /// without asking the lock service
-        on_reentry => on_reentry: OnReentry = OnReentry::Request, Kind::Keyword(OnReentry::keywords);
+        on_reentry: OnReentry = OnReentry::Request, Kind::Keyword(OnReentry::keywords);
     }
 
     /// The way renewals are sent.
     renewal: Renewal {
         /// The effect of a renewal: extend this `grant` only, extend any grant of the same `owner`,
         /// `reacquire` the lock, or `overwrite` the current lease regardless of its holder
-        renew_as => mode: RenewAs = RenewAs::Grant, Kind::Keyword(RenewAs::keywords);
+        renewal_mode: RenewalMode = RenewalMode::Grant, Kind::Keyword(RenewalMode::keywords);
         /// The sender of renewals: a background `thread`, or the `worker` between steps
-        renewed_by => sender: RenewedBy = RenewedBy::Thread, Kind::Keyword(RenewedBy::keywords);
+        renewed_by: RenewedBy = RenewedBy::Thread, Kind::Keyword(RenewedBy::keywords);
         /// The end of renewals: when the client sends its `release`; when the release completes or
         /// the program ends (`exit`); or only when the process crashes (`for-ever`)
-        renews_until => until: RenewsUntil = RenewsUntil::Exit,
+        renews_until: RenewsUntil = RenewsUntil::Exit,
             Kind::Keyword(RenewsUntil::keywords);
         /// The longest time that a holder may work without polling, or `never`. It polls in every
         /// acquire or wait step. After this time, the library releases the lock, and the program
         /// is told at its next poll
-        work_limit => work_limit: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        work_limit: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
     }
 }
 
@@ -457,7 +457,7 @@ keyword_enums! {
     }
 
     /// The semantics of a renewal.
-    pub enum RenewAs {
+    pub enum RenewalMode {
         /// Extends the lease if the grant matches.
         Grant = "grant",
         /// Extends the lease if the identity matches.
@@ -513,16 +513,18 @@ impl Retry {
     /// Returns the timeout of a request. Only the lock library's own requests can lack one.
     pub(crate) fn timeout_for(&self, kind: RequestKind) -> Option<Duration> {
         match kind {
-            RequestKind::Acquire | RequestKind::Renew | RequestKind::Release => self.timeout,
-            _ => self.timeout.or(Some(DEFAULT_TIMEOUT)),
+            RequestKind::Acquire | RequestKind::Renew | RequestKind::Release => {
+                self.request_timeout
+            }
+            _ => self.request_timeout.or(Some(DEFAULT_TIMEOUT)),
         }
     }
 
     /// Returns the longest finite timeout of a request, plus the backoff before all of its retries.
     pub(crate) fn timeout_with_backoff(&self) -> Duration {
         let reconnects = self.connect_attempts.saturating_sub(1);
-        self.timeout.unwrap_or(DEFAULT_TIMEOUT)
-            + self.backoff.times(u64::from(self.limit.max(reconnects)))
+        self.request_timeout.unwrap_or(DEFAULT_TIMEOUT)
+            + self.retry_backoff.times(u64::from(self.retries.max(reconnects)))
     }
 }
 

@@ -11,8 +11,9 @@ mod raft;
 pub use lease_settings::{
     AfterLoss, AfterRestart, AutoRelease, ClockKind, CountedFrom, Deadline, InFlight,
     LeaseOverrides, LeaseSettings, LocalCheck, Loss, LossDetection, OnDeniedRenewal, OnDoubt,
-    OnLoss, OnReentry, OnRejection, OnUnansweredAcquire, Ownership, ReleaseChecks, RenewAs,
-    Renewal, RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl, UnknownAcquire, WaitsFor,
+    OnLoss, OnReentry, OnRejection, OnUnansweredAcquire, Ownership, ReleaseChecks, Renewal,
+    RenewalMode, RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl, UnknownAcquire,
+    WaitsFor,
 };
 pub use note::{BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note, RequestError};
 pub use payload::{

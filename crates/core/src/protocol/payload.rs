@@ -2,7 +2,7 @@
 
 use crate::id::{FencingToken, GrantId, IdentityId, KeyId, ProcessId, ValueId};
 use crate::kernel::Label;
-use crate::protocol::{RaftMessage, ReleaseChecks, RenewAs, Ttl};
+use crate::protocol::{RaftMessage, ReleaseChecks, RenewalMode, Ttl};
 use crate::setting::keyword_enums;
 use crate::time::{Duration, LocalTime};
 use serde::{Deserialize, Serialize};
@@ -43,7 +43,7 @@ pub enum Payload {
         /// The grant to renew.
         grant: GrantId,
         /// The condition for renewing.
-        renew_as: RenewAs,
+        renewal_mode: RenewalMode,
         /// The requested TTL.
         ttl: Ttl,
         /// Whether the client subscribes to loss events.

@@ -6,7 +6,9 @@ use crate::codec::quoted;
 use crate::property::Expectation;
 use crate::scenario::error::Path;
 use crate::scenario::format::{File, VariantKeys, decode};
-use crate::scenario::{Errors, Lesson, Operation, Scenario, json, lesson, patch, validate};
+use crate::scenario::{
+    Errors, Lesson, Operation, Scenario, json, lesson, patch, upgrade, validate,
+};
 
 /// The maximum number of variants in a file.
 pub(super) const MAX_VARIANTS: usize = 64;
@@ -72,6 +74,7 @@ impl Document {
 
     /// Deserializes and validates a file. `errors` holds any errors from the JSON parser.
     fn decode_and_validate(mut value: Value, mut errors: Errors) -> Result<Self, Errors> {
+        upgrade::upgrade(&mut value);
         let Some(file) = errors.ok_or_append(File::from_value(&value)) else { return Err(errors) };
         let File { scenario, variants, expect, lesson, .. } = file;
         // Record an inferred start, so that a variant which moves an event does not move the start.

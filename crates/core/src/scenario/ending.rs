@@ -193,7 +193,9 @@ fn longest_wait(plan: &Plan) -> Duration {
             _ => None,
         });
         let retry = client.lease.retry;
-        timers.fold(retry.interval, Duration::max) + retry.jitter + retry.timeout_with_backoff()
+        timers.fold(retry.retry_every, Duration::max)
+            + retry.retry_jitter
+            + retry.timeout_with_backoff()
     });
     let pauses = kernel.pauses.iter().filter(|pause| pause.at.is_none());
     let delays = kernel.message_faults.iter().map(|(_, fault)| match fault {

@@ -27,6 +27,7 @@ mod run;
 mod simulate;
 mod start_time;
 mod timestamp;
+mod upgrade;
 mod validate;
 
 pub use crate::codec::closest;

@@ -336,7 +336,7 @@ mod tests {
     fn folds(pause: &str) -> Vec<Fold> {
         let run = run_json(&format!(
             r#"{{"leaseline":1,"until":"30s","service":{{"ttl":"10s"}},"clients":[{{"name":"A",
-            "lease":{{"renew_every":"1s","learns_of_loss":"never"}},
+            "lease":{{"renew_every":"1s","loss_detection":"never"}},
             "steps":[{{"acquire":{{}}}},{{"work":"30s"}}],
             "pauses":[{{"at":"8.5s","for":"{pause}"}}]}}]}}"#
         ));

@@ -135,7 +135,7 @@ fn only_a_version_orders_two_additions_under_one_grant() {
 fn a_renewal_that_retakes_the_lock_defeats_a_transaction() {
     for (mode, gap) in [("reacquire", Gap::TokenChanges), ("overwrite", Gap::GrantRevived)] {
         let mut file = design("generic", "lock-key", "acquire read 3s update release");
-        file["clients"][0]["lease"] = json!({ "renew_every": "3s", "renew_as": mode });
+        file["clients"][0]["lease"] = json!({ "renew_every": "3s", "renewal_mode": mode });
         file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "20s" }]);
         assert_eq!((cover(&file), does_harm(&file)), (Err(gap), true));
     }
@@ -456,7 +456,8 @@ fn a_lock_that_is_regained_in_the_background_does_not_change_the_programs_token(
 #[test]
 fn a_renewal_that_recognizes_its_owner_name_can_revive_a_replaced_grant() {
     let mut file = design("dynamodb", "lock-key", "acquire read 15s update release");
-    let lease = json!({ "renew_as": "owner", "request_timeout": "2s", "acquire_timeout": "never" });
+    let lease =
+        json!({ "renewal_mode": "owner", "request_timeout": "2s", "acquire_timeout": "never" });
     file["service"]["condition"] = json!("nonce");
     file["clients"][0]["lease"] = lease.clone();
     file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "30s" }]);

@@ -274,7 +274,7 @@ fn a_design_without_a_number_says_why() {
     for (lease, expected) in [
         (json!({ "ttl": "400ms" }), Value::Never),
         (json!({ "ttl": "5s", "renew_every": "5s" }), Value::Never),
-        (json!({ "learns_of_loss": "deadline", "counted_from": "first-request" }), Value::Never),
+        (json!({ "loss_detection": "deadline", "counted_from": "first-request" }), Value::Never),
         (json!({ "ttl": "never" }), Value::Unlimited),
         (json!({ "ttl": "700h" }), Value::NotKnown),
     ] {

@@ -91,7 +91,7 @@ fn reruns_are_limited_and_the_report_says_so() {
 fn a_lease_revived_by_an_overwriting_renewal_has_one_end() {
     let client = |name: &str, starts: &str| {
         json!({ "name": name, "starts": starts,
-            "lease": { "renew_every": "5s", "retry_every": "5s", "renew_as": "overwrite",
+            "lease": { "renew_every": "5s", "retry_every": "5s", "renewal_mode": "overwrite",
                 "transport": "datagram" },
             "steps": [{ "acquire": {} },
                 { "repeat": { "times": 8, "every": "5s", "steps": [{ "write": name }] } }] })

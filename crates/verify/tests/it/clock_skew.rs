@@ -19,7 +19,7 @@ const PROCESSES: [&str; 3] = ["/service", "/clients/0", "/clients/1"];
 /// it.
 fn handover(system: &str, counted_from: &str) -> Value {
     let lease = json!({
-        "learns_of_loss": "deadline", "counted_from": counted_from, "in_flight": "cancel",
+        "loss_detection": "deadline", "counted_from": counted_from, "in_flight": "cancel",
     });
     json!({ "leaseline": 1, "until": "40s", "service": { "system": system, "ttl": "20s" },
         "clients": [
@@ -137,15 +137,15 @@ fn drift_and_steps_move_a_comparison_of_wall_clocks() {
 
 #[test]
 fn each_renewal_gives_the_holder_a_new_timestamp() {
-    for renew_as in ["grant", "reacquire", "overwrite"] {
+    for renewal_mode in ["grant", "reacquire", "overwrite"] {
         let mut file = handover("generic", "timestamp");
         file["clients"][0]["lease"]["renew_every"] = json!("4s");
-        file["clients"][0]["lease"]["renew_as"] = json!(renew_as);
+        file["clients"][0]["lease"]["renewal_mode"] = json!(renewal_mode);
         file["faults"] = json!([{ "at": "10s", "partition": "A" }]);
         set_clock(&mut file, "/clients/0", json!({ "offset": "-5s" }));
         let history = run(&file).report.history;
         let stop = history.clients[0].beliefs.last().expect("A gets the lock").range.to;
-        assert_eq!(stop.micros() / 1_000_000, 8 + 20 + 5, "{renew_as}");
+        assert_eq!(stop.micros() / 1_000_000, 8 + 20 + 5, "{renewal_mode}");
     }
 }
 

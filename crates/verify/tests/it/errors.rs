@@ -630,7 +630,7 @@ fn expectations() {
         ),
         (
             json!({ "findings": { "has": [ "overlaps" ] } }),
-            "expect.findings.has[0]: must be \"overlap\", \"stale-write-accepted\", \"stale-write-rejected\", \"late-write-accepted\", \"written-without-lock\", \"lost-update\", \"duplicate-effect\", \"stale-read\", \"repeated-write\", \"write-swallowed\", \"own-writes-reordered\", \"unavailable\", \"rightful-write-refused\", \"held-by-the-dead\", \"held-by-a-stuck-worker\", \"held-without-knowing\", \"needless-step-down\", \"work-stopped\", \"expired-late\", \"lock-delay\", \"thundering-herd\", \"never-stepped-down\", \"defective-token\", \"lease-came-back\", \"two-leaders\", \"no-leader\" or \"run-cut-short\" (found \"overlaps\"; did you mean \"overlap\"?)",
+            "expect.findings.has[0]: must be \"overlap\", \"stale-write-accepted\", \"stale-write-rejected\", \"late-write-accepted\", \"written-without-lock\", \"lost-update\", \"duplicate-effect\", \"stale-read\", \"repeated-write\", \"key-collision\", \"own-writes-reordered\", \"unavailable\", \"valid-write-rejected\", \"orphaned-lock\", \"stuck-holder\", \"unaware-holder\", \"needless-step-down\", \"work-stopped\", \"expired-late\", \"lock-delay\", \"thundering-herd\", \"never-stepped-down\", \"defective-token\", \"lease-resurrected\", \"two-leaders\", \"no-leader\" or \"run-truncated\" (found \"overlaps\"; did you mean \"overlap\"?)",
         ),
         (
             json!({ "holder_at": { "noon": "A" } }),

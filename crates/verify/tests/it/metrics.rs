@@ -31,7 +31,7 @@ fn a_lock_regranted_at_the_last_instant_is_held_unknowingly() {
     let scenario = Document::parse(text).expect("a valid scenario").scenario;
     let Run { plan, trace, report, .. } = run(&scenario);
     assert_eq!(report.verdict, reference(&plan, &trace).verdict);
-    assert!(report.findings.iter().any(|finding| finding.id == FindingId::HeldWithoutKnowing));
+    assert!(report.findings.iter().any(|finding| finding.id == FindingId::UnawareHolder));
 }
 
 #[test]

@@ -80,7 +80,7 @@ fn a_step_down_is_needless_only_if_the_outage_ends_before_the_lease() {
 
 #[test]
 fn a_holder_that_was_paused_revoked_or_not_renewing_has_to_step_down() {
-    let lease = json!({ "renew_every": "5s", "learns_of_loss": "deadline" });
+    let lease = json!({ "renew_every": "5s", "loss_detection": "deadline" });
     let mut paused = leader("generic", &lease, &json!([]));
     paused["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "20s" }]);
     let revoked = leader("generic", &lease, &json!([{ "at": "1s", "service": "admin-release" }]));
@@ -132,16 +132,16 @@ fn a_denied_try_acquire_counts_as_waiting_only_if_the_lock_is_unused() {
     file["clients"][0]["steps"] = json!([{ "acquire": {} }, { "work": "1m" }, { "release": {} }]);
     assert_eq!(report(&parse(&file)).verdict, Verdict::Safe);
     file["clients"][0]["steps"] = json!([{ "acquire": {} }, { "work": "1s" }]);
-    assert!(has(&file, FindingId::HeldByTheDead));
+    assert!(has(&file, FindingId::OrphanedLock));
     file["faults"] = json!([{ "at": "1m", "service": "admin-release" }]);
-    assert!(has(&file, FindingId::HeldByTheDead), "a long wait counts even if it ends");
+    assert!(has(&file, FindingId::OrphanedLock), "a long wait counts even if it ends");
 }
 
 #[test]
 fn a_retry_that_reenters_the_lock_leaves_it_stuck() {
     let faults = json!([{ "drop": { "message": "A.acquire#1.reply" } }]);
     let mut file = two_jobs(&json!({ "system": "redisson" }), &json!({ "retries": 1 }), &faults);
-    assert!(has(&file, FindingId::HeldByTheDead));
+    assert!(has(&file, FindingId::OrphanedLock));
     file["clients"][0]["lease"]["unknown_acquire"] = json!("adopt");
     assert_eq!(report(&parse(&file)).verdict, Verdict::Safe);
 }
@@ -161,7 +161,7 @@ fn a_remedy_makes_no_claim_about_data_that_the_scenario_lacks() {
 
 #[test]
 fn an_outage_that_ends_the_only_holder_is_degraded_however_long_it_lasts() {
-    let lease = json!({ "renew_every": "3s", "renew_deadline": "10s", "learns_of_loss": "deadline",
+    let lease = json!({ "renew_every": "3s", "renew_deadline": "10s", "loss_detection": "deadline",
         "on_loss": "stop" });
     for system in ["generic", "etcd", "zookeeper", "consul", "redis", "kubernetes", "dynamodb"] {
         for duration in [json!("35s"), json!("2m"), Value::Null] {
@@ -187,7 +187,7 @@ fn an_outage_that_ends_the_only_holder_is_degraded_however_long_it_lasts() {
 
 #[test]
 fn work_has_not_stopped_if_a_successor_takes_over_or_no_outage_is_to_blame() {
-    let lease = json!({ "renew_every": "3s", "learns_of_loss": "deadline", "on_loss": "stop" });
+    let lease = json!({ "renew_every": "3s", "loss_detection": "deadline", "on_loss": "stop" });
     let partition = json!([{ "at": "5s", "partition": "A" }]);
     let with_successor = |starts: &str| {
         let mut file = leader("generic", &lease, &partition);
@@ -202,6 +202,6 @@ fn work_has_not_stopped_if_a_successor_takes_over_or_no_outage_is_to_blame() {
     paused["clients"][0]["pauses"] = json!([{ "at": "5s", "for": "20s" }]);
     assert!(!has(&paused, FindingId::WorkStopped));
 
-    let never_renews = json!({ "learns_of_loss": "deadline", "on_loss": "stop" });
+    let never_renews = json!({ "loss_detection": "deadline", "on_loss": "stop" });
     assert!(!has(&leader("generic", &never_renews, &partition), FindingId::WorkStopped));
 }

@@ -112,7 +112,7 @@ fn derived_values_follow_the_librarys_settings() {
         (json!({ "name": "redisson", "lockWatchdogTimeout": 9000 }), "renew_every", "3s"),
         (json!({ "name": "redisson", "leaseTime": "30s" }), "renew_every", "never"),
         // The server limits the session to 20 ticks.
-        (json!({ "name": "curator", "sessionTimeoutMs": "5m" }), "overtime", "40s"),
+        (json!({ "name": "curator", "sessionTimeoutMs": "5m" }), "grace_period", "40s"),
     ] {
         assert_eq!(
             lease(&with_preset(&preset)).get(key).unwrap().to_string(),

@@ -143,7 +143,7 @@ impl<'a> Checker<'a> {
                         || unaware.last().is_some_and(|(from, ..)| stays_unused(*from)))
         });
         let too_long = longest(unavailable) > max_wait;
-        let rejected = metrics.rightful_writes_refused > 0;
+        let rejected = metrics.valid_writes_rejected > 0;
         match is_blocked || too_long || rejected || self.swallows_a_write() {
             true => Verdict::Degraded,
             false => Verdict::Safe,
@@ -292,7 +292,7 @@ impl<'a> Checker<'a> {
             let without_lock = accepted && decision.lock_denied && other_holder_count > 0;
             metrics.writes_without_lock += u32::from(without_lock && needs_lock());
             metrics.late_writes_accepted += u32::from(accepted && current == Some(false));
-            metrics.rightful_writes_refused += u32::from(rejected && current == Some(true));
+            metrics.valid_writes_rejected += u32::from(rejected && current == Some(true));
             metrics.lost_updates += u32::from(loses_update);
             let is_duplicate = accepted
                 && (self.is_duplicate(record, decision) || self.is_counted_twice(record, decision));

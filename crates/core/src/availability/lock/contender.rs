@@ -94,20 +94,21 @@ impl Contender {
         let lease = lease_settings(base, &self.client.lease);
         let retry = lease.retry;
         let ttl = base.service.granted_ttl(lease.ttl).duration();
-        let span = lease.renew_every.and(ttl.into_iter().chain(lease.deadline.limit).min())?;
-        if span <= retry.renewal_timeout.unwrap_or(retry.interval).times(MAX_RETRIES) {
+        let span =
+            lease.renew_every.and(ttl.into_iter().chain(lease.deadline.renew_deadline).min())?;
+        if span <= retry.renewal_timeout.unwrap_or(retry.retry_every).times(MAX_RETRIES) {
             return None;
         }
         let interval =
             Duration::from_seconds(span.divided_by(FEWER_RETRIES).micros().div_ceil(1_000_000));
         // Such a client already waits for its timeout, even if its connection is refused.
         let waits = retry.renewal_timeout.is_none() && retry.connect_attempts == 0;
-        if waits && retry.timeout.is_none_or(|timeout| timeout >= interval) {
+        if waits && retry.request_timeout.is_none_or(|timeout| timeout >= interval) {
             return None;
         }
         let mut holder = self.clone();
         match retry.renewal_timeout {
-            Some(_) => holder.client.lease.renew_retry = Some(Some(interval)),
+            Some(_) => holder.client.lease.renewal_timeout = Some(Some(interval)),
             None => holder.client.lease.retry_every = Some(interval),
         }
         Some((holder, interval))
@@ -139,12 +140,12 @@ impl Usage {
             match op.kind {
                 OpKind::Acquire { retry_every, give_up_after } => {
                     usage.retry_every =
-                        usage.retry_every.max(retry_every.unwrap_or(lease.retry.interval));
+                        usage.retry_every.max(retry_every.unwrap_or(lease.retry.retry_every));
                     usage.gives_up |= give_up_after.is_some();
                     held_since = Some(now);
                 }
                 OpKind::TryAcquire { .. } => {
-                    usage.retry_every = usage.retry_every.max(lease.retry.interval);
+                    usage.retry_every = usage.retry_every.max(lease.retry.retry_every);
                     (usage.gives_up, usage.polls) = (true, true);
                     held_since = Some(now);
                 }
@@ -170,7 +171,7 @@ impl Usage {
                 op.kind,
                 OpKind::Wait(_) | OpKind::WaitUntil(_) | OpKind::AwaitIteration { .. }
             );
-            let busy_since = match (lease.renew_every, lease.renewal.sender) {
+            let busy_since = match (lease.renew_every, lease.renewal.renewed_by) {
                 (None, _) => held_since.filter(|_| !is_sleep),
                 (Some(_), RenewedBy::Worker) => held_since.and(Some(step_start)),
                 (Some(_), RenewedBy::Thread) => None,
@@ -194,7 +195,8 @@ fn patience(plan: &Plan, client: ProcessId) -> Option<Duration> {
     for op in &settings.program {
         match op.kind {
             OpKind::Acquire { retry_every, give_up_after } => {
-                let period = retry_every.unwrap_or(retry.interval) + retry.jitter + round_trip;
+                let period =
+                    retry_every.unwrap_or(retry.retry_every) + retry.retry_jitter + round_trip;
                 let retries = retry.acquire_attempts.checked_sub(1);
                 let limits = [
                     give_up_after.or(retry.acquire_timeout),

@@ -123,7 +123,7 @@ impl Pair<'_> {
             };
         }
         let mut scenario = self.holding(offset, held_for, true);
-        if self.lease.renewal.until == RenewsUntil::Forever {
+        if self.lease.renewal.renews_until == RenewsUntil::Forever {
             // These renewals end only with the process.
             scenario.faults.push(crash(
                 at + self.holder.usage.busy_for + self.holder.one_way().times(2) + GRAIN,
@@ -333,7 +333,8 @@ impl Pair<'_> {
         // A client that times the lease itself reads the lock record before it writes the record.
         let has_two_steps = self.has_client_side_expiry || has_transactions;
         let grant = if has_two_steps { "acquire#1.try2.reply" } else { "acquire#1.reply" };
-        let lost_grant = if self.holder.usage.gives_up || self.lease.retry.timeout.is_none() {
+        let lost_grant = if self.holder.usage.gives_up || self.lease.retry.request_timeout.is_none()
+        {
             Mishap::LostGrant
         } else {
             Mishap::RepeatedGrant

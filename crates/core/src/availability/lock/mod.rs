@@ -176,18 +176,18 @@ impl LockDesign {
             let lease = &mut client.lease;
             lease.ttl = Some(Ttl::After(new_ttl));
             lease.renew_every = Some(old.renew_every.map(scale));
-            lease.renews_for = Some(old.retry.renewal_window.map(scale));
-            lease.renew_deadline = Some(old.deadline.limit.map(scale));
+            lease.renewal_window = Some(old.retry.renewal_window.map(scale));
+            lease.renew_deadline = Some(old.deadline.renew_deadline.map(scale));
             lease.safety_margin = Some(scale(old.deadline.safety_margin));
-            lease.doubts_after = Some(old.deadline.doubt_timeout.map(scale));
+            lease.doubt_timeout = Some(old.deadline.doubt_timeout.map(scale));
             // As many attempts as before must fit in the renew deadline.
-            if old.deadline.limit.is_some() {
-                lease.request_timeout = Some(old.retry.timeout.map(scale));
-                lease.retry_every = Some(scale(old.retry.interval));
-                lease.retry_jitter = Some(scale(old.retry.jitter));
+            if old.deadline.renew_deadline.is_some() {
+                lease.request_timeout = Some(old.retry.request_timeout.map(scale));
+                lease.retry_every = Some(scale(old.retry.retry_every));
+                lease.retry_jitter = Some(scale(old.retry.retry_jitter));
             }
             // An explicit deadline would otherwise change the way the client detects a loss.
-            lease.learns_of_loss = Some(old.loss.detection);
+            lease.loss_detection = Some(old.loss.loss_detection);
             let clients = vec![Client { name: pair::HOLDER.into(), ..client.clone() }];
             compile(&Scenario { clients, until: Some(Instant::ZERO + ttl), ..self.base.clone() })
                 .ok()?;

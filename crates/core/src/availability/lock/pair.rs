@@ -75,7 +75,7 @@ impl<'a> Pair<'a> {
             successor,
             lease: leases[0],
             successor_lease: leases[1],
-            jitter: leases[1].retry.jitter,
+            jitter: leases[1].retry.retry_jitter,
             ttl: ttls().min(),
             has_client_side_expiry: features.has_client_side_expiry,
             skew: match features.compares_client_clocks || features.stores_client_clocks {
@@ -192,8 +192,8 @@ impl<'a> Pair<'a> {
 fn client_timeouts(lease: &LeaseSettings) -> Duration {
     let (retry, deadline) = (&lease.retry, &lease.deadline);
     let optional =
-        [lease.renew_every, deadline.limit, deadline.grace_period, deadline.doubt_timeout];
-    let fixed = retry.timeout_with_backoff() + retry.jitter.times(2) + deadline.poll_interval;
+        [lease.renew_every, deadline.renew_deadline, deadline.grace_period, deadline.doubt_timeout];
+    let fixed = retry.timeout_with_backoff() + retry.retry_jitter.times(2) + deadline.poll_interval;
     optional.into_iter().flatten().fold(fixed, |sum, time| sum + time)
 }
 

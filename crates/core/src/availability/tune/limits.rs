@@ -101,7 +101,7 @@ fn is_covered(scenario: &Scenario) -> bool {
 /// Returns whether a holder's renew deadline, if it has one, passes before its lease expires.
 fn steps_down_in_time(lease: LeaseSettings) -> bool {
     let delay = lease.renew_every.filter(|_| lease.deadline.counted_from == CountedFrom::Renewal);
-    let times = lease.deadline.limit.zip(lease.ttl.duration());
+    let times = lease.deadline.renew_deadline.zip(lease.ttl.duration());
     times.is_none_or(|(deadline, ttl)| delay.unwrap_or_default() + deadline < ttl)
 }
 

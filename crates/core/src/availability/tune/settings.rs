@@ -124,12 +124,12 @@ impl Knob {
             let lease = &mut client.lease;
             let old = lease_settings(original, lease);
             // A renew deadline does not follow the TTL by itself, and the retries must fit into it.
-            if old.deadline.limit.is_some() {
-                lease.renew_deadline = Some(old.deadline.limit);
-                lease.learns_of_loss = Some(old.loss.detection);
+            if old.deadline.renew_deadline.is_some() {
+                lease.renew_deadline = Some(old.deadline.renew_deadline);
+                lease.loss_detection = Some(old.loss.loss_detection);
                 lease.renew_every = Some(old.renew_every);
-                lease.retry_every = Some(old.retry.interval);
-                lease.retry_jitter = Some(old.retry.jitter);
+                lease.retry_every = Some(old.retry.retry_every);
+                lease.retry_jitter = Some(old.retry.retry_jitter);
                 lease.retry_every.iter_mut().chain(&mut lease.retry_jitter).for_each(scale);
             }
             match &mut lease.ttl {
@@ -139,8 +139,8 @@ impl Knob {
             let optional = [
                 &mut lease.renew_every,
                 &mut lease.renew_deadline,
-                &mut lease.renews_for,
-                &mut lease.doubts_after,
+                &mut lease.renewal_window,
+                &mut lease.doubt_timeout,
             ];
             optional
                 .into_iter()

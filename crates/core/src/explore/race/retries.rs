@@ -25,7 +25,7 @@ impl Races {
         const LENGTHS: u64 = 10;
         let process = target.client;
         let client = &harness.plan.clients[process.index()];
-        let lease = Some(client.lease).filter(|lease| lease.loss.action == OnLoss::Restart)?;
+        let lease = Some(client.lease).filter(|lease| lease.loss.on_loss == OnLoss::Restart)?;
         let between = [process, client.node];
         let acquire = client.program[..target.step.index()].iter().rposition(is_acquire)?;
         // The write waits for the first renewal. That renewal reaches the service, but its response
@@ -88,7 +88,7 @@ impl Races {
         };
 
         let retry = harness.plan.clients[target.client.index()].lease.retry;
-        let rejected_at = applied_at + retry.timeout_for(RequestKind::Write)? + retry.backoff;
+        let rejected_at = applied_at + retry.timeout_for(RequestKind::Write)? + retry.retry_backoff;
         let size = self.bounds.max_duration.micros() as i64;
         let forward = clock_step(applied_at, size);
         let back = clock_step(rejected_at, -size);

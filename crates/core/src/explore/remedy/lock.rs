@@ -3,7 +3,7 @@
 use crate::explore::remedy::editor::{Editor, all_steps, any_step, holders, uses_lock};
 use crate::protocol::{
     AfterRestart, AutoRelease, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection,
-    OnDeniedRenewal, OnLoss, ReleaseChecks, RenewAs, Ttl,
+    OnDeniedRenewal, OnLoss, ReleaseChecks, RenewalMode, Ttl,
 };
 use crate::scenario::{Action, CheckMethod, CheckStep, Clock, Service, Step, lease_settings};
 use crate::time::Duration;
@@ -196,7 +196,7 @@ pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
             client.lease.auto_release = Some(AutoRelease::Off);
         }
         if settings.deadline.grace_period != Some(Duration::ZERO) {
-            client.lease.overtime = Some(Some(Duration::ZERO));
+            client.lease.grace_period = Some(Some(Duration::ZERO));
         }
         // Without renewals, the client would stop before its work is done.
         client.lease.renew_every = Some(settings.renew_every.or(Some(renewal_interval(ttl))));
@@ -225,10 +225,10 @@ pub(super) fn cancel_on_loss(editor: &mut Editor<'_>) -> Option<String> {
 
 /// Makes a client with the settings `old` detect a loss and interrupt its work immediately.
 fn cancel_work(lease: &mut LeaseOverrides, old: &LeaseSettings, detection: LossDetection) {
-    lease.learns_of_loss = Some(old.loss.detection.max(detection));
+    lease.loss_detection = Some(old.loss.loss_detection.max(detection));
     lease.in_flight = Some(InFlight::Cancel);
-    lease.stop_after = None;
-    if old.loss.action == OnLoss::Ignore {
+    lease.stop_delay = None;
+    if old.loss.on_loss == OnLoss::Ignore {
         lease.on_loss = Some(OnLoss::Stop);
     }
 }
@@ -259,7 +259,7 @@ pub(super) fn release_only_if_held(editor: &mut Editor<'_>) -> Option<String> {
 pub(super) fn renew_only_if_held(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
     for client in holders(editor.scenario) {
-        changed |= client.lease.renew_as.take_if(|mode| *mode != RenewAs::Grant).is_some();
+        changed |= client.lease.renewal_mode.take_if(|mode| *mode != RenewalMode::Grant).is_some();
     }
     changed.then(|| "Renew the lease only if the client still holds it".to_owned())
 }

@@ -31,22 +31,19 @@ pub(crate) struct Outage {
 impl Outage {
     /// Simulates a scenario. Returns `None` if it is invalid, does harm or is cut short.
     pub(crate) fn of(scenario: &Scenario) -> Option<Self> {
-        use FindingId::{HeldByAStuckWorker, HeldByTheDead, HeldWithoutKnowing, Unavailability};
+        use FindingId::{OrphanedLock, StuckHolder, Unavailability, UnawareHolder};
         let plan = compile(scenario).ok()?.plan;
         let trace = simulate(&plan);
         let monitors = Monitors::replay(&plan.run_info, &plan.config(), &trace);
         let has = |id| monitors.findings().iter().any(|finding| finding.id == id);
         let waits = monitors.findings().iter().filter(|finding| {
-            matches!(
-                finding.id,
-                HeldByTheDead | HeldByAStuckWorker | HeldWithoutKnowing | Unavailability
-            )
+            matches!(finding.id, OrphanedLock | StuckHolder | UnawareHolder | Unavailability)
         });
         let count = |is_match: fn(&Note) -> bool| {
             let has_note = |record: &&Record| matches!(&record.kind, RecordKind::Note { note, .. } if is_match(note));
             trace.records.iter().filter(has_note).count()
         };
-        (monitors.verdict() != Verdict::Violated && !has(FindingId::RunCutShort)).then(|| Self {
+        (monitors.verdict() != Verdict::Violated && !has(FindingId::RunTruncated)).then(|| Self {
             loses_holder: has(FindingId::NeedlessStepDown) || has(FindingId::WorkStopped),
             step_down_count: count(|note| {
                 matches!(note, Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. })
@@ -122,14 +119,15 @@ fn fraction(whole: Duration, divisor: u64) -> Option<Duration> {
 
 pub(super) fn shorter_timeout(editor: &mut Editor<'_>) -> Option<String> {
     scale(editor, |editor, factor| {
-        let timeout = set(editor, "request_timeout", &|old| fraction(old.retry.timeout?, factor))?;
+        let timeout =
+            set(editor, "request_timeout", &|old| fraction(old.retry.request_timeout?, factor))?;
         Some(format!("Shorter request timeout: {}", duration(timeout)))
     })
 }
 
 pub(super) fn add_timeout(editor: &mut Editor<'_>) -> Option<String> {
     let timeout = set(editor, "request_timeout", &|old| {
-        old.retry.timeout.is_none().then_some(fraction(old.ttl.duration()?, 5)?)
+        old.retry.request_timeout.is_none().then_some(fraction(old.ttl.duration()?, 5)?)
     })?;
     Some(format!("Let requests time out after {}", duration(timeout)))
 }
@@ -137,7 +135,7 @@ pub(super) fn add_timeout(editor: &mut Editor<'_>) -> Option<String> {
 pub(super) fn longer_timeout(editor: &mut Editor<'_>) -> Option<String> {
     scale(editor, |editor, factor| {
         let timeout =
-            set(editor, "request_timeout", &|old| Some(old.retry.timeout?.times(factor)))?;
+            set(editor, "request_timeout", &|old| Some(old.retry.request_timeout?.times(factor)))?;
         Some(format!("Longer request timeout: {}", duration(timeout)))
     })
 }
@@ -147,7 +145,7 @@ pub(super) fn renew_more_often(editor: &mut Editor<'_>) -> Option<String> {
         // A failed renewal should not wait longer for its retry than a successful one.
         set(editor, "retry_every", &|old| {
             let every = fraction(old.renew_every?, factor)?;
-            old.retry.renewal_timeout.is_none().then_some(every.min(old.retry.interval))
+            old.retry.renewal_timeout.is_none().then_some(every.min(old.retry.retry_every))
         });
         let every = set(editor, "renew_every", &|old| fraction(old.renew_every?, factor))?;
         Some(format!("Renew more often: every {}", duration(every)))
@@ -156,9 +154,9 @@ pub(super) fn renew_more_often(editor: &mut Editor<'_>) -> Option<String> {
 
 pub(super) fn retry_sooner(editor: &mut Editor<'_>) -> Option<String> {
     scale(editor, |editor, factor| {
-        let delay = set(editor, "renew_retry", &|old| {
-            let slow_interval = Some(old.retry.interval)
-                .filter(|every| old.retry.timeout.is_some_and(|timeout| *every > timeout));
+        let delay = set(editor, "renewal_timeout", &|old| {
+            let slow_interval = Some(old.retry.retry_every)
+                .filter(|every| old.retry.request_timeout.is_some_and(|timeout| *every > timeout));
             fraction(old.renew_every.and(old.retry.renewal_timeout.or(slow_interval))?, factor)
         })?;
         Some(format!("Retry an unanswered renewal after {}", duration(delay)))
@@ -169,7 +167,7 @@ pub(super) fn retry_sooner(editor: &mut Editor<'_>) -> Option<String> {
 pub(super) fn longer_deadline(editor: &mut Editor<'_>) -> Option<String> {
     scale(editor, |editor, factor| {
         let limit = set(editor, "renew_deadline", &|old| {
-            let limit = old.deadline.limit?;
+            let limit = old.deadline.renew_deadline?;
             let Some(ttl) = old.ttl.duration() else { return Some(limit.times(factor)) };
             let start =
                 old.renew_every.filter(|_| old.deadline.counted_from == CountedFrom::Renewal);
@@ -187,7 +185,8 @@ pub(super) fn longer_deadline(editor: &mut Editor<'_>) -> Option<String> {
 pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     scale(editor, |editor, factor| {
         let (name, ttl) = (editor.vocabulary().ttl?, editor.ttl?.times(factor));
-        let limit = set(editor, "renew_deadline", &|old| Some(old.deadline.limit?.times(factor)));
+        let limit =
+            set(editor, "renew_deadline", &|old| Some(old.deadline.renew_deadline?.times(factor)));
         let suffix = limit.map(|limit| format!(", with a renewal deadline of {}", duration(limit)));
         set_ttl(editor, ttl);
         editor.stated_setting = Some(name);
@@ -214,12 +213,12 @@ pub(super) fn renew_in_background(editor: &mut Editor<'_>) -> Option<String> {
 }
 
 pub(super) fn keep_renewing(editor: &mut Editor<'_>) -> Option<String> {
-    set(editor, "renews_for", &|_| Some(None::<Duration>))?;
+    set(editor, "renewal_window", &|_| Some(None::<Duration>))?;
     Some("Keep renewing after a failed renewal".to_owned())
 }
 
 pub(super) fn stop_renewing(editor: &mut Editor<'_>) -> Option<String> {
-    set(editor, "renews_until", &|old| Some(old.renewal.until.min(RenewsUntil::Exit)))?;
+    set(editor, "renews_until", &|old| Some(old.renewal.renews_until.min(RenewsUntil::Exit)))?;
     Some("Stop renewing when the program ends".to_owned())
 }
 
@@ -239,6 +238,6 @@ pub(super) fn release_when_done(editor: &mut Editor<'_>) -> Option<String> {
 }
 
 pub(super) fn retry_requests(editor: &mut Editor<'_>) -> Option<String> {
-    let count = set(editor, "retries", &|old| (old.retry.limit == 0).then_some(3_u16))?;
+    let count = set(editor, "retries", &|old| (old.retry.retries == 0).then_some(3_u16))?;
     Some(format!("Retry unanswered requests up to {count} times"))
 }

@@ -68,7 +68,7 @@ impl FindingFormatter<'_> {
                 format!("{}, {}", self.time_range(finding), describe_overlap(facts, finding))
             }
             (FindingId::StaleWriteRejected, Some(write)) => self.rejected_write(write),
-            (FindingId::RightfulWriteRefused, Some(write)) => {
+            (FindingId::ValidWriteRejected, Some(write)) => {
                 let role = if write.grant.is_some() { "held the lease" } else { "was the leader" };
                 format!("{} {role}, but {}", facts.sender_name(write), self.rejected_write(write))
             }
@@ -78,7 +78,7 @@ impl FindingFormatter<'_> {
             (FindingId::LostUpdate, Some(write)) => self.lost_update(write, earlier),
             (FindingId::DuplicateEffect, Some(write)) => self.duplicate_effect(write, earlier),
             (FindingId::RepeatedWrite, Some(write)) => self.repeated_write(write, earlier),
-            (FindingId::WriteSwallowed, Some(write)) => self.write_swallowed(write, earlier),
+            (FindingId::KeyCollision, Some(write)) => self.write_swallowed(write, earlier),
             (FindingId::OwnWritesReordered, Some(write)) => format!(
                 "{} accepted two of {names}'s writes in the wrong order: the one sent earlier came \
                  last{}",
@@ -94,13 +94,13 @@ impl FindingFormatter<'_> {
             (FindingId::Unavailability, _) => self.unavailability(finding),
             (FindingId::NeedlessStepDown, _) => self.needless_step_down(finding),
             (FindingId::WorkStopped, _) => self.work_stopped(finding),
-            (FindingId::HeldByTheDead, _) => self.held_by_the_dead(finding),
-            (FindingId::HeldByAStuckWorker, _) => format!(
+            (FindingId::OrphanedLock, _) => self.held_by_the_dead(finding),
+            (FindingId::StuckHolder, _) => format!(
                 "{names}'s worker was paused while {names} held the lease, and others waited for \
                  it {}",
                 self.time_range(finding)
             ),
-            (FindingId::HeldWithoutKnowing, _) => self.held_without_knowing(finding),
+            (FindingId::UnawareHolder, _) => self.held_without_knowing(finding),
             (FindingId::ExpiredLate, _) => {
                 let holder = facts.grant(finding.grant);
                 format!(
@@ -120,8 +120,8 @@ impl FindingFormatter<'_> {
             ),
             (FindingId::NeverSteppedDown, _) => self.never_stepped_down(finding),
             (FindingId::DefectiveToken, _) => self.defective_token(finding),
-            (FindingId::LeaseCameBack, _) => self.lease_came_back(finding),
-            (FindingId::RunCutShort, _) => format!(
+            (FindingId::LeaseResurrected, _) => self.lease_came_back(finding),
+            (FindingId::RunTruncated, _) => format!(
                 "the run was cut short after {} records, at {}; the rest is unknown",
                 facts.trace.records.len(),
                 self.facts.time(finding.at),

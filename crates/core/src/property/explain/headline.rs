@@ -110,7 +110,7 @@ impl Facts<'_> {
             ),
             FindingId::StaleRead => Draft::new(format!("{client} read stale data"))
                 .because("its local copy had missed a newer write"),
-            FindingId::WriteSwallowed => {
+            FindingId::KeyCollision => {
                 Draft::new(format!("{resource} mistook {client}'s write for a duplicate"))
                     .because("a different write had used the same key")
                     .ranked_as(Topic::Flaw)
@@ -241,7 +241,7 @@ impl Facts<'_> {
                     .because(reason)
                     .ranked_as(Topic::Flaw)
             }
-            FindingId::HeldByTheDead => {
+            FindingId::OrphanedLock => {
                 let verb = self.last_termination(finding);
                 if is_stuck {
                     Draft::new("the lock is stuck")
@@ -254,11 +254,11 @@ impl Facts<'_> {
                         .ranked_as(Topic::Pause)
                 }
             }
-            FindingId::HeldByAStuckWorker => {
+            FindingId::StuckHolder => {
                 let (draft, lease) = self.unused_lease(finding);
                 draft.because(format!("{clients} held {lease} while paused"))
             }
-            FindingId::HeldWithoutKnowing => {
+            FindingId::UnawareHolder => {
                 let idle = format!("the lock sat unused for {duration}");
                 let reason = match self.step_down_before(finding) {
                     Some(_) => format!("{clients} stepped down but still held it"),

@@ -66,7 +66,7 @@ impl Facts<'_> {
             Subject::Finding(finding) => {
                 // The chain about an operation ends with the decision and its reason.
                 let is_told = self.operation(finding.records[1]).is_some()
-                    && finding.id != FindingId::WriteSwallowed;
+                    && finding.id != FindingId::KeyCollision;
                 if !is_told {
                     notes.push(formatter.clause(finding));
                 }
@@ -121,8 +121,8 @@ const fn plural(id: FindingId) -> &'static str {
         FindingId::LostUpdate => "updates were lost",
         FindingId::DuplicateEffect => "writes repeated an effect",
         FindingId::StaleRead => "reads were stale",
-        FindingId::WriteSwallowed => "writes were mistaken for duplicates",
-        FindingId::RightfulWriteRefused => "rightful writes were rejected",
+        FindingId::KeyCollision => "writes were mistaken for duplicates",
+        FindingId::ValidWriteRejected => "rightful writes were rejected",
         FindingId::NeedlessStepDown => "leases ended needlessly",
         FindingId::WorkStopped => "such stops occurred",
         _ => "such waits occurred",
@@ -136,9 +136,9 @@ fn select_subject<'a>(
     findings: &'a [RawFinding],
 ) -> Subject<'a> {
     use FindingId::{
-        ExpiredLate, HeldByAStuckWorker, HeldByTheDead, HeldWithoutKnowing, LateWriteAccepted,
-        LockDelay, NeedlessStepDown, Overlap, RightfulWriteRefused, StaleWriteRejected,
-        Unavailability, WorkStopped, WriteSwallowed,
+        ExpiredLate, StuckHolder, OrphanedLock, UnawareHolder, LateWriteAccepted,
+        LockDelay, NeedlessStepDown, Overlap, ValidWriteRejected, StaleWriteRejected,
+        Unavailability, WorkStopped, KeyCollision,
     };
     let first = |id: &FindingId| findings.iter().find(|raw| raw.id == *id);
     let finding = |ids: &[FindingId]| ids.iter().find_map(first).map(Subject::Finding);
@@ -173,10 +173,10 @@ fn select_subject<'a>(
                 let step_down = first(&NeedlessStepDown).or(final_stop);
                 step_down.is_some_and(|step_down| step_down.at <= dead.at)
             };
-            (first(&HeldByTheDead).filter(|dead| !is_stepped_down(dead)).map(Subject::Finding))
-                .or_else(|| finding(&[WriteSwallowed, RightfulWriteRefused, NeedlessStepDown]))
+            (first(&OrphanedLock).filter(|dead| !is_stepped_down(dead)).map(Subject::Finding))
+                .or_else(|| finding(&[KeyCollision, ValidWriteRejected, NeedlessStepDown]))
                 .or_else(|| final_stop.map(Subject::Finding))
-                .or_else(|| finding(&[HeldByAStuckWorker, HeldWithoutKnowing]))
+                .or_else(|| finding(&[StuckHolder, UnawareHolder]))
                 .or_else(|| finding(&[Unavailability, ExpiredLate, LockDelay, WorkStopped]))
         }
         Verdict::Safe => finding(&[StaleWriteRejected])

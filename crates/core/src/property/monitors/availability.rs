@@ -177,9 +177,9 @@ impl Availability {
                 || without_ttl && (lasts_to_end(interval) || is_orphaned(interval))
         };
         report(FindingId::Unavailability, &self.unavailable, &too_long);
-        report(FindingId::HeldByTheDead, &self.dead, &is_abandoned);
-        report(FindingId::HeldByAStuckWorker, &self.stuck, &is_stuck);
-        report(FindingId::HeldWithoutKnowing, &self.unaware, &is_unaware);
+        report(FindingId::OrphanedLock, &self.dead, &is_abandoned);
+        report(FindingId::StuckHolder, &self.stuck, &is_stuck);
+        report(FindingId::UnawareHolder, &self.unaware, &is_unaware);
     }
 
     fn advance(&mut self, at: Instant, record: Option<RecordId>) {

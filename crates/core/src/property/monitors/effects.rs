@@ -80,7 +80,7 @@ impl Effects {
         let canonical = self.aliases.canonical(resource, decision.value);
         if decision.outcome == Outcome::Deduplicated {
             let other = same_key.filter(|first| first.value != canonical)?;
-            return Some((FindingId::WriteSwallowed, other.record));
+            return Some((FindingId::KeyCollision, other.record));
         }
         if decision.outcome != Outcome::Accepted {
             return None;

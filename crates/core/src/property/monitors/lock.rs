@@ -117,7 +117,7 @@ impl LockMonitor {
             }
             Note::GrantRevived { grant } => {
                 if let Some((client, end)) = self.grants.revive(grant) {
-                    findings.push(finding(FindingId::LeaseCameBack, client, grant, end));
+                    findings.push(finding(FindingId::LeaseResurrected, client, grant, end));
                 }
                 self.on_grant_changed(grant, record);
                 self.handover.set_expiry(record, grant, expiry);

@@ -194,7 +194,7 @@ impl Monitors {
             self.truncated_at = Some(record.at);
             self.findings.push(RawFinding {
                 records: [Some(record.number), None],
-                ..RawFinding::new(FindingId::RunCutShort, record.at, ClientSet::EMPTY)
+                ..RawFinding::new(FindingId::RunTruncated, record.at, ClientSet::EMPTY)
             });
         }
     }

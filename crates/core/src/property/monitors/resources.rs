@@ -318,7 +318,7 @@ impl Resources {
             match (decision.is_write, decision.outcome, end_record) {
                 (true, Outcome::Accepted, Some(end)) => report(FindingId::LateWriteAccepted, end),
                 (true, Outcome::Rejected, None) => {
-                    report(FindingId::RightfulWriteRefused, start_record)
+                    report(FindingId::ValidWriteRejected, start_record)
                 }
                 _ => {}
             }

@@ -271,7 +271,7 @@ fn a_write_whose_key_was_used_for_another_value_is_swallowed() {
     builder.decide(11, Decision { value: write(A, 1).value, ..deduplicated });
     assert_eq!(ids(&builder), Vec::<&str>::new());
     builder.decide(12, deduplicated);
-    assert_eq!(ids(&builder), ["write-swallowed"]);
+    assert_eq!(ids(&builder), ["key-collision"]);
     assert_eq!(builder.monitors().verdict(), Verdict::Degraded);
 }
 
@@ -346,7 +346,7 @@ fn rejecting_the_current_holder_is_reported() {
     builder.decide(11, rejected(read(A, 1), Reason::TokenDiffers));
     builder.end_grant(105, 1, GrantEnd::Expiry);
     builder.decide(110, rejected(write(A, 1), Reason::TokenDiffers));
-    assert_eq!(ids(&builder), ["rightful-write-refused"]);
+    assert_eq!(ids(&builder), ["valid-write-rejected"]);
     assert_eq!(builder.monitors().verdict(), Verdict::Degraded);
 }
 
@@ -432,7 +432,7 @@ fn revived_grant_is_reported() {
     assert_eq!(ids(&builder), Vec::<&str>::new(), "the grant had not ended");
     builder.end_grant(105, 1, GrantEnd::Expiry);
     builder.note(115, SERVICE, Note::GrantRevived { grant: grant(1) });
-    assert_eq!(ids(&builder), ["lease-came-back"]);
+    assert_eq!(ids(&builder), ["lease-resurrected"]);
     assert_eq!(builder.monitors().verdict(), Verdict::Safe);
 }
 
@@ -502,7 +502,7 @@ fn holder_paused_longer_than_a_ttl_is_stuck() {
         builder.pause(20, A, 1, 140);
         builder.resume(140, A, 1);
     });
-    assert_eq!(ids(&builder), ["unavailable", "held-by-a-stuck-worker"]);
+    assert_eq!(ids(&builder), ["unavailable", "stuck-holder"]);
     let short = with_waiter(|builder| {
         builder.pause(20, A, 1, 140);
         builder.end_grant(105, 1, GrantEnd::Expiry);
@@ -518,11 +518,11 @@ fn a_lease_that_outlives_its_holder_by_a_ttl_is_held_by_the_dead() {
     let crashed = with_waiter(|builder| {
         builder.event(20, A, RecordKind::Crashed);
     });
-    assert_eq!(ids(&crashed), ["unavailable", "held-by-the-dead"]);
+    assert_eq!(ids(&crashed), ["unavailable", "orphaned-lock"]);
     let exited = with_waiter(|builder| {
         builder.note(20, A, Note::Exited { reason: ExitCause::Step });
     });
-    assert_eq!(ids(&exited), ["unavailable", "held-by-the-dead"]);
+    assert_eq!(ids(&exited), ["unavailable", "orphaned-lock"]);
     let restarted = with_waiter(|builder| {
         builder.event(20, A, RecordKind::Crashed);
         builder.event(90, A, RecordKind::Restarted);
@@ -540,7 +540,7 @@ fn lock_without_a_ttl_is_lost_when_its_holder_crashes() {
     let crashed = without_ttl(with_waiter(|builder| {
         builder.event(149, A, RecordKind::Crashed);
     }));
-    assert_eq!(ids(&crashed), ["held-by-the-dead"]);
+    assert_eq!(ids(&crashed), ["orphaned-lock"]);
     let passed_on = without_ttl(with_waiter(|builder| {
         builder.event(100, A, RecordKind::Crashed);
         builder.end_grant(101, 1, GrantEnd::Disconnected);
@@ -557,7 +557,7 @@ fn lock_without_a_ttl_is_lost_when_its_holder_crashes() {
     stuck.start_belief(5, A, 1);
     stuck.note(10, B, Note::WaitStarted);
     stuck.pause(20, A, 0, 500);
-    assert_eq!(ids(&stuck), ["unavailable", "held-by-a-stuck-worker"]);
+    assert_eq!(ids(&stuck), ["unavailable", "stuck-holder"]);
 }
 
 /// A holder is unaware if the response to its lock request is lost or late, or if it has given
@@ -573,13 +573,13 @@ fn unaware_holder_blocks_other_clients() {
         builder.note(ends_at, B, Note::WaitEnded);
         builder
     };
-    assert_eq!(ids(&unaware(5, 105)), ["held-without-knowing"], "such a grant lasts one TTL");
+    assert_eq!(ids(&unaware(5, 105)), ["unaware-holder"], "such a grant lasts one TTL");
     assert_eq!(unaware(5, 105).monitors().verdict(), Verdict::Degraded);
     assert_eq!(ids(&unaware(5, 104)), Vec::<&str>::new());
     let gave_up = with_waiter(|builder| {
         builder.end_belief(20, A, 1);
     });
-    assert_eq!(ids(&gave_up), ["held-without-knowing"]);
+    assert_eq!(ids(&gave_up), ["unaware-holder"]);
     let aware = with_waiter(|builder| {
         builder.end_belief(20, A, 1);
         builder.start_belief(100, A, 1);
@@ -593,7 +593,7 @@ fn unaware_holder_blocks_other_clients() {
         add_events(&mut builder);
         builder
     };
-    assert_eq!(ids(&without_ttl(|_| {})), ["held-without-knowing"]);
+    assert_eq!(ids(&without_ttl(|_| {})), ["unaware-holder"]);
     let released = without_ttl(|builder| {
         builder.end_grant(100, 1, GrantEnd::Release);
         builder.grant_to(100, B);
@@ -617,7 +617,7 @@ fn truncated_run_is_checked_up_to_the_truncation() {
     builder.note(10, B, Note::WaitStarted);
     builder.event(60, ProcessId(0), RecordKind::Truncated);
     assert_eq!(metrics(&builder).longest_unavailable, tenths(50));
-    assert_eq!(ids(&builder), ["run-cut-short"]);
+    assert_eq!(ids(&builder), ["run-truncated"]);
 }
 
 #[test]

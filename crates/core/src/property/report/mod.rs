@@ -61,19 +61,19 @@ keyword_enums! {
         /// A resource accepted what may be the same write twice.
         RepeatedWrite = "repeated-write",
         /// A write was dropped because its idempotency key had been used for another operation.
-        WriteSwallowed = "write-swallowed",
+        KeyCollision = "key-collision",
         /// A client's writes were applied out of order.
         OwnWritesReordered = "own-writes-reordered",
         /// No work was possible for more than one TTL or two election timeouts.
         Unavailability = "unavailable",
         /// A resource rejected a write by the current holder or leader.
-        RightfulWriteRefused = "rightful-write-refused",
+        ValidWriteRejected = "valid-write-rejected",
         /// A crashed or exited holder kept others waiting.
-        HeldByTheDead = "held-by-the-dead",
+        OrphanedLock = "orphaned-lock",
         /// A holder with a paused worker kept others waiting.
-        HeldByAStuckWorker = "held-by-a-stuck-worker",
+        StuckHolder = "stuck-holder",
         /// A holder that was unaware of its lease kept clients waiting.
-        HeldWithoutKnowing = "held-without-knowing",
+        UnawareHolder = "unaware-holder",
         /// A running holder gave up or lost its lease, although the lock service was reachable
         /// before the lease would have expired.
         NeedlessStepDown = "needless-step-down",
@@ -90,13 +90,13 @@ keyword_enums! {
         /// A grant's token was not greater than all earlier ones.
         DefectiveToken = "defective-token",
         /// An ended grant became active again.
-        LeaseCameBack = "lease-came-back",
+        LeaseResurrected = "lease-resurrected",
         /// Two Raft leaders would both have acted without a quorum.
         TwoLeaders = "two-leaders",
         /// A Raft group briefly had no leader with a quorum.
         NoLeader = "no-leader",
         /// The run reached the record limit.
-        RunCutShort = "run-cut-short",
+        RunTruncated = "run-truncated",
     }
 }
 
@@ -122,11 +122,11 @@ impl FindingId {
             | Self::DuplicateEffect
             | Self::StaleRead => Severity::Harm,
             Self::Unavailability
-            | Self::RightfulWriteRefused
-            | Self::WriteSwallowed
-            | Self::HeldByTheDead
-            | Self::HeldByAStuckWorker
-            | Self::HeldWithoutKnowing
+            | Self::ValidWriteRejected
+            | Self::KeyCollision
+            | Self::OrphanedLock
+            | Self::StuckHolder
+            | Self::UnawareHolder
             | Self::NeedlessStepDown
             | Self::WorkStopped
             | Self::ExpiredLate
@@ -139,10 +139,10 @@ impl FindingId {
             | Self::ThunderingHerd
             | Self::NeverSteppedDown
             | Self::DefectiveToken
-            | Self::LeaseCameBack
+            | Self::LeaseResurrected
             | Self::TwoLeaders
             | Self::NoLeader
-            | Self::RunCutShort => Severity::Remark,
+            | Self::RunTruncated => Severity::Remark,
         }
     }
 }
@@ -199,8 +199,8 @@ pub struct Metrics {
     pub late_writes_accepted: u32,
     /// The number of `written-without-lock` findings.
     pub writes_without_lock: u32,
-    /// The number of `rightful-write-refused` findings.
-    pub rightful_writes_refused: u32,
+    /// The number of `valid-write-rejected` findings.
+    pub valid_writes_rejected: u32,
     /// The number of `lost-update` findings.
     pub lost_updates: u32,
     /// The number of `duplicate-effect` findings.
@@ -251,7 +251,7 @@ pub struct Report {
     /// The decisive change of leader, if the run has a Raft group.
     pub leader_change: Option<LeaderChange>,
     /// A clause that names the unfinished clients, if the run ended before their last read or
-    /// write. A run that reaches the record limit has a [`FindingId::RunCutShort`] finding instead.
+    /// write. A run that reaches the record limit has a [`FindingId::RunTruncated`] finding instead.
     pub cut_off_clause: Option<String>,
 }
 
@@ -266,8 +266,8 @@ keyword_enums! {
         LateWritesAccepted = "late_writes_accepted",
         /// The number of `written-without-lock` findings.
         WritesWithoutLock = "writes_without_lock",
-        /// The number of `rightful-write-refused` findings.
-        RightfulWritesRefused = "rightful_writes_refused",
+        /// The number of `valid-write-rejected` findings.
+        ValidWritesRejected = "valid_writes_rejected",
         /// The number of `lost-update` findings.
         LostUpdates = "lost_updates",
         /// The number of `duplicate-effect` findings.
@@ -308,7 +308,7 @@ impl Metrics {
             FindingId::StaleWriteRejected => &mut self.stale_writes_rejected,
             FindingId::LateWriteAccepted => &mut self.late_writes_accepted,
             FindingId::WrittenWithoutLock => &mut self.writes_without_lock,
-            FindingId::RightfulWriteRefused => &mut self.rightful_writes_refused,
+            FindingId::ValidWriteRejected => &mut self.valid_writes_rejected,
             FindingId::LostUpdate => &mut self.lost_updates,
             FindingId::DuplicateEffect => &mut self.duplicate_effects,
             FindingId::StaleRead => &mut self.stale_reads,
@@ -324,7 +324,7 @@ impl Metrics {
             Metric::StaleWritesRejected => self.stale_writes_rejected as u64,
             Metric::LateWritesAccepted => self.late_writes_accepted as u64,
             Metric::WritesWithoutLock => self.writes_without_lock as u64,
-            Metric::RightfulWritesRefused => self.rightful_writes_refused as u64,
+            Metric::ValidWritesRejected => self.valid_writes_rejected as u64,
             Metric::LostUpdates => self.lost_updates as u64,
             Metric::DuplicateEffects => self.duplicate_effects as u64,
             Metric::StaleReads => self.stale_reads as u64,

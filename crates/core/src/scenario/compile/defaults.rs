@@ -139,16 +139,16 @@ pub(crate) fn lease(scenario: &Scenario, overrides: &LeaseOverrides) -> LeaseSet
     let ttl = overrides.ttl.unwrap_or(scenario.service.effective_ttl());
     let mut lease = overrides.or(&scenario.service.default_client(ttl));
     // Setting a deadline implies that the client enforces it.
-    if overrides.learns_of_loss.is_none() && sets_deadline(overrides) {
-        lease.loss.detection = lease.loss.detection.max(LossDetection::Deadline);
+    if overrides.loss_detection.is_none() && sets_deadline(overrides) {
+        lease.loss.loss_detection = lease.loss.loss_detection.max(LossDetection::Deadline);
     }
-    if overrides.learns_of_loss == Some(LossDetection::Reply)
+    if overrides.loss_detection == Some(LossDetection::Reply)
         && overrides.on_denied_renewal.is_none()
     {
         lease.loss.on_denied_renewal = OnDeniedRenewal::Loss;
     }
     // A client that never learns of a loss does not infer a loss from silence either.
-    if overrides.learns_of_loss == Some(LossDetection::Never) && overrides.on_doubt.is_none() {
+    if overrides.loss_detection == Some(LossDetection::Never) && overrides.on_doubt.is_none() {
         lease.deadline.on_doubt = OnDoubt::Ignore;
     }
     lease

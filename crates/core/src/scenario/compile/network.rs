@@ -49,14 +49,14 @@ impl Compiler<'_> {
                 Transport::Datagram => continue,
                 Transport::Tcp => None,
                 Transport::PersistentTcp => {
-                    let limit = silence_left.into_iter().chain(retry.silence_limit).min();
+                    let limit = silence_left.into_iter().chain(retry.reconnect_timeout).min();
                     Some(limit.unwrap_or(Connections::KERNEL_TIMEOUT))
                 }
             };
             let event = |n| MessageName::new(id, RequestKind::Event, n).label();
             self.kernel.processes[id.index()].connections = Some(Connections {
                 servers: client.node..=ProcessId(client.node.0 + client.fanout - 1),
-                timeout: retry.timeout.unwrap_or(Connections::KERNEL_TIMEOUT),
+                timeout: retry.request_timeout.unwrap_or(Connections::KERNEL_TIMEOUT),
                 shared_timeout,
                 notifications: event(0)..=event(u16::MAX),
                 fails_fast: retry.connect_attempts > 0 && client.waits_for_every_node(),

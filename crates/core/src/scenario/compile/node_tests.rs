@@ -11,7 +11,7 @@ fn run(service: &str, faults: &str) -> (Plan, Trace) {
         r#"{{ "leaseline": 1, "until": "10s",
             "service": {{ "system": "pair", {service} }},
             "clients": [
-              {{ "name": "A", "connects_to": "left", "lease": {{ "learns_of_loss": "event" }},
+              {{ "name": "A", "connects_to": "left", "lease": {{ "loss_detection": "event" }},
                 "steps": [ {{ "acquire": {{}} }}, {{ "work": "5s" }}, {{ "release": {{}} }} ] }},
               {{ "name": "B", "connects_to": "right", "starts": "1s", "steps": [ {{ "acquire": {{}} }} ] }},
               {{ "name": "C", "connects_to": "left", "starts": "2s", "lease": {{ "retry_every": "1h" }},

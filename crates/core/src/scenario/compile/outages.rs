@@ -36,7 +36,7 @@ impl Compiler<'_> {
 /// Returns whether a client's timer fires no later than the expiry that it was told.
 fn watches_timestamp(lease: &LeaseSettings) -> bool {
     lease.deadline.counted_from == CountedFrom::Timestamp
-        && lease.loss.detection >= LossDetection::Deadline
+        && lease.loss.loss_detection >= LossDetection::Deadline
         && lease.deadline.grace_period == Some(Duration::ZERO)
         && lease.deadline.poll_interval == Duration::ZERO
 }

@@ -37,7 +37,7 @@ fn compiles_the_paused_holder() {
     assert_eq!(plan.run_info.checks, [[crate::resource::Check::Token]]);
     assert_eq!(plan.until(), seconds(22));
     assert_eq!(plan.coordinator.lock().unwrap().first_token.0, 33);
-    assert_eq!(plan.clients[1].lease.retry.interval, Duration::from_seconds(3));
+    assert_eq!(plan.clients[1].lease.retry.retry_every, Duration::from_seconds(3));
     assert_eq!(plan.clients[0].lease.ttl, Ttl::After(Duration::from_seconds(10)));
     let one_way = |from: usize, to: usize| plan.kernel.one_way[from * 4 + to];
     assert_eq!(one_way(0, 2), Duration::from_millis(100));
@@ -263,15 +263,15 @@ fn explicit_deadline_is_enforced_or_produces_a_warning() {
         compiled(&with_steps(r#"{ "acquire": {} }"#, &format!(r#", "lease": {{ {lease} }}"#)))
     };
     let enforced = with_lease(r#""safety_margin": "1s""#);
-    assert_eq!(enforced.plan.clients[0].lease.loss.detection, LossDetection::Deadline);
+    assert_eq!(enforced.plan.clients[0].lease.loss.loss_detection, LossDetection::Deadline);
     assert_eq!(enforced.warnings, [""; 0]);
-    let ignored = with_lease(r#""renew_deadline": "5s", "learns_of_loss": "reply""#);
-    assert_eq!(ignored.plan.clients[0].lease.loss.detection, LossDetection::Reply);
+    let ignored = with_lease(r#""renew_deadline": "5s", "loss_detection": "reply""#);
+    assert_eq!(ignored.plan.clients[0].lease.loss.loss_detection, LossDetection::Reply);
     let warning = "clients[0].lease.renew_deadline: has no effect: the client never checks its \
-        deadline; set learns_of_loss to \"deadline\" or add a local check";
+        deadline; set loss_detection to \"deadline\" or add a local check";
     assert_eq!(ignored.warnings, [warning]);
     let neither = with_lease(r#""safety_margin": "0s""#);
-    assert_eq!(neither.plan.clients[0].lease.loss.detection, LossDetection::Reply);
+    assert_eq!(neither.plan.clients[0].lease.loss.loss_detection, LossDetection::Reply);
 }
 
 #[test]

@@ -160,7 +160,9 @@ impl Serialize for Scenario {
 /// Checks only keys and types; [`Scenario::run`] validates the rest.
 impl<'de> Deserialize<'de> for Scenario {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let file = File::from_value(&Value::deserialize(deserializer)?);
+        let mut value = Value::deserialize(deserializer)?;
+        super::upgrade::upgrade(&mut value);
+        let file = File::from_value(&value);
         file.map(|file| file.scenario).map_err(D::Error::custom)
     }
 }

@@ -156,7 +156,7 @@ pub(super) fn variations() -> Vec<Row> {
         Row::fenced("Fence; the read uses a local copy")
             .edit(|client, _| client["steps"][1]["read"]["served_by"] = json!("own-copy")),
         Row::fenced("Fence; a renewal can get a new token").edit(|client, _| {
-            client["lease"] = json!({ "renew_every": "3s", "renew_as": "reacquire" });
+            client["lease"] = json!({ "renew_every": "3s", "renewal_mode": "reacquire" });
         }),
         Row::fenced("Fence; shared owner ID, new token per grant").edit(share_identity),
         Row::fenced("Fence; shared owner ID, new token per owner")

@@ -10,7 +10,7 @@ use leaseline::Scenario;
 use leaseline::client::{OpKind, TokenChoice, WriteElse, WriteOp};
 use leaseline::id::{FencingToken, GrantId, ProcessId, ResourceId};
 use leaseline::kernel::Readings;
-use leaseline::protocol::{Membership, OnLoss, Outcome, Payload, RenewAs, WriteRequest};
+use leaseline::protocol::{Membership, OnLoss, Outcome, Payload, RenewalMode, WriteRequest};
 use leaseline::resource::{self, Kind, Resource};
 use leaseline::scenario::compile;
 use leaseline::time::{Duration, LocalTime};
@@ -171,7 +171,7 @@ impl Model for Untimed {
                 actions.push(Action::ConfirmedWrite(index));
             }
             // Only the first grant can be replaced, which keeps the model finite.
-            if client.lease.renewal.mode == RenewAs::Reacquire
+            if client.lease.renewal.renewal_mode == RenewalMode::Reacquire
                 && holder.grant.is_some_and(|grant| grant.index() == 0)
             {
                 actions.push(Action::Reacquire(index));
@@ -259,7 +259,7 @@ impl Untimed {
     fn have_same_identity(&self, a: ProcessId, b: ProcessId) -> bool {
         let client = &self.clients[a.index()];
         if a == b {
-            !client.new_identity_on_restart || client.lease.loss.action == OnLoss::Restart
+            !client.new_identity_on_restart || client.lease.loss.on_loss == OnLoss::Restart
         } else {
             client.identity == self.clients[b.index()].identity
         }

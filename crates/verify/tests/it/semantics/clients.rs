@@ -83,7 +83,7 @@ fn a_lost_renewal_is_retried_after_the_timeout_and_retry_interval() {
 #[test]
 fn a_client_that_never_detects_the_loss_keeps_working() {
     assert_scenario(json!({
-        "clients": [ { "name": "A", "lease": { "renew_every": "12s", "learns_of_loss": "never" },
+        "clients": [ { "name": "A", "lease": { "renew_every": "12s", "loss_detection": "never" },
             "steps": [ {"acquire": {}}, {"work": "20s"}, {"write": "a"} ] } ],
         "expect": { "writes": [ { "outcome": "accepted" } ], "late_writes_accepted": 1 }
     }));
@@ -159,7 +159,7 @@ fn in_flight_requests_are_finished_or_canceled() {
         assert_scenario(json!({
             "service": { "ttl": "3s" },
             "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"wait": "2s"}, {"write": "a"}, {"write": "more"} ],
-                "lease": { "learns_of_loss": "deadline", "in_flight": in_flight, "request_timeout": "2s", "retries": 1 } } ],
+                "lease": { "loss_detection": "deadline", "in_flight": in_flight, "request_timeout": "2s", "retries": 1 } } ],
             "faults": [ { "drop": { "message": "A.write#1" } } ],
             "expect": { "writes": writes }
         }));
@@ -171,11 +171,11 @@ fn in_flight_requests_are_finished_or_canceled() {
 
 #[test]
 fn stop_after_delays_the_reaction_to_a_lost_lease() {
-    let run = |stop_after: &str, writes: serde_json::Value, overlap: &str| {
+    let run = |stop_delay: &str, writes: serde_json::Value, overlap: &str| {
         assert_scenario(json!({
             "service": { "ttl": "3s" },
             "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"wait": "4s"}, {"write": "a"}, {"wait": "4s"} ],
-                "lease": { "learns_of_loss": "deadline", "stop_after": stop_after } },
+                "lease": { "loss_detection": "deadline", "stop_delay": stop_delay } },
                 { "name": "B", "starts": "3s", "steps": [ {"acquire": {}} ] } ],
             "expect": { "writes": writes, "overlap": overlap }
         }));
@@ -190,7 +190,7 @@ fn a_program_restarts_on_loss() {
     assert_scenario(json!({
         "service": { "ttl": "3s" }, "until": "6s",
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"wait": "8s"}, {"write": "a"} ],
-            "lease": { "learns_of_loss": "deadline", "on_loss": "restart", "in_flight": "cancel" } } ],
+            "lease": { "loss_detection": "deadline", "on_loss": "restart", "in_flight": "cancel" } } ],
         "expect": { "grants": [ {"token": 1, "at": "100ms"}, {"token": 2, "at": "3300ms"} ], "writes": [] }
     }));
 }
@@ -235,7 +235,7 @@ fn a_late_release_can_end_the_lease_of_the_next_holder() {
     let run = |checks: &str, holder: serde_json::Value| {
         assert_scenario(json!({
             "clients": [
-                { "name": "A", "lease": { "release_checks": checks, "learns_of_loss": "never" },
+                { "name": "A", "lease": { "release_checks": checks, "loss_detection": "never" },
                   "steps": [ {"acquire": {}}, {"wait": "12s"}, {"release": {}} ] },
                 { "name": "B", "starts": "10s", "steps": [ {"acquire": {}} ] } ],
             "expect": { "holder_at": { "11s": "B", "13s": holder } }
@@ -259,7 +259,7 @@ fn processes_that_share_an_identity_take_the_lease_from_each_other() {
 fn an_overwriting_renewal_revives_the_old_grant() {
     assert_scenario(json!({
         "clients": [
-            { "name": "A", "lease": { "renew_every": "12s", "renew_as": "overwrite" }, "steps": [ {"acquire": {}} ] },
+            { "name": "A", "lease": { "renew_every": "12s", "renewal_mode": "overwrite" }, "steps": [ {"acquire": {}} ] },
             { "name": "B", "starts": "10s", "steps": [ {"acquire": {}} ] } ],
         "expect": { "grants": [ {"client": "A"}, {"client": "B"} ], "holder_at": { "11s": "B", "13s": "A" } }
     }));
@@ -277,7 +277,7 @@ fn repeat_starts_each_iteration_on_schedule() {
 #[test]
 fn an_event_notifies_the_old_holder_of_a_new_grant() {
     assert_scenario(json!({
-        "clients": [ { "name": "A", "lease": { "learns_of_loss": "event", "safety_margin": "0s", "ttl": "never" },
+        "clients": [ { "name": "A", "lease": { "loss_detection": "event", "safety_margin": "0s", "ttl": "never" },
               "steps": [ {"acquire": {}}, {"work": "20s"}, {"write": "a"} ] },
             { "name": "B", "starts": "4s", "steps": [ {"acquire": {}}, {"write": "b"} ] } ],
         "faults": [ { "service": "admin-release", "at": "3s" } ],
@@ -333,7 +333,7 @@ fn client_that_never_learns_of_a_loss_ignores_silence() {
     assert_scenario(json!({
         "service": { "system": "zookeeper", "ttl": "9s" },
         "clients": [
-            { "name": "P", "lease": { "learns_of_loss": "never" },
+            { "name": "P", "lease": { "loss_detection": "never" },
               "steps": [ { "acquire": {} }, { "wait": "25s" }, { "write": "old" } ] },
             { "name": "Q", "starts": "2s", "steps": [ { "acquire": {} }, { "write": "new" } ] } ],
         "faults": [ { "at": "1s", "partition": { "between": ["P", "service"] } } ],

@@ -8,7 +8,7 @@ fn a_deadline_is_counted_from_the_request_or_from_the_reply() {
     let run = |counted_from: &str, writes: serde_json::Value| {
         assert_scenario(json!({
             "network": { "one_way": "2s" },
-            "clients": [ { "name": "A", "lease": { "counted_from": counted_from, "learns_of_loss": "never" },
+            "clients": [ { "name": "A", "lease": { "counted_from": counted_from, "loss_detection": "never" },
                 "steps": [ {"acquire": {}}, {"wait_until": "12s"}, {"check": "local"}, {"write": "a"} ] } ],
             "expect": { "writes": writes }
         }));
@@ -22,7 +22,7 @@ fn a_clock_step_moves_a_wall_clock_deadline() {
     let run = |clock: &str, writes: serde_json::Value| {
         assert_scenario(json!({
             "clients": [ { "name": "A", "clock": { "steps": [ { "at": "2s", "by": "1h" } ] },
-                "lease": { "deadline_clock": clock, "learns_of_loss": "deadline" },
+                "lease": { "deadline_clock": clock, "loss_detection": "deadline" },
                 "steps": [ {"acquire": {}}, {"wait": "5s"}, {"write": "a"} ] } ],
             "expect": { "writes": writes }
         }));
@@ -35,7 +35,7 @@ fn a_clock_step_moves_a_wall_clock_deadline() {
 fn a_backward_clock_step_extends_belief_past_expiry() {
     assert_scenario(json!({
         "clients": [ { "name": "A", "clock": { "steps": [ { "at": "2s", "by": "-1h" } ] },
-            "lease": { "deadline_clock": "wall", "learns_of_loss": "deadline" },
+            "lease": { "deadline_clock": "wall", "loss_detection": "deadline" },
             "steps": [ {"acquire": {}}, {"wait": "15s"}, {"write": "a"} ] } ],
         "expect": { "late_writes_accepted": 1 }
     }));
@@ -45,7 +45,7 @@ fn a_backward_clock_step_extends_belief_past_expiry() {
 fn a_deadline_check_passes_after_a_suspend_but_not_on_the_wall_clock() {
     let run = |cause: &str, clock: &str, writes: serde_json::Value| {
         assert_scenario(json!({
-            "clients": [ { "name": "A", "lease": { "deadline_clock": clock, "learns_of_loss": "reply" },
+            "clients": [ { "name": "A", "lease": { "deadline_clock": clock, "loss_detection": "reply" },
                 "steps": [ {"acquire": {}}, {"work": "1s"}, {"check": "local"}, {"write": "a"} ],
                 "pauses": [ { "at": "500ms", "for": "15s", "cause": cause } ] } ],
             "expect": { "writes": writes }
@@ -123,7 +123,7 @@ fn overlapping_throttles_merge_their_stalls() {
 fn clock_drift_causes_early_expiry_and_late_detection() {
     assert_scenario(json!({
         "service": { "ttl": "10s", "clock": { "rate_ppm": 100_000 } },
-        "clients": [ { "name": "A", "clock": { "rate_ppm": -100_000 }, "lease": { "learns_of_loss": "deadline" },
+        "clients": [ { "name": "A", "clock": { "rate_ppm": -100_000 }, "lease": { "loss_detection": "deadline" },
             "steps": [ {"acquire": {}} ] } ],
         // The lease expires at 0.1 + 10/1.1 s. The client stops at 0.2 + 10/0.9 s.
         "expect": { "holder_at": { "9180ms": "A", "9200ms": null }, "believed_after_expiry": "2120ms202us" }

@@ -13,7 +13,7 @@ fn run(file: &Value) -> Run {
 /// Returns each renewal's arrival time in milliseconds, given a partition from 0.5 s to 2.7 s.
 fn renewal_arrivals(transport: &str, timeout: &str) -> Vec<Option<u64>> {
     let lease = json!({
-        "renew_every": "1s", "renew_retry": "900ms", "transport": transport, "request_timeout": timeout,
+        "renew_every": "1s", "renewal_timeout": "900ms", "transport": transport, "request_timeout": timeout,
     });
     let file = json!({
         "leaseline": 1, "until": "6s", "network": { "one_way": "1us" },
@@ -37,7 +37,7 @@ fn tcp_retransmits_with_backoff_until_the_connection_is_abandoned() {
 /// Returns a scenario in which a client renews at 10 s, and repeats the renewal every second.
 fn impatient_holder(fault: Value) -> Value {
     let lease = json!({
-        "renew_every": "10s", "renew_retry": "1s", "request_timeout": "2s", "renew_deadline": "5s",
+        "renew_every": "10s", "renewal_timeout": "1s", "request_timeout": "2s", "renew_deadline": "5s",
         "counted_from": "renewal",
     });
     json!({

@@ -56,7 +56,7 @@ fn client_that_is_blocked_forever_is_not_cut_off() {
 
 #[test]
 fn endless_program_is_cut_off_at_the_estimated_end() {
-    let client = json!({ "name": "A", "lease": { "learns_of_loss": "deadline", "on_loss": "restart" },
+    let client = json!({ "name": "A", "lease": { "loss_detection": "deadline", "on_loss": "restart" },
                          "steps": [{ "acquire": {} }, { "write": "x" }] });
     let report = run("1s", &json!({ "clients": [client] }));
     assert_eq!(report.history.end.to_string(), "20s");

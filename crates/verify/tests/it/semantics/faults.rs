@@ -110,7 +110,7 @@ fn a_stalled_service_responds_late() {
 fn a_service_that_loses_its_state_reuses_tokens() {
     let run = |fault: &str, tokens: [u64; 2], lacks_or_has: &str| {
         assert_scenario(json!({
-            "clients": [ { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"work": "30s"} ] },
+            "clients": [ { "name": "A", "lease": { "loss_detection": "never" }, "steps": [ {"acquire": {}}, {"work": "30s"} ] },
                 { "name": "B", "starts": "3s", "steps": [ {"acquire": {}} ] } ],
             "faults": [ { "service": fault, "at": "2s" } ],
             "expect": { "grants": [ {"client": "A", "token": tokens[0]}, {"client": "B", "token": tokens[1], "at": "3100ms"} ],
@@ -149,6 +149,6 @@ fn a_lock_without_a_ttl_stays_held_after_a_crash() {
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "20s"} ] },
             { "name": "B", "starts": "1s", "steps": [ {"acquire": {}} ] } ],
         "faults": [ { "crash": { "process": "A" }, "at": "2s" } ],
-        "expect": { "grants": [ {"client": "A"} ], "verdict": "degraded", "findings": { "has": ["held-by-the-dead"] } }
+        "expect": { "grants": [ {"client": "A"} ], "verdict": "degraded", "findings": { "has": ["orphaned-lock"] } }
     }));
 }

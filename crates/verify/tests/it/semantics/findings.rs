@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 fn a_late_write_is_safe_before_the_new_holder_writes() {
     assert_scenario(json!({
         "clients": [
-            { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "11s"}, {"write": "a"} ] },
+            { "name": "A", "lease": { "loss_detection": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "11s"}, {"write": "a"} ] },
             { "name": "B", "starts": "10s", "steps": [ {"acquire": {}}, {"wait_until": "12s"}, {"write": "b"} ] } ],
         "expect": { "late_writes_accepted": 1, "stale_writes_accepted": 0, "verdict": "safe", "findings": { "has": ["late-write-accepted", "overlap"] } }
     }));
@@ -54,7 +54,7 @@ fn a_late_write_based_on_the_latest_value_is_safe() {
     let run = |read_at: &str, verdict: &str, stale: u32| {
         assert_scenario(json!({
             "clients": [
-                { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"wait_until": read_at}, {"read": {}},
+                { "name": "A", "lease": { "loss_detection": "never" }, "steps": [ {"acquire": {}}, {"wait_until": read_at}, {"read": {}},
                     {"wait_until": "14s"}, {"write": {"value": "a", "depends_on_read": true}} ] },
                 { "name": "B", "starts": "10s", "steps": [ {"acquire": {}}, {"wait_until": "11s"}, {"write": "b"} ] } ],
             "expect": { "verdict": verdict, "stale_writes_accepted": stale, "lost_updates": stale, "late_writes_accepted": 1 }
@@ -108,7 +108,7 @@ fn reusing_an_idempotency_key_on_a_register_drops_the_second_value() {
         "resources": [ { "name": "storage", "kind": "register", "check": "idempotency-key" } ],
         "clients": [ { "name": "A", "steps": [ {"write": {"value": "a", "idempotency_key": "k"}} ] },
             { "name": "B", "starts": "1s", "steps": [ {"write": {"value": "b", "idempotency_key": "k"}} ] } ],
-        "expect": { "verdict": "degraded", "data": { "storage": ["a"] }, "findings": { "has": ["write-swallowed"] } }
+        "expect": { "verdict": "degraded", "data": { "storage": ["a"] }, "findings": { "has": ["key-collision"] } }
     }));
     assert_eq!(
         report.notes[0],
@@ -134,7 +134,7 @@ fn a_paused_holder_blocks_waiting_clients() {
         "until": "22s",
         "clients": [ { "name": "A", "lease": { "renew_every": "3s" }, "steps": [ {"acquire": {}} ], "pauses": [ { "at": "1s", "for": "30s", "scope": "worker" } ] },
             { "name": "B", "starts": "2s", "steps": [ {"acquire": {}} ] } ],
-        "expect": { "longest_unavailable": "20s", "verdict": "degraded", "findings": { "has": ["unavailable", "held-by-a-stuck-worker"], "lacks": ["held-by-the-dead"] } }
+        "expect": { "longest_unavailable": "20s", "verdict": "degraded", "findings": { "has": ["unavailable", "stuck-holder"], "lacks": ["orphaned-lock"] } }
     }));
 }
 
@@ -160,7 +160,7 @@ fn a_lost_grant_response_blocks_other_clients_for_a_ttl() {
             { "name": "A", "starts": "2600ms", "steps": [ {"try_acquire": {"else": "continue"}} ] },
             { "name": "B", "starts": "1s", "lease": { "retry_every": "4s" }, "steps": [ {"acquire": {}} ] } ],
         "faults": [ { "drop": { "message": "A.acquire#1.reply" } } ],
-        "expect": { "verdict": "degraded", "findings": { "has": ["held-without-knowing"], "lacks": ["unavailable"] } }
+        "expect": { "verdict": "degraded", "findings": { "has": ["unaware-holder"], "lacks": ["unavailable"] } }
     }));
 }
 
@@ -169,7 +169,7 @@ fn waiting_less_than_one_ttl_does_not_degrade_the_verdict() {
     assert_scenario(json!({
         "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "20s"} ] }, { "name": "B", "starts": "2s", "steps": [ {"acquire": {}} ] } ],
         "faults": [ { "crash": { "process": "A" }, "at": "1s" } ],
-        "expect": { "verdict": "safe", "longest_unavailable": { "min": "8s", "max": "8600ms" }, "findings": { "lacks": ["unavailable", "held-by-the-dead"] } }
+        "expect": { "verdict": "safe", "longest_unavailable": { "min": "8s", "max": "8600ms" }, "findings": { "lacks": ["unavailable", "orphaned-lock"] } }
     }));
 }
 
@@ -178,7 +178,7 @@ fn a_run_stops_at_the_record_limit() {
     assert_scenario(json!({
         "until": "10h", "network": { "one_way": "0s" },
         "clients": [ { "name": "A", "lease": { "renew_every": "1ms" }, "steps": [ {"acquire": {}} ] } ],
-        "expect": { "findings": { "has": ["run-cut-short"] } }
+        "expect": { "findings": { "has": ["run-truncated"] } }
     }));
 }
 

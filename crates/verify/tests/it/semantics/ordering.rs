@@ -37,7 +37,7 @@ fn a_pause_pinned_after_the_last_step_still_starts() {
 fn a_write_after_a_pinned_pause_is_sent_before_the_deadline_fires() {
     assert_scenario(json!({
         "service": { "ttl": "3s" },
-        "clients": [ { "name": "A", "lease": { "learns_of_loss": "deadline" },
+        "clients": [ { "name": "A", "lease": { "loss_detection": "deadline" },
             "steps": [ {"acquire": {}}, {"check": "local"}, {"write": "a"} ],
             "pauses": [ { "after": "check", "for": "5s" } ] } ],
         "expect": { "writes": [ { "outcome": "accepted", "at": "5300ms" } ], "late_writes_accepted": 1 }
@@ -49,7 +49,7 @@ fn a_wait_due_before_the_deadline_is_handled_first_on_waking() {
     // The wait is due at 2.2 s and the deadline at 3.2 s. The process resumes at 6 s.
     assert_scenario(json!({
         "service": { "ttl": "3s" },
-        "clients": [ { "name": "A", "lease": { "learns_of_loss": "deadline" },
+        "clients": [ { "name": "A", "lease": { "loss_detection": "deadline" },
             "steps": [ {"acquire": {}}, {"wait": "2s"}, {"write": "a"} ],
             "pauses": [ { "at": "1s", "for": "5s" } ] } ],
         "expect": { "writes": [ { "at": "6100ms" } ] }
@@ -60,7 +60,7 @@ fn a_wait_due_before_the_deadline_is_handled_first_on_waking() {
 fn a_deadline_due_before_the_wait_is_handled_first_on_waking() {
     assert_scenario(json!({
         "service": { "ttl": "3s" },
-        "clients": [ { "name": "A", "lease": { "learns_of_loss": "deadline" },
+        "clients": [ { "name": "A", "lease": { "loss_detection": "deadline" },
             "steps": [ {"acquire": {}}, {"wait": "4s"}, {"write": "a"} ],
             "pauses": [ { "at": "1s", "for": "5s" } ] } ],
         "expect": { "writes": [], "believed_after_expiry": "2900ms" }
@@ -71,7 +71,7 @@ fn a_deadline_due_before_the_wait_is_handled_first_on_waking() {
 fn a_deadline_comes_before_a_step_due_at_the_same_instant() {
     // Both are due at 10.2 s, and timers fire before steps.
     assert_scenario(json!({
-        "clients": [ { "name": "A", "lease": { "learns_of_loss": "deadline" },
+        "clients": [ { "name": "A", "lease": { "loss_detection": "deadline" },
             "steps": [ {"acquire": {}}, {"wait": "10s"}, {"write": "a"} ] } ],
         "expect": { "writes": [] }
     }));
@@ -98,7 +98,7 @@ fn a_clock_step_does_not_reorder_overdue_timers() {
     assert_scenario(json!({
         "service": { "ttl": "3s" },
         "clients": [ { "name": "A", "clock": { "steps": [ { "at": "5s", "by": "1s" } ] },
-            "lease": { "learns_of_loss": "deadline", "deadline_clock": "wall" },
+            "lease": { "loss_detection": "deadline", "deadline_clock": "wall" },
             "steps": [ {"acquire": {}}, {"wait": "4s"}, {"write": "a"} ],
             "pauses": [ { "at": "1s", "for": "8s" } ] } ],
         "expect": { "writes": [] }

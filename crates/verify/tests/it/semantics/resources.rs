@@ -8,7 +8,7 @@ fn assert_late_write(resource: serde_json::Value, expect: serde_json::Value) {
     assert_scenario(json!({
         "resources": [ resource ],
         "clients": [
-            { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"write": "a1"}, {"wait_until": "13s"}, {"write": "a2"} ] },
+            { "name": "A", "lease": { "loss_detection": "never" }, "steps": [ {"acquire": {}}, {"write": "a1"}, {"wait_until": "13s"}, {"write": "a2"} ] },
             { "name": "B", "starts": "10s", "steps": [ {"acquire": {}}, {"write": "b"} ] } ],
         "expect": expect
     }));
@@ -38,7 +38,7 @@ fn token_equality_rejects_the_new_holder() {
     assert_late_write(
         json!({ "name": "storage", "check": "token-equal" }),
         json!({ "writes": [ {"outcome": "accepted"}, {"client": "B", "outcome": "rejected", "reason": "token differs"},
-            {"client": "A", "outcome": "accepted"} ], "rightful_writes_refused": 1, "verdict": "degraded" }),
+            {"client": "A", "outcome": "accepted"} ], "valid_writes_rejected": 1, "verdict": "degraded" }),
     );
 }
 
@@ -96,7 +96,7 @@ fn the_first_failing_check_decides_the_outcome() {
         assert_scenario(json!({
             "resources": [ { "name": "payments", "check": check } ],
             "clients": [
-                { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "13s"}, charge("one"), charge("two") ] },
+                { "name": "A", "lease": { "loss_detection": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "13s"}, charge("one"), charge("two") ] },
                 { "name": "B", "starts": "10s", "steps": [ {"acquire": {}}, charge("one") ] } ],
             "expect": { "writes": outcomes.map(|outcome| json!({ "outcome": outcome })), "findings": findings, "verdict": "safe" }
         }))
@@ -120,7 +120,7 @@ fn a_rejected_write_does_not_raise_the_fence() {
         assert_scenario(json!({
             "resources": [ { "name": "storage", "check": check } ],
             "clients": [
-                { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"write": "a"}, {"wait_until": "13s"}, {"write": "a2"} ] },
+                { "name": "A", "lease": { "loss_detection": "never" }, "steps": [ {"acquire": {}}, {"write": "a"}, {"wait_until": "13s"}, {"write": "a2"} ] },
                 { "name": "B", "starts": "10s", "steps": [ {"acquire": {}}, {"write": "b"} ] } ],
             "expect": { "writes": [ {"outcome": "accepted"}, {"client": "B"}, {"client": "A", "outcome": last} ] }
         }))
@@ -143,7 +143,7 @@ fn rereading_the_latest_token_defeats_fencing() {
     assert_scenario(json!({
         "resources": [ { "name": "storage", "check": "token" } ],
         "clients": [
-            { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "13s"}, {"write": {"value": "a", "token": "reread"}} ] },
+            { "name": "A", "lease": { "loss_detection": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "13s"}, {"write": {"value": "a", "token": "reread"}} ] },
             { "name": "B", "starts": "10s", "steps": [ {"acquire": {}}, {"write": "b"} ] } ],
         "expect": { "writes": [ {"client": "B"}, {"client": "A", "outcome": "accepted", "at": "13300ms"} ], "stale_writes_accepted": 1 }
     }));
@@ -155,7 +155,7 @@ fn one_writer_per_token_rejects_a_second_process() {
         assert_scenario(json!({
             "resources": [ { "name": "storage", "check": check } ],
             "clients": [
-                { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "3s"}, {"write": "a"} ] },
+                { "name": "A", "lease": { "loss_detection": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "3s"}, {"write": "a"} ] },
                 { "name": "B", "starts": "4s", "steps": [ {"acquire": {}}, {"write": "b"} ] } ],
             "faults": [ { "service": "restart-without-state", "at": "3500ms" } ],
             "expect": { "writes": [ {"client": "A", "outcome": "accepted"}, {"client": "B", "outcome": outcome} ] }
@@ -184,7 +184,7 @@ fn reads_raise_the_fence_when_configured() {
         assert_scenario(json!({
             "resources": [ { "name": "storage", "check": "token", "kind": "register", "fence_on": fence_on } ],
             "clients": [
-                { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "11s"}, {"write": "a"} ] },
+                { "name": "A", "lease": { "loss_detection": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "11s"}, {"write": "a"} ] },
                 { "name": "B", "starts": "10s", "steps": [ {"acquire": {}}, {"read": {}}, {"work": "1s"}, {"write": {"value": "b", "depends_on_read": true}} ] } ],
             "expect": { "writes": [ {"client": "A", "outcome": outcome}, {"client": "B", "outcome": "accepted"} ], "lost_updates": lost }
         }));
@@ -198,7 +198,7 @@ fn writes_from_a_fenced_out_client_are_rejected() {
     assert_scenario(json!({
         "resources": [ { "name": "storage" }, { "name": "other" } ],
         "clients": [
-            { "name": "A", "lease": { "learns_of_loss": "never" }, "steps": [ {"wait_until": "2s"}, {"write": "a"}, {"write": {"value": "a", "to": "other"}} ] },
+            { "name": "A", "lease": { "loss_detection": "never" }, "steps": [ {"wait_until": "2s"}, {"write": "a"}, {"write": {"value": "a", "to": "other"}} ] },
             { "name": "B", "steps": [ {"fence_out": {"client": "A", "from": "storage"}} ] } ],
         "expect": { "writes": [ {"resource": "storage", "outcome": "rejected", "reason": "fenced out"}, {"resource": "other", "outcome": "accepted"} ] }
     }));

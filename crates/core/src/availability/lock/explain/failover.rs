@@ -263,7 +263,7 @@ impl Pair<'_> {
                 "A machine that dies before its COMMIT keeps the row locked, even after {}.",
                 self.ttl.map_or_else(|| "a long time".to_owned(), |_| self.ttl_phrase())
             ),
-            Mishap::LostGrant if renews && self.lease.retry.timeout.is_none() => {
+            Mishap::LostGrant if renews && self.lease.retry.request_timeout.is_none() => {
                 "Lock requests have no timeout. If a response is lost on an open connection, the \
                  client waits and renews forever."
                     .to_owned()

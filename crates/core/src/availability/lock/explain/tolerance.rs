@@ -52,7 +52,8 @@ impl Pair<'_> {
                     && self.has_client_side_expiry
                     && disruption == Disruption::Partition =>
             {
-                let timeout = aside(self.setting("request_timeout", self.lease.retry.timeout));
+                let timeout =
+                    aside(self.setting("request_timeout", self.lease.retry.request_timeout));
                 format!("If a renewal takes effect but times out{timeout}, the next one is denied.")
             }
             Loss::Ended(_) | Loss::Takeover if is_restart => {
@@ -74,7 +75,7 @@ impl Pair<'_> {
         let deadline = &self.lease.deadline;
         let work = self.holder.usage.busy_for;
         let fault = if disruption == Disruption::Pause { "pause" } else { "outage" };
-        let limit = deadline.limit.filter(|limit| self.ttl.is_none_or(|ttl| *limit < ttl));
+        let limit = deadline.renew_deadline.filter(|limit| self.ttl.is_none_or(|ttl| *limit < ttl));
         let margin = match loss {
             Loss::StepDown(LossSignal::Deadline) if deadline.safety_margin > Duration::ZERO => {
                 ", less `safety_margin`"

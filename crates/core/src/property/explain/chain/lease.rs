@@ -6,7 +6,7 @@ use crate::property::explain::chain::Priority::{self, Essential, Helpful, Option
 use crate::property::explain::chain::{Chain, Facts, MAX_LINKS, Pause};
 use crate::property::explain::findings::describe_overlap;
 use crate::protocol::{
-    GrantEnd, LossSignal, Note, Outcome, Payload, ReleaseChecks, RenewAs, RequestKind,
+    GrantEnd, LossSignal, Note, Outcome, Payload, ReleaseChecks, RenewalMode, RequestKind,
 };
 use crate::time::{Instant, TimeRange};
 use crate::trace::history::{Belief, Grant, Operation};
@@ -332,7 +332,7 @@ impl Facts<'_> {
         let is_overwrite = matches!(
             request.map(|request| request.kind),
             Some(RecordKind::Sent {
-                payload: Payload::Renew { renew_as: RenewAs::Overwrite, .. },
+                payload: Payload::Renew { renewal_mode: RenewalMode::Overwrite, .. },
                 ..
             })
         );

@@ -1,6 +1,6 @@
 //! Chain links about one read or write at a resource, under a lock or through a Raft leader.
 
-use crate::property::FindingId::{self, DuplicateEffect, LostUpdate, StaleRead, WriteSwallowed};
+use crate::property::FindingId::{self, DuplicateEffect, KeyCollision, LostUpdate, StaleRead};
 use crate::property::RawFinding;
 use crate::property::explain::chain::Chain;
 use crate::property::explain::chain::Priority::{self, Essential, Helpful};
@@ -45,7 +45,7 @@ impl Chain<'_> {
             }
         }
         let earlier = match id {
-            Some(LostUpdate | DuplicateEffect | StaleRead | WriteSwallowed) => {
+            Some(LostUpdate | DuplicateEffect | StaleRead | KeyCollision) => {
                 facts.operation(evidence)
             }
             _ => facts.superseding_operation(operation),

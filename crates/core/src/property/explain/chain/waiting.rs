@@ -15,8 +15,7 @@ impl Chain<'_> {
         let held = |grant: &&Grant| grant.held.iter().any(|held| held.overlaps(range));
         for grant in history.grants.iter().filter(held).take(2) {
             self.add_idle_holder(grant, range);
-            if finding.id == FindingId::HeldWithoutKnowing && finding.clients.contains(grant.client)
-            {
+            if finding.id == FindingId::UnawareHolder && finding.clients.contains(grant.client) {
                 self.add_unaware_holder(grant, range);
             }
             self.add_grant_end(Optional, grant, "");

@@ -30,7 +30,7 @@ impl Compiler<'_> {
             // Unlike an offset, a jump also changes a duration that is measured on the wall clock.
             let deadline = &settings.lease.deadline;
             let reads_wall_clock = reason.is_none()
-                || deadline.clock == ClockKind::Wall
+                || deadline.deadline_clock == ClockKind::Wall
                 || deadline.counted_from == CountedFrom::Timestamp;
             if !client.clock.steps.is_empty() && !reads_wall_clock {
                 let reason = "only the wall clock jumps, and this client times its lease with its \
@@ -114,7 +114,7 @@ impl ClockUsage<'_> {
             return Some(NEVER_ACQUIRES);
         }
         // Periodic checks fall on multiples of their interval, so an offset moves them.
-        if deadline.clock == ClockKind::Wall && deadline.poll_interval > Duration::ZERO {
+        if deadline.deadline_clock == ClockKind::Wall && deadline.poll_interval > Duration::ZERO {
             return None;
         }
         if !features.has_timestamp {

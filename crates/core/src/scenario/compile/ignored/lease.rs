@@ -4,7 +4,7 @@ use crate::client::{OpKind, Settings};
 use crate::lease::Features;
 use crate::protocol::{
     AfterLoss, AfterRestart, AutoRelease, CountedFrom, LeaseOverrides, LeaseSettings, LocalCheck,
-    LossDetection, OnDoubt, OnLoss, OnUnansweredAcquire, ReleaseChecks, RenewAs, Transport,
+    LossDetection, OnDoubt, OnLoss, OnUnansweredAcquire, ReleaseChecks, RenewalMode, Transport,
     UnknownAcquire,
 };
 use crate::resource::Check;
@@ -15,7 +15,7 @@ use crate::scenario::error::Path;
 use crate::time::Duration;
 
 const GIVES_UP_BEFORE_DEADLINE: &str =
-    "the client already gives up at doubts_after; set on_doubt to \"ignore\"";
+    "the client already gives up at doubt_timeout; set on_doubt to \"ignore\"";
 pub(super) const NEVER_ACQUIRES: &str = "the client never requests a lock";
 pub(super) const NO_TTL: &str = "the lease has no TTL";
 pub(super) const RETRIES_AT_EXPIRY: &str =
@@ -64,7 +64,7 @@ impl Compiler<'_> {
             let applies_to_resources =
                 matches!(key, "request_timeout" | "retries" | "retry_backoff")
                     || (has_hosted_resource
-                        && matches!(key, "transport" | "reconnects_after" | "connect_attempts"));
+                        && matches!(key, "transport" | "reconnect_timeout" | "connect_attempts"));
             if !usage.acquires() && !applies_to_resources {
                 self.warn_no_effect(path, NEVER_ACQUIRES);
             } else if key == "ttl" {
@@ -117,7 +117,7 @@ impl<'a> LeaseUsage<'a> {
         let LeaseSettings { renewal, ownership, .. } = self.lease;
         (self.features.recognizes_holder && !self.features.ignores_identity)
             || self.features.checks_identity
-            || (renewal.mode == RenewAs::Owner && self.is_supported("renew_as"))
+            || (renewal.renewal_mode == RenewalMode::Owner && self.is_supported("renewal_mode"))
             || (ownership.release_checks == ReleaseChecks::Owner
                 && self.is_supported("release_checks"))
     }
@@ -128,7 +128,7 @@ impl<'a> LeaseUsage<'a> {
         let ttl_deadline = (self.lease.ttl.duration().zip(deadline.grace_period))
             .map(|(ttl, grace)| ttl.saturating_sub(deadline.safety_margin) + grace);
         let precedes_deadline =
-            |doubt| ttl_deadline.into_iter().chain(deadline.limit).all(|end| doubt < end);
+            |doubt| ttl_deadline.into_iter().chain(deadline.renew_deadline).all(|end| doubt < end);
         deadline.on_doubt == OnDoubt::Loss && deadline.doubt_timeout.is_some_and(precedes_deadline)
     }
 
@@ -144,7 +144,7 @@ impl<'a> LeaseUsage<'a> {
 
     fn retries(&self) -> bool {
         let LeaseSettings { retry, ownership, .. } = self.lease;
-        retry.limit > 0
+        retry.retries > 0
             || (retry.connect_attempts > 1 && self.settings.fanout == 1)
             || ownership.unknown_acquire == UnknownAcquire::Adopt
     }
@@ -163,11 +163,11 @@ impl<'a> LeaseUsage<'a> {
         let deadline = &self.lease.deadline;
         let counts_from_renewal =
             deadline.counted_from == CountedFrom::Renewal && self.lease.ttl.duration().is_some();
-        self.ttl_sets_deadline() || deadline.limit.is_some() || counts_from_renewal
+        self.ttl_sets_deadline() || deadline.renew_deadline.is_some() || counts_from_renewal
     }
 
     fn stops_at_deadline(&self) -> bool {
-        self.lease.loss.detection >= LossDetection::Deadline
+        self.lease.loss.loss_detection >= LossDetection::Deadline
             && self.has_deadline()
             && !self.gives_up_before_deadline()
     }
@@ -181,10 +181,12 @@ impl<'a> LeaseUsage<'a> {
             "counted_from" => {
                 features.has_timestamp || lease.deadline.counted_from != CountedFrom::Timestamp
             }
-            "judges_by" => features.has_client_side_expiry,
-            "renew_as" => features.renewal_modes.contains(&lease.renewal.mode),
+            "takeover_ttl" => features.has_client_side_expiry,
+            "renewal_mode" => features.renewal_modes.contains(&lease.renewal.renewal_mode),
             "release_checks" => features.release_checks.contains(&lease.ownership.release_checks),
-            "learns_of_loss" => features.has_events || lease.loss.detection != LossDetection::Event,
+            "loss_detection" => {
+                features.has_events || lease.loss.loss_detection != LossDetection::Event
+            }
             _ => true,
         }
     }
@@ -197,16 +199,18 @@ impl<'a> LeaseUsage<'a> {
         let uses_interval = (renews && retry.renewal_timeout.is_none())
             || self.has_step(|op| matches!(op, OpKind::Acquire { retry_every: None, .. }));
         let lacks_time_limit = |op: &_| matches!(op, OpKind::Acquire { give_up_after: None, .. });
-        let rereads_record =
-            self.features.has_client_side_expiry && self.lease.renewal.mode == RenewAs::Owner;
-        let detects_loss = loss.detection != LossDetection::Never
+        let rereads_record = self.features.has_client_side_expiry
+            && self.lease.renewal.renewal_mode == RenewalMode::Owner;
+        let detects_loss = loss.loss_detection != LossDetection::Never
             || (deadline.doubt_timeout.is_some() && deadline.on_doubt == OnDoubt::Loss);
         Some(match key {
             // These settings also control the takeover of a lock record.
-            "renew_as" | "deadline_clock" if self.features.has_client_side_expiry => return None,
+            "renewal_mode" | "deadline_clock" if self.features.has_client_side_expiry => {
+                return None;
+            }
             // This setting also decides whether a late response to a renewal counts.
             "counted_from" if renews && retry.renewal_timeout.is_some() => return None,
-            "after_loss" | "renew_as" | "renew_retry" | "renews_for" | "renewed_by"
+            "after_loss" | "renewal_mode" | "renewal_timeout" | "renewal_window" | "renewed_by"
             | "renews_until" | "on_denied_renewal"
                 if !renews =>
             {
@@ -221,13 +225,13 @@ impl<'a> LeaseUsage<'a> {
             "connect_attempts" if retry.transport == Transport::Datagram => {
                 "the \"datagram\" transport has no connections"
             }
-            "reconnects_after" if retry.transport != Transport::PersistentTcp => {
+            "reconnect_timeout" if retry.transport != Transport::PersistentTcp => {
                 "transport is not \"persistent-tcp\""
             }
             "retry_backoff" if !self.retries() => "no request is retried; set retries",
             "acquire_timeout" if !self.has_step(lacks_time_limit) => "give_up_after overrides it",
-            "on_denied_renewal" if loss.detection == LossDetection::Never => {
-                "the client never detects a loss; set learns_of_loss"
+            "on_denied_renewal" if loss.loss_detection == LossDetection::Never => {
+                "the client never detects a loss; set loss_detection"
             }
             "on_denied_renewal" if rereads_record => {
                 "the client reads the lock record again after a denial, until its deadline"
@@ -249,45 +253,45 @@ impl<'a> LeaseUsage<'a> {
             "on_doubt"
                 if deadline.doubt_timeout.is_none() && deadline.on_doubt == OnDoubt::Loss =>
             {
-                "the lease is never in doubt; set doubts_after"
+                "the lease is never in doubt; set doubt_timeout"
             }
-            "on_loss" | "after_loss" | "stop_after" | "in_flight" if !detects_loss => {
-                "the client never detects a loss; set learns_of_loss"
+            "on_loss" | "after_loss" | "stop_delay" | "in_flight" if !detects_loss => {
+                "the client never detects a loss; set loss_detection"
             }
-            "on_rejection" if loss.detection == LossDetection::Never => {
-                "the client never detects a loss; set learns_of_loss"
+            "on_rejection" if loss.loss_detection == LossDetection::Never => {
+                "the client never detects a loss; set loss_detection"
             }
             "on_rejection" if !self.has_fenced_resource => "no resource rejects a former holder",
             "work_limit" if !self.has_step(|op| !op.polls()) => "the client only waits",
-            "stop_after" if loss.action != OnLoss::Stop && !self.checks(LocalCheck::Flag) => {
+            "stop_delay" if loss.on_loss != OnLoss::Stop && !self.checks(LocalCheck::Flag) => {
                 "on_loss is not \"stop\""
             }
-            "after_loss" | "in_flight" if loss.action == OnLoss::Ignore => "on_loss is \"ignore\"",
-            "renew_deadline" | "safety_margin" | "overtime" | "looks_every" | "counted_from"
-            | "deadline_clock" => return self.why_deadline_is_unused(key),
+            "after_loss" | "in_flight" if loss.on_loss == OnLoss::Ignore => "on_loss is \"ignore\"",
+            "renew_deadline" | "safety_margin" | "grace_period" | "poll_interval"
+            | "counted_from" | "deadline_clock" => return self.why_deadline_is_unused(key),
             _ => return None,
         })
     }
 
     pub(super) fn why_deadline_is_unused(&self, key: &str) -> Option<&'static str> {
         let LeaseSettings { loss, ttl, renew_every, .. } = self.lease;
-        let has_timer = loss.detection >= LossDetection::Deadline;
+        let has_timer = loss.loss_detection >= LossDetection::Deadline;
         let is_checked = has_timer
             || self.checks_locally()
             || loss.after_restart == AfterRestart::Believe
             || self.settings.fanout > 1
             || (self.features.has_client_side_expiry && renew_every.is_some());
         Some(match key {
-            "safety_margin" | "overtime" if ttl.duration().is_none() => NO_TTL,
+            "safety_margin" | "grace_period" if ttl.duration().is_none() => NO_TTL,
             "safety_margin" if !self.ttl_sets_deadline() => {
-                "the TTL sets no deadline for this client; set overtime to \"0s\""
+                "the TTL sets no deadline for this client; set grace_period to \"0s\""
             }
-            "looks_every" | "counted_from" | "deadline_clock" if !self.has_deadline() => {
+            "poll_interval" | "counted_from" | "deadline_clock" if !self.has_deadline() => {
                 "the client has no deadline; set renew_deadline"
             }
-            "looks_every" if !has_timer => "learns_of_loss is not \"deadline\" or \"event\"",
+            "poll_interval" if !has_timer => "loss_detection is not \"deadline\" or \"event\"",
             _ if !is_checked => {
-                "the client never checks its deadline; set learns_of_loss to \"deadline\" or add a \
+                "the client never checks its deadline; set loss_detection to \"deadline\" or add a \
                  local check"
             }
             _ => return None,
@@ -298,26 +302,26 @@ impl<'a> LeaseUsage<'a> {
     fn caveat(&self, key: &str) -> Option<&'static str> {
         let LeaseSettings { deadline, loss, retry, ttl, renew_every, .. } = self.lease;
         let from_renewal = deadline.counted_from == CountedFrom::Renewal;
-        let limit_precedes_ttl = (deadline.limit.zip(ttl.duration()))
+        let limit_precedes_ttl = (deadline.renew_deadline.zip(ttl.duration()))
             .is_some_and(|(limit, ttl)| limit + deadline.safety_margin <= ttl);
-        let is_unchecked = loss.detection < LossDetection::Deadline && !self.checks_locally();
-        let retries_too_late = loss.detection >= LossDetection::Deadline
-            && loss.action != OnLoss::Ignore
+        let is_unchecked = loss.loss_detection < LossDetection::Deadline && !self.checks_locally();
+        let retries_too_late = loss.loss_detection >= LossDetection::Deadline
+            && loss.on_loss != OnLoss::Ignore
             && deadline
-                .limit
-                .is_some_and(|limit| limit <= retry.renewal_timeout.unwrap_or(retry.interval));
-        let learns_between_steps = loss.detection == LossDetection::Reply
+                .renew_deadline
+                .is_some_and(|limit| limit <= retry.renewal_timeout.unwrap_or(retry.retry_every));
+        let learns_between_steps = loss.loss_detection == LossDetection::Reply
             && renew_every.is_none()
             && deadline.on_doubt == OnDoubt::Ignore
             && loss.stop_delay == Duration::ZERO;
         let stops_cleanly = self.is_shut_down || self.has_step(|op| matches!(op, OpKind::Exit));
         let is_never_told = self.features.confirms_stale_release
-            && loss.detection <= LossDetection::Reply
+            && loss.loss_detection <= LossDetection::Reply
             && renew_every.is_none()
             && deadline.on_doubt == OnDoubt::Ignore
             && !self.has_step(|op| matches!(op, OpKind::CheckService { .. }));
         Some(match key {
-            "learns_of_loss" | "on_loss" if is_never_told => {
+            "loss_detection" | "on_loss" if is_never_told => {
                 "only a renewal would reveal a loss; set renew_every"
             }
             "auto_release" if !self.stops_at_deadline() && !stops_cleanly => {
@@ -326,22 +330,25 @@ impl<'a> LeaseUsage<'a> {
             "retry_every" | "retry_jitter" if retries_at_expiry(self.lease, self.features) => {
                 RETRIES_AT_EXPIRY
             }
-            "renews_for" if retries_too_late => "the deadline passes before a renewal is retried",
+            "renewal_window" if retries_too_late => {
+                "the deadline passes before a renewal is retried"
+            }
             "in_flight" if learns_between_steps => {
                 "the client detects a loss only when a step ends"
             }
-            "learns_of_loss"
-                if loss.detection == LossDetection::Reply && self.gives_up_before_deadline() =>
+            "loss_detection"
+                if loss.loss_detection == LossDetection::Reply
+                    && self.gives_up_before_deadline() =>
             {
                 GIVES_UP_BEFORE_DEADLINE
             }
-            "renew_deadline" | "safety_margin" | "overtime" | "looks_every"
+            "renew_deadline" | "safety_margin" | "grace_period" | "poll_interval"
                 if self.gives_up_before_deadline() =>
             {
                 GIVES_UP_BEFORE_DEADLINE
             }
-            "learns_of_loss"
-                if loss.detection == LossDetection::Deadline && !self.has_deadline() =>
+            "loss_detection"
+                if loss.loss_detection == LossDetection::Deadline && !self.has_deadline() =>
             {
                 "the client has no deadline; set renew_deadline"
             }
@@ -351,17 +358,18 @@ impl<'a> LeaseUsage<'a> {
             "counted_from" if from_renewal && renew_every.is_none() => {
                 "the client never renews; set renew_every"
             }
-            "safety_margin" | "overtime" if from_renewal && !self.checks_locally() => {
+            "safety_margin" | "grace_period" if from_renewal && !self.checks_locally() => {
                 "does not stop a client that counts from \"renewal\"; set renew_deadline instead"
             }
-            "safety_margin" | "overtime" if !from_renewal && limit_precedes_ttl => {
+            "safety_margin" | "grace_period" if !from_renewal && limit_precedes_ttl => {
                 "does not move the deadline, because renew_deadline comes first"
             }
             "deadline_clock" if self.features.has_client_side_expiry => return None,
-            "renew_deadline" | "safety_margin" | "overtime" | "counted_from" | "deadline_clock"
+            "renew_deadline" | "safety_margin" | "grace_period" | "counted_from"
+            | "deadline_clock"
                 if is_unchecked =>
             {
-                "the program never checks its deadline; set learns_of_loss to \"deadline\""
+                "the program never checks its deadline; set loss_detection to \"deadline\""
             }
             _ => return None,
         })

@@ -41,7 +41,7 @@ impl Compiler<'_> {
             let lease = &settings.lease;
             self.check_steps(&path.key("steps"), &client.steps, lease, features);
             let has_renewer =
-                lease.renew_every.is_some() && lease.renewal.sender == RenewedBy::Thread;
+                lease.renew_every.is_some() && lease.renewal.renewed_by == RenewedBy::Thread;
             self.check_pauses(&path, &client.pauses, has_renewer);
         }
         self.check_clocks(clients, features);
@@ -201,7 +201,8 @@ impl Compiler<'_> {
             let path = path.key(step.action.keyword());
             match &step.action {
                 Action::Acquire { retry_every: Some(interval), .. }
-                    if *interval != lease.retry.interval && retries_at_expiry(lease, features) =>
+                    if *interval != lease.retry.retry_every
+                        && retries_at_expiry(lease, features) =>
                 {
                     self.warn_at(path.key("retry_every"), RETRIES_AT_EXPIRY);
                 }
