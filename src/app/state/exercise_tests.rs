@@ -96,7 +96,8 @@ fn removed_client_is_reported_as_removed() {
 /// Plays each task of the course that needs no search.
 #[test]
 fn grader_agrees_with_the_page_on_the_course() {
-    for name in LESSONS {
+    // The challenges offer no "Show me" until an attack has succeeded.
+    for name in LESSONS.into_iter().filter(|name| *name != "challenges") {
         let mut app = App::new(&Route { lesson: Some((name.to_owned(), 1)), ..Route::default() });
         for index in 0..app.lesson().unwrap().steps().len() {
             app.apply(Command::Lesson(LessonCommand::GoTo(index)));
