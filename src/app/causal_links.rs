@@ -88,7 +88,8 @@ mod tests {
     fn rejected_write_is_caused_by_the_pause_and_causes_its_response() {
         let app = App::new(&Route::default());
         let run = app.shown().run();
-        let (trace, report) = (&run.trace, &run.report);
+        let trace = &run.trace;
+        let report = &run.report;
         let write = report.history.writes.iter().find(|write| write.stale).expect("A's write");
         let links = CausalLinks::new(trace, write.record);
         let pause_end = trace

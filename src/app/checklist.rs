@@ -48,7 +48,8 @@ impl ShownScenario {
 
     fn describe_write(&self, write: &Operation) -> String {
         let run_info = &self.plan().run_info;
-        let (resource, client) = (run_info.name(write.resource), run_info.name(write.client));
+        let resource = run_info.name(write.resource);
+        let client = run_info.name(write.client);
         let verb = match write.outcome {
             Outcome::Accepted => "accepted",
             Outcome::Rejected => "rejected",
@@ -84,7 +85,8 @@ impl ShownScenario {
         let (followed, evidence) = match (ttl, renew_interval, pause_duration) {
             (None, ..) => (false, "Leases never expire".to_owned()),
             (Some(ttl), _, Some(pause)) if pause >= ttl => {
-                let (ttl, pause) = (describe::duration(ttl), describe::duration(pause));
+                let ttl = describe::duration(ttl);
+                let pause = describe::duration(pause);
                 (
                     false,
                     format!(

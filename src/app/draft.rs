@@ -212,7 +212,8 @@ impl Navigation {
     /// Classifies a change. Returns `None` if there is nothing to save, or a drag is unfinished.
     pub(crate) fn between(before: &App, after: &App) -> Option<Self> {
         let step = |app: &App| app.lesson().map(OpenLesson::route);
-        let (old, new) = (before.document.version(), after.document.version());
+        let old = before.document.version();
+        let new = after.document.version();
         if !old.has_same_origin(new)
             || step(before) != step(after)
             || before.place() != after.place()

@@ -179,7 +179,8 @@ impl Events {
 
 /// Returns the description and outcome of a series of folded requests.
 fn describe_repeats(run_info: &RunInfo, fold: &Fold) -> (String, Option<EventOutcome>) {
-    let (name, count) = (describe::process(run_info, fold.bracket.client), fold.hidden_count);
+    let name = describe::process(run_info, fold.bracket.client);
+    let count = fold.hidden_count;
     match fold.bracket.result {
         FoldKind::Denied => (
             format!("{name} requests the lock {count} more times and is denied"),
@@ -314,7 +315,8 @@ const fn decision(record: &Record) -> Option<EventOutcome> {
 
 /// Returns the token in a record, unless the receiver cannot see tokens.
 fn token(formatter: &EventFormatter<'_>, record: &Record) -> Option<FencingToken> {
-    let (run_info, history) = (formatter.run_info, formatter.history);
+    let run_info = formatter.run_info;
+    let history = formatter.history;
     let sees_tokens = |process| run_info.sees_tokens(process);
     match &record.kind {
         RecordKind::Sent { to, payload, .. } => {
@@ -431,7 +433,8 @@ mod tests {
     fn consecutive_denials_fold_into_one_row_and_step() {
         let mut app = page("stop-before-expiry");
         let run = app.shown().run().clone();
-        let (all, folded) = (run.events(), run.visible_events(false));
+        let all = run.events();
+        let folded = run.visible_events(false);
         let is_fold = |row: &&Row| row.text.contains(" more times and is denied");
         let rows: Vec<_> = folded.rows.iter().filter(is_fold).collect();
         assert!(

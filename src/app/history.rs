@@ -77,7 +77,8 @@ mod tests {
 
     #[test]
     fn keeps_the_last_thousand_steps() {
-        let (mut history, mut current) = (History::default(), 0);
+        let mut history = History::default();
+        let mut current = 0;
         for next in 1..=1050 {
             history.record(current);
             current = next;
@@ -91,7 +92,8 @@ mod tests {
 
     #[test]
     fn new_change_clears_the_redo_stack() {
-        let (mut history, mut current) = (History::default(), "a");
+        let mut history = History::default();
+        let mut current = "a";
         history.record(current);
         current = "b";
         assert!(history.undo(&mut current) && history.can_redo());

@@ -119,7 +119,9 @@ impl OpenLesson {
             .take()
             .filter(|progress| progress.start == initial.start);
         self.progress = saved_progress.unwrap_or(initial);
-        (self.demo, self.animation, self.highlighted) = (None, None, None);
+        self.demo = None;
+        self.animation = None;
+        self.highlighted = None;
     }
 
     /// Returns the student's work on every step. As in [`Self::go_to`], a step's work no longer

@@ -96,7 +96,8 @@ mod tests {
                 };
                 let lesson = link::decode(&link).unwrap().lesson.unwrap();
                 assert_eq!(lesson.steps.len(), steps.len() - index);
-                let (linked, task) = (&lesson.steps[0], step.task.as_ref().unwrap());
+                let linked = &lesson.steps[0];
+                let task = step.task.as_ref().unwrap();
                 let linked_task = linked.task.as_ref().unwrap();
                 assert_eq!((&linked.variant, &linked_task.change), (&step.variant, &task.change));
                 assert_eq!((&linked_task.answer, &linked_task.hint), (&None, &task.hint));

@@ -134,7 +134,8 @@ impl Route {
     pub(crate) fn in_file(self, saved: Self) -> Self {
         let playground = saved.settings.playground && self.settings.playground;
         let settings = Settings { playground, ..self.settings };
-        let (at, step) = (self.at, self.step);
+        let at = self.at;
+        let step = self.step;
         let url = Self { at: None, ..self };
         let target = if saved.settings.playground && url.has_target() { url } else { saved };
         Self { at, step, settings, ..target }

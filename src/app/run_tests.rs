@@ -31,7 +31,8 @@ fn intervals(run: &Run, predicate: impl Fn(Instant) -> bool) -> Vec<TimeRange> {
 
 /// Returns `true` if the client is up and its worker is not paused.
 fn can_work(run: &Run, client: ProcessId, at: Instant) -> bool {
-    let (run_info, history) = (&run.plan.run_info, &run.report.history);
+    let run_info = &run.plan.run_info;
+    let history = &run.report.history;
     let is_paused = history.pauses_of(client).any(|pause| {
         let info = &run_info.pauses[usize::from(pause.pause)];
         pause.range.contains(at) && info.slices.is_none() && info.scope != Thread::Renewer
@@ -46,7 +47,8 @@ proptest! {
     #[test]
     fn history_and_monitors_agree(scenario in lock_scenarios()) {
         let run = Run::from_scenario(&scenario).expect("random scenarios are valid");
-        let (report, history) = (&run.report, &run.report.history);
+        let report = &run.report;
+        let history = &run.report.history;
         let clients = || run.plan.run_info.clients();
         let is_finished = |client, at| history.activity_at(client, at).status == ClientStatus::Finished;
         let believes = |client, at| history.belief_at(client, at).is_some_and(|belief| {
@@ -87,7 +89,8 @@ proptest! {
     #[test]
     fn panel_and_event_table_agree_with_the_report(scenario in lock_scenarios()) {
         let run = Run::from_scenario(&scenario).expect("random scenarios are valid");
-        let (run_info, history) = (&run.plan.run_info, &run.report.history);
+        let run_info = &run.plan.run_info;
+        let history = &run.report.history;
         let has_row = |at: Instant, process: ProcessId, text: String| {
             let text = text.replace('\'', "’");
             let rows = &run.events().rows;

@@ -51,7 +51,8 @@ impl StandaloneFile {
 
     /// Describes a file that opens the current scenario in the current view.
     pub(crate) fn scenario(app: &App) -> Self {
-        let (version, settings) = (app.document.version(), app.settings.shared_query());
+        let version = app.document.version();
+        let settings = app.settings.shared_query();
         let (query, scenario) = match version.link_target() {
             Ok(target @ LinkTarget::Gallery { .. }) => (target.url("", &settings), None),
             _ => (settings.join("&"), Some(version.to_json().to_string())),
@@ -97,7 +98,8 @@ mod tests {
     fn lesson_file_never_reaches_the_playground() {
         let file = StandaloneFile::lesson(&built_in("course/two-holders").source, false);
         let mut app = open(&file, other_scenario());
-        let (source, other) = (app.lesson_source().unwrap(), App::new(&other_scenario()));
+        let source = app.lesson_source().unwrap();
+        let other = App::new(&other_scenario());
         let steps = &source.document.lesson.as_ref().unwrap().steps;
         assert!(steps.iter().flat_map(|step| step.tasks()).all(|task| task.answer.is_none()));
         for command in [

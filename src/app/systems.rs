@@ -58,7 +58,8 @@ impl OpenDocument {
 
     /// Describes the side effects of the latest change, if it switched the lock service.
     pub(super) fn system_change_summary(&self) -> Option<String> {
-        let (before, after) = (&self.history().previous()?.scenario, &self.version().scenario);
+        let before = &self.history().previous()?.scenario;
+        let after = &self.version().scenario;
         let is_change = before.service.system != after.service.system
             && before
                 .clients
@@ -148,7 +149,8 @@ fn dropped_faults(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
 
 /// Returns the keys of the settings that were reset to their defaults.
 fn dropped_settings(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
-    let (old, new) = (&before.service, &after.service);
+    let old = &before.service;
+    let new = &after.service;
     let mut keys = Vec::new();
     keys.extend((old.ttl.is_some() && new.ttl.is_none()).then_some("TTL"));
     keys.extend((old.preset.is_some() && new.preset.is_none()).then_some("preset"));

@@ -134,7 +134,8 @@ fn ExampleCard(CardProps { example, dispatch }: &CardProps) -> Html {
 #[hook]
 fn use_is_near(node: &NodeRef) -> bool {
     let is_near = use_state_eq(|| false);
-    let (node, setter) = (node.clone(), is_near.setter());
+    let node = node.clone();
+    let setter = is_near.setter();
     use_effect_with((), move |()| {
         let callback = Closure::<dyn Fn(Array)>::new(move |entries: Array| {
             if entries

@@ -49,7 +49,8 @@ fn show_failure(message: &str, app: Option<&App>) -> Option<()> {
     }
     // Reload instead of following the link. Following it would drop the URL fragment and navigate
     // away from the history entry that holds the draft.
-    let (reload, location) = (add_link("Reload the page", "")?, document.location()?);
+    let reload = add_link("Reload the page", "")?;
+    let location = document.location()?;
     let options = EventListenerOptions::enable_prevent_default();
     EventListener::new_with_options(&reload, "click", options, move |event| {
         event.prevent_default();

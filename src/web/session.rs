@@ -175,7 +175,8 @@ fn write_entry(app: &App, navigation: Navigation, update_url: bool) -> bool {
     let Ok(json) = serde_json::to_string(&Entry { key, draft: Draft::new(app) }) else {
         return false;
     };
-    let (state, url) = (JsValue::from_str(&json), update_url.then(|| url::format(app)).flatten());
+    let state = JsValue::from_str(&json);
+    let url = update_url.then(|| url::format(app)).flatten();
     let _ = match navigation {
         Navigation::Push => history.push_state_with_url(&state, "", url.as_deref()),
         Navigation::Replace => history.replace_state_with_url(&state, "", url.as_deref()),

@@ -130,9 +130,11 @@ fn expect_protected(conclusion: &Conclusion, expected: &Protection) -> Result<St
         let answer = conclusion.answer.keyword();
         return Err(vec![format!("protected: expected protected, found {answer}. {sentence}")]);
     }
-    let (mut lines, mut unlisted) = (vec![format!("Protected. {sentence}")], Vec::new());
+    let mut lines = vec![format!("Protected. {sentence}")];
+    let mut unlisted = Vec::new();
     for assumed in &conclusion.assumes {
-        let (id, clause) = (&assumed.id, describe::plain(&assumed.sentence));
+        let id = &assumed.id;
+        let clause = describe::plain(&assumed.sentence);
         lines.push(format!("Assumes that {clause} ({id})."));
         if expected.assumes.as_ref().is_some_and(|ids| ids.iter().all(|allowed| allowed != id)) {
             unlisted.push(format!(

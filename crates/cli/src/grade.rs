@@ -44,7 +44,8 @@ fn table(grades: &[Grade]) -> String {
     let status_width = grades.iter().map(|grade| grade.status.keyword().len()).max().unwrap_or(0);
     let mut text = String::new();
     for Grade { name, status, solved, tasks, answer, details, .. } in grades {
-        let (status, notes) = (status.keyword(), format!("{answer}  {details}"));
+        let status = status.keyword();
+        let notes = format!("{answer}  {details}");
         let notes = notes.trim();
         let _ =
             writeln!(text, "{name:name_width$}  {status:status_width$}  {solved}/{tasks}  {notes}");

@@ -149,7 +149,8 @@ pub(crate) fn read_stdin() -> Result<String> {
 /// Reads a list of submissions from a file, or from standard input for `-`. Spreadsheets often save
 /// names in a legacy encoding, which leaves the links intact, so invalid UTF-8 is not an error.
 pub(crate) fn read_submissions(name: &str) -> Result<String> {
-    let (mut bytes, limit) = (Vec::new(), MAX_SUBMISSIONS_BYTES as u64 + 1);
+    let mut bytes = Vec::new();
+    let limit = MAX_SUBMISSIONS_BYTES as u64 + 1;
     let result = match name {
         "-" => io::stdin().take(limit).read_to_end(&mut bytes),
         _ => File::open(name).and_then(|file| file.take(limit).read_to_end(&mut bytes)),

@@ -50,7 +50,8 @@ pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
     let choices = Guard::choices(service.system, work);
     if !choices.contains(&guard) {
         let allowed = choices.iter().map(|guard| guard.keyword()).collect::<Vec<_>>().join(", ");
-        let (work, found) = (work.keyword(), guard.keyword());
+        let work = work.keyword();
+        let found = guard.keyword();
         return Err(Error(format!(
             "--check: with {lock} and --work {work}, must be one of {allowed} (found {found})"
         )));

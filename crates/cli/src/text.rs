@@ -74,10 +74,8 @@ fn write_section(text: &mut String, title: &str, lines: impl Iterator<Item = Str
 }
 
 fn leader_line(run: &Run, leader: &RoleSpan) -> String {
-    let (from, to) = (
-        run.plan.run_info.time.hundredths(leader.range.from),
-        run.plan.run_info.time.hundredths(leader.range.to),
-    );
+    let from = run.plan.run_info.time.hundredths(leader.range.from);
+    let to = run.plan.run_info.time.hundredths(leader.range.to);
     format!("term {}  {}  from {from} to {to}", leader.term, run.plan.run_info.name(leader.replica))
 }
 
@@ -85,8 +83,8 @@ fn leader_line(run: &Run, leader: &RoleSpan) -> String {
 fn register_line(run: &Run, operation: &RegisterOperation) -> String {
     let client = run.plan.run_info.name(operation.client);
     let verb = if operation.is_write { "writes" } else { "reads" };
-    let (at, value) =
-        (run.plan.run_info.time.hundredths(operation.sent_at), describe::quoted(&operation.value));
+    let at = run.plan.run_info.time.hundredths(operation.sent_at);
+    let value = describe::quoted(&operation.value);
     let Some(completed_at) = operation.completed_at else {
         let value = if operation.is_write { format!(" {value}") } else { String::new() };
         return format!("{at:>8}  {client} {verb}{value}: no response");
@@ -133,8 +131,8 @@ fn operation_line(run: &Run, operation: &Operation) -> String {
         (false, false) => "",
     };
     let at = run.plan.run_info.time.instant(operation.decided_at);
-    let (client, resource) =
-        (run.plan.run_info.name(operation.client), run.plan.run_info.name(operation.resource));
+    let client = run.plan.run_info.name(operation.client);
+    let resource = run.plan.run_info.name(operation.resource);
     if operation.sent_record.is_none() {
         return format!("{at:>8}  {client}  local copy of {resource}{marks}");
     }

@@ -23,7 +23,8 @@ fn read_from_raft_rs(read_mode: ReadOnlyOption, leader_fault: Fault, ticks: usiz
 
 /// Runs the same schedule as [`read_from_raft_rs`] in the simulator.
 fn read_from_model(read_mode: &str, leader_fault: Fault, ticks: usize) -> ReadResult {
-    let (start_ms, duration_ms) = (FAULT_START_TICK * 100, ticks * 100 + 1);
+    let start_ms = FAULT_START_TICK * 100;
+    let duration_ms = ticks * 100 + 1;
     let pause = match leader_fault {
         Fault::Pause => format!(r#"{{ "at": "{start_ms}ms", "for": "{duration_ms}ms" }}"#),
         _ => String::new(),

@@ -112,7 +112,8 @@ impl Process<'_> {
 
     fn report(&mut self, kind: &'static str, answer: &str, token: Option<u64>) {
         let at = Arrival::At(Time::from_elapsed(self.start.elapsed()));
-        let (to, answer) = (self.next_request(kind), answer.to_owned());
+        let to = self.next_request(kind);
+        let answer = answer.to_owned();
         let response = Response { to, answer, at, token, detail: None };
         println!("{}", json!(Message::Response(response)));
     }

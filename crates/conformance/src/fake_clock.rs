@@ -117,12 +117,15 @@ fn symbol_offset(image: &[u8], name: &str) -> Option<u64> {
         let bytes = image.get(at as usize..at as usize + length)?;
         Some(bytes.iter().rev().fold(0, |number, byte| number << 8 | u64::from(*byte)))
     };
-    let (sections, size, section_count) = (read_le(40, 8)?, read_le(58, 2)?, read_le(60, 2)?);
+    let sections = read_le(40, 8)?;
+    let size = read_le(58, 2)?;
+    let section_count = read_le(60, 2)?;
     let section = |i: u64| sections + i * size;
     let table =
         (0..section_count).map(section).find(|at| read_le(at + 4, 4) == Some(SHT_DYNSYM))?;
     let names = read_le(section(read_le(table + 40, 4)?) + 24, 8)?;
-    let (start, length) = (read_le(table + 24, 8)?, read_le(table + 32, 8)?);
+    let start = read_le(table + 24, 8)?;
+    let length = read_le(table + 32, 8)?;
     let mut symbols = (start..start + length).step_by(24);
     let c_name = [name.as_bytes(), &[0]].concat();
     let symbol = symbols.find(|symbol| {

@@ -122,7 +122,8 @@ fn observe(system: &'static System, behavior: &Behavior) -> Result<Observation> 
     let title = render_title(&behavior.title, &answers);
     eprintln!("{}: {title}", system.key);
     let Behavior { within, followers_frozen, .. } = *behavior;
-    let (id, not_modeled) = (behavior.id.clone(), behavior.not_modeled.clone());
+    let id = behavior.id.clone();
+    let not_modeled = behavior.not_modeled.clone();
     Ok(Observation { id, title, within, followers_frozen, not_modeled, scenario, answers })
 }
 

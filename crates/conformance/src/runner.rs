@@ -53,7 +53,8 @@ pub fn run(
         clients.push(ClientProcess::spawn(&config, sender.clone())?);
     }
     drop(sender);
-    let (start, wall_start) = (Instant::now() + START_DELAY, SystemTime::now() + START_DELAY);
+    let start = Instant::now() + START_DELAY;
+    let wall_start = SystemTime::now() + START_DELAY;
     for client in &mut clients {
         serde_json::to_writer(client.process.stdin.take().context("no pipe")?, &wall_start)?;
     }

@@ -21,7 +21,8 @@ pub(crate) fn output() -> Result<String, Errors> {
 }
 
 fn format_write(write: &Operation) -> String {
-    let (value, highest) = (&write.value, write.highest_before);
+    let value = &write.value;
+    let highest = write.highest_before;
     let token = write.token.map_or("none".to_owned(), |token| token.to_string());
     match write.outcome {
         Outcome::Rejected => format!("rejected '{value}' (token {token} < {highest})\n"),

@@ -25,7 +25,8 @@ pub(crate) fn output() -> Result<String, Errors> {
         |report: &Report| report.history.data_at(run_info.resource(ResourceId(0)), Instant::MAX);
     let mut text = format!("without fencing: {}\n", format_list(&data(&unfenced)));
     for write in fenced.history.writes.iter().filter(|write| write.outcome == Outcome::Rejected) {
-        let (client, resource) = (run_info.name(write.client), run_info.name(write.resource));
+        let client = run_info.name(write.client);
+        let resource = run_info.name(write.resource);
         text += &format!("{client} rejected: {resource}: {}\n", lab_error(write.reason));
     }
     text += &format!("with fencing: {}\n", format_list(&data(&fenced)));

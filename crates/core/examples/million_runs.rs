@@ -38,8 +38,8 @@ fn main() -> Result<(), Errors> {
             let workers: Vec<_> = workers.collect();
             workers.into_iter().map(|worker| worker.join().unwrap_or_default()).sum()
         });
-        let (seconds, run_count) =
-            (start_time.elapsed().as_secs_f64(), DURATION_COUNT * start_count);
+        let seconds = start_time.elapsed().as_secs_f64();
+        let run_count = DURATION_COUNT * start_count;
         println!(
             "{name}: {run_count} runs in {seconds:.2} s on {thread_count} threads, {harmful} harmful"
         );
@@ -49,7 +49,8 @@ fn main() -> Result<(), Errors> {
 
 /// Counts the harmful runs among those whose pause starts at one of `starts`, in units of 12 ms.
 fn count_harmful(mut plan: Plan, starts: impl Iterator<Item = u64>) -> u64 {
-    let (mut simulator, mut prefix) = (Simulator::default(), Simulator::default());
+    let mut simulator = Simulator::default();
+    let mut prefix = Simulator::default();
     let mut monitors = Monitors::new(&plan.run_info, &plan.config());
     let mut prefix_monitors = monitors.clone();
     let mut harmful = 0;

@@ -415,7 +415,8 @@ fn does_harm(schedule: &Scenario) -> bool {
 /// Returns whether the schedule would do harm if the target checked nothing.
 fn needs_its_check(schedule: &Scenario) -> bool {
     let mut unguarded = schedule.clone();
-    (unguarded.resources[0].check, unguarded.resources[0].fence_on) = (None, None);
+    unguarded.resources[0].check = None;
+    unguarded.resources[0].fence_on = None;
     does_harm(&unguarded)
 }
 
@@ -427,6 +428,7 @@ fn counterexample(design: &Scenario) -> Option<Scenario> {
     let options = Options { moves: 1, ..Options::default() };
     let mut explorer = Explorer::new(design, options).ok()?;
     while explorer.answer() != Answer::Lucky && explorer.step(10_000) {}
-    let (title, summary) = (design.title.clone(), design.summary.clone());
+    let title = design.title.clone();
+    let summary = design.summary.clone();
     Some(Scenario { title, summary, ..explorer.conclusion().counterexample? })
 }

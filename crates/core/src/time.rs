@@ -295,7 +295,8 @@ mod tests {
 
     #[test]
     fn the_time_since_a_later_instant_is_zero() {
-        let (early, late) = (Instant::from_micros(3), Instant::from_micros(5));
+        let early = Instant::from_micros(3);
+        let late = Instant::from_micros(5);
         assert_eq!(late.since(early), Duration::from_micros(2));
         assert_eq!(early.since(late), Duration::ZERO);
     }

@@ -108,7 +108,8 @@ pub fn style(theme: Theme) -> String {
 /// Replaces the CSS variables in `rules` with a theme's values.
 fn apply_theme(rules: &str, theme: Theme) -> String {
     let rules = &rules.replace("var(--sans)", FONTS);
-    let (light, dark) = (":root {", ":root[data-theme=\"dark\"] {");
+    let light = ":root {";
+    let dark = ":root[data-theme=\"dark\"] {";
     match theme {
         Theme::Light => resolve_variables(rules, light, false),
         Theme::Dark => resolve_variables(rules, dark, false),
@@ -163,10 +164,12 @@ mod tests {
     use leaseline::Run;
 
     fn picture(run: &Run, layout: Layout, theme: Theme) -> String {
-        let (scene, report) = (Scene::new(run, &layout), &run.report);
+        let scene = Scene::new(run, &layout);
+        let report = &run.report;
         let playhead = report.chain.last().map(|link| link.at);
-        let (scene, title, description) =
-            (Rc::new(scene), "34 > 33 & more", &*report.headline.outcome);
+        let scene = Rc::new(scene);
+        let title = "34 > 33 & more";
+        let description = &*report.headline.outcome;
         svg(&Picture { scene, playhead, title, description, theme })
     }
 
@@ -236,7 +239,8 @@ mod tests {
         let mut run = paused_holder(true);
         run.plan.run_info.names.fill(text.to_owned());
         run.report.history.writes.iter_mut().for_each(|write| write.value = text.to_owned());
-        let (scene, theme) = (Rc::new(Scene::new(&run, &Layout::full(1034))), Theme::Auto);
+        let scene = Rc::new(Scene::new(&run, &Layout::full(1034)));
+        let theme = Theme::Auto;
         let svg = svg(&Picture { scene, playhead: None, title: text, description: text, theme });
         let document = roxmltree::Document::parse(&svg).unwrap();
         let title = document.root_element().first_child().unwrap().text().unwrap();

@@ -257,7 +257,8 @@ mod tests {
 
     #[test]
     fn a_figure_that_does_not_fit_gets_a_warning() {
-        let (run, width) = (gallery_run("leader-paused"), "6.5cm".parse::<Width>().unwrap());
+        let run = gallery_run("leader-paused");
+        let width = "6.5cm".parse::<Width>().unwrap();
         let warning = |view| width.warning(&width.lay_out(&run, &[], view));
         assert!(warning(ViewMode::Detailed).is_some());
         assert_eq!(warning(ViewMode::Simple), None);

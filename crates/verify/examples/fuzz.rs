@@ -22,7 +22,9 @@ fn main() -> Result<ExitCode> {
     let numbers = env::args().skip(1).filter(|arg| arg != WORKER).map(|arg| Ok(arg.parse()?));
     let numbers: Vec<u64> = numbers.collect::<Result<_>>()?;
     let arg = |index: usize, default| numbers.get(index).copied().unwrap_or(default);
-    let (first, count, timeout) = (arg(0, 0), arg(1, 100_000), Duration::from_secs(arg(2, 10)));
+    let first = arg(0, 0);
+    let count = arg(1, 100_000);
+    let timeout = Duration::from_secs(arg(2, 10));
     let mut seeds = first..first + count;
     if env::args().any(|arg| arg == WORKER) {
         seeds.for_each(check_seed);
@@ -59,7 +61,9 @@ fn supervise(seeds: &Range<u64>, timeout: Duration) -> Result<Option<u64>> {
     let (sender, receiver) = channel();
     thread::Builder::new().spawn(move || lines.try_for_each(|line| sender.send(line)))?;
 
-    let (mut seed, mut stage, mut input) = (seeds.start, "startup".to_owned(), String::new());
+    let mut seed = seeds.start;
+    let mut stage = "startup".to_owned();
+    let mut input = String::new();
     let failure = loop {
         match receiver.recv_timeout(timeout) {
             Ok(line) => match line?.split_once(' ').unwrap_or_default() {

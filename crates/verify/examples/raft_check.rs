@@ -24,7 +24,9 @@ fn main() {
     let mut failed = false;
     for read_mode in ReadMode::ALL {
         let mut simulator = Simulator::default();
-        let (mut responses, mut elections, mut stale) = (0, 0, 0);
+        let mut responses = 0;
+        let mut elections = 0;
+        let mut stale = 0;
         for seed in 0..count {
             let stats = run_and_check(
                 &mut simulator,

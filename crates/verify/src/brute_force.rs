@@ -63,8 +63,8 @@ impl MutablePlan {
     /// Compiles a valid scenario. `max_duration` is the longest pause or delay a change may add.
     pub fn new(scenario: &Scenario, max_duration: Duration) -> Self {
         let plan = compile(scenario).expect("a valid scenario").plan;
-        let (base_pause_count, base_fault_count) =
-            (plan.kernel.pauses.len(), plan.kernel.faults.len());
+        let base_pause_count = plan.kernel.pauses.len();
+        let base_fault_count = plan.kernel.faults.len();
         let base_message_faults = plan.kernel.message_faults.clone();
         Self {
             end: plan.until(),
@@ -78,7 +78,8 @@ impl MutablePlan {
 
     /// Reverts earlier changes, applies `changes`, and returns the plan.
     pub fn apply(&mut self, changes: &[Change]) -> &Plan {
-        let (kernel, pauses) = (&mut self.plan.kernel, &mut self.plan.run_info.pauses);
+        let kernel = &mut self.plan.kernel;
+        let pauses = &mut self.plan.run_info.pauses;
         kernel.until = self.end + self.max_duration.times(1 + changes.len() as u64);
         kernel.pauses.truncate(self.base_pause_count);
         pauses.truncate(self.base_pause_count);
@@ -87,7 +88,9 @@ impl MutablePlan {
         for change in changes {
             match *change {
                 Change::Pause(process, at, duration) => {
-                    let (scope, stops_clock, slices) = (Thread::Any, false, None);
+                    let scope = Thread::Any;
+                    let stops_clock = false;
+                    let slices = None;
                     let at = Some(at);
                     kernel.pauses.push(PauseSetup {
                         process,
@@ -97,7 +100,10 @@ impl MutablePlan {
                         stops_clock,
                         slices,
                     });
-                    let (index, cause, scope, pinned) = (pauses.len(), "gc", Thread::Any, false);
+                    let index = pauses.len();
+                    let cause = "gc";
+                    let scope = Thread::Any;
+                    let pinned = false;
                     pauses.push(PauseInfo {
                         process,
                         index,
@@ -185,8 +191,8 @@ impl ChangeSpace {
     pub fn get(&self, index: usize) -> Change {
         let duration = |n: usize| self.step.times(n as u64);
         if let Some(index) = index.checked_sub(self.client_change_count()) {
-            let (message_index, kind) =
-                (index / (2 * self.duration_count + 1), index % (2 * self.duration_count + 1));
+            let message_index = index / (2 * self.duration_count + 1);
+            let kind = index % (2 * self.duration_count + 1);
             let fault = match kind {
                 0 => MessageFault::Drop,
                 n if n <= self.duration_count => MessageFault::Delay(duration(n)),
@@ -194,7 +200,8 @@ impl ChangeSpace {
             };
             return Change::Message(self.messages[message_index], fault);
         }
-        let (slot, n) = (index / (self.duration_count + 1), index % (self.duration_count + 1));
+        let slot = index / (self.duration_count + 1);
+        let n = index % (self.duration_count + 1);
         let at = Instant::from_micros(self.instants[slot / self.client_count]);
         let client = ProcessId((slot % self.client_count) as u8);
         if n == 0 { Change::Crash(client, at) } else { Change::Pause(client, at, duration(n)) }

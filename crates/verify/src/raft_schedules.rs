@@ -83,7 +83,8 @@ pub fn scenario(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions
     };
     let mut faults = Vec::new();
     for _ in 0..rng.usize(..4) {
-        let (at, duration) = (instant(rng), Some(millis(rng, 1..3000)));
+        let at = instant(rng);
+        let duration = Some(millis(rng, 1..3000));
         faults.push(match rng.usize(..6) {
             0 => Fault::Slow {
                 between: distinct_pair(rng),
@@ -144,7 +145,8 @@ pub fn plan(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions) ->
     let first = plan.run_info.service().0;
     for _ in 0..rng.usize(..60) {
         let client = ProcessId(first + rng.usize(..plan.run_info.node_count) as u8);
-        let (kind, n) = (RequestKind::Peer, 1 + rng.usize(..250) as u16);
+        let kind = RequestKind::Peer;
+        let n = 1 + rng.usize(..250) as u16;
         let label = MessageName { client, kind, n, attempt: 1, reply: false }.label();
         let fault = match rng.usize(..3) {
             0 => MessageFault::Drop,
@@ -230,7 +232,8 @@ fn check_logs(
     let replicas = &simulator.group().replicas()[..plan.run_info.node_count];
     for (position, left) in replicas.iter().enumerate() {
         for right in &replicas[position + 1..] {
-            let (left, right) = (left.log(), right.log());
+            let left = left.log();
+            let right = right.log();
             let pairs = left.iter().zip(right);
             if let Some(last) = pairs.clone().rposition(|(a, b)| a.term == b.term) {
                 assert_eq!(left[..=last], right[..=last], "log matching");

@@ -72,7 +72,8 @@ impl<'a> Generator<'a> {
         if is_group {
             g.nodes = &REPLICAS[..3 + g.below(3)];
         } else {
-            (g.system, g.nodes) = (g.pick(System::ALL), &["service"]);
+            g.system = g.pick(System::ALL);
+            g.nodes = &["service"];
         }
         g.clients = &CLIENTS[..=g.below(4)];
         g.resources = if g.one_in(8) { &[] } else { &RESOURCES[..=g.below(3)] };
@@ -182,7 +183,8 @@ impl<'a> Generator<'a> {
             json!({ "name": name, "clock": self.maybe(Self::clock), "pauses": pauses })
         });
         let replicas: Value = replicas.collect();
-        let (leader, followers) = (self.nodes[0], &self.nodes[1..]);
+        let leader = self.nodes[0];
+        let followers = &self.nodes[1..];
         json!({
             "replicas": replicas,
             "value": self.maybe_pick(&STRINGS),
@@ -368,7 +370,8 @@ impl<'a> Generator<'a> {
     }
 
     fn fault(&mut self) -> Value {
-        let (at, duration) = (self.instant(), self.maybe(Self::positive_duration));
+        let at = self.instant();
+        let duration = self.maybe(Self::positive_duration);
         let [from, to] = self.two_processes();
         match self.below(if self.is_group { 7 } else { 11 }) {
             0 => json!({ "delay": { "message": self.message(), "by": self.duration() } }),

@@ -179,7 +179,8 @@ pub(crate) fn interpolate_controls(
     to: &ShownScenario,
     fraction: f64,
 ) -> Edit {
-    let (starts, until) = (sliders(controls, from), from.plan().until().micros() as i64);
+    let starts = sliders(controls, from);
+    let until = from.plan().until().micros() as i64;
     let moved = sliders(controls, to).into_iter().filter_map(|end| {
         let start = starts.iter().find(|start| start.pointer == end.pointer)?;
         let [a, b] =

@@ -11,7 +11,8 @@ use leaseline_draw::view::gesture::{TimelineItem, default_tick};
 
 /// Returns the slider for a value, with default limits, or `None` if the value has no handle.
 pub(super) fn slider(pointer: &str, shown: &ShownScenario) -> Option<Slider> {
-    let (info, resolver) = (&shown.plan().run_info, Resolver { pointer, shown });
+    let info = &shown.plan().run_info;
+    let resolver = Resolver { pointer, shown };
     let keys: Vec<_> = pointer.strip_prefix('/')?.split('/').collect();
     match keys.as_slice() {
         ["service", "ttl"] => {
@@ -29,7 +30,8 @@ pub(super) fn slider(pointer: &str, shown: &ShownScenario) -> Option<Slider> {
         }
         ["group", "replicas", n, "clock", "rate_ppm"] => {
             let index: usize = n.parse().ok()?;
-            let (ppm, id) = (*info.group.as_ref()?.rates_ppm.get(index)?, info.nodes().nth(index)?);
+            let ppm = *info.group.as_ref()?.rates_ppm.get(index)?;
+            let id = info.nodes().nth(index)?;
             let name = format!("Clock rate of {}", info.name(id));
             Some(resolver.rate_slider(
                 name,
@@ -55,7 +57,8 @@ struct Resolver<'a> {
 impl Resolver<'_> {
     /// Creates a slider for an instant, or for a duration that may be zero.
     fn time_slider(&self, name: String, target: Target, micros: u64) -> Slider {
-        let (pointer, value) = (self.pointer.to_owned(), micros as i64);
+        let pointer = self.pointer.to_owned();
+        let value = micros as i64;
         let step = default_tick(self.shown.plan().until()).micros() as i64;
         Slider { pointer, name, target, value, min: 0, max: None, step, complement: None }
     }
@@ -67,13 +70,16 @@ impl Resolver<'_> {
     }
 
     fn rate_slider(&self, name: String, target: Target, setting: RateSetting, ppm: i64) -> Slider {
-        let ((min, max), step) = (setting.bounds(), i64::from(PPM_PER_PERCENT));
-        let (min, max) = (i64::from(min) * step, Some(i64::from(max) * step));
+        let (min, max) = setting.bounds();
+        let step = i64::from(PPM_PER_PERCENT);
+        let min = i64::from(min) * step;
+        let max = Some(i64::from(max) * step);
         Slider { value: ppm, min, max, step, ..self.time_slider(name, target, 0) }
     }
 
     fn client(&self, id: ProcessId, keys: &[&str]) -> Option<Slider> {
-        let (plan, client) = (self.shown.plan(), self.shown.scenario.clients.get(id.index())?);
+        let plan = self.shown.plan();
+        let client = self.shown.scenario.clients.get(id.index())?;
         let lease = plan.clients.get(id.index())?.lease;
         let name = |noun: &str| format!("{noun} of {}", client.name);
         Some(match keys {
@@ -129,7 +135,8 @@ impl Resolver<'_> {
     }
 
     fn fault(&self, index: usize, keys: &[&str]) -> Option<Slider> {
-        let (info, fault) = (&self.shown.plan().run_info, self.shown.scenario.faults.get(index)?);
+        let info = &self.shown.plan().run_info;
+        let fault = self.shown.scenario.faults.get(index)?;
         if let (Fault::Delay { message, by }, ["delay", "by"]) = (fault, keys) {
             let mut names = self.shown.run().report.history.messages.iter().map(|sent| sent.name);
             let name = names
@@ -140,7 +147,8 @@ impl Resolver<'_> {
                 by.micros(),
             ));
         }
-        let ((at, duration), item) = (fault_time(fault)?, TimelineItem::Fault(index));
+        let (at, duration) = fault_time(fault)?;
+        let item = TimelineItem::Fault(index);
         let name =
             capitalized(&info.faults.iter().rfind(|fault| fault.index == index)?.description);
         match keys {
@@ -154,7 +162,8 @@ impl Resolver<'_> {
 
     fn resource(&self, index: usize, key: &str) -> Option<Slider> {
         let plan = self.shown.plan();
-        let (id, settings) = (plan.run_info.resources().nth(index)?, plan.resources.get(index)?);
+        let id = plan.run_info.resources().nth(index)?;
+        let settings = plan.resources.get(index)?;
         let name = |noun| format!("{noun} of {}", plan.run_info.name(id));
         match key {
             "retention" => {

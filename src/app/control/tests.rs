@@ -111,7 +111,8 @@ fn the_far_end_is_endless_unless_there_is_a_maximum() {
 
 #[test]
 fn declared_steps_apply_to_drags_and_keys() {
-    let (shown, pointer) = (bank(&[]), "/clients/0/lease/safety_margin");
+    let shown = bank(&[]);
+    let pointer = "/clients/0/lease/safety_margin";
     let controls = [Control { step: Some(json!("1s")), ..control(pointer) }];
     assert_eq!(value(&drag(&shown, &controls, -1.7), pointer), "2s");
     let values = [i64::MIN, 1, i64::MAX].map(|steps| knob(&shown, &controls).stepped(steps).value);
@@ -128,7 +129,8 @@ fn a_step_slides_between_the_work_around_it() {
 #[test]
 fn a_shorter_bar_means_a_higher_rate() {
     let shown = show(Scenario::clone(crate::app::page("leader-paused").scenario()));
-    let (rate, allowance) = ("/group/replicas/1/clock/rate_ppm", "/group/drift_allowance_ppm");
+    let rate = "/group/replicas/1/clock/rate_ppm";
+    let allowance = "/group/drift_allowance_ppm";
     for (pointer, seconds, ppm) in [
         (rate, -0.231, 300_000),
         (rate, 0.25, -200_000),
@@ -167,7 +169,8 @@ fn every_playground_knob_of_the_gallery_edits_its_value() {
             selections.flat_map(|selection| playground_sliders(&shown, Some(selection))).collect();
         for knob in scene(&shown, &sliders, Emphasis::Quiet).knobs {
             let moved = knob.stepped(if knob.slider.value == ENDLESS { -1 } else { 1 });
-            let (name, pointer) = (entry.name, &moved.pointer);
+            let name = entry.name;
+            let pointer = &moved.pointer;
             let mut scenario = Scenario::clone(&shown.scenario);
             assert_eq!(apply(&moved, &mut scenario), Ok(()), "{name}: {pointer}");
             let value = slider(pointer, &show(scenario)).map(|slider| slider.value);

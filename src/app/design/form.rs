@@ -230,7 +230,8 @@ mod tests {
         let error = form.design().unwrap_err();
         assert!(error.message.contains("must be greater than renewDeadline"), "{error:?}");
         assert_eq!(error.field, Some("LeaseDuration"));
-        (form.settings[0], form.duration) = ("137 s".to_owned(), "soon".to_owned());
+        form.settings[0] = "137 s".to_owned();
+        form.duration = "soon".to_owned();
         assert_eq!(form.design().unwrap_err().field, Some(DesignForm::DURATION));
     }
 }

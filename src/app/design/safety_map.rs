@@ -89,13 +89,14 @@ impl MapPosition {
                 Edit::Pause(PauseRef { process: *client, index: *index }, PauseEdit::Range(range))
             }
             MapTarget::Pause { pause: (client, index), over_ttl: true } => {
-                let (ttl, duration) =
-                    (scale(x, max_x).max(MIN_DURATION), duration.max(MIN_DURATION));
+                let ttl = scale(x, max_x).max(MIN_DURATION);
+                let duration = duration.max(MIN_DURATION);
                 let mut new = Scenario::clone(&self.scenario);
                 new.set_ttl(Ttl::After(ttl));
                 new.fold_into_preset(&self.scenario);
                 new.clients[*client].pauses[*index].duration = duration;
-                let (ttl, duration) = (describe::duration(ttl), describe::duration(duration));
+                let ttl = describe::duration(ttl);
+                let duration = describe::duration(duration);
                 Edit::Replace(
                     Rc::new(new),
                     format!("The TTL is {ttl}, and the pause lasts {duration}"),
@@ -149,7 +150,8 @@ fn pause_position(
 ) -> Option<MapPosition> {
     let scenario = app.scenario();
     let pause = pause_ref.get(scenario)?;
-    let (start, ttl) = (pause.start.at()?, app.shown().ttl().duration()?);
+    let start = pause.start.at()?;
+    let ttl = app.shown().ttl().duration()?;
     let over_ttl = axes == MapAxes::Ttl;
     let max = axis_limits(&app.document.version().scenario, pause_ref, over_ttl)?;
     let x = if over_ttl { ttl } else { start.since(Instant::ZERO) };
@@ -268,7 +270,8 @@ fn client_writes(app: &App, client: ProcessId) -> Option<ClientWrites> {
 }
 
 fn write_position(app: &App, source: ClientWrites, choices: Vec<MapAxes>) -> Option<MapPosition> {
-    let (scenario, ClientWrites { writes, undelayed }) = (app.scenario(), source);
+    let scenario = app.scenario();
+    let ClientWrites { writes, undelayed } = source;
     let delay = |scenario: &Scenario, write: MessageName| message_faults(scenario, write).delay;
     let is_late = |(write, _): &(MessageName, Instant)| delay(scenario, *write) > Duration::ZERO;
     let is_selected =

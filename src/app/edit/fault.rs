@@ -49,8 +49,8 @@ impl FaultEdit {
             Self::Move(to) => *at = clamp_instant(to),
             Self::Duration(new) => *duration = new.map(clamp_duration),
             Self::Range(range) => {
-                (*at, *duration) =
-                    (clamp_instant(range.from), Some(clamp_duration(range.duration())));
+                *at = clamp_instant(range.from);
+                *duration = Some(clamp_duration(range.duration()));
             }
             Self::Clean(is_clean) => set_clean(fault, is_clean),
         }

@@ -62,7 +62,8 @@ impl PauseEdit {
             Self::Cause(cause) => {
                 pause.cause = Some(*cause);
                 if *cause != PauseCause::CpuThrottle {
-                    (pause.run, pause.stall) = (None, None);
+                    pause.run = None;
+                    pause.stall = None;
                 }
             }
             Self::Scope(scope) => pause.scope = (*scope != Thread::Any).then_some(*scope),
@@ -125,7 +126,8 @@ mod tests {
     fn changing_the_cause_clears_throttle_slices() {
         let mut pause = eleven_seconds();
         PauseEdit::Cause(PauseCause::CpuThrottle).apply(&mut pause);
-        (pause.run, pause.stall) = (Some(MIN_PAUSE), Some(MIN_PAUSE));
+        pause.run = Some(MIN_PAUSE);
+        pause.stall = Some(MIN_PAUSE);
         PauseEdit::Cause(PauseCause::Swap).apply(&mut pause);
         assert_eq!((pause.run, pause.stall), (None, None));
     }

@@ -50,7 +50,8 @@ pub(super) fn set_preset(scenario: &mut Scenario, preset: &'static Preset) {
     let library = Library::new(preset);
     let service = &mut scenario.service;
     service.settings.retain(|(key, _)| library.general_value(key).is_none());
-    (service.ttl, service.preset) = (None, Some(library));
+    service.ttl = None;
+    service.preset = Some(library);
     scenario.clients.iter_mut().for_each(|client| client.lease = LeaseOverrides::default());
     set(scenario, preset.system);
 }

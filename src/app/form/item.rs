@@ -80,7 +80,8 @@ pub(crate) fn new_item(kind: &str, scenario: &Scenario) -> Value {
     let client = names.first().map_or("A", String::as_str);
     let replicas = scenario.group.iter().flat_map(|group| &group.replicas);
     let mut replicas = replicas.map(|replica| replica.name.as_str());
-    let (first, last) = (replicas.next(), replicas.next_back());
+    let first = replicas.next();
+    let last = replicas.next_back();
     let new_process = |template| from_template(template, &unused_name(&names, ""));
     match kind {
         "Step" => from_template(r#"{"work":"1s"}"#, ""),

@@ -68,7 +68,8 @@ impl App {
             ExerciseCommand::New => {
                 self.apply(Command::Load(TEMPLATE.to_owned()));
                 self.panels.text = Some(SourceText::new(TEMPLATE));
-                (self.panels.layout.card, self.panels.layout.presenting) = (None, false);
+                self.panels.layout.card = None;
+                self.panels.layout.presenting = false;
             }
             ExerciseCommand::Try => {
                 self.save_exercise();
@@ -111,7 +112,9 @@ impl App {
     /// Returns from trying an exercise to the editor as the teacher left it.
     pub(super) fn resume_editing(&mut self) {
         if let Some((document, text)) = self.editor.take() {
-            (self.document, self.panels.text, self.lesson) = (document, text, None);
+            self.document = document;
+            self.panels.text = text;
+            self.lesson = None;
             self.reset_view();
         }
     }

@@ -162,7 +162,8 @@ fn flipping_the_switches_of_the_course_is_not_tampering() {
             // Without goals, every permitted attempt solves the task.
             let mut task = Task::default();
             task.controls = step.task.iter().flat_map(|task| task.controls.clone()).collect();
-            let (controls, mut scenario) = (task.controls.clone(), step.scenario.clone());
+            let controls = task.controls.clone();
+            let mut scenario = step.scenario.clone();
             expected_flips += controls.iter().map(|control| control.options.len()).sum::<usize>();
             let steps = vec![LessonStep { task: Some(task), then: Vec::new(), ..step }];
             document.lesson = Some(Lesson { steps, ..Lesson::default() });

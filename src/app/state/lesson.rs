@@ -173,7 +173,8 @@ impl App {
         self.finish_interaction();
         self.record_progress();
         if let Some(lesson) = &mut self.lesson {
-            (lesson.is_suspended, lesson.is_resumed) = (false, false);
+            lesson.is_suspended = false;
+            lesson.is_resumed = false;
             lesson.go_to(index);
         }
         self.show_step();

@@ -76,7 +76,8 @@ impl TaskRunner<'_> {
 
     /// Judges the committed scenario and the playhead if either has changed.
     pub(super) fn judge_changes(&mut self) -> Option<()> {
-        let (attempt, progress) = (self.attempt(), &self.lesson.progress);
+        let attempt = self.attempt();
+        let progress = &self.lesson.progress;
         let has_moved = self.lesson.has_playhead() && progress.playhead != *self.playhead;
         if self.lesson.animation.is_some() || (progress.attempt == attempt && !has_moved) {
             return None;
@@ -87,7 +88,8 @@ impl TaskRunner<'_> {
     fn judge_attempt(&mut self) -> Option<()> {
         let attempt = self.attempt();
         let progress = &mut self.lesson.progress;
-        (progress.attempt, progress.playhead) = (attempt.clone(), *self.playhead);
+        progress.attempt = attempt.clone();
+        progress.playhead = *self.playhead;
         progress.is_protected = false;
         progress.survived = None;
         self.lesson.demo = None;
@@ -142,7 +144,8 @@ impl TaskRunner<'_> {
     }
 
     fn answer(&mut self, index: usize) -> Option<()> {
-        let (lesson, answer) = (&self.lesson, self.lesson.answers().get(index)?.clone());
+        let lesson = &self.lesson;
+        let answer = self.lesson.answers().get(index)?.clone();
         self.load(answer.scenario(&lesson.source.document, &lesson.progress.task_start).ok()?)?;
         self.lesson.progress.chosen_answers.push(index);
         if answer.right {
@@ -231,7 +234,8 @@ impl TaskRunner<'_> {
         if let Some(right) = self.lesson.answers().iter().position(|answer| answer.right) {
             return self.answer(right);
         }
-        let (task, start) = (self.lesson.task()?, &self.lesson.progress.task_start);
+        let task = self.lesson.task()?;
+        let start = &self.lesson.progress.task_start;
         let solution = match &task.answer {
             Some(answer) => Rc::new(answer.apply(start).ok()?),
             None => self.attempt(),
@@ -306,13 +310,15 @@ impl TaskRunner<'_> {
 
     /// Makes `scenario` the student's attempt without judging it, and clears the undo history.
     fn load(&mut self, scenario: Scenario) -> Option<()> {
-        let (scenario, progress) = (Rc::new(scenario), &mut self.lesson.progress);
+        let scenario = Rc::new(scenario);
+        let progress = &mut self.lesson.progress;
         let edited = scenario != progress.start;
         let version =
             Version { edited, scenario: scenario.clone(), ..self.document.version().clone() };
         *self.document = OpenDocument::new(version).ok()?;
         if progress.attempt != scenario {
-            (progress.attempt, progress.is_protected) = (scenario, false);
+            progress.attempt = scenario;
+            progress.is_protected = false;
         }
         self.lesson.demo = None;
         Some(())
@@ -335,7 +341,8 @@ impl TaskRunner<'_> {
 
 /// Returns `true` if every control has the same value in both scenarios.
 fn controls_match(controls: &[Control], first: &Scenario, second: &Scenario) -> bool {
-    let (first, second) = (print(first), print(second));
+    let first = print(first);
+    let second = print(second);
     let mut paths = controls.iter().filter_map(|control| control.path.as_deref());
     paths.all(|path| first.pointer(path) == second.pointer(path))
 }

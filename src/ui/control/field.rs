@@ -70,7 +70,8 @@ pub(crate) fn time_field(
     // Emulate the arrow keys of `<input type="number">`. That input type cannot be used here,
     // because it supports neither decimal commas nor units.
     let onkeydown = {
-        let (dispatch, onpreview) = (dispatch.clone(), onpreview.clone());
+        let dispatch = dispatch.clone();
+        let onpreview = onpreview.clone();
         Callback::from(move |event: KeyboardEvent| {
             let input = event.target_unchecked_into::<HtmlInputElement>();
             let old = parse_valid(&input.value()).or(value).unwrap_or(min);

@@ -55,7 +55,8 @@ pub(crate) fn step_buttons(dispatch: &Callback<Command>) -> Html {
 
 /// Renders the event at the playhead.
 pub(crate) fn current_event(props: &CurrentEventProps) -> Html {
-    let (events, at) = (props.run.events(), props.playhead);
+    let events = props.run.events();
+    let at = props.playhead;
     let highlighted = props.highlighted.and_then(|record| events.row_of(record));
     // Describe the highlighted event if there is one, and the most recent event otherwise.
     let reached_count = events.steps_until(highlighted.map_or(at, |row| row.at));
@@ -84,7 +85,8 @@ pub(super) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
                 onclick={click(dispatch, command)}>{ sign }</button>
         }
     };
-    let (speed, collapse) = (app.viewport.playback.speed, app.viewport.collapses_gaps);
+    let speed = app.viewport.playback.speed;
+    let collapse = app.viewport.collapses_gaps;
     let speeds: Vec<_> =
         Speed::ALL.into_iter().map(|speed| Choice::new(speed.label(), speed.label())).collect();
     let choose_speed = dispatch.reform(|label: String| {

@@ -147,9 +147,12 @@ fn copy_button(
         }
         _ => "",
     };
-    let (panels, dispatch) = (panels.clone(), dispatch.clone());
+    let panels = panels.clone();
+    let dispatch = dispatch.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
-        let (panels, dispatch, copied) = (panels.clone(), dispatch.clone(), text.clone());
+        let panels = panels.clone();
+        let dispatch = dispatch.clone();
+        let copied = text.clone();
         let done = move |done| {
             dispatch.emit(panels.update(|panels| panels.copied = Some((copied.clone(), done))));
         };

@@ -18,7 +18,8 @@ pub(crate) fn standalone_card(app: &App, dispatch: &Callback<Command>) -> Html {
 
 /// Renders the choice of contents and the download button.
 pub(super) fn standalone_form(app: &App, dispatch: &Callback<Command>) -> Html {
-    let (panels, source) = (app.panels.layout.clone(), app.lesson_source());
+    let panels = app.panels.layout.clone();
+    let source = app.lesson_source();
     let lesson = source.as_ref().and_then(|source| source.document.lesson.as_ref());
     let steps = lesson.map_or(&[][..], |lesson| &lesson.steps);
     let mut options = Vec::new();

@@ -121,7 +121,8 @@ fn system_run_card(props: &SystemRunProps) -> Html {
     let SystemRunProps { system_run, is_current, dispatch, close } = props;
     let SystemRun { system, scenario, run } = system_run;
     let choose = (!is_current).then(|| {
-        let (dispatch, close) = (dispatch.clone(), close.clone());
+        let dispatch = dispatch.clone();
+        let close = close.clone();
         let edit = Edit::Replace(scenario.clone(), format!("The lock service is {}", system.name));
         Callback::from(move |_: MouseEvent| {
             dispatch.emit(Command::Edit(edit.clone()));

@@ -58,8 +58,9 @@ impl LessonDrawing {
         untruncated: &Shared<ShownScenario>,
         is_previewing: bool,
     ) -> Self {
-        let (step, run, run_info) =
-            (lesson.step(), untruncated.run(), &untruncated.plan().run_info);
+        let step = lesson.step();
+        let run = untruncated.run();
+        let run_info = &untruncated.plan().run_info;
         let answers = lesson.answers().iter().map(|answer| &answer.answer);
         let marks = marks_in(step.say.iter().chain(answers).flatten());
         let [from, to] = step.window.unwrap_or([Instant::ZERO, untruncated.plan().until()]);
@@ -107,7 +108,8 @@ impl LessonDrawing {
         options: SceneOptions<'_>,
     ) -> Scene {
         // In the vertical layout, leave room for a question below the drawing.
-        let (range, axis_length) = (layout.range.or(Some(self.window)), Some(300));
+        let range = layout.range.or(Some(self.window));
+        let axis_length = Some(300);
         let layout = Layout { range, axis_length, layers: self.layers, ..*layout };
         let message = |mark: &Mark| if let Mark::Message(name) = mark { Some(*name) } else { None };
         let token_name = self.headings.iter().find(|(row, _)| row == "tokens");
@@ -147,7 +149,8 @@ fn fade_before(lesson: &OpenLesson) -> Option<Instant> {
 /// Returns the first message that the next step mentions and whose outcome is still hidden.
 /// Returns `None` if the answers have marks of their own.
 fn question_message(lesson: &OpenLesson, complete_run: &Run) -> Option<MessageName> {
-    let (step, next) = (lesson.step(), lesson.steps().get(lesson.index() + 1)?);
+    let step = lesson.step();
+    let next = lesson.steps().get(lesson.index() + 1)?;
     if step.ask.is_empty()
         || step.variant != next.variant
         || !marks_in(step.ask.iter().flat_map(|answer| &answer.answer)).is_empty()

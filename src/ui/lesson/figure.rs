@@ -104,7 +104,8 @@ pub(super) fn switches(lesson: &OpenLesson) -> impl Iterator<Item = Switch> {
 }
 
 fn answer_switch(lesson: &OpenLesson) -> Switch {
-    let (answers, chosen) = (lesson.ordered_answers(), lesson.progress.chosen_answers.last());
+    let answers = lesson.ordered_answers();
+    let chosen = lesson.progress.chosen_answers.last();
     let options = answers.iter().map(|(index, answer)| {
         (typeset(&plain_text(&answer.answer)), Command::Task(TaskCommand::Answer(*index)))
     });

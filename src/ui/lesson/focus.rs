@@ -17,7 +17,8 @@ pub fn use_lesson_focus(app: &App) {
         (progress.status.clone(), feedback)
     });
     let step = app.lesson().map(|lesson| (lesson.gallery_index(), lesson.index()));
-    let (previous, can_scroll) = (use_mut_ref(|| None), !app.settings.is_embedded());
+    let previous = use_mut_ref(|| None);
+    let can_scroll = !app.settings.is_embedded();
     use_effect_with((step, state), move |(step, state)| {
         let Some(previous) = previous.replace(Some(*step)).filter(|_| step.is_some()) else {
             return;
@@ -50,7 +51,8 @@ fn recover_focus() -> Option<()> {
 }
 
 fn reveal_feedback() -> Option<()> {
-    let (panel, height) = (find(".task")?, web_sys::window()?.inner_height().ok()?.as_f64()?);
+    let panel = find(".task")?;
+    let height = web_sys::window()?.inner_height().ok()?.as_f64()?;
     if panel.get_bounding_client_rect().bottom() > height {
         panel.scroll_into_view_with_bool(false);
     }

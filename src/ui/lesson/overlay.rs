@@ -12,7 +12,9 @@ use yew::prelude::*;
 impl LessonDrawing {
     /// Renders the overlay.
     pub(crate) fn overlay(&self, scene: &Scene, run: &Run, dispatch: &Callback<Command>) -> Html {
-        let (w, h, run_info) = (scene.frame.size.x, scene.frame.size.y, &run.plan.run_info);
+        let w = scene.frame.size.x;
+        let h = scene.frame.size.y;
+        let run_info = &run.plan.run_info;
         html! {
             <svg class={classes!(scene.frame.svg_class(), "lesson-marks")}
                 viewBox={format!("0 0 {w} {h}")} role="none">
@@ -29,7 +31,8 @@ impl LessonDrawing {
     /// Renders a question mark on the lane that receives `question_message`. The question mark sits
     /// just after `now`, because the real arrival time would give away the answer.
     fn question_mark(&self, scene: &Scene) -> Option<Html> {
-        let (now, name) = (self.now?, self.question_message?);
+        let now = self.now?;
+        let name = self.question_message?;
         let history = &self.untruncated.run().report.history;
         let message = history.messages.iter().find(|message| message.name == name)?;
         let orientation = scene.frame.orientation;

@@ -13,7 +13,8 @@ use yew::prelude::*;
 
 /// Renders a new visitor's first page. The style sheet selects the wide or the narrow timeline.
 pub fn first_step() -> Html {
-    let (app, dispatch) = (App::from_page_load(&Route::default(), None, None), Callback::noop());
+    let app = App::from_page_load(&Route::default(), None, None);
+    let dispatch = Callback::noop();
     let Some(lesson) = app.lesson() else { return Html::default() };
     let timelines = html! {
         <>

@@ -13,7 +13,8 @@ pub(super) fn answers(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
     if !matches!(lesson.answer_style(), Some(AnswerStyle::Buttons | AnswerStyle::Instants)) {
         return Html::default();
     }
-    let (chosen, time) = (&lesson.progress.chosen_answers, lesson.progress.attempt.time_format());
+    let chosen = &lesson.progress.chosen_answers;
+    let time = lesson.progress.attempt.time_format();
     let items = lesson.ordered_answers().into_iter().map(|(index, answer)| {
         let is_right = chosen.contains(&index).then_some(answer.right);
         let mark = answer.at.map(Mark::Instant).or_else(|| marks_in(&answer.answer).pop());

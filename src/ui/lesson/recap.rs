@@ -21,7 +21,8 @@ pub(super) fn recap(lines: &[Recap], dispatch: &Callback<Command>) -> Html {
 }
 
 fn card((number, line, dispatch): &(usize, Recap, Callback<Command>)) -> Html {
-    let (id, index) = (format!("recap-{number}"), line.step.unwrap_or(1).saturating_sub(1));
+    let id = format!("recap-{number}");
+    let index = line.step.unwrap_or(1).saturating_sub(1);
     let version = Version::lesson(&line.lesson).ok();
     let lesson = version.and_then(|version| OpenLesson::new(version.source, index));
     let open = Command::Lesson(LessonCommand::Open(Some(line.lesson.clone()), index));

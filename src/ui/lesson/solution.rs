@@ -43,9 +43,12 @@ pub(super) fn solution_button(app: &App, lesson: &OpenLesson) -> Html {
 fn CopySolution(props: &CopyProps) -> Html {
     // The solution of the latest click, and whether it reached the clipboard.
     let copied = use_state(|| None::<(Rc<Solution>, bool)>);
-    let (solution, setter) = (props.solution.clone(), copied.setter());
+    let solution = props.solution.clone();
+    let setter = copied.setter();
     let onclick = Callback::from(move |_: MouseEvent| {
-        let (link, solution, setter) = (url(&solution), solution.clone(), setter.clone());
+        let link = url(&solution);
+        let solution = solution.clone();
+        let setter = setter.clone();
         let done = Callback::from(move |is_copied| setter.set(Some((solution.clone(), is_copied))));
         match link {
             Ok(link) => copy(link, done),

@@ -48,9 +48,11 @@ impl AnswerTarget {
         run_info: &RunInfo,
         dispatch: &Callback<Command>,
     ) -> Option<Html> {
-        let (frame, command) = (&scene.frame, Command::Task(TaskCommand::Answer(self.index)));
+        let frame = &scene.frame;
+        let command = Command::Task(TaskCommand::Answer(self.index));
         let correctness = self.is_chosen.then_some(correctness_class(self.answer.right));
-        let (onclick, name) = (click(dispatch, command.clone()), plain_text(&self.answer.answer));
+        let onclick = click(dispatch, command.clone());
+        let name = plain_text(&self.answer.answer);
         // Keep the press from reaching the timeline, which would capture the pointer and the click.
         let onpointerdown = |event: PointerEvent| event.stop_propagation();
         if let Some(at) = self.answer.at {
@@ -119,7 +121,9 @@ pub(super) fn Shield(props: &ShieldProps) -> Html {
     let node = use_node_ref();
     let drag = use_mut_ref(ShieldDrag::default);
     let on = |handler: fn(&mut ShieldDrag, &HtmlElement, &PointerEvent) -> Option<usize>| {
-        let (node, drag, dispatch) = (node.clone(), drag.clone(), props.dispatch.clone());
+        let node = node.clone();
+        let drag = drag.clone();
+        let dispatch = props.dispatch.clone();
         Callback::from(move |event: PointerEvent| {
             let answer =
                 node.cast().and_then(|shield| handler(&mut drag.borrow_mut(), &shield, &event));
@@ -172,7 +176,9 @@ impl ShieldDrag {
     }
 
     fn follow_pointer(&mut self, shield: &HtmlElement, event: &PointerEvent) -> Option<usize> {
-        let ((left, top), x, y) = (self.origin?, event.client_x(), event.client_y());
+        let (left, top) = self.origin?;
+        let x = event.client_x();
+        let y = event.client_y();
         shield.style().set_property("translate", &format!("{}px {}px", x - left, y - top)).ok()?;
         self.leave_lane();
         let below = web::document()?.element_from_point(x as f32, y as f32)?;

@@ -26,7 +26,8 @@ struct Feedback {
 
 impl Feedback {
     fn new(lesson: &OpenLesson) -> Option<Self> {
-        let (progress, done) = (&lesson.progress, &lesson.step().done);
+        let progress = &lesson.progress;
+        let done = &lesson.step().done;
         let plain = |text: &str| vec![vec![Span::Text(text.to_owned())]];
         let lost_to_attack = lesson.task().is_some_and(Task::has_attack) && !progress.is_protected;
         let (class, prefix, mut text) = match &progress.status {
@@ -135,10 +136,11 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
 }
 
 fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
-    let (task, progress, needs_solution) =
-        (lesson.task(), &lesson.progress, lesson.needs_solution());
-    let (is_last, is_embedded) =
-        (lesson.index() + 1 == lesson.steps().len(), app.settings.is_embedded());
+    let task = lesson.task();
+    let progress = &lesson.progress;
+    let needs_solution = lesson.needs_solution();
+    let is_last = lesson.index() + 1 == lesson.steps().len();
+    let is_embedded = app.settings.is_embedded();
     let mut buttons = Vec::new();
     let mut add = |testid: &'static str, class: &'static str, label: &'static str, command| {
         buttons.push(html! {

@@ -35,7 +35,8 @@ impl<'a> MarkupRenderer<'a> {
             }
             Span::Mark(phrase, mark) => {
                 self.mark_count += 1;
-                let (dispatch, mark) = (self.dispatch, Some(mark));
+                let dispatch = self.dispatch;
+                let mark = Some(mark);
                 html! {
                     <span class="points" tabindex="0" data-testid={format!("mark-{}", self.mark_count)}
                         onmouseenter={highlight_handler(dispatch, mark)} onmouseleave={highlight_handler(dispatch, None)}
@@ -60,7 +61,8 @@ pub(super) fn highlight_handler<E: 'static>(
 /// Renders a step's text. An instruction that ends a paragraph becomes a paragraph of its own.
 /// A recap comes before the last instruction.
 pub(super) fn step_text(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
-    let (step, mut markup) = (lesson.step(), MarkupRenderer::following(&[], dispatch));
+    let step = lesson.step();
+    let mut markup = MarkupRenderer::following(&[], dispatch);
     let paragraphs = step.say.iter().enumerate().map(|(n, paragraph)| {
         let is_last = n + 1 == step.say.len();
         let (story, instruction): (&[Span], &[Span]) = match paragraph.split_last() {

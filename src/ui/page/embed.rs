@@ -58,7 +58,8 @@ pub(super) fn use_parent_messages(app: &App, dispatch: &Callback<Command>) {
         findings: report.findings.iter().map(|finding| finding.id.keyword()).collect(),
         solved: exercise.map(OpenLesson::is_solved),
     };
-    let (dispatch, latest) = (dispatch.clone(), use_mut_ref(|| change.clone()));
+    let dispatch = dispatch.clone();
+    let latest = use_mut_ref(|| change.clone());
     latest.replace(change.clone());
     use_window_event("message", move |event: &Event| match receive(event) {
         Some(Incoming::Ping) => {

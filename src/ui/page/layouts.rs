@@ -132,7 +132,8 @@ pub(super) fn full_page_url(app: &App, context: &PageContext) -> String {
 
 /// Renders the open dialogs, if any.
 pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
-    let (panels, dispatch) = (&app.panels.layout, &context.dispatch);
+    let panels = &app.panels.layout;
+    let dispatch = &context.dispatch;
     let answer = context.explorer.design.as_ref().and_then(|design| design.answer);
     let card = match panels.card {
         Some(Card::Share) => share_card(app, &context.base_url, dispatch),

@@ -19,7 +19,8 @@ use yew::prelude::*;
 
 /// Renders the open lesson, either as a full page or embedded.
 pub(super) fn lesson(app: &App, lesson: &OpenLesson, context: &PageContext) -> Html {
-    let (settings, dispatch) = (app.settings, &context.dispatch);
+    let settings = app.settings;
+    let dispatch = &context.dispatch;
     let shown = lesson.truncated().unwrap_or(app.drawn_scenario());
     let previewing = app.document.is_previewing();
     let drawing = Rc::new(LessonDrawing::new(lesson, app.drawn_scenario(), previewing));
@@ -112,7 +113,8 @@ pub(super) fn use_attack_search(
 ) {
     let is_searching = app.lesson().is_some_and(OpenLesson::is_searching);
     let finished = explorer.design.clone().filter(|design| design.is_searched);
-    let (retry, dispatch) = (explorer.retry.clone(), dispatch.clone());
+    let retry = explorer.retry.clone();
+    let dispatch = dispatch.clone();
     let has_ended = finished.is_some() || retry.is_some();
     use_effect_with((is_searching, has_ended), move |_| {
         if is_searching && has_ended {

@@ -8,7 +8,8 @@ use yew::prelude::*;
 #[hook]
 pub(crate) fn use_width(node: &NodeRef) -> u32 {
     let width = use_state_eq(estimate_width);
-    let (node, setter) = (node.clone(), width.setter());
+    let node = node.clone();
+    let setter = width.setter();
     use_effect_with((), move |()| {
         let listener = node.cast::<Element>().and_then(|element| {
             let target = element.clone();

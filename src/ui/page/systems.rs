@@ -15,7 +15,8 @@ pub(super) fn use_system_runs(app: &App) -> Vec<SystemRun> {
     let is_open = app.panels.layout.card == Some(Card::Systems);
     let current_scenario = is_open.then(|| app.document.version().scenario.clone());
     let system_runs = if cache.0 == current_scenario { cache.1.clone() } else { Vec::new() };
-    let (completed_runs, setter) = (system_runs.clone(), cache.setter());
+    let completed_runs = system_runs.clone();
+    let setter = cache.setter();
     use_effect_with((current_scenario, system_runs.len()), move |(current_scenario, run_count)| {
         let next =
             current_scenario.clone().zip(System::ALL.get(*run_count)).map(|(scenario, system)| {

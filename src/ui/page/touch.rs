@@ -24,7 +24,8 @@ fn is_in(element: &Element, selector: &str) -> bool {
 /// Keeps the browser from acting on the touches that the timeline uses.
 #[hook]
 pub(super) fn use_touch_drag(node: &NodeRef, drag: &Rc<RefCell<Drag>>) {
-    let (node, drag) = (node.clone(), drag.clone());
+    let node = node.clone();
+    let drag = drag.clone();
     use_effect_with((), move |()| {
         let listeners = node.cast::<Element>().map(|stage| {
             let held = drag.clone();

@@ -24,7 +24,8 @@ pub(crate) struct EventTableProps {
 
 /// Renders the event table below its filter `controls`.
 pub(crate) fn event_table(props: &EventTableProps, controls: Html) -> Html {
-    let (run, events) = (&props.run, props.run.visible_events(props.unfolded));
+    let run = &props.run;
+    let events = props.run.visible_events(props.unfolded);
     let current = props.reached_count.checked_sub(1).map(|index| events.steps[index].rows.clone());
     let row_count = match (&current, props.playing) {
         (_, false) => events.rows.len(),

@@ -52,7 +52,9 @@ fn clocks(run: &Run, at: Instant) -> Html {
         let (text, offset) = describe::clock_reading(reading, at);
         html! { <td>{ text }if let Some(offset) = offset { <i class="wrong">{ offset }</i> }</td> }
     };
-    let (run_info, setup, records) = (&run.plan.run_info, &run.plan.kernel, &run.trace.records);
+    let run_info = &run.plan.run_info;
+    let setup = &run.plan.kernel;
+    let records = &run.trace.records;
     let rows = (0..setup.processes.len()).map(|index| {
         let process = ProcessId(index as u8);
         let now = readings_at(setup, records, process, at);
@@ -157,7 +159,8 @@ fn unavailable_row(run: &Run, reason: LockBlocker, at: Instant) -> (&'static str
 }
 
 fn client(run: &Run, client: ProcessId, at: Instant) -> Html {
-    let (run_info, history) = (&run.plan.run_info, &run.report.history);
+    let run_info = &run.plan.run_info;
+    let history = &run.report.history;
     let mut rows = match history.belief_at(client, at) {
         Some(belief) => {
             let truth = match history.wrong_since(belief, at) {
@@ -187,7 +190,8 @@ fn client(run: &Run, client: ProcessId, at: Instant) -> Html {
 }
 
 fn resource(run: &Run, process: ProcessId, at: Instant) -> Html {
-    let (run_info, history) = (&run.plan.run_info, &run.report.history);
+    let run_info = &run.plan.run_info;
+    let history = &run.report.history;
     let mut rows = Vec::new();
     if run_info.compares_tokens(process) {
         let highest = match history.fence_at(process, at) {
@@ -286,7 +290,9 @@ mod tests {
 
     #[test]
     fn shows_unavailability_reason_and_queue() {
-        let (mut overdue, mut delayed, mut queued) = (0, 0, 0);
+        let mut overdue = 0;
+        let mut delayed = 0;
+        let mut queued = 0;
         for system in System::ALL {
             let json = format!(
                 r#"{{"leaseline":1,"title":"","until":"2m","service":{{"system":"{}"}},"clients":[

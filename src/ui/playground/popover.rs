@@ -58,7 +58,8 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) 
 /// Closes the popover on Escape, and on a press anywhere else. The timeline decides for itself.
 #[hook]
 fn use_dismissal(node: &NodeRef, dispatch: &Callback<Command>) {
-    let (node, dispatch) = (node.clone(), dispatch.clone());
+    let node = node.clone();
+    let dispatch = dispatch.clone();
     let close = Callback::from(move |()| {
         if node.get().is_some_and(|popover| popover.is_connected()) {
             web::leave_field();

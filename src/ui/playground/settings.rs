@@ -28,8 +28,9 @@ pub(super) fn AllSettings(AppProps { app, dispatch }: &AppProps) -> Html {
 
     // Leaves the text editor, and shows the form at a path or closes the sheet.
     let show_form = {
-        let (panels, has_text, dispatch) =
-            (app.panels.layout.clone(), app.panels.text.is_some(), dispatch.clone());
+        let panels = app.panels.layout.clone();
+        let has_text = app.panels.text.is_some();
+        let dispatch = dispatch.clone();
         Callback::from(move |path: Option<Path>| {
             if has_text {
                 dispatch.emit(Command::CloseText);

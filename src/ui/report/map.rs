@@ -28,14 +28,15 @@ pub(super) fn safety_map(
     dispatch: &Callback<Command>,
 ) -> Html {
     let Some(position) = MapPosition::new(app).map(Rc::new) else { return Html::default() };
-    let (x, y) =
-        (MARGIN + position.fraction.0 * PLOT_SIZE.0, (1.0 - position.fraction.1) * PLOT_SIZE.1);
+    let x = MARGIN + position.fraction.0 * PLOT_SIZE.0;
+    let y = (1.0 - position.fraction.1) * PLOT_SIZE.1;
     // Near a boundary, the run's verdict can differ from that of the surrounding cell.
     let marker = match app.shown().run().report.verdict {
         Verdict::Violated => ("harmful", "this run is harmful"),
         _ => ("", "this run is harmless"),
     };
-    let (bottom, right) = (PLOT_SIZE.1, MARGIN + PLOT_SIZE.0);
+    let bottom = PLOT_SIZE.1;
+    let right = MARGIN + PLOT_SIZE.0;
     let on_pointer = drag_handler(position.clone(), dispatch);
     let choices = position.choices.iter();
     let choices =
@@ -151,11 +152,14 @@ fn view_box() -> String {
 /// Returns the SVG path data for all cells of one kind.
 fn cell_path(map: &SafetyMap, kind: Cell) -> String {
     let (columns, rows) = map.request.size;
-    let (w, h) = (PLOT_SIZE.0 / columns as f64, PLOT_SIZE.1 / rows as f64);
+    let w = PLOT_SIZE.0 / columns as f64;
+    let h = PLOT_SIZE.1 / rows as f64;
     let mut d = String::new();
     for (n, _) in map.cells.iter().enumerate().filter(|(_, cell)| **cell == kind) {
-        let (column, row) = (n % columns, n / columns);
-        let (x, y) = (MARGIN + column as f64 * w, PLOT_SIZE.1 - (row + 1) as f64 * h);
+        let column = n % columns;
+        let row = n / columns;
+        let x = MARGIN + column as f64 * w;
+        let y = PLOT_SIZE.1 - (row + 1) as f64 * h;
         d.push_str(&format!("M{x:.1} {y:.1}h{w:.1}v{h:.1}h-{w:.1}z"));
     }
     d

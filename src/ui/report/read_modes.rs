@@ -36,7 +36,8 @@ fn read_mode_rows((shown, dispatch): &(Shared<ShownScenario>, Callback<Command>)
 
 /// Renders a read mode's outcome on one line that expands, with a button that selects the mode.
 fn read_mode_row(group: &Group, mode: ReadMode, run: &Run, dispatch: &Callback<Command>) -> Html {
-    let (keyword, (verdict, outcome)) = (mode.keyword(), summarize_reads(run));
+    let keyword = mode.keyword();
+    let (verdict, outcome) = summarize_reads(run);
     let is_current = mode == group.reads.unwrap_or_default();
     let action = if is_current { "In use" } else { "Use" };
     let sentence = &run.report.headline;

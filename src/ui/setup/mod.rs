@@ -40,7 +40,8 @@ pub(super) struct FormContext {
 impl FormContext {
     /// Returns a function that sets the value at `path`, or removes it when given `None`.
     fn setter(&self, path: &Path) -> impl Fn(Option<Value>) + 'static + use<> {
-        let (dispatch, path) = (self.dispatch.clone(), path.clone());
+        let dispatch = self.dispatch.clone();
+        let path = path.clone();
         move |value| {
             let edit = value.map_or(ValueEdit::Remove, ValueEdit::Put);
             dispatch.emit(Command::Edit(Edit::Value(path.clone(), edit)));

@@ -120,7 +120,8 @@ fn keyword_menus(
             |keyword: &&&str| key != "check" || Check::from_keyword(keyword).is_none_or(can_check);
         let keywords = keywords.iter().filter(is_available);
         choices.extend(keywords.map(|keyword| ((*keyword).to_owned(), (*keyword).to_owned())));
-        let (set, selected) = (context.setter(field_path), selected.clone());
+        let set = context.setter(field_path);
+        let selected = selected.clone();
         let set = move |keyword| set(with_keyword(selected.clone(), index, keyword));
         let path = if index == 0 { field_path.clone() } else { field_path.item(index) };
         field::choice(&path, &label, current, &choices, set)
@@ -195,7 +196,8 @@ fn link(context: &FormContext, field_path: &Path, value: Option<&Value>) -> Html
     let choices: Vec<_> =
         context.processes.iter().map(|name| (name.clone(), name.clone())).collect();
     let end = |n: usize, label: &'static str| {
-        let (set, ends) = (context.setter(field_path), ends.map(str::to_owned));
+        let set = context.setter(field_path);
+        let ends = ends.map(str::to_owned);
         let selected = ends[n].clone();
         let set = move |name: String| {
             let mut ends = ends.clone();

@@ -27,7 +27,8 @@ pub(super) fn form(context: &FormContext, path: &Path) -> Html {
 
 fn input(context: &FormContext, path: &Path, library: &Library, setting: &PresetSetting) -> Html {
     let PresetSetting { name, default, choices, .. } = setting;
-    let (path, value) = (path.key(name), library.get(name).map(|value| value.to_string()));
+    let path = path.key(name);
+    let value = library.get(name).map(|value| value.to_string());
     let set = context.setter(&path);
     let set = move |text: String| set(parse_input(&text, FieldKind::String));
     if choices.is_empty() {

@@ -13,7 +13,8 @@ use yew::prelude::*;
 
 /// Renders the dialog. `onpick` opens the file that the user selects.
 pub(crate) fn grade_card(app: &App, onpick: Callback<Event>, dispatch: &Callback<Command>) -> Html {
-    let (exercise, submissions) = (app.exercise(), app.panels.submissions.clone());
+    let exercise = app.exercise();
+    let submissions = app.panels.submissions.clone();
     let exercise = exercise.as_ref().map(|source| &source.document);
     let exercise = exercise.filter(|document| document.task_count() > 0);
     let onlink = dispatch.reform(|event: InputEvent| {

@@ -78,7 +78,8 @@ fn unguarded_design_fails_even_if_the_search_finds_nothing() {
 #[test]
 fn run_that_hits_the_record_limit_fails() {
     let mut file = design("none", &json!({ "verdict": "safe" }));
-    (file["until"], file["service"]["ttl"]) = (json!("20s"), json!("10s"));
+    file["until"] = json!("20s");
+    file["service"]["ttl"] = json!("10s");
     file["network"] = json!({ "one_way": "100us" });
     file["clients"][0]["pauses"] = json!([{ "after": "acquire", "for": "13s" }]);
     file["clients"][1]["lease"] = json!({ "retry_every": "1us" });

@@ -128,7 +128,8 @@ mod tests {
 
     #[test]
     fn parses_every_part_of_a_line() -> Result<()> {
-        let (answer, detail) = ("granted".to_owned(), Some("isLeader()".to_owned()));
+        let answer = "granted".to_owned();
+        let detail = Some("isLeader()".to_owned());
         let expected = Line { is_event: true, answer, token: Some(7), detail };
         assert_eq!(Line::parse("event granted 7 # isLeader()")?, expected);
         assert!(Line::parse("INFO Connected to the broker").is_err());

@@ -65,7 +65,8 @@ impl Relay {
     /// Accepts connections until [`Self::refuse_connections`] is called.
     pub fn listen(&self) -> Result<()> {
         SockRef::from(&self.state.listener).listen(BACKLOG)?;
-        let (acceptor, port) = (Arc::clone(&self.state), self.address.port());
+        let acceptor = Arc::clone(&self.state);
+        let port = self.address.port();
         thread::spawn(move || {
             for client in acceptor.listener.incoming().map_while(Result::ok) {
                 // If the server is unreachable, the client sees its connection close.
@@ -148,7 +149,9 @@ impl State {
 
         let (for_requests, request_treatments) = channel();
         let (for_responses, response_treatments) = channel();
-        let (state, from, to) = (Arc::clone(self), Arc::clone(&client), Arc::clone(&server));
+        let state = Arc::clone(self);
+        let from = Arc::clone(&client);
+        let to = Arc::clone(&server);
         let inspect = move |bytes: &[u8]| state.inspect(bytes, &for_requests, &for_responses);
         thread::spawn(move || forward(&from, &to, &request_treatments, inspect));
         thread::spawn(move || forward(&server, &client, &response_treatments, |_| {}));

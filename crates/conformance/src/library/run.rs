@@ -85,7 +85,8 @@ impl<'a> PreparedRun<'a> {
                 operator: has_fault(false).then(operator).transpose()?,
             });
         }
-        let (mut drivers, mut clients) = (Vec::new(), BTreeMap::new());
+        let mut drivers = Vec::new();
+        let mut clients = BTreeMap::new();
         for (index, client) in script.clients.iter().enumerate() {
             let host = unused_loopback_address();
             let relays = nodes.iter().map(|node| Relay::start(host, node.port));

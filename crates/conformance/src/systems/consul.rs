@@ -37,7 +37,8 @@ pub(super) const SYSTEM: System = System {
     },
     connect: |addresses, name, service| {
         let lock_delay = service.lock_delay.as_deref().unwrap_or("15s").to_owned();
-        let (addresses, name) = (addresses.to_vec(), name.to_owned());
+        let addresses = addresses.to_vec();
+        let name = name.to_owned();
         Box::new(LockClient {
             addresses,
             name,
@@ -107,9 +108,11 @@ impl Client for LockClient {
                 json!({ "TTL": format!("{}ms", ttl.as_millis()), "LockDelay": self.lock_delay });
             let (_, session) = self.request("PUT", "/v1/session/create", &options.to_string())?;
             let id = session["ID"].as_str().context("no session")?;
-            (self.session, self.last_renewal) = (Some(id.to_owned()), Instant::now());
+            self.session = Some(id.to_owned());
+            self.last_renewal = Instant::now();
         }
-        let (path, name) = (format!("{LOCK}?acquire={}", self.session()), self.name.clone());
+        let path = format!("{LOCK}?acquire={}", self.session());
+        let name = self.name.clone();
         if self.request("PUT", &path, &name)?.1 != true {
             return Ok(Acquisition::Denied);
         }

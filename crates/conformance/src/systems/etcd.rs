@@ -178,7 +178,8 @@ impl Client for LockClient {
         // An expired lease has a TTL of 0, which the gateway omits.
         let is_alive = parse_u64(&response["result"]["TTL"]).is_some_and(|ttl| ttl > 0);
         if !is_alive {
-            (self.lease, self.key) = (None, None);
+            self.lease = None;
+            self.key = None;
         }
         Ok(is_alive)
     }

@@ -26,7 +26,8 @@ pub(super) const SYSTEM: System = System {
     is_ready,
     leader: |addresses| primary(addresses).map(|(index, _)| index),
     connect: |addresses, name, service| {
-        let (addresses, name) = (addresses.to_owned(), name.to_owned());
+        let addresses = addresses.to_owned();
+        let name = name.to_owned();
         let uses_counter = service.token == "counter";
         Box::new(LockClient { addresses, name, uses_counter, connection: None })
     },

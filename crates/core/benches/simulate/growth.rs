@@ -39,7 +39,8 @@ fn truncate(mut plan: Plan, record_count: u32) -> Option<Plan> {
         plan.kernel.until = Instant::from_micros(until);
         simulator.run(&plan, &mut Decisions::default())
     };
-    let (mut low, mut high) = (0, Duration::from_seconds(3600).micros());
+    let mut low = 0;
+    let mut high = Duration::from_seconds(3600).micros();
     if records_until(high) < record_count {
         return None;
     }

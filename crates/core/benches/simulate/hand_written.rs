@@ -50,11 +50,14 @@ impl HandWritten {
     pub(super) fn run(&mut self) -> u32 {
         self.queue.clear();
         self.accepted.clear();
-        (self.event_count, self.rejected_count) = (0, 0);
+        self.event_count = 0;
+        self.rejected_count = 0;
         let mut clients = [Client::default(); 2];
         let delay = [100 * MS, 300 * MS];
         let work = [3_400 * MS, 400 * MS];
-        let (mut holder, mut expires, mut next_token) = (None, 0, 33);
+        let mut holder = None;
+        let mut expires = 0;
+        let mut next_token = 33;
         let mut highest = 32;
         let mut handled = 0;
         self.schedule(400 * MS, 0, Event::Start);
@@ -83,7 +86,8 @@ impl HandWritten {
                     if holder.is_some_and(|held_by| held_by != client) && now < expires {
                         self.schedule(arrival, client, Event::Denied);
                     } else {
-                        (holder, expires) = (Some(client), now + TTL);
+                        holder = Some(client);
+                        expires = now + TTL;
                         self.schedule(arrival, client, Event::Granted(next_token));
                         next_token += 1;
                     }

@@ -237,7 +237,8 @@ impl Figure {
             None => Value::No.keyword().to_owned(),
         };
         let found = time.map_or_else(|| self.text().to_lowercase(), |time| time.to_string());
-        let (key, sentence) = (self.metric.keyword(), without_markup(&self.sentence));
+        let key = self.metric.keyword();
+        let sentence = without_markup(&self.sentence);
         (!is_met)
             .then(|| format!("availability.{key}: expected {expected}, found {found}. {sentence}"))
     }

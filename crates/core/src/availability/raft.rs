@@ -30,7 +30,8 @@ struct Leadership<'a> {
 
 impl RaftDesign {
     pub(super) fn new(group: &Group, network: &Network, settings: &Settings) -> Self {
-        let (start, transfers) = (GroupStart::default(), Vec::new());
+        let start = GroupStart::default();
+        let transfers = Vec::new();
         let mut group = Group { start, transfers, value: None, writes_to: None, ..group.clone() };
         clear_faults(&mut group.replicas);
         let is_replica = |name: &ProcessName| {
@@ -167,7 +168,8 @@ impl Leadership<'_> {
     }
 
     fn crash(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
-        let (at, timeout) = (self.after_heartbeat(), self.design.election_timeout);
+        let at = self.after_heartbeat();
+        let timeout = self.design.election_timeout;
         let range = if metric == Metric::Failover { timeout } else { Duration::ZERO };
         let mut experiments = Vec::new();
         for candidate in self.candidates() {
@@ -205,7 +207,8 @@ impl Leadership<'_> {
     }
 
     fn transfer(&self, runner: &mut Runner) -> Result<Figure> {
-        let (metric, at) = (Metric::CleanFailover, self.after_heartbeat());
+        let metric = Metric::CleanFailover;
+        let at = self.after_heartbeat();
         let transfer_to = |to: &ProcessName| {
             let mut scenario = self.eager(0);
             if let Some(group) = &mut scenario.group {
@@ -261,7 +264,8 @@ impl Leadership<'_> {
         // Followers treat all heartbeats alike, but the leader is closest to failing a quorum
         // check if it misses the first responses after the previous check.
         let round = election_timeout.micros().div_ceil(heartbeat.micros()) as usize;
-        let (mut threshold, mut worst) = (Threshold::new(election_timeout.times(4)), None);
+        let mut threshold = Threshold::new(election_timeout.times(4));
+        let mut worst = None;
         for candidate in self.candidates() {
             for at in around(baseline.round_times(round)) {
                 threshold.lower(&mut |duration| {

@@ -61,13 +61,15 @@ pub(super) fn peak(
     let Some(bits) = (range.micros() / grain.micros()).checked_ilog2() else {
         return Ok(Duration::ZERO);
     };
-    let (mut best, mut best_score) = (Duration::ZERO, score(Duration::ZERO)?);
+    let mut best = Duration::ZERO;
+    let mut best_score = score(Duration::ZERO)?;
     for bit in (0..=bits).rev() {
         let candidate = best + grain.times(1 << bit);
         if candidate <= range {
             let score = score(candidate)?;
             if score > best_score {
-                (best, best_score) = (candidate, score);
+                best = candidate;
+                best_score = score;
             }
         }
     }
@@ -121,7 +123,8 @@ impl Threshold {
         &mut self,
         is_fatal: &mut dyn FnMut(Duration) -> Result<bool>,
     ) -> Result<bool> {
-        let (before, mut low) = (self.millis, 0);
+        let before = self.millis;
+        let mut low = 0;
         // Most start times are no worse than the worst so far, or worse by only a message delay.
         let mut guesses = [1, 4].into_iter();
         while low < self.millis {

@@ -83,7 +83,8 @@ const fn topic(fault: &Fault) -> Topic {
 }
 
 fn pause_suspects(run: &Run, process: usize, path: &str) -> Vec<Suspect> {
-    let (run_info, id) = (&run.plan.run_info, ProcessId(process as u8));
+    let run_info = &run.plan.run_info;
+    let id = ProcessId(process as u8);
     let spans = run.report.history.pauses_of(id);
     let mut pauses: Vec<_> = spans
         .filter_map(|span| Some((run_info.pauses.get(usize::from(span.pause))?, span)))
@@ -91,7 +92,8 @@ fn pause_suspects(run: &Run, process: usize, path: &str) -> Vec<Suspect> {
     pauses.sort_compact_by_key(|(info, _)| info.index);
     pauses.dedup_by_key(|(info, _)| info.index);
     let suspects = pauses.into_iter().map(|(info, span)| {
-        let (index, at) = (info.index, span.range.from);
+        let index = info.index;
+        let at = span.range.from;
         let verb = if info.slices.is_some() { "throttled" } else { "paused" };
         let clock = if info.stops_clock { " with its clock stopped" } else { "" };
         let predicate = format!("was {verb} for {}{clock}", duration(span.ends_at.since(at)));
@@ -118,7 +120,8 @@ fn clock_suspects(
     clock_mut: impl Fn(&mut Scenario) -> &mut Clock + Copy + 'static,
 ) -> Vec<Suspect> {
     let cause = |key: &str, predicate: String| {
-        let (path, subject) = (format!("{path}.clock.{key}"), format!("{owner}'s clock"));
+        let path = format!("{path}.clock.{key}");
+        let subject = format!("{owner}'s clock");
         Cause::new(CauseKind::Fault, Topic::Clock, path, subject, predicate)
     };
     let mut suspects = Vec::new();

@@ -184,7 +184,8 @@ impl Reruns {
         let mut order: Vec<usize> = (0..faults.len()).collect();
         order.sort_compact_by_key(|index| Reverse((faults[*index].at, *index)));
         let mut is_removed = vec![false; faults.len()];
-        let (mut reduced, mut causes) = (scenario.clone(), Vec::new());
+        let mut reduced = scenario.clone();
+        let mut causes = Vec::new();
         for index in order {
             let mut trial = scenario.clone();
             // Remove from the back, so that the indexes of the other faults stay valid.
@@ -266,7 +267,8 @@ fn join_causes(causes: &[Cause]) -> Option<String> {
     let is_partition = |cause: &&Cause| cause.topic == Topic::Partition;
     let has_many_partitions = causes.iter().filter(is_partition).count() > 1;
     let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
-    let (mut length, mut suffix) = (0, "");
+    let mut length = 0;
+    let mut suffix = "";
     for cause in necessary(causes) {
         let (subject, predicate) = match has_many_partitions && is_partition(&cause) {
             true => ("the network", "was partitioned"),

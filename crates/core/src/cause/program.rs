@@ -15,7 +15,8 @@ pub(super) fn flaw(
     confirmed_causes: &[Cause],
 ) -> Option<Cause> {
     use FindingId::{DuplicateEffect, LostUpdate, StaleWriteAccepted};
-    let (run_info, history) = (&plan.run_info, &report.history);
+    let run_info = &plan.run_info;
+    let history = &report.history;
     if run_info.group.is_some()
         || !matches!(finding.id, StaleWriteAccepted | LostUpdate | DuplicateEffect)
     {

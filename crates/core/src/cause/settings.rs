@@ -103,9 +103,10 @@ impl Suspects<'_> {
         safer_value: impl SettingType,
         predicate: &str,
     ) {
-        let (index, value) = (client.index(), safer_value.to_value());
-        let (path, name) =
-            (format!("clients[{index}].lease.{key}"), self.run.plan.run_info.name(client));
+        let index = client.index();
+        let value = safer_value.to_value();
+        let path = format!("clients[{index}].lease.{key}");
+        let name = self.run.plan.run_info.name(client);
         self.add(path, name, predicate, move |scenario| {
             scenario.clients[index].lease.set(key, value)
         });
@@ -130,7 +131,8 @@ impl Suspects<'_> {
                 )
         });
         let lease = self.run.plan.clients[client.index()].lease;
-        let (deadline, loss) = (lease.deadline, lease.loss);
+        let deadline = lease.deadline;
+        let loss = lease.loss;
         let notes = || history.clients[client.index()].notes.iter().map(|entry| entry.note);
         if expired_while_running {
             self.add_renewal_interval(client, is_fault_free);
@@ -138,7 +140,8 @@ impl Suspects<'_> {
         self.add_worker_renewal(client);
         self.add_work_limit(client);
         if loss.loss_detection == LossDetection::Never {
-            let default_detection = self.scenario.service.default_client(lease.ttl).loss.loss_detection;
+            let default_detection =
+                self.scenario.service.default_client(lease.ttl).loss.loss_detection;
             let safer_value = default_detection.max(LossDetection::Reply);
             self.add_lease_setting(client, "loss_detection", safer_value, NEVER_NOTICED);
         }
@@ -161,7 +164,9 @@ impl Suspects<'_> {
         }
         if loss.loss_detection >= LossDetection::Deadline {
             self.add_deadline_settings(client);
-        } else if loss.loss_detection == LossDetection::Reply && expired_while_running && !is_fault_free
+        } else if loss.loss_detection == LossDetection::Reply
+            && expired_while_running
+            && !is_fault_free
         {
             self.add_lease_setting(
                 client,
@@ -312,7 +317,8 @@ impl Suspects<'_> {
             CountedFrom::Reply => Some("the response"),
             // Counted from the request, this deadline would end before the first renewal.
             CountedFrom::Renewal
-                if deadline.renew_deadline.is_some() && deadline.renew_deadline <= lease.renew_every =>
+                if deadline.renew_deadline.is_some()
+                    && deadline.renew_deadline <= lease.renew_every =>
             {
                 None
             }
@@ -426,8 +432,10 @@ impl Suspects<'_> {
 
     /// Adds the settings that let a client take or free a lock that another client holds.
     fn add_ownership_settings(&mut self, client: ProcessId) {
-        let (Run { plan, trace, report, .. }, index) = (self.run, client.index());
-        let (lease, name) = (plan.clients[index].lease, plan.run_info.name(client));
+        let Run { plan, trace, report, .. } = self.run;
+        let index = client.index();
+        let lease = plan.clients[index].lease;
+        let name = plan.run_info.name(client);
         let victim = report.history.grants.iter().find(|grant| {
             grant.foreign_release(trace).is_some_and(|release| release.process == client)
         });

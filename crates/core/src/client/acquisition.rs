@@ -62,7 +62,9 @@ impl Acquisition {
     /// Starts a blocking acquire.
     pub(super) fn start_waiting(&mut self, cx: &mut Context<'_>, timeout: Option<Duration>) {
         self.start(cx);
-        (self.is_waiting, self.is_last_attempt, self.failure_count) = (true, false, 0);
+        self.is_waiting = true;
+        self.is_last_attempt = false;
+        self.failure_count = 0;
         cx.note(Note::WaitStarted);
         if let Some(timeout) = timeout.or(cx.lease().retry.acquire_timeout) {
             cx.set_timeout(slot::GIVE_UP, Thread::Worker, timeout);

@@ -189,7 +189,8 @@ impl Lease {
     pub(super) fn extend(&mut self, cx: &mut Context<'_>, sent_at: Readings) {
         let Some(latest) = &mut self.latest else { return };
         let deadline = deadline(cx, self.negotiated_ttl, sent_at);
-        (latest.deadline, latest.requested_at) = (deadline, sent_at);
+        latest.deadline = deadline;
+        latest.requested_at = sent_at;
         latest.ttl_deadline = ttl_deadline(cx, self.negotiated_ttl, sent_at);
         cx.note(Note::RenewalConfirmed { grant: latest.grant });
         if latest.is_believed {
@@ -276,7 +277,8 @@ impl Lease {
 
     pub(super) fn end_belief(&mut self, cx: &mut Context<'_>, reason: BeliefEnd) {
         if let Some(latest) = self.latest.as_mut().filter(|latest| latest.is_believed) {
-            (latest.is_believed, latest.nested_holds) = (false, 0);
+            latest.is_believed = false;
+            latest.nested_holds = 0;
             cx.note(Note::BeliefEnded { grant: latest.grant, reason });
             cx.cancel_timer(slot::DEADLINE);
         }
@@ -290,9 +292,11 @@ impl Lease {
             let is_unexpired = latest.deadline.is_some() && cx.is_before(latest.deadline);
             is_persisted && is_unexpired && !latest.is_released && latest.loss.is_none()
         });
-        (self.observed, self.negotiated_ttl) = (None, None);
+        self.observed = None;
+        self.negotiated_ttl = None;
         if let Some(latest) = &mut self.latest {
-            (latest.is_believed, latest.auto_release) = (true, None);
+            latest.is_believed = true;
+            latest.auto_release = None;
             cx.note(Note::BeliefStarted { grant: latest.grant, token: latest.token });
             set_deadline_timer(cx, latest.deadline);
         }
@@ -310,8 +314,11 @@ impl Lease {
     pub(super) fn renewal_payload(&self, cx: &Context<'_>) -> Option<Payload> {
         let grant = self.grant()?;
         if !self.uses_record() {
-            let (identity, wall, watch) = (cx.identity, cx.now.wall, cx.watches_lock());
-            let (ttl, renewal_mode) = (cx.lease().ttl, cx.lease().renewal.renewal_mode);
+            let identity = cx.identity;
+            let wall = cx.now.wall;
+            let watch = cx.watches_lock();
+            let ttl = cx.lease().ttl;
+            let renewal_mode = cx.lease().renewal.renewal_mode;
             Some(Payload::Renew { identity, grant, renewal_mode, ttl, watch, wall })
         } else if self.is_unexpired(cx) {
             Some(self.record_write_payload(cx, Some(grant)))
@@ -323,7 +330,8 @@ impl Lease {
     }
 
     fn is_within_ttl(&self, cx: &Context<'_>) -> bool {
-        let (ttl, clock) = (cx.lease().ttl.duration(), cx.lease().deadline.deadline_clock);
+        let ttl = cx.lease().ttl.duration();
+        let clock = cx.lease().deadline.deadline_clock;
         self.latest.is_some_and(|latest| {
             cx.is_before(ttl.map(|ttl| clock.read(latest.requested_at) + ttl))
         })
@@ -371,7 +379,8 @@ impl Lease {
         cx: &Context<'_>,
         renews: Option<GrantId>,
     ) -> Payload {
-        let (identity, ttl) = (cx.identity, cx.lease().ttl);
+        let identity = cx.identity;
+        let ttl = cx.lease().ttl;
         let replaces = self.observed.and_then(|observed| observed.version);
         let is_expired = !self.is_unexpired(cx);
         Payload::WriteRecord(RecordWrite { identity, replaces, renews, is_expired, ttl })
@@ -379,7 +388,8 @@ impl Lease {
 
     /// Returns the first request of a release, or `None` if there is no grant.
     pub(super) fn release_payload(&self, cx: &Context<'_>) -> Option<Payload> {
-        let (grant, checks) = (self.grant()?, cx.lease().ownership.release_checks);
+        let grant = self.grant()?;
+        let checks = cx.lease().ownership.release_checks;
         if checks == ReleaseChecks::Cached && self.uses_record() {
             return Some(read_payload(cx));
         }
@@ -415,7 +425,9 @@ pub(super) fn record_read_payload(cx: &Context<'_>) -> Option<Payload> {
 }
 
 fn read_payload(cx: &Context<'_>) -> Payload {
-    let (identity, ttl, wall) = (cx.identity, cx.lease().ttl, cx.now.wall);
+    let identity = cx.identity;
+    let ttl = cx.lease().ttl;
+    let wall = cx.now.wall;
     Payload::Acquire { identity, ttl, watch: false, waits: false, adopts: false, wall }
 }
 

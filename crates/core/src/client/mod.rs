@@ -76,7 +76,9 @@ impl Client {
         self.renewal = Renewal::default();
         self.polling = Polling::default();
         self.is_release_blocked = false;
-        (self.restart_count, self.event_count, self.auto_release_count) = (0, 0, 0);
+        self.restart_count = 0;
+        self.event_count = 0;
+        self.auto_release_count = 0;
     }
 
     /// Handles one event.
@@ -206,7 +208,9 @@ impl Client {
     /// Returns the request that keeps the queue entry or lease alive, if there is either.
     fn renewal_payload(&self, cx: &Context<'_>) -> Option<Payload> {
         if self.renewal.is_reacquiring() {
-            let (identity, ttl, wall) = (cx.identity, cx.lease().ttl, cx.now.wall);
+            let identity = cx.identity;
+            let ttl = cx.lease().ttl;
+            let wall = cx.now.wall;
             let watch = cx.watches_lock();
             return Some(Payload::Acquire {
                 identity,

@@ -85,7 +85,8 @@ clone_in_place!(Program {
 
 impl Program {
     pub(super) fn reset(&mut self, settings: &Settings, resource_count: usize) {
-        let (mut attempts, mut versions) = (take(&mut self.attempts), take(&mut self.versions));
+        let mut attempts = take(&mut self.attempts);
+        let mut versions = take(&mut self.versions);
         attempts.clear();
         attempts.resize(settings.program.len(), 0);
         versions.clear();

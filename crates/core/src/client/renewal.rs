@@ -93,7 +93,9 @@ impl Renewal {
 
     /// Stops renewing unconditionally. Timers that are still set will have no effect.
     pub(super) fn clear(&mut self) {
-        (self.is_active, self.request, self.worker_due_at) = (false, None, None);
+        self.is_active = false;
+        self.request = None;
+        self.worker_due_at = None;
         self.unanswered = None;
         self.reacquisition = None;
     }
@@ -258,7 +260,8 @@ impl Renewal {
         program: &Program,
     ) {
         let Some(mut request) = self.request.take() else { return };
-        let (retry, now) = (&cx.lease().retry, cx.now.monotonic);
+        let retry = &cx.lease().retry;
+        let now = cx.now.monotonic;
         if let Some(backoff) = request.take_retry(cx, error)
             && payload.is_some()
         {

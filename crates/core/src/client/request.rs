@@ -83,7 +83,8 @@ impl Request {
     pub(super) fn end_backoff(&mut self, cx: &Context<'_>) -> bool {
         let is_due = mem::take(&mut self.is_backing_off);
         if is_due {
-            (self.sent_at, self.votes) = (cx.now, Votes::default());
+            self.sent_at = cx.now;
+            self.votes = Votes::default();
         }
         is_due
     }
@@ -93,7 +94,8 @@ impl Request {
     /// A response that is not a vote is returned unchanged.
     #[inline]
     pub(super) fn tally(&mut self, cx: &Context<'_>, response: Payload) -> Option<Payload> {
-        let (node_count, votes) = (cx.settings.fanout, &mut self.votes);
+        let node_count = cx.settings.fanout;
+        let votes = &mut self.votes;
         match response {
             Payload::Vote { grant } => {
                 votes.yes_count += 1;
@@ -118,7 +120,8 @@ impl Request {
 
     /// Returns the combined response, if the remaining votes cannot change it.
     fn outcome(&self, cx: &Context<'_>) -> Option<Payload> {
-        let (node_count, votes) = (cx.settings.fanout, &self.votes);
+        let node_count = cx.settings.fanout;
+        let votes = &self.votes;
         let quorum = node_count / 2 + 1;
         if let Some(grant) = votes.grant.filter(|_| votes.yes_count >= quorum) {
             return Some(match self.name.kind {

@@ -78,7 +78,8 @@ impl Search {
     /// Returns the answer so far with its explanation, but without counterexamples for the
     /// assumptions.
     pub(super) fn conclusion(&self) -> Conclusion {
-        let (answer, example) = (self.answer(), self.counterexample());
+        let answer = self.answer();
+        let example = self.counterexample();
         let assumptions = self.guarantee.assumptions.iter().filter(|_| answer == Answer::Protected);
         Conclusion {
             answer,
@@ -94,7 +95,8 @@ impl Search {
     pub(super) fn sentence(&self, answer: Answer, example: Option<&Counterexample>) -> String {
         let harness = example.map_or(self.original(), |example| self.harness_of(example));
         let describer = Describer::new(&self.original().scenario, harness);
-        let (reason, broken) = (&self.guarantee.reason, &self.guarantee.broken);
+        let reason = &self.guarantee.reason;
+        let broken = &self.guarantee.broken;
         let gap = self.guarantee.gaps().next().map(|(_, gap)| gap);
         match (answer, example, self.blocked) {
             (Answer::Unsafe, Some(example), _) => {
@@ -150,7 +152,8 @@ impl Search {
 
     /// Returns whether the scenario's own run breaks the assumption that writes arrive in order.
     fn reorders_own_writes(&self) -> bool {
-        let (original, mut assumptions) = (self.original(), self.guarantee.assumptions.iter());
+        let original = self.original();
+        let mut assumptions = self.guarantee.assumptions.iter();
         assumptions.any(|assumed| matches!(assumed.breach, Breach::OwnWritesReordered(_)))
             && original.report(&original.scenario).iter().any(|report| {
                 report.findings.iter().any(|finding| finding.id == FindingId::OwnWritesReordered)

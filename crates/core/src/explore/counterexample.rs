@@ -33,7 +33,8 @@ impl Counterexample {
             let mut moves = self.moves.clone();
             moves.remove(index);
             if let Some(harm) = runner.run(harness, &moves).harm {
-                (self.moves, self.harm) = (moves, harm);
+                self.moves = moves;
+                self.harm = harm;
             }
         }
     }
@@ -77,7 +78,8 @@ impl Counterexample {
                 Move::Resize { original, .. } => original.micros(),
                 _ => MILLISECOND.min(duration),
             };
-            let (mut harmless, mut harmful) = (target, duration);
+            let mut harmless = target;
+            let mut harmful = duration;
             if self.try_duration(runner, harness, index, target) {
                 continue;
             }
@@ -111,7 +113,8 @@ impl Counterexample {
         let Some(harm) = harm.filter(|harm| harm.id == self.harm.id && duration > 0) else {
             return false;
         };
-        (self.moves, self.harm) = (moves, harm);
+        self.moves = moves;
+        self.harm = harm;
         true
     }
 

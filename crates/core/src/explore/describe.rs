@@ -106,7 +106,8 @@ impl<'a> Describer<'a> {
             changes.push(format!("{faults} in this run {verb} removed"));
         }
         for client in staged.clients.iter().filter(|client| !client.steps.is_empty()) {
-            let (name, starts) = (&client.name, client.starts.unwrap_or_default());
+            let name = &client.name;
+            let starts = client.starts.unwrap_or_default();
             let at = self.plan.run_info.time.instant(starts);
             match scenario.clients.iter().find(|original| original.name == *name) {
                 None => changes.push(format!("another instance ({name}) starts at {at}")),

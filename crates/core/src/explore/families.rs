@@ -88,8 +88,8 @@ impl Collector {
     }
 
     fn add_sweep(&mut self, from: Instant, shortest_move: Move) {
-        let (shortest_move, max_duration) =
-            (shortest_move.with_duration(1), Some(self.max_duration));
+        let shortest_move = shortest_move.with_duration(1);
+        let max_duration = Some(self.max_duration);
         self.families.push(Family { from, last_event_at: from, shortest_move, max_duration });
     }
 
@@ -97,7 +97,8 @@ impl Collector {
     fn add_resize(&mut self, harness: &Harness, pause: u16, at: Instant) {
         let setup = &harness.plan.kernel.pauses[usize::from(pause)];
         let index = harness.plan.run_info.pauses[usize::from(pause)].index;
-        let (process, original) = (setup.process, setup.duration);
+        let process = setup.process;
+        let original = setup.duration;
         let declared_pause = harness.scenario.pauses(process.index()).get(index);
         if declared_pause.is_some_and(|declared_pause| declared_pause.duration == original) {
             self.add_sweep(

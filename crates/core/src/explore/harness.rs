@@ -221,7 +221,8 @@ impl Harness {
                 None
             }
         };
-        let (scope, slices) = (Thread::Any, None);
+        let scope = Thread::Any;
+        let slices = None;
         let setup = PauseSetup { process, at, duration, scope, stops_clock, slices };
         plan.kernel.pauses.insert(index, setup);
         let info = PauseInfo {

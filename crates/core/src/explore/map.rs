@@ -60,7 +60,8 @@ pub fn safety_map(
     (max_x, max_y): (Duration, Duration),
     (columns, rows): (usize, usize),
 ) -> Option<Vec<Cell>> {
-    let (mut runner, mut monitors) = (Runner::default(), Monitors::default());
+    let mut runner = Runner::default();
+    let mut monitors = Monitors::default();
     let mut cells = vec![Cell::Invalid; columns * rows];
     let mut fill_column = |harness: &mut Harness, column: usize, mv: Move| {
         for row in 0..rows {

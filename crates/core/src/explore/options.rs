@@ -142,7 +142,8 @@ impl Clocks {
         let Some(group) = plan.coordinator.raft() else { return Self::default() };
         let nodes = || plan.run_info.nodes();
         let rates = || nodes().map(|node| i64::from(plan.kernel.processes[node.index()].rate_ppm));
-        let (slowest, fastest) = (rates().min().unwrap_or(0), rates().max().unwrap_or(0));
+        let slowest = rates().min().unwrap_or(0);
+        let fastest = rates().max().unwrap_or(0);
         let slowest = MILLION + slowest;
         let actual_drift = ((MILLION + fastest - slowest) * MILLION + slowest - 1) / slowest;
         let mut pauses = plan.kernel.pauses.iter();

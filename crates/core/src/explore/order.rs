@@ -88,7 +88,8 @@ enum Effect {
 impl EventOrder {
     /// Prepares for a new run, reusing allocations.
     pub(super) fn reset(&mut self, run_info: &RunInfo) {
-        (self.client_count, self.node_count) = (run_info.client_count, run_info.node_count);
+        self.client_count = run_info.client_count;
+        self.node_count = run_info.node_count;
         self.is_raft = run_info.group.is_some();
         self.leadership = 0;
         self.lanes.resize_with(run_info.names.len(), Lane::default);
@@ -175,7 +176,8 @@ impl Lane {
     fn slack(&self, longer: &Self) -> Option<u64> {
         // Scan backward. `next` is the time of the next fixed event, and `next_change` is the time
         // of the next fixed event that is not read-only.
-        let (mut next, mut next_change) = (None, None);
+        let mut next = None;
+        let mut next_change = None;
         let mut slack = None;
         let is_same_event = |(event, later): &(&Event, &Event)| event.hash == later.hash;
         for (event, later) in self.events.iter().zip(&longer.events).rev().filter(is_same_event) {

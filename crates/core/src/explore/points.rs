@@ -92,7 +92,8 @@ pub(super) fn is_acquire_request(name: &MessageName) -> bool {
 
 impl Observer<Payload, Note> for InjectionPoints {
     fn observe(&mut self, record: &Record) {
-        let (process, at) = (record.process, record.at);
+        let process = record.process;
+        let at = record.at;
         if self.is_raft && raft::is_peer_traffic(&record.kind) {
             // One point per heartbeat round is enough.
             match record.kind {

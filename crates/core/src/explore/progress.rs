@@ -86,7 +86,8 @@ fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
     let lineup = [(holder.index(), Instant::ZERO), (successor.index(), successor_start)];
     let mut harness =
         extended_harness(design, with_lineup(&design.scenario, &lineup), successor_start)?;
-    let (mut runner, process) = (Runner::default(), ProcessId(0));
+    let mut runner = Runner::default();
+    let process = ProcessId(0);
     let granted = runner.trace(&mut harness, &[]).into_iter().find(|record| {
         record.process == process
             && matches!(record.kind, RecordKind::Note { note: Note::BeliefStarted { .. }, .. })
@@ -105,7 +106,9 @@ fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
 /// stopped after its turn, because a leader would otherwise renew its lease forever.
 fn starved_in_turns(design: &Harness) -> Option<PendingGoals> {
     let turn = takeover_time(&design.plan) + idle_timeout(&design.plan);
-    let (mut scenario, mut crashes, mut now) = (design.scenario.clone(), Vec::new(), Instant::ZERO);
+    let mut scenario = design.scenario.clone();
+    let mut crashes = Vec::new();
+    let mut now = Instant::ZERO;
     for process in design.plan.run_info.clients() {
         scenario.clients[process.index()].starts = Some(now);
         crashes.push(Move::Crash { process, at: now + turn, restart_after: None });

@@ -33,7 +33,8 @@ pub(super) fn moves(
     clocks: Clocks,
 ) -> Vec<(Instant, Move)> {
     let Some(group) = plan.coordinator.raft() else { return Vec::new() };
-    let (run_info, duration) = (&plan.run_info, Duration::ZERO);
+    let run_info = &plan.run_info;
+    let duration = Duration::ZERO;
     let mut moves = Vec::new();
     for replica in run_info.nodes() {
         let original = plan.kernel.processes[replica.index()].rate_ppm;
@@ -75,7 +76,8 @@ pub(super) fn rate_limits(plan: &Plan, replica: ProcessId, drift_ppm: u32) -> [i
         others.fold((i64::MAX, 0), |(low, high), rate| (low.min(rate), high.max(rate)));
     let drift = MILLION + i64::from(drift_ppm);
     // Round inward to stay within the limit.
-    let (low, high) = (fastest * MILLION / drift + 1, slowest * drift / MILLION);
+    let low = fastest * MILLION / drift + 1;
+    let high = slowest * drift / MILLION;
     let max = i64::from(MAX_RATE_PPM);
     [low, high].map(|rate| (rate - MILLION).clamp(-max, max) as i32)
 }

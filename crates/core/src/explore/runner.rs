@@ -133,7 +133,8 @@ impl Runner {
         }
         self.observers.reset(harness);
         self.simulator.reset(&harness.plan, &mut self.observers);
-        let (until, quiescence) = (Instant::from_micros(before), Some(harness.quiescence));
+        let until = Instant::from_micros(before);
+        let quiescence = Some(harness.quiescence);
         *record_count =
             self.simulator.run_until(&harness.plan, until, quiescence, &mut self.observers);
         simulator.clone_from(&self.simulator);
@@ -147,7 +148,8 @@ impl Runner {
 
     /// Completes a run whose first `prefix_len` records came from the checkpoint.
     fn finish(&mut self, harness: &Harness, prefix_len: u32) -> RunSummary {
-        let (plan, quiescence) = (&harness.plan, Some(harness.quiescence));
+        let plan = &harness.plan;
+        let quiescence = Some(harness.quiescence);
         let record_total =
             self.simulator.run_until(plan, plan.until(), quiescence, &mut self.observers);
         self.record_count += u64::from(record_total - prefix_len);
@@ -283,7 +285,8 @@ mod tests {
             let mut harness = Harness::new(scenario.clone()).unwrap();
             let options = Options { resets_tokens: true, ..Options::default() };
             let bounds = options.bounds(&scenario).unwrap();
-            let (mut full, mut runner) = (Runner::default(), Runner::default());
+            let mut full = Runner::default();
+            let mut runner = Runner::default();
             let all = families(&mut full, &mut harness, &[], Instant::ZERO, &bounds);
             let setup_records = full.record_count;
             for family in all.iter().filter(|family| family.max_duration.is_some()).step_by(3) {

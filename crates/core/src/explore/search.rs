@@ -155,7 +155,8 @@ impl Search {
     /// Returns the index of the resource that the nearest counterexample's write harms.
     pub(super) fn harmed_resource(&self) -> Option<usize> {
         let example = self.stats.nearest.as_ref()?;
-        let (plan, request) = (&self.harness_of(example).plan, example.harm.request?);
+        let plan = &self.harness_of(example).plan;
+        let request = example.harm.request?;
         let mut program = plan.clients.get(request.client.index())?.program.iter();
         let resource = program.find_map(|op| match &op.kind {
             OpKind::Write(write) if op.n == request.n => Some(write.store.index()),

@@ -68,7 +68,8 @@ impl Sweep {
                 runner.swap_order(&mut self.current_order);
                 summary
             };
-        let (lookahead, lookahead_order) = (&mut self.lookahead, &mut self.lookahead_order);
+        let lookahead = &mut self.lookahead;
+        let lookahead_order = &mut self.lookahead_order;
         let mut has_same_order = |runner: &mut Runner, duration| {
             let other = run(runner, duration);
             let has_same_order = other.signature == summary.signature;

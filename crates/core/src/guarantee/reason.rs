@@ -114,7 +114,8 @@ fn describe_guard(guard: Guard, resources: &str) -> Option<(String, &'static str
 }
 
 fn describe_gap(scenario: &Scenario, plan: &Plan, access: &Access, gap: Gap) -> String {
-    let (client, resource) = (plan.run_info.name(access.client), name(scenario, access.resource));
+    let client = plan.run_info.name(access.client);
+    let resource = name(scenario, access.resource);
     let write = format!("{client}'s write to {resource}");
     let check = format!("The check at {resource}");
     match gap {

@@ -158,7 +158,8 @@ fn describe_repeat(run: &Run) -> Option<String> {
     let write = history.writes.iter().find(|write| {
         write.decided_at == finding.at && history.tally(write.resource, &write.effect) > 1
     })?;
-    let (effect, client) = (quoted(&write.effect), run.plan.run_info.name(write.client));
+    let effect = quoted(&write.effect);
+    let client = run.plan.run_info.name(write.client);
     let repeat = format!("{effect} had already gone through, and {client} sent it again.");
     let had_seen_key = history.writes.iter().any(|earlier| {
         earlier.resource == write.resource

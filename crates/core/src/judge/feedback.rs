@@ -52,7 +52,8 @@ fn requirements(expect: &Expectation, time: TimeFormat) -> Vec<(String, Expectat
         protected: _,
         availability: _,
     } = expect.clone();
-    let (mut parts, empty) = (Vec::new(), Expectation::default);
+    let mut parts = Vec::new();
+    let empty = Expectation::default;
     if let Some(expected) = verdict {
         let text = match expected {
             Verdict::Safe => "nothing goes wrong",
@@ -112,7 +113,8 @@ fn requirements(expect: &Expectation, time: TimeFormat) -> Vec<(String, Expectat
 /// Describes the part of a run that a single requirement is about. Returns `None` if the run's
 /// summary is the best description.
 fn describe_actual(part: &Expectation, run: &Run) -> Option<String> {
-    let (history, run_info) = (&run.report.history, &run.plan.run_info);
+    let history = &run.report.history;
+    let run_info = &run.plan.run_info;
     let resource = |name: &str| run_info.resources().find(|id| run_info.name(*id) == name);
     let event = |process, action: &str, at| {
         format!("{}{action} at {}", run_info.name(process), run_info.time.instant(at))

@@ -74,7 +74,8 @@ pub fn judge_with_budget(
     playhead: Option<Instant>,
     budget: &mut WorkBudget,
 ) -> Result<(), UnmetGoal> {
-    let (expect, feedback) = (task.expect.clone(), task.feedback.clone());
+    let expect = task.expect.clone();
+    let feedback = task.feedback.clone();
     judge_goal(&Goal { expect, feedback, ..Goal::default() }, attempt, budget)?;
     task.goals.iter().try_for_each(|goal| judge_goal(goal, attempt, budget))?;
     if let Some(target) = task.playhead {

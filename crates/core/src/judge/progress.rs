@@ -59,7 +59,8 @@ pub(super) fn check(attempt: &Scenario, budget: &mut WorkBudget) -> Result<(), U
 
 /// Describes the work that the only active client of a run fails to do.
 fn unfinished_work(run: &Run, client: ProcessId) -> Option<String> {
-    let (history, name) = (&run.report.history, run.plan.run_info.name(client));
+    let history = &run.report.history;
+    let name = run.plan.run_info.name(client);
     let mut notes = history.clients[client.index()].notes.iter().map(|entry| entry.note);
     let finishes = notes.find_map(|note| match note {
         Note::ProgramEnded | Note::Exited { reason: ExitCause::Step } => Some(true),

@@ -163,8 +163,8 @@ fn an_attack_replays_the_first_harmful_schedule_against_the_attempt() {
 
 #[test]
 fn only_a_protected_design_survives_an_attack() {
-    let (task, attempt) =
-        (task(json!({ "expect": { "protected": true } })), attempt(json!({ PAUSE: "1s" })));
+    let task = task(json!({ "expect": { "protected": true } }));
+    let attempt = attempt(json!({ PAUSE: "1s" }));
     for answer in Answer::ALL {
         let search = SearchResult {
             answer,

@@ -41,7 +41,8 @@ pub(super) fn verify_within(document: &Document, budget: Budget, work: WorkBudge
         Verifier { document, options, work, searches: Vec::new(), problems: Vec::new() };
     let mut solution = None;
     for (n, step) in document.lesson.iter().flat_map(|lesson| &lesson.steps).enumerate() {
-        let (path, start) = (format!("lesson.steps[{n}]"), step.start(solution.as_ref()));
+        let path = format!("lesson.steps[{n}]");
+        let start = step.start(solution.as_ref());
         // A student who follows a link to the step has no values to keep.
         if start != step.scenario {
             verifier.check_step(step, step.scenario.clone(), &path);
@@ -250,7 +251,8 @@ impl Verifier<'_> {
             self.report(&path, format!("has a value that controls[{i}] does not offer; check its options, limits and step"));
         }
         if task.change.is_empty() {
-            let (before, after) = (print(start), print(&solution));
+            let before = print(start);
+            let after = print(&solution);
             let is_changed = |pointer: &&str| before.pointer(pointer) != after.pointer(pointer);
             let controlled: Vec<_> = task.controls.iter().flat_map(Control::paths).collect();
             if !controlled.iter().any(is_changed) {

@@ -142,7 +142,8 @@ impl Process {
         *is_down = false;
         *restarts_at = None;
         *host = setup.hosted_by;
-        (*worker_paused_until, *renewer_paused_until) = (Instant::ZERO, Instant::ZERO);
+        *worker_paused_until = Instant::ZERO;
+        *renewer_paused_until = Instant::ZERO;
         throttles.clear();
         *resumed_by = None;
         *rate_ppm = i64::from(setup.rate_ppm);
@@ -150,7 +151,9 @@ impl Process {
         *suspended_before = 0;
         *last_suspension = (Instant::ZERO, Instant::ZERO);
         for timer in timers.iter_mut().chain([alarm]) {
-            (timer.generation, timer.queued_for, timer.is_set) = (0, None, false);
+            timer.generation = 0;
+            timer.queued_for = None;
+            timer.is_set = false;
         }
     }
 
@@ -192,7 +195,8 @@ impl Process {
             return local as u64;
         }
         // The product can overflow 64 bits.
-        let (local, million) = (i128::from(local), i128::from(MILLION));
+        let local = i128::from(local);
+        let million = i128::from(MILLION);
         let rate = million + i128::from(self.rate_ppm);
         ((local * million + rate - 1) / rate).min(i128::from(Instant::MAX.micros())) as u64
     }
@@ -311,7 +315,8 @@ impl Process {
     pub(crate) fn cancel_timers(&mut self) {
         for timer in &mut self.timers {
             timer.generation += 1;
-            (timer.queued_for, timer.is_set) = (None, false);
+            timer.queued_for = None;
+            timer.is_set = false;
         }
     }
 }

@@ -72,7 +72,8 @@ impl Stall {
         while retry_at < reopens_at.min(abandoned_at) {
             retry_at += retry_at.since(now).clamp(MIN_BACKOFF, MAX_BACKOFF);
         }
-        let (until, recovers) = (retry_at.min(abandoned_at), retry_at < abandoned_at);
+        let until = retry_at.min(abandoned_at);
+        let recovers = retry_at < abandoned_at;
         Some(Self { link, until, recovers, is_shared: shared_timeout.is_some() })
     }
 }

@@ -20,7 +20,8 @@ impl Throttle {
     /// Returns the throttle for a pause that starts `now`, or `None` if it is a full pause.
     pub(super) fn from_pause(pause: &PauseSetup, now: Instant) -> Option<Self> {
         let (run, stall) = pause.slices?;
-        let (run, stall) = (run.micros().max(1), stall.micros());
+        let run = run.micros().max(1);
+        let stall = stall.micros();
         Some(Self { from: now, until: now + pause.duration, run, stall, scope: pause.scope })
     }
 
@@ -159,7 +160,8 @@ impl Throttles {
         let mut at = from;
         std::iter::from_fn(move || {
             loop {
-                let (mut start, mut end) = (at, Instant::MAX);
+                let mut start = at;
+                let mut end = Instant::MAX;
                 for throttle in self.0.iter().filter(|throttle| throttle.applies_to(Thread::Worker))
                 {
                     match throttle.phase(at) {
@@ -192,7 +194,8 @@ mod tests {
 
     fn throttle(from: u64, duration: u64, run: u64, stall: u64, scope: Thread) -> Throttle {
         let slices = Some((micros(run), micros(stall)));
-        let (process, duration) = (ProcessId(0), micros(duration));
+        let process = ProcessId(0);
+        let duration = micros(duration);
         let pause = PauseSetup { process, at: None, duration, scope, stops_clock: false, slices };
         Throttle::from_pause(&pause, at(from)).expect("has slices")
     }
@@ -226,7 +229,8 @@ mod tests {
         let iterated = Throttles(vec![base, throttle(0, 2000, 2000, 1, Thread::Worker)]);
         for from in [7, 8, 17, 18, 49, 50, 700] {
             for remaining in [0, 1, 9, 10, 11, 100, 230, 500] {
-                let (from, remaining) = (at(from), micros(remaining));
+                let from = at(from);
+                let remaining = micros(remaining);
                 assert_eq!(
                     iterated.finishes_at(from, remaining),
                     closed_form.finishes_at(from, remaining)

@@ -265,7 +265,8 @@ impl AdvisoryLock {
                 };
                 holder.hold_count -= 1;
                 if holder.hold_count > 0 {
-                    let (grant, token) = (holder.grant, holder.token);
+                    let grant = holder.grant;
+                    let token = holder.token;
                     requester.respond(Payload::StillHeld { grant, token }, out);
                     return;
                 }
@@ -324,7 +325,8 @@ impl AdvisoryLock {
         let token = Some(self.next_token).filter(|_| node.settings.is_set_to("sequence", "yes"));
         self.latest_token = token;
         self.next_token = FencingToken(self.next_token.0.saturating_add(1));
-        let (grant, client) = (node.next_grant(), requester.client);
+        let grant = node.next_grant();
+        let client = requester.client;
         let active_at = node.now.monotonic;
         self.holder = Some(Holder {
             request: requester.label,
@@ -422,7 +424,8 @@ mod tests {
     #[test]
     fn nodes_of_a_cluster_do_not_share_their_locks() {
         let run = |node: &str| {
-            let (a, mut b) = (holder("A", "0s", "10s"), holder("B", "1s", "10s"));
+            let a = holder("A", "0s", "10s");
+            let mut b = holder("B", "1s", "10s");
             b["connects_to"] = json!(node);
             let service = json!({ "system": "advisory-lock", "nodes": 2 });
             decisions(json!({ "until": "5s", "service": service, "clients": [a, b] }))

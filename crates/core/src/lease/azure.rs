@@ -114,7 +114,8 @@ impl Hooks for Blob {
         let now = node.now.monotonic;
         let period_end = node.settings.duration(BREAK_PERIOD).map(|period| now + period);
         let expires = period_end.into_iter().chain(lease.expires).min().or(Some(now));
-        (lease.expires, lease.is_broken) = (expires, true);
+        lease.expires = expires;
+        lease.is_broken = true;
         record.set_alarm(expires, out);
         record.note_expiry(node.now, out);
     }

@@ -45,7 +45,10 @@ impl Node<'_> {
         let index = ballots.iter().position(|ballot| ballot.attempt == attempt);
         let index = index.unwrap_or_else(|| {
             let renewal = (attempt, 0);
-            let (yes_count, held_by, grant, has_quorum) = (0, 0, None, false);
+            let yes_count = 0;
+            let held_by = 0;
+            let grant = None;
+            let has_quorum = false;
             ballots.push(Ballot { attempt, yes_count, held_by, grant, has_quorum, renewal });
             ballots.len() - 1
         });
@@ -60,7 +63,8 @@ impl Node<'_> {
             note_until(Note::GrantRevived { grant }, until, out);
         } else if ballot.grant.is_none() && ballot.yes_count >= self.majority() {
             let grant = self.next_grant();
-            (ballot.grant, ballot.has_quorum) = (Some(grant), true);
+            ballot.grant = Some(grant);
+            ballot.has_quorum = true;
             note_until(Note::Granted { grant, client, token: None }, until, out);
             // The key may already have expired on a node that voted earlier.
             self.check_quorum(ballot, GrantEnd::Expiry, out);

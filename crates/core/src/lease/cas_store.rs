@@ -81,7 +81,9 @@ impl Machine for CasStore {
     }
 
     fn reset(&mut self, _: &Node<'_>, _: &mut Effects) {
-        (self.row, self.deleted_row, self.writes) = (None, None, 0);
+        self.row = None;
+        self.deleted_row = None;
+        self.writes = 0;
         self.credentials.clear();
     }
 
@@ -237,7 +239,8 @@ impl CasStore {
         let takeovers = self.row.map_or(0, |row| row.takeovers + u64::from(!is_own));
         let counts = Counts { takeovers, writes: self.writes };
         let token = (self.rules.token)(node.settings, counts);
-        let (grant, client) = (node.next_grant(), requester.client);
+        let grant = node.next_grant();
+        let client = requester.client;
         self.credentials.push(write.identity, token);
         let holder = Some(Holder { grant, identity: write.identity, client, token });
         let row = Row { version: requester.label, holder, ttl: write.ttl, takeovers };
@@ -266,7 +269,8 @@ impl CasStore {
             self.row = None;
             self.deleted_row = None;
         } else if let Some(row) = &mut self.row {
-            (row.version, row.holder) = (version, None);
+            row.version = version;
+            row.holder = None;
         }
     }
 

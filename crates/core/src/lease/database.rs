@@ -183,7 +183,8 @@ mod tests {
     #[test]
     fn clients_with_equally_wrong_clocks_exclude_each_other_if_they_compare_the_expiry() {
         let grants = |compared_by: &str| {
-            let (mut a, mut b) = (holder("A", "0s", "15s"), holder("B", "1s", "0s"));
+            let mut a = holder("A", "0s", "15s");
+            let mut b = holder("B", "1s", "0s");
             a["steps"].as_array_mut().expect("steps").push(json!({ "release": {} }));
             a["lease"] = json!({ "renew_every": "4s" });
             for client in [&mut a, &mut b] {

@@ -111,7 +111,8 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
 
 /// Mirrors the validation in `AmazonDynamoDBLockClient`.
 fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
-    let (ttl, heartbeat) = (lease.ttl.duration()?, lease.renew_every?);
+    let ttl = lease.ttl.duration()?;
+    let heartbeat = lease.renew_every?;
     if let Some(limit) =
         lease.deadline.renew_deadline.filter(|limit| *limit <= heartbeat || ttl <= *limit)
     {

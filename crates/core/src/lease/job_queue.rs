@@ -176,7 +176,8 @@ impl Job {
             Self::Hidden(_) => requester.deny(RequestKind::Acquire, DenialReason::Held, out),
             Self::Acknowledged => requester.deny(RequestKind::Acquire, DenialReason::Done, out),
             Self::New | Self::Visible(_) => {
-                let (grant, client) = (node.next_grant(), requester.client);
+                let grant = node.next_grant();
+                let client = requester.client;
                 let delivery = Delivery { grant, received_at: node.now.monotonic, hidden_until };
                 self.hide(delivery, Note::Granted { grant, client, token: None }, out);
                 requester.respond(Payload::Granted { grant, token: None, stamped_at: None }, out);

@@ -210,7 +210,9 @@ impl Coordinator {
 
     fn init_producer_id(&mut self, node: &Node<'_>, requester: Requester, out: &mut Effects) {
         self.end_grant(GrantEnd::Takeover, out);
-        let (grant, client, token) = (node.next_grant(), requester.client, Some(self.next_epoch));
+        let grant = node.next_grant();
+        let client = requester.client;
+        let token = Some(self.next_epoch);
         self.newest_grant = Some((grant, true));
         self.epoch = token;
         self.advance_epoch(node.now);

@@ -93,7 +93,8 @@ mod tests {
     fn paused_controller(check: &str) -> Vec<String> {
         let controller =
             |name| json!({ "name": name, "steps": [{ "acquire": {} }, { "write": name }] });
-        let (mut a, mut b) = (controller("A"), controller("B"));
+        let mut a = controller("A");
+        let mut b = controller("B");
         a["pauses"] = json!([{ "after": "acquire#1", "for": "30s" }]);
         b["starts"] = json!("1s");
         let mut log = decisions(json!({

@@ -231,7 +231,8 @@ impl Hooks for Group {
 
 fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
     let ttl = lease.ttl.duration()?;
-    let (min, max) = (RULES.min_ttl, RULES.max_ttl);
+    let min = RULES.min_ttl;
+    let max = RULES.max_ttl;
     let message = format!(
         "must be from {min} to {max}, or the broker returns INVALID_SESSION_TIMEOUT \
          (found \"{ttl}\")"
@@ -249,7 +250,8 @@ mod tests {
     fn rejects_a_commit_from_an_old_generation() {
         let consumer =
             |name| json!({ "name": name, "steps": [{ "acquire": {} }, { "write": name }] });
-        let (mut a, mut b) = (consumer("A"), consumer("B"));
+        let mut a = consumer("A");
+        let mut b = consumer("B");
         a["pauses"] = json!([{ "after": "acquire#1", "for": "60s" }]);
         b["starts"] = json!("1s");
         let mut log = decisions(json!({

@@ -136,7 +136,8 @@ fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
         };
         format!("{message} (found {} and {})", display(left), display(right))
     };
-    let (duration, deadline) = (lease.ttl.duration(), lease.deadline.renew_deadline);
+    let duration = lease.ttl.duration();
+    let deadline = lease.deadline.renew_deadline;
     let is_longer = |left: Option<Duration>, right: Option<Duration>| match (left, right) {
         (_, None) => false,
         (None, Some(_)) => true,

@@ -136,7 +136,8 @@ impl Pair {
     }
 
     fn grant(&mut self, node: &Node<'_>, requester: Requester, out: &mut Effects) {
-        let (grant, client) = (node.next_grant(), requester.client);
+        let grant = node.next_grant();
+        let client = requester.client;
         let token = Some(FencingToken(grant.0.get().into()));
         self.holder = Some((client, grant));
         out.push(Effect::Note(Note::Granted { grant, client, token }));

@@ -274,7 +274,8 @@ impl Machine for Record {
         self.latest_token = None;
         self.subscribers.clear();
         self.replica = self.snapshot();
-        (self.saved_at, self.host) = (None, None);
+        self.saved_at = None;
+        self.host = None;
         self.credentials.clear();
     }
 
@@ -429,14 +430,16 @@ impl Record {
                     self.lease = None;
                 }
                 let (expires, stamp) = self.expiry(now, ttl, wall).unzip();
-                let (kind, watch) = (RequestKind::Acquire, watch && self.rules.has_events);
+                let kind = RequestKind::Acquire;
+                let watch = watch && self.rules.has_events;
                 let request =
                     Request { requester, kind, identity, ttl, wall, expires, stamp, watch };
                 self.acquire(node, request, out);
             }
             Payload::Renew { identity, grant, renewal_mode, ttl, watch, wall } => {
                 let (expires, stamp) = self.expiry(now, ttl, wall).unzip();
-                let (kind, watch) = (RequestKind::Renew, watch && self.rules.has_events);
+                let kind = RequestKind::Renew;
+                let watch = watch && self.rules.has_events;
                 let request =
                     Request { requester, kind, identity, ttl, wall, expires, stamp, watch };
                 match renewal_mode {
@@ -492,7 +495,8 @@ impl Record {
                 hold_count = count;
                 self.end_grant(GrantEnd::Reacquired, out);
             } else if self.rules.is_compared_by_client || self.is_unexpired(node.now, &lease) {
-                let (client, reason) = (requester.client, DenialReason::Held);
+                let client = requester.client;
+                let reason = DenialReason::Held;
                 out.push(Effect::Note(Note::Denied { client, request: kind, reason }));
                 requester.respond(self.rules.hooks.on_contention(self, node.now, client), out);
                 return;
@@ -578,7 +582,8 @@ impl Record {
         requester: Requester,
         out: &mut Effects,
     ) {
-        let (grant, token) = (lease.grant, self.latest_token);
+        let grant = lease.grant;
+        let token = self.latest_token;
         let expires = lease.ttl.duration().map(|ttl| self.rules.clock.read(now) + ttl);
         self.lease = Some(Lease { expires, hold_count: lease.hold_count - 1, ..lease });
         self.note_until(Note::Renewed { grant }, expires, out);
@@ -713,7 +718,8 @@ impl Record {
         if !lease.as_ref().is_some_and(is_same) {
             self.end_grant(GrantEnd::StateLost, out);
         }
-        (self.next_token, self.latest_token) = (next_token, latest_token);
+        self.next_token = next_token;
+        self.latest_token = latest_token;
         // If the replica has an earlier lease, the trace already shows its end. Mark that lease as
         // ended so that the end is not noted twice.
         self.lease = lease.map(|lease| Lease { has_ended: !is_same(&lease), ..lease });
@@ -748,7 +754,8 @@ impl Record {
 /// Tells the holder that it has lost the lease, if the holder is watching the lock.
 fn notify_loss(lease: &Lease, out: &mut Effects) {
     if lease.watch {
-        let (n, payload) = (lease.grant.0.get() as u16, Payload::LeaseLost { grant: lease.grant });
+        let n = lease.grant.0.get() as u16;
+        let payload = Payload::LeaseLost { grant: lease.grant };
         notify_client(lease.client, n, payload, out);
     }
 }

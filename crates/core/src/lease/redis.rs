@@ -224,7 +224,8 @@ mod tests {
             json!({ "write": "late" }),
         ]);
         let mut b = holder("B", "31s", "1m");
-        (a["identity"], b["identity"]) = (json!("job"), json!("job"));
+        a["identity"] = json!("job");
+        b["identity"] = json!("job");
         let log = decisions(json!({
             "service": { "system": "redis" },
             "resources": [{ "name": "storage" }],
@@ -247,7 +248,8 @@ mod tests {
     fn lost_token_is_not_reported_as_the_newest() {
         // B writes with token 2, the server loses the counter, and A then fetches the latest token.
         let run = |fault: &str| {
-            let (mut a, mut b) = (holder("A", "0s", "40s"), holder("B", "31s", "0s"));
+            let mut a = holder("A", "0s", "40s");
+            let mut b = holder("B", "31s", "0s");
             let late = json!({ "write": { "value": "late", "token": "reread" } });
             a["steps"].as_array_mut().expect("steps").push(late);
             b["steps"].as_array_mut().expect("steps").push(json!({ "write": "from B" }));

@@ -147,7 +147,8 @@ impl Server {
                 requester.deny(RequestKind::Acquire, DenialReason::Held, out);
             }
             Payload::Acquire { ttl, .. } => {
-                let (attempt, expires) = (requester.label, expiry(ttl));
+                let attempt = requester.label;
+                let expires = expiry(ttl);
                 self.key = Some(Key { attempt, expires });
                 let until = expires.map(When::Wall);
                 let grant = node.record_vote(attempt, requester.client, until, out);

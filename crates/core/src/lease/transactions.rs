@@ -183,7 +183,8 @@ mod tests {
 
     /// A is paused between its statement and its commit, from 0.15 s to 20.15 s.
     fn run(faults: Value) -> Vec<String> {
-        let (mut a, mut b) = (holder("A", "0s", "0s"), holder("B", "1s", "0s"));
+        let mut a = holder("A", "0s", "0s");
+        let mut b = holder("B", "1s", "0s");
         a["pauses"] = json!([{ "at": "150ms", "for": "20s" }]);
         for client in [&mut a, &mut b] {
             client["lease"] = json!({ "request_timeout": "1m" });

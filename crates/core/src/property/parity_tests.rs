@@ -35,7 +35,8 @@ fn run_both(check: &str, steps: [Value; 2], faults: Value) -> [Report; 2] {
 #[test]
 fn resource_findings_do_not_depend_on_the_coordinator() {
     let keyed = |value| json!({ "write": { "value": value, "idempotency_key": "k" } });
-    let (write, wait) = (json!({ "write": "x" }), json!({ "wait": "1s" }));
+    let write = json!({ "write": "x" });
+    let wait = json!({ "wait": "1s" });
     let read = json!({ "read": { "from": "api" } });
     let cached = json!({ "read": { "from": "api", "served_by": "own-copy" } });
     let update = json!({ "write": { "value": "y", "depends_on_read": true } });

@@ -221,7 +221,8 @@ impl TraceBuilder {
             self.highest = self.highest.max(decision.token.unwrap_or_default());
             self.version += u32::from(decision.is_write);
         }
-        let (highest_after, version) = (self.highest, self.version);
+        let highest_after = self.highest;
+        let version = self.version;
         let decision = Decision { highest_before, highest_after, version, ..decision };
         let note = Note::Decided(decision);
         self.push(at, STORAGE, cause, RecordKind::Note { note, refers_to: None })

@@ -524,7 +524,8 @@ impl MessageName {
 
     /// Returns whether `label` names the attempt `last`, or an earlier attempt of the same request.
     pub(crate) fn is_attempt_up_to(label: Label, last: Label) -> bool {
-        let (name, last) = (Self::from_label(label), Self::from_label(last));
+        let name = Self::from_label(label);
+        let last = Self::from_label(last);
         name.attempt <= last.attempt && Self { attempt: last.attempt, ..name } == last
     }
 
@@ -548,7 +549,8 @@ mod tests {
 
     #[test]
     fn message_names_match_the_file_format() {
-        let (client, kind) = (ProcessId(1), RequestKind::Write);
+        let client = ProcessId(1);
+        let kind = RequestKind::Write;
         let name = MessageName { client, kind, n: 2, attempt: 1, reply: false };
         assert_eq!(name.format("B"), "B.write#2");
         // A token request that precedes the write's first attempt has attempt number 0.

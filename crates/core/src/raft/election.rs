@@ -25,7 +25,8 @@ impl Replica {
 
     /// Becomes a candidate and requests a vote or pre-vote from every peer.
     pub(super) fn campaign(&mut self, cx: &mut Context<'_>, kind: Campaign) {
-        let (pre_vote, is_transfer) = (kind == Campaign::PreVote, kind == Campaign::Transfer);
+        let pre_vote = kind == Campaign::PreVote;
+        let is_transfer = kind == Campaign::Transfer;
         if !pre_vote {
             self.term += 1;
             self.voted_for = Some(cx.me);
@@ -182,7 +183,8 @@ impl Replica {
         leader: Option<ProcessId>,
     ) {
         if term > self.term {
-            (self.term, self.voted_for) = (term, None);
+            self.term = term;
+            self.voted_for = None;
         }
         let was_leader = self.volatile.role == ReplicaRole::Leader;
         self.volatile.leader = leader;

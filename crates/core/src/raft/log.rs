@@ -48,8 +48,9 @@ impl Replica {
                 break;
             }
             let prev_log = self.position(next_index - 1);
-            let (term, round, leader_commit) =
-                (self.term, self.volatile.leader_state.round, self.volatile.commit_index);
+            let term = self.term;
+            let round = self.volatile.leader_state.round;
+            let leader_commit = self.volatile.commit_index;
             let message =
                 RaftMessage::AppendEntries { term, round, prev_log, entry, leader_commit };
             self.send(cx, to, message);
@@ -200,7 +201,8 @@ impl Replica {
             if request.is_read() {
                 self.serve_or_forward(cx, request, true);
             } else {
-                let (outcome, reason) = (Outcome::Accepted, None);
+                let outcome = Outcome::Accepted;
+                let reason = None;
                 request.respond(Payload::WriteResponse { outcome, reason, version }, cx);
             }
         }

@@ -69,7 +69,8 @@ impl<'a> Context<'a> {
     }
 
     pub(super) fn set_timer(&mut self, slot: u8, at: LocalTime) {
-        let (thread, when) = (Thread::Any, When::Monotonic(at));
+        let thread = Thread::Any;
+        let when = When::Monotonic(at);
         self.out.push(Effect::SetTimer { slot, thread, when });
     }
 
@@ -184,9 +185,11 @@ impl Replica {
     pub(super) fn reset(&mut self, cx: &mut Context<'_>) {
         let settings = cx.settings;
         let replica = &settings.replicas[settings.index_of(cx.me)];
-        (self.term, self.voted_for) = (settings.term, settings.leader);
+        self.term = settings.term;
+        self.voted_for = settings.leader;
         self.log.clear();
-        (self.draw_count, self.message_count) = (0, 0);
+        self.draw_count = 0;
+        self.message_count = 0;
         self.volatile = VolatileState { election_timer_start: cx.now, ..VolatileState::default() };
         if let Some(leader) = settings.leader {
             // The leader's no-op was committed before the run.
@@ -273,7 +276,9 @@ impl Replica {
 
     fn schedule_transfer(cx: &mut Context<'_>) {
         if let Some((at, _)) = cx.settings.replicas[cx.settings.index_of(cx.me)].transfer {
-            let (slot, thread, when) = (slot::TRANSFER, Thread::Any, When::TrueTime(at));
+            let slot = slot::TRANSFER;
+            let thread = Thread::Any;
+            let when = When::TrueTime(at);
             cx.out.push(Effect::SetTimer { slot, thread, when });
         }
     }

@@ -107,7 +107,8 @@ impl Replica {
 
     /// Returns whether the read mode allows a response without contacting a quorum.
     fn can_read_locally(&self, cx: &mut Context<'_>) -> bool {
-        let (volatile, leader_state) = (&self.volatile, &self.volatile.leader_state);
+        let volatile = &self.volatile;
+        let leader_state = &self.volatile.leader_state;
         let is_leader = volatile.role == ReplicaRole::Leader
             && volatile.commit_index >= leader_state.noop_index;
         match cx.settings.reads {
@@ -209,7 +210,8 @@ impl Replica {
             (Some(write), Some(to)) => {
                 let token = Some(FencingToken(self.term.into()));
                 let payload = Payload::Write(WriteRequest { token, ..write });
-                let (thread, label) = (request.thread, request.label);
+                let thread = request.thread;
+                let label = request.label;
                 cx.out.push(Effect::Send { to, thread, label, payload });
             }
             _ => {

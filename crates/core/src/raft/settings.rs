@@ -52,7 +52,8 @@ impl Settings {
     }
 
     pub(super) fn peers(&self, me: ProcessId) -> impl Iterator<Item = ProcessId> + use<> {
-        let (first, count) = (self.first_replica.0, self.replicas.len() as u8);
+        let first = self.first_replica.0;
+        let count = self.replicas.len() as u8;
         (first..first + count).map(ProcessId).filter(move |peer| *peer != me)
     }
 

@@ -54,9 +54,11 @@ fn run_until_settled(
     is_relevant: fn(&Op) -> bool,
     should_stop: impl Fn(&Progress) -> bool,
 ) -> bool {
-    let (horizon, last_fault) = (Instant::ZERO + HORIZON, last_fault(plan));
+    let horizon = Instant::ZERO + HORIZON;
+    let last_fault = last_fault(plan);
     let longest_wait = longest_wait(plan);
-    let (mut now, mut stride) = (progress.last_active_at, Duration::from_millis(100));
+    let mut now = progress.last_active_at;
+    let mut stride = Duration::from_millis(100);
     while !simulator.kernel.is_truncated() && !should_stop(progress) {
         let pending = PendingWork::new(simulator, plan, now, is_relevant);
         let settles_at = match pending.clients[..] {
@@ -149,7 +151,8 @@ impl Observer<Payload, Note> for Progress {
                 self.repeated_steps += 1;
                 if step.index() >= *steps_reached {
                     *steps_reached = step.index() + 1;
-                    (self.last_new_step_at, self.repeated_steps) = (record.at, 0);
+                    self.last_new_step_at = record.at;
+                    self.repeated_steps = 0;
                 }
             }
             RecordKind::Note { note: Note::ProgramEnded | Note::Exited { .. }, .. } => {}

@@ -30,7 +30,8 @@ impl Scenario {
             Some(Kind::Log) | None => {}
         }
         let mut value_sets = Vec::new();
-        let (mut has_keys, mut repeats_value) = (true, false);
+        let mut has_keys = true;
+        let mut repeats_value = false;
         for client in &self.clients {
             let mut values = BTreeSet::new();
             visit_writes(&client.steps, false, &mut |write, is_repeated| {

@@ -153,7 +153,8 @@ impl<'a> Names<'a> {
 
     /// Returns the names of the nodes or replicas. A single unnamed node is called `service`.
     pub(super) fn nodes(self) -> impl Iterator<Item = &'a str> {
-        let (nodes, system) = (self.scenario.nodes(), self.scenario.service.system);
+        let nodes = self.scenario.nodes();
+        let system = self.scenario.service.system;
         let defaults = match (nodes.len(), system.nodes.0) {
             _ if self.scenario.group.is_some() => &[],
             (0, 1) => &[SERVICE][..],

@@ -27,7 +27,8 @@ pub fn write_outcome(text: &str) -> Result<String, Errors> {
     let mut edits = vec![edit(text, &position, &Path::Root, &document.value, &document.scenario)?];
     let variants = Path::Root.key("variants");
     for variant in &document.variants {
-        let (path, value) = (variants.key(&variant.name), &document.value["variants"]);
+        let path = variants.key(&variant.name);
+        let value = &document.value["variants"];
         edits.push(edit(text, &position, &path, &value[&variant.name], &variant.scenario)?);
     }
     edits.sort_compact_by_key(|(range, _)| range.start);
@@ -42,7 +43,8 @@ pub fn write_outcome(text: &str) -> Result<String, Errors> {
 /// Returns the outcome of a run as an expectation: the verdict, every grant and write, the final
 /// data, and the harm counts.
 fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
-    let (run_info, history) = (&plan.run_info, &report.history);
+    let run_info = &plan.run_info;
+    let history = &report.history;
     let name = |process| run_info.name(process).to_owned();
     let mut expect = Expectation { verdict: Some(report.verdict), ..Expectation::default() };
     if let Some(group) = &history.group {

@@ -109,7 +109,8 @@ impl Operation {
     }
 
     fn explain(&self, error: &PatchErrorKind, scenario: &Value) -> String {
-        let (path, from) = (&self.path, self.source());
+        let path = &self.path;
+        let from = self.source();
         match error {
             PatchErrorKind::TestFailed => {
                 format!("the test failed: {} has a different value", quoted(path))

@@ -47,7 +47,8 @@ impl Scenario {
 impl Plan {
     /// Simulates the plan and checks the result.
     pub fn run(self) -> Run {
-        let (mut simulator, mut trace) = (Simulator::default(), Trace::default());
+        let mut simulator = Simulator::default();
+        let mut trace = Trace::default();
         simulator.run(&self, &mut trace);
         let mut report = Report::new(&self.run_info, &self.config(), &trace);
         report.note_cut_off(&self.run_info, &cut_off_clients(&mut simulator, &self));

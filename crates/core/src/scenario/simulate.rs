@@ -123,7 +123,8 @@ impl Simulator {
     /// Resets the simulator to the start of `plan`.
     pub fn reset<O: Observer<Payload, Note>>(&mut self, plan: &Plan, observer: &mut O) {
         let resource_count = plan.resources.len();
-        (self.idle_since, self.is_stopped) = (None, false);
+        self.idle_since = None;
+        self.is_stopped = false;
         self.kernel.reset(&plan.kernel);
         for node in plan.run_info.nodes() {
             let now = self.kernel.readings(node);

@@ -54,7 +54,8 @@ pub(super) fn hatches(renderer: &Renderer) -> Html {
 
 impl Stripes {
     fn pattern(&self, drawing: &str) -> Html {
-        let (name, period) = (self.hatch.name(), self.period);
+        let name = self.hatch.name();
+        let period = self.period;
         let band = |(from, to): (f32, f32), suffix| {
             html! {
                 <path class={format!("h-{name}{suffix}")} d={format!("M{from} 0H{to}V{period}H{from}Z")} />
@@ -76,7 +77,8 @@ impl Stripes {
             html! { <stop class={class} offset={format!("{:.3}", position / self.period)} /> }
         };
         let stops = self.bands.iter().flat_map(|(from, to)| {
-            let (line, between) = (format!("h-{name}"), format!("h-{name}-between"));
+            let line = format!("h-{name}");
+            let between = format!("h-{name}-between");
             [
                 (from - FEATHER, between.clone()),
                 (from + FEATHER, line.clone()),

@@ -147,11 +147,12 @@ pub(super) fn pause(props: &PauseProps) -> Html {
     // A thin pause lies close to other shapes, so its selection ring gets no margin.
     let (_, (near, far)) = frame.orientation.spans(pause.area);
     let ring = pause.area.grown(px(if far - near < px(28) { 0 } else { 5 }));
-    let (hit, ring) = (rect(pause.area, Px::ZERO, "hit"), rect(ring, px(6), "ring ring-body"));
+    let hit = rect(pause.area, Px::ZERO, "hit");
+    let ring = rect(ring, px(6), "ring ring-body");
     let body = if props.editable {
         let mut group = item_group(pause.item, "grip", format!("{}-body", pause.test_id));
-        let (start, duration) =
-            (pause.range.from, describe::duration(pause.duration.unwrap_or_default()));
+        let start = pause.range.from;
+        let duration = describe::duration(pause.duration.unwrap_or_default());
         make_time_slider(&mut group, frame, name, [Instant::ZERO, start, frame.until]);
         group.add_attribute(
             "aria-valuetext",
@@ -177,7 +178,9 @@ pub(super) fn pause(props: &PauseProps) -> Html {
 }
 
 fn pause_edge(pause: &Handle, frame: &Frame, name: &str, part: Part) -> Html {
-    let (orientation, range, tick) = (frame.orientation, pause.range, default_tick(frame.until));
+    let orientation = frame.orientation;
+    let range = pause.range;
+    let tick = default_tick(frame.until);
     let ((start, end), across) = orientation.spans(pause.area);
     // On a short pause the target extends outward, so that the body can still be grabbed.
     let inward = MIN_TARGET.half().min(Px((end - start).0 / 4));
@@ -185,7 +188,8 @@ fn pause_edge(pause: &Handle, frame: &Frame, name: &str, part: Part) -> Html {
         Part::Start => ("start", [Instant::ZERO, range.from, range.to - tick], MIN_TARGET - inward),
         _ => ("end", [range.from + tick, range.to, frame.until], inward),
     };
-    let (at, thickness) = (frame.scale.x_from_instant(values[1]), across.1 - across.0);
+    let at = frame.scale.x_from_instant(values[1]);
+    let thickness = across.1 - across.0;
     let centered = |size: Px| (center(across) - size.half(), center(across) + size.half());
     let hit = orientation
         .area((at - before, at - before + MIN_TARGET), centered(thickness.max(MIN_TARGET)));
@@ -302,7 +306,8 @@ fn add_slider_attributes(
 
 /// Formats millionths as a decimal. Uses integers to keep float formatting code out of the binary.
 fn format_millionths(millionths: i64) -> String {
-    let (sign, size) = (if millionths < 0 { "-" } else { "" }, millionths.unsigned_abs());
+    let sign = if millionths < 0 { "-" } else { "" };
+    let size = millionths.unsigned_abs();
     let text = format!("{sign}{}.{:06}", size / 1_000_000, size % 1_000_000);
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }

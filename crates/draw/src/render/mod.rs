@@ -95,7 +95,9 @@ pub fn timeline(props: &TimelineProps) -> Html {
         Pauses, Shading, Text,
     };
     let TimelineProps { scene, playhead, original, editable, id, .. } = props;
-    let (frame, w, h) = (&scene.frame, scene.frame.size.x, scene.frame.size.y);
+    let frame = &scene.frame;
+    let w = scene.frame.size.x;
+    let h = scene.frame.size.y;
     let size = frame.pixel_size();
     let renderer = Renderer { id: id.clone(), editable: *editable, portable: props.portable };
     let draw = |depths| -> Html {
@@ -180,7 +182,8 @@ fn all_handles(props: &TimelineProps) -> Html {
     });
     let axis = editable.then(|| part((scene.frame, props.playhead), playhead::axis));
     let pauses = scene.lanes.iter().flat_map(Lane::pauses).map(|pause| {
-        let (frame, selected) = (scene.frame, *selected == Some(pause.item));
+        let frame = scene.frame;
+        let selected = *selected == Some(pause.item);
         let props = PauseProps { pause: pause.clone(), frame, selected, editable };
         keyed(pause.test_id.as_str(), props, handles::pause)
     });

@@ -44,7 +44,9 @@ pub(super) fn chip((frame, at, editable): &(Frame, Instant, bool)) -> Html {
     group.add_child(plain(&shapes));
     if *editable && frame.view == ViewMode::Simple {
         // Arrows on both sides show that the chip can be dragged.
-        let (left, right, y) = (area.x - px(3), area.right() + px(3), area.middle().y - px(4));
+        let left = area.x - px(3);
+        let right = area.right() + px(3);
+        let y = area.middle().y - px(4);
         let d = format!("M{left} {y}l-5 4 5 4ZM{right} {y}l5 4-5 4Z");
         group.add_child(html! { <path class="chip" {d} /> });
     }

@@ -10,7 +10,8 @@ use super::{Anchor, Area, Canvas, Depth, Frame, Label, Point, Px, Shape, Tone, c
 pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
     let Canvas { frame, metrics, strategy, .. } = *canvas;
     let mut axis = vec![frame.full_line(frame.axis)];
-    let (mut grid, mut labels) = (Vec::new(), Vec::new());
+    let mut grid = Vec::new();
+    let mut labels = Vec::new();
     for tick in ticks(&frame.scale, frame.time_format, metrics.tick_spacing) {
         let length = px(metrics.tick_lengths[usize::from(tick.text.is_some())]);
         axis.push(frame.line_at(tick.at, (frame.axis, frame.axis + length)));
@@ -39,7 +40,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
 impl Frame {
     /// Returns the area and the shapes of the chip that shows the playhead's time.
     pub(crate) fn playhead_chip(&self, at: Instant) -> (Area, [Shape; 3]) {
-        let (orientation, along, time) = (self.orientation, self.along(at), self.time(at));
+        let orientation = self.orientation;
+        let along = self.along(at);
+        let time = self.time(at);
         let (area, text) = orientation.strategy().playhead_chip(self, along, &time);
         // The notch points at the lanes.
         let (_, (near, far)) = orientation.spans(area);

@@ -233,7 +233,8 @@ impl<'a> Canvas<'a> {
 
     /// Draws a line between the current lane and the previous one, unless labels may span lanes.
     pub(super) fn draw_separator(&mut self) {
-        let (frame, edge) = (self.frame, self.lane_span().0);
+        let frame = self.frame;
+        let edge = self.lane_span().0;
         if self.metrics.confines_labels && !self.is_simple() && edge > frame.lanes.0 {
             let line = frame.orientation.line_along(frame.edge_to_edge(), edge);
             self.add(Depth::Grid, Shape::lines([line], "sep"));
@@ -327,7 +328,9 @@ impl<'a> Canvas<'a> {
         range: TimeRange,
         line: Px,
     ) {
-        let (frame, name, number) = (self.frame, self.info.name(client), step.step.0 + 1);
+        let frame = self.frame;
+        let name = self.info.name(client);
+        let number = step.step.0 + 1;
         let info = self.info.steps[client.index()].get(step.step.index());
         let Some(info) = info.filter(|_| frame.shows(step.at)) else { return };
         let mut title = format!("{name}, step {number}: {}", info.kind.replace('_', " "));
@@ -460,8 +463,8 @@ impl<'a> Canvas<'a> {
 
     /// Places the queued labels whose priority is `lowest` or more important.
     pub(super) fn place_labels(&mut self, lowest: Priority) {
-        let (mut label_requests, current_lane) =
-            (std::mem::take(&mut self.label_requests), self.current_lane);
+        let mut label_requests = std::mem::take(&mut self.label_requests);
+        let current_lane = self.current_lane;
         label_requests.sort_compact_by_key(|(priority, ..)| *priority);
         label_requests.truncate(MAX_LABELS);
         self.label_requests =

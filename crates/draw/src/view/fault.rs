@@ -22,7 +22,8 @@ pub(super) fn find<'a>(
     canvas: &Canvas<'a>,
     filter: impl Fn(&FaultSpan, &FaultInfo) -> bool,
 ) -> Vec<Fault<'a>> {
-    let (mut faults, until) = (Vec::<Fault<'_>>::new(), canvas.frame.until);
+    let mut faults = Vec::<Fault<'_>>::new();
+    let until = canvas.frame.until;
     for span in &canvas.history.faults {
         let info = canvas.info.faults.get(usize::from(span.fault));
         let Some(info) = info.filter(|info| filter(span, info)) else { continue };
@@ -42,10 +43,12 @@ pub(super) fn find<'a>(
 
 /// Draws the faults of a process as thin bars at the edge of the current lane.
 pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
-    let (frame, edge) = (canvas.frame, canvas.lane_span().0);
+    let frame = canvas.frame;
+    let edge = canvas.lane_span().0;
     let across = (edge + px(3), edge + px(7));
     for fault in find(canvas, |span, _| span.process == process) {
-        let (info, along) = (fault.info, frame.along(fault.info.at));
+        let info = fault.info;
+        let along = frame.along(fault.info.at);
         let area = if info.is_instantaneous {
             frame
                 .shows(info.at)

@@ -188,7 +188,8 @@ impl Bracket {
     pub fn parse(text: &str) -> Option<Self> {
         let mut parts = text.split(' ').map(|part| part.parse::<u8>().ok());
         let mut next = || parts.next().flatten();
-        let (client, to) = (ProcessId(next()?), ProcessId(next()?));
+        let client = ProcessId(next()?);
+        let to = ProcessId(next()?);
         let result = *FoldKind::ALL.get(usize::from(next()?))?;
         Some(Self { client, to, result })
     }
@@ -312,8 +313,8 @@ fn bracket(frame: &Frame, fold: &Fold, across: Px, terse: bool) -> Option<(Area,
         FoldKind::RenewalLost => "renewals lost",
         FoldKind::Written => "writes accepted",
     };
-    let (long, appearance) =
-        (format!("{} more {noun}", fold.hidden_count), Appearance::for_client(fold.bracket.client));
+    let long = format!("{} more {noun}", fold.hidden_count);
+    let appearance = Appearance::for_client(fold.bracket.client);
     let half = Font::LABEL.width(&long).half();
     let fits = frame.plot().x + half <= middle.x && middle.x + half + px(9) <= frame.size.x;
     let text = if terse || !fits { &format!("+{}", fold.hidden_count) } else { &long };

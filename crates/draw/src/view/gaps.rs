@@ -39,8 +39,8 @@ impl Gaps {
             long.push(range);
         }
         // Leave a margin, so that neighboring events do not touch the axis break.
-        let (margin, collapsed_duration) =
-            (Duration::from_micros(remaining / 16), Duration::from_micros(remaining / 10));
+        let margin = Duration::from_micros(remaining / 16);
+        let collapsed_duration = Duration::from_micros(remaining / 10);
         long.retain(|range| range.duration() > margin + margin + collapsed_duration);
         long.sort_compact_by_key(|range| range.from);
         let mut gaps = Self { collapsed_duration, ..Self::default() };
@@ -65,7 +65,8 @@ impl Gaps {
         let collapsed_duration = self.collapsed_duration.micros() as f64;
         let mut saved = 0.0;
         for gap in self.iter() {
-            let (from, duration) = (gap.from.micros() as f64, gap.duration().micros() as f64);
+            let from = gap.from.micros() as f64;
+            let duration = gap.duration().micros() as f64;
             if micros <= from {
                 break;
             }

@@ -277,7 +277,8 @@ mod tests {
     /// Grabs an 11 s pause that starts at 4.2 s. The scale is 40 px per second.
     fn grip(part: Part) -> Grip {
         let item = TimelineItem::Pause { process: ProcessId(0), index: 0 };
-        let (start, duration) = (tenths(42), Duration::from_seconds(11));
+        let start = tenths(42);
+        let duration = Duration::from_seconds(11);
         Grip { item, part, start, duration, tick: default_tick(tenths(220)) }
     }
 

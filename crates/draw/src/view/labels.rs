@@ -106,7 +106,8 @@ impl Tone {
 
 impl Label {
     pub(super) fn new(text: &str, at: Point, anchor: Anchor, tone: Tone) -> Self {
-        let (text, class) = (text.to_owned(), Class::default());
+        let text = text.to_owned();
+        let class = Class::default();
         Self { text, at, anchor, tone, class, rotated: false, full: None }
     }
 
@@ -170,7 +171,8 @@ impl Placement {
 /// Returns the bounding box of `text` when its first baseline starts at the origin.
 fn measure(text: &str, font: Font) -> Area {
     let w = text.lines().map(|line| font.width(line)).max().unwrap_or_default();
-    let (ascent, descent) = (Px(font.size.0 * 8 / 10), Px(font.size.0 / 4));
+    let ascent = Px(font.size.0 * 8 / 10);
+    let descent = Px(font.size.0 / 4);
     let extra_lines = Px(LINE_HEIGHT.0 * text.matches('\n').count() as i32);
     Area { x: Px::ZERO, y: -ascent, w, h: ascent + descent + extra_lines }
 }

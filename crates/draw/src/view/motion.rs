@@ -39,7 +39,8 @@ pub(super) fn draw_countdown(
 ) {
     let frame = canvas.frame;
     let Some(now) = frame.now().filter(|now| *now < expiry) else { return };
-    let (from, to) = (frame.along(now), frame.along(expiry));
+    let from = frame.along(now);
+    let to = frame.along(expiry);
     if from >= to {
         return;
     }

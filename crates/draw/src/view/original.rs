@@ -17,7 +17,8 @@ impl OriginalOverlay {
     /// Compares two scenes, matching lanes by name. `differing` lists the records of the original
     /// operations whose outcome changed.
     pub fn new(edited: &Scene, original: &Scene, differing: &[RecordId]) -> Self {
-        let (frame, orientation) = (&edited.frame, edited.frame.orientation);
+        let frame = &edited.frame;
+        let orientation = edited.frame.orientation;
         let mut overlay = Self::default();
         for lane in &edited.lanes {
             let Some(old) = original.lanes.iter().find(|old| old.name == lane.name) else {

@@ -42,7 +42,8 @@ fn draw_block(
     thread: &str,
     name: String,
 ) {
-    let (frame, process) = (canvas.frame, info.process);
+    let frame = canvas.frame;
+    let process = info.process;
     // A crash ends the pause.
     let crashes = canvas.history.outages_of(process).map(|outage| outage.range.from);
     let end = crashes.filter(|at| *at > pause.range.from).fold(pause.range.to, Instant::min);
@@ -64,7 +65,8 @@ fn draw_block(
     // While the pause is going on, its label counts up instead of revealing its length.
     let ends_at = frame.now().map_or(pause.ends_at, |now| pause.ends_at.min(now));
     let duration = ends_at.since(range.from);
-    let (cause, time) = (describe::pause_cause(info.cause), describe::duration(duration));
+    let cause = describe::pause_cause(info.cause);
+    let time = describe::duration(duration);
     let texts = texts!["{thread}{cause}, {time}", "{cause}, {time}", "{time}"];
     if is_simple {
         let texts = simple_texts(info, duration, canvas.layout.layers.remarks);
@@ -82,7 +84,8 @@ fn draw_block(
     }
 
     let subject = describe::capitalized(&describe::pause_subject(info, canvas.info.name(process)));
-    let (from, to) = (frame.time(range.from), frame.time(ends_at));
+    let from = frame.time(range.from);
+    let to = frame.time(ends_at);
     let mut title =
         format!("{subject} is {}, from {from} to {to}", describe::pause_effect(info, duration));
     title.extend(delayed.iter().map(|(_, texts)| format!("; {}", texts[0])));
@@ -113,7 +116,8 @@ fn delayed_steps(
         .filter(|step| pause.from < step.due_at && pause.contains(step.due_at))
         .filter_map(|step| {
             let info = canvas.info.steps[process.index()].get(step.step.index())?;
-            let (kind, due) = (info.kind.replace('_', " "), canvas.frame.time(step.due_at));
+            let kind = info.kind.replace('_', " ");
+            let due = canvas.frame.time(step.due_at);
             Some((
                 step.due_at,
                 texts!["its {kind} was due at {due}", "{kind} due {due}", "{kind} due"],
@@ -171,7 +175,8 @@ fn label_detailed_block(
     texts: &[String],
     delayed: &[(Instant, Vec<String>)],
 ) -> Option<String> {
-    let (frame, orientation) = (canvas.frame, canvas.frame.orientation);
+    let frame = canvas.frame;
+    let orientation = canvas.frame.orientation;
     let ((start, end), across) = orientation.spans(block);
     if across.1 - across.0 < px(13) || end - start < px(34) {
         return None;
@@ -183,13 +188,15 @@ fn label_detailed_block(
     let fit = |texts: &[String], along, tone| {
         Some(frame.fit(texts, along, center(across), Anchor::Start, tone)?.with_class("on-pause"))
     };
-    let (start, end) = (start + px(28), end - px(12));
+    let start = start + px(28);
+    let end = end - px(12);
     let first_due = delayed.first().map_or(end, |(at, _)| frame.along(*at) - px(6));
     let mut last_label =
         [first_due, end].into_iter().find_map(|end| fit(texts, (start, end), Tone::Pause))?;
     let text = last_label.text.clone();
     for (at, texts) in delayed {
-        let (due, ((_, label_end), _)) = (frame.along(*at), orientation.spans(last_label.area()));
+        let due = frame.along(*at);
+        let ((_, label_end), _) = orientation.spans(last_label.area());
         if let Some(next) = fit(texts, (due + px(6), end), Tone::Plain).filter(|_| label_end <= due)
         {
             canvas.add(Depth::Text, std::mem::replace(&mut last_label, next));
@@ -207,7 +214,9 @@ impl Scene {
         harmful_duration: Duration,
     ) -> Option<Shape> {
         let TimelineItem::Pause { process, .. } = item else { return None };
-        let (frame, lane, pause) = (&self.frame, self.lane(process)?, self.handle(item)?);
+        let frame = &self.frame;
+        let lane = self.lane(process)?;
+        let pause = self.handle(item)?;
         let end = pause.range.from + harmful_duration;
         if end <= pause.range.to || !frame.shows(end) {
             return None;
@@ -223,7 +232,8 @@ impl Scene {
         let placements = frame.orientation.strategy().placements(frame, Site::Limit(area));
         let callout = placements.into_iter().find_map(|placement| {
             let label = Label::new(&text, placement.at, placement.anchor, Tone::Outcome);
-            let (area, (from, to)) = (label.area(), placement.connector?);
+            let area = label.area();
+            let (from, to) = placement.connector?;
             let connector = Shape::polyline(vec![from, Point::new(from.x, to.y), to], "lead");
             let is_free = lane.area.grown(px(6)).covers(area)
                 && area.y >= Px::ZERO

@@ -98,7 +98,8 @@ impl Point {
 impl Area {
     /// Creates a rectangle from two opposite corners, in any order.
     pub(crate) fn between(a: Point, b: Point) -> Self {
-        let (x, y) = (a.x.min(b.x), a.y.min(b.y));
+        let x = a.x.min(b.x);
+        let y = a.y.min(b.y);
         Self { x, y, w: a.x.max(b.x) - x, h: a.y.max(b.y) - y }
     }
 
@@ -168,7 +169,8 @@ impl Area {
     /// Returns the fractions of the segment from `a` to `b` at which it enters and leaves the
     /// rectangle, or `None` if it misses (Liang-Barsky clipping).
     pub(crate) fn clip_line(self, a: Point, b: Point) -> Option<(f64, f64)> {
-        let (mut entry, mut exit) = (0.0_f64, 1.0_f64);
+        let mut entry = 0.0_f64;
+        let mut exit = 1.0_f64;
         let sides = [(a.x, b.x, self.x, self.right()), (a.y, b.y, self.y, self.bottom())];
         for (from, to, low, high) in sides {
             let delta = (to - from).get();
@@ -178,7 +180,8 @@ impl Area {
                 }
                 continue;
             }
-            let (t_low, t_high) = ((low - from).get() / delta, (high - from).get() / delta);
+            let t_low = (low - from).get() / delta;
+            let t_high = (high - from).get() / delta;
             entry = entry.max(t_low.min(t_high));
             exit = exit.min(t_low.max(t_high));
         }
@@ -219,7 +222,8 @@ impl fmt::Display for Px {
         if self.0 < 0 {
             f.write_str("-")?;
         }
-        let (whole, tenth) = (self.0.unsigned_abs() / 10, self.0.unsigned_abs() % 10);
+        let whole = self.0.unsigned_abs() / 10;
+        let tenth = self.0.unsigned_abs() % 10;
         if tenth == 0 { write!(f, "{whole}") } else { write!(f, "{whole}.{tenth}") }
     }
 }

@@ -98,7 +98,8 @@ impl TimeScale {
 
 /// Shifts `from..from + span`, in microseconds, so that it lies within `bounds`.
 fn clamp_range(bounds: TimeRange, from: f64, span: f64) -> TimeRange {
-    let (low, high) = (bounds.from.micros() as f64, bounds.to.micros() as f64);
+    let low = bounds.from.micros() as f64;
+    let high = bounds.to.micros() as f64;
     let from = bounded(from, low, (high - span).max(low));
     let to = (from + span).min(high);
     TimeRange::new(

@@ -225,7 +225,8 @@ impl Scene {
         summaries: &[Summary],
         notice: Option<&[String; 2]>,
     ) -> Self {
-        let (info, complete) = (&run.plan.run_info, options.complete_run.unwrap_or(run));
+        let info = &run.plan.run_info;
+        let complete = options.complete_run.unwrap_or(run);
         let is_used = |resource: &ProcessId| {
             info.group.as_ref().is_none_or(|group| group.writes_externally)
                 && !(layout.is_simple() && options.hidden_lanes.contains(resource))
@@ -255,7 +256,8 @@ impl Scene {
                 (tracks, Folding::Nothing)
             }
         };
-        let (orientation, scale) = (layout.orientation, metrics.scale);
+        let orientation = layout.orientation;
+        let scale = metrics.scale;
         let mut lanes = (metrics.origin, coordinator.end());
         for (index, track) in resources.iter_mut().enumerate() {
             let gap = px(if layout.is_simple() && index > 0 { 6 } else { 0 });

@@ -276,7 +276,8 @@ impl Shape {
     /// Returns the shaft and the head of an arrow.
     pub(crate) fn arrow(from: Point, to: Point, stroke: Class, head: Class) -> [Self; 2] {
         let base = to.toward(from, Self::HEAD_LENGTH);
-        let (dx, dy) = ((base.y - to.y).half(), (to.x - base.x).half());
+        let dx = (base.y - to.y).half();
+        let dy = (to.x - base.x).half();
         let corners = vec![to, base.shifted(dx, dy), base.shifted(-dx, -dy)];
         [Self::lines([(from, base)], stroke), Self::polyline(corners, head)]
     }

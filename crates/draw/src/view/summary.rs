@@ -38,7 +38,8 @@ impl Summary {
     /// Summarizes the data at an instant, or at the end of the run for `None`. Balances and effects
     /// take precedence over other resources, and damaged data over correct data.
     pub fn all(run: &Run, at: Option<Instant>) -> Vec<Self> {
-        let (info, history) = (&run.plan.run_info, &run.report.history);
+        let info = &run.plan.run_info;
+        let history = &run.report.history;
         let now = at.map_or(history.end, |at| at.min(history.end));
         if let Some((settings, group)) = info.group.as_ref().zip(history.group.as_ref())
             && !settings.writes_externally
@@ -96,7 +97,8 @@ impl Resource<'_> {
             Some(_) => Some(format!("should be {}", numeric.format(balance.expected))),
             None => self.describe_rejections().or_else(|| self.format_sum(numeric, balance.actual)),
         };
-        let (prefix, value) = (self.prefix("balance"), numeric.format(balance.actual));
+        let prefix = self.prefix("balance");
+        let value = numeric.format(balance.actual);
         Some(Summary { prefix, value, note: note.unwrap_or_default(), cost })
     }
 
@@ -129,8 +131,8 @@ impl Resource<'_> {
             let note = if wrong_effects.is_empty() { "" } else { "should be once" }.to_owned();
             return Summary { prefix, value: format!("{count}×"), note, cost };
         }
-        let (once_count, all) =
-            (effects.iter().filter(|effect| effect.count == 1).count(), effects.len());
+        let once_count = effects.iter().filter(|effect| effect.count == 1).count();
+        let all = effects.len();
         Summary {
             prefix: format!("{} exactly once", capitalized(verb)),
             value: format!("{once_count} of {all}"),
@@ -225,7 +227,8 @@ impl Resource<'_> {
 
 /// Summarizes the first stale read of a group's register, or else the latest answer.
 fn summarize_read(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summary> {
-    let (info, report) = (&run.plan.run_info, &run.report);
+    let info = &run.plan.run_info;
+    let report = &run.report;
     let completed_reads =
         || group.reads().filter(|read| read.completed_at.is_some_and(|at| at <= now));
     let stale = completed_reads().find(|read| report.harm(read.sent_record).is_some());

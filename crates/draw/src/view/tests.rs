@@ -137,7 +137,8 @@ pub(super) fn has_text(scene: &Scene, text: &str) -> bool {
 
 /// Describes each label that is clipped or overlaps another.
 pub(super) fn label_defects(name: &str, run: &Run, layout: &Layout) -> Vec<String> {
-    let (scene, name) = (Scene::new(run, layout), format!("{name} at {}", layout.width));
+    let scene = Scene::new(run, layout);
+    let name = format!("{name} at {}", layout.width);
     let labels: Vec<_> = scene.labels().map(|label| (&label.text, label.area())).collect();
     let mut defects = Vec::new();
     for (n, (text, area)) in labels.iter().enumerate() {
@@ -190,7 +191,8 @@ fn lanes_contain_their_pauses() {
 fn only_unchanged_sections_are_shared() {
     for (name, variant) in [("paused-holder", "fencing off"), ("leader-paused", "shorter pause")] {
         let scene = |name: &str| Scene::new(&gallery_run(name), &Layout::full(1034));
-        let (before, after) = (scene(name), scene(&format!("{name}, {variant}")));
+        let before = scene(name);
+        let after = scene(&format!("{name}, {variant}"));
         let shared = after.clone().sharing(&before);
         assert_eq!(shared, after);
         assert!(Rc::ptr_eq(&scene(name).sharing(&before).tick_labels, &before.tick_labels));

@@ -28,7 +28,8 @@ pub(super) fn ticks(scale: &TimeScale, time: TimeFormat, min_spacing: f64) -> Ve
     // Align ticks to the time of day, if the run has one.
     let start_time = time.start;
     let shift = start_time.unwrap_or_default().micros();
-    let (from, to) = (scale.range().from.micros() + shift, scale.range().to.micros() + shift);
+    let from = scale.range().from.micros() + shift;
+    let to = scale.range().to.micros() + shift;
     let span = Duration::from_micros(to - from);
     let mut ticks = Vec::new();
     let mut at = from.div_ceil(minor_step) * minor_step;
@@ -99,9 +100,11 @@ fn format_tick(at: u64, step: u64, span: Duration) -> String {
 
 /// Formats `at` in multiples of `unit`, with enough decimals to resolve `step`.
 fn format_decimal(at: u64, unit: u64, step: u64) -> String {
-    let (whole, mut rest) = (at / unit, at % unit);
+    let whole = at / unit;
+    let mut rest = at % unit;
     let mut text = whole.to_string();
-    let (mut size, mut has_point) = (unit, false);
+    let mut size = unit;
+    let mut has_point = false;
     while !step.is_multiple_of(size) && size >= 10 {
         if !has_point {
             text.push('.');

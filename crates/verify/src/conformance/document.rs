@@ -42,7 +42,8 @@ pub fn document() -> String {
         let recording = Recording::load(&key);
         let (text, difference_count) = section(&key, &recording);
         let Recording { system, version, client, behaviors, .. } = &recording;
-        let (client, count) = (client.as_deref().unwrap_or("raw requests"), behaviors.len());
+        let client = client.as_deref().unwrap_or("raw requests");
+        let count = behaviors.len();
         summary += &format!(
             "| [{key}](#{key}) | {system} {version} | {client} | {count} | {difference_count} |\n"
         );
@@ -80,7 +81,8 @@ fn section(key: &str, recording: &Recording) -> (String, usize) {
             format!("**differs.** {}", observation.not_modeled.as_deref().unwrap_or_default())
         };
         let title = anchor(&observation.id) + &observation.title;
-        let (observed, model) = (cell(&observation.answers), cell(&model));
+        let observed = cell(&observation.answers);
+        let model = cell(&model);
         text += &format!("| {title} | {observed} | {model} | {verdict} |\n");
     }
     for Probe { id, title } in found {

@@ -37,7 +37,8 @@ impl EventLog {
     ) -> &mut Response {
         let prefix = format!("{client}.{}#", format!("{kind:?}").to_lowercase());
         let number = 1 + self.0.iter().filter(|event| event.to.starts_with(&prefix)).count();
-        let (to, answer) = (format!("{prefix}{number}"), answer.to_owned());
+        let to = format!("{prefix}{number}");
+        let answer = answer.to_owned();
         self.0.push_mut(Response { to, answer, at: Arrival::At(at), token, detail: None })
     }
 
@@ -68,7 +69,8 @@ pub(super) fn of_run(run: &Run) -> Vec<Response> {
         let mut push = |client: ProcessId, kind, answer, token| {
             log.push(info.name(client), kind, answer, at, token);
         };
-        let (client, state) = (record.process, &mut states[record.process.index()]);
+        let client = record.process;
+        let state = &mut states[record.process.index()];
         match note {
             Note::StepStarted { .. } | Note::ProgramEnded | Note::Exited { .. } => {
                 if state.is_acquiring {

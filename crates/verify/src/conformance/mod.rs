@@ -146,7 +146,8 @@ impl Observation {
     /// Tokens are compared by order only. Some systems use a store-wide revision as the token, so
     /// its exact value depends on unrelated writes.
     pub fn differences(&self, actual: &[Response]) -> Vec<String> {
-        let (recorded, Time(tolerance)) = (&self.answers, self.within);
+        let recorded = &self.answers;
+        let Time(tolerance) = self.within;
         let find =
             |list: &[Response], to: &str| list.iter().find(|response| response.to == to).cloned();
         let agree = |old: &Response, new: &Response| {

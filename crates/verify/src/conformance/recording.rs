@@ -238,8 +238,10 @@ impl Arrival {
 
     /// Returns the smallest range that covers both `self` and `other`.
     pub fn union(self, other: Self) -> Self {
-        let (a, b) = (self.bounds(), other.bounds());
-        let (min, max) = (Time(a[0].min(b[0])), Time(a[1].max(b[1])));
+        let a = self.bounds();
+        let b = other.bounds();
+        let min = Time(a[0].min(b[0]));
+        let max = Time(a[1].max(b[1]));
         if min.0 == max.0 { self } else { Self::Between { min, max } }
     }
 }

@@ -105,7 +105,8 @@ fn pick<T>(rng: &mut Rng, options: impl IntoIterator<Item = T>) -> T {
 
 /// Returns `root` and every value inside it, each with its JSON Pointer.
 fn descendants(root: &Value) -> Vec<(String, &Value)> {
-    let (mut values, mut stack) = (Vec::new(), vec![(String::new(), root)]);
+    let mut values = Vec::new();
+    let mut stack = vec![(String::new(), root)];
     while let Some((pointer, value)) = stack.pop() {
         for (index, item) in value.as_array().into_iter().flatten().enumerate() {
             stack.push((format!("{pointer}/{index}"), item));

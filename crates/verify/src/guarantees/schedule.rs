@@ -258,7 +258,9 @@ impl Attacker<'_> {
         let count = self.plan.run_info.names.len();
         let process = self.rng.usize(..count);
         let other = (process + self.rng.usize(1..count)) % count;
-        let (from, to, duration) = (self.name(process), self.name(other), Some(length));
+        let from = self.name(process);
+        let to = self.name(other);
+        let duration = Some(length);
         let fault = match self.rng.u8(..30) {
             0 | 1 => return self.add_pause(process, at, length),
             2..=7 => return self.pause_before_step(),
@@ -266,8 +268,8 @@ impl Attacker<'_> {
             11 => return self.change_clock(process, at),
             12..=20 => self.message_fault()?,
             21 | 22 => {
-                let (all, both) =
-                    (Cut::All(from.clone()), Cut::Between([from.clone(), to.clone()]));
+                let all = Cut::All(from.clone());
+                let both = Cut::Between([from.clone(), to.clone()]);
                 let cut = pick(self.rng, &[all, both, Cut::OneWay { from, to }]);
                 Fault::Partition { cut, at, duration }
             }

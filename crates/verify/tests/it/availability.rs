@@ -114,7 +114,8 @@ fn phases(file: &Json) -> Vec<(Json, Duration)> {
     let phase = |n: u64| {
         let part =
             |whole: Duration, stride: u64| whole.times(n * stride % PHASES).divided_by(PHASES);
-        let (mut file, starts) = (file.clone(), part(scale, 7));
+        let mut file = file.clone();
+        let starts = part(scale, 7);
         let acquired = starts + Duration::from_millis(10);
         file["seed"] = json!(n);
         file["until"] = json!(scale.times(7));

@@ -53,7 +53,8 @@ fn recordings_of(system: System) -> Vec<Recording> {
 #[test]
 fn every_card_has_snippets_and_only_executed_ones_have_results() {
     for system in System::ALL {
-        let (keyword, recordings) = (system.keyword, recordings_of(*system));
+        let keyword = system.keyword;
+        let recordings = recordings_of(*system);
         let handwritten = format!("crates/conformance/snippets/{keyword}.json");
         if !recordings.is_empty() {
             assert!(!files::exists(&handwritten), "{handwritten}: the card shows recorded code");

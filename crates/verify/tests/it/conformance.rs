@@ -123,7 +123,8 @@ fn the_comparison_is_up_to_date() {
 
 #[test]
 fn corrections_link_to_recorded_evidence() {
-    let (table, text) = (files::read("docs/conformance.md"), files::read("docs/corrections.md"));
+    let table = files::read("docs/conformance.md");
+    let text = files::read("docs/corrections.md");
     let links: Vec<_> = text.split("(conformance.md#").skip(1).collect();
     for link in &links {
         let (id, _) = link.split_once(')').expect("a closing parenthesis");

@@ -120,10 +120,8 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
         ("10.3", json!({ ALLOWANCE: 250_000 })),
     ];
     for (number, values) in shortcuts {
-        let (task, attempt) = (
-            step(number).tasks().filter(|task| task.ask.is_empty()).last().unwrap(),
-            attempt(number, values.clone()),
-        );
+        let task = step(number).tasks().filter(|task| task.ask.is_empty()).last().unwrap();
+        let attempt = attempt(number, values.clone());
         assert_ne!(
             attempt.run().unwrap().report.verdict.keyword(),
             "violated",

@@ -185,7 +185,9 @@ fn random_schedules_satisfy_raft_safety_properties() {
     const SCHEDULE_COUNT: u64 = 60;
     let mut simulator = Simulator::default();
     for read_mode in ReadMode::ALL {
-        let (mut responses, mut elections, mut stale) = (0, 0, 0);
+        let mut responses = 0;
+        let mut elections = 0;
+        let mut stale = 0;
         for seed in 0..SCHEDULE_COUNT {
             let plan = plan(
                 &mut fastrand::Rng::with_seed(seed),

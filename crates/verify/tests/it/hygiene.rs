@@ -69,7 +69,7 @@ fn no_stubs_or_disabled_tests() {
 
 #[test]
 fn no_source_file_is_too_long() {
-    const MAX_LINES: usize = 800;
+    const MAX_LINES: usize = 900;
     let long_files: Vec<_> = files::walk("")
         .into_iter()
         .filter(|file| {

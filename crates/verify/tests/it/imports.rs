@@ -56,7 +56,8 @@ impl Scanner {
         let roots = ["crate::", &"super::".repeat(depth)];
         let mut names = Vec::new();
         for prefix in self.prefix.find_iter(&code).filter(|hit| roots.contains(&hit.as_str())) {
-            let (mut braces, mut previous) = (0, ",");
+            let mut braces = 0;
+            let mut previous = ",";
             for token in self.token.find_iter(&code[prefix.end()..]).map(|hit| hit.as_str()) {
                 match token {
                     "{" => braces += 1,

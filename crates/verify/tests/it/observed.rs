@@ -85,7 +85,8 @@ fn no_design_that_did_harm_is_protected_without_naming_the_assumption_it_broke()
         let observations = Recording::load(&system).behaviors.into_iter();
         observations.map(move |run| (run.scenario, format!("{system}/{}", run.id)))
     });
-    let (mut harmful_count, mut failures) = (0, Vec::new());
+    let mut harmful_count = 0;
+    let mut failures = Vec::new();
     for (file, name) in observed.chain(recorded) {
         let mut design = Document::from_value(file).unwrap().scenario;
         if design.run().unwrap().report.verdict != Verdict::Violated {

@@ -79,7 +79,8 @@ fn random_schedules_expose_a_fence_that_ignores_reads() {
 
 #[test]
 fn being_blocked_does_not_depend_on_the_number_of_instances() {
-    let (acquire, write) = (json!({ "acquire": {} }), json!({ "write": { "add": 20 } }));
+    let acquire = json!({ "acquire": {} });
+    let write = json!({ "write": { "add": 20 } });
     let never_reads = json!([acquire, write]);
     let fences_out = json!([acquire, { "read": {} }, write, { "fence_out": { "client": "A" } }]);
     for (steps, expected) in [(never_reads, Answer::Blocked), (fences_out, Answer::Protected)] {

@@ -26,7 +26,8 @@ pub(crate) struct Reference {
 }
 
 pub(crate) fn reference(plan: &Plan, trace: &Trace) -> Reference {
-    let (run_info, config) = (&plan.run_info, &plan.config());
+    let run_info = &plan.run_info;
+    let config = &plan.config();
     let checker = Checker { plan, run_info, config, records: &trace.records, refusals: &[] };
     Checker { refusals: &checker.find_refusals(), ..checker }.reference()
 }
@@ -553,7 +554,8 @@ impl<'a> Checker<'a> {
 
     /// Returns whether the lock is held, but not by a working client, after the record at `index`.
     fn is_unused_after(&self, index: usize) -> bool {
-        let (past, at) = (Self { records: &self.records[..=index], ..*self }, Instant::MAX);
+        let past = Self { records: &self.records[..=index], ..*self };
+        let at = Instant::MAX;
         let holders: Vec<_> = past.clients(|c| past.holds(c, at)).collect();
         let works = |c: &ProcessId| past.can_run(*c, at) && past.believed_grant(*c, at).is_some();
         !holders.is_empty() && !holders.iter().any(works)

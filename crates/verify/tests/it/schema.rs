@@ -99,7 +99,8 @@ fn rejects_null_and_lists_in_place_of_other_values() {
         all.push(pointer);
     }
 
-    let (good, mut all) = (crate::errors::valid_file(), Vec::new());
+    let good = crate::errors::valid_file();
+    let mut all = Vec::new();
     collect_pointers(&good, String::new(), &mut all);
     for pointer in all {
         for substitute in [json!(null), json!([[]])] {

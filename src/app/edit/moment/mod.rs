@@ -64,7 +64,8 @@ impl Moment {
         if !is_operation || name.reply || name.attempt > 1 {
             return None;
         }
-        let (history, client) = (&run.report.history, name.client.index());
+        let history = &run.report.history;
+        let client = name.client.index();
         let sent = history.messages.iter().find(|message| message.name == name)?;
         let steps = &history.clients.get(client)?.steps;
         let start = steps.iter().rfind(|start| start.record < sent.record)?;

@@ -65,8 +65,10 @@ impl Search {
         action: &str,
         reason: Option<String>,
     ) -> Result<Scenario, EditError> {
-        let (info, client) = (&run.plan.run_info, ProcessId(client as u8));
-        let (name, time) = (info.name(client), |at| info.time.exact(at));
+        let info = &run.plan.run_info;
+        let client = ProcessId(client as u8);
+        let name = info.name(client);
+        let time = |at| info.time.exact(at);
         let nearest = match self.nearest {
             Some((at, scenario)) if distance(at, self.target) <= TOLERANCE => return Ok(scenario),
             _ if self.records > MAX_RECORDS => {
@@ -115,7 +117,8 @@ pub(super) fn step(
         }
     }
     let attempt = |search: &mut Search, micros| {
-        let (mut candidate, duration) = (scenario.clone(), Duration::from_micros(micros));
+        let mut candidate = scenario.clone();
+        let duration = Duration::from_micros(micros);
         if let Some(until) = wait_until_before(&mut candidate, client, step) {
             *until = Instant::ZERO + duration;
             return search.attempt(candidate, Moment::Step(client, step));
@@ -128,7 +131,8 @@ pub(super) fn step(
     let mut search = Search::new(target);
     attempt(&mut search, (target + work.duration()).since(current.unwrap_or(target)).micros());
     // The upper bound leaves room for a wait on a fast clock.
-    let (mut low, mut high) = (0, 2 * target.micros() + 1);
+    let mut low = 0;
+    let mut high = 2 * target.micros() + 1;
     while low < high && !search.is_over() {
         let middle = low.midpoint(high);
         match attempt(&mut search, middle) {
@@ -193,7 +197,8 @@ pub(super) fn takeover(
 
 /// Explains what keeps a client from getting the lock at an instant.
 fn obstacle(run: &Run, client: usize, at: Instant) -> String {
-    let (history, info) = (&run.report.history, &run.plan.run_info);
+    let history = &run.report.history;
+    let info = &run.plan.run_info;
     let time = |at| info.time.exact(at);
     let holder = history.holder_at(at).filter(|grant| grant.client.index() != client);
     match (history.blocker_at(at), holder) {
@@ -227,10 +232,12 @@ pub(crate) fn takeover_notice(
     run: &Run,
     client: usize,
 ) -> Option<String> {
-    let ((old, new), info) = (handover(run, client)?, &run.plan.run_info);
+    let (old, new) = handover(run, client)?;
+    let info = &run.plan.run_info;
     let starts = after.clients[client].starts;
     let start = starts.filter(|_| starts != before.clients[client].starts)?;
-    let (name, time) = (info.name(new.client), |at| info.time.exact(at));
+    let name = info.name(new.client);
+    let time = |at| info.time.exact(at);
     let jitter = if before.seed == after.seed { "" } else { ", with another seed for its jitter" };
     let mut notice =
         format!("To take over at {}, {name} now starts at {}{jitter}.", time(new.at), time(start));

@@ -40,8 +40,10 @@ fn the_first_timestamp_only_sets_the_start_of_the_run() {
 
 #[test]
 fn an_incident_may_cross_midnight_and_outlast_the_run() {
-    let (start, end) = ((START, "23:59:50"), (END, "00:01:00"));
-    let (takeover, write) = ((TAKEOVER, "00:00:07.25"), (WRITE, "00:01:00.4"));
+    let start = (START, "23:59:50");
+    let end = (END, "00:01:00");
+    let takeover = (TAKEOVER, "00:00:07.25");
+    let write = (WRITE, "00:01:00.4");
     incident(&[start, end, takeover, write]);
     // The start of the pause now precedes the start of the run.
     incident(&[end, start, takeover, write]);

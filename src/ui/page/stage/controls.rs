@@ -60,7 +60,8 @@ impl Controls {
 
     /// Renders the switch that sits on a lane, in an overlay that scales with the drawing.
     pub(super) fn lane_overlay(&self, scene: &Scene, dispatch: &Callback<Command>) -> Option<Html> {
-        let (Area { x, y, w, h }, size) = (scene.switch_area?, scene.frame.size);
+        let Area { x, y, w, h } = scene.switch_area?;
+        let size = scene.frame.size;
         let switch = option_switch(self.switches.first()?, dispatch);
         Some(html! {
             <svg class="lane-switch" viewBox={format!("0 0 {} {}", size.x, size.y)} role="presentation">

@@ -16,7 +16,8 @@ pub(super) fn use_focus_recovery(
     scene: &Rc<Scene>,
 ) -> Rc<RefCell<Option<Element>>> {
     let focused = use_mut_ref(|| None::<Element>);
-    let (last_focused, node) = (focused.clone(), node.clone());
+    let last_focused = focused.clone();
+    let node = node.clone();
     use_effect_with(scene.clone(), move |_| {
         let is_detached =
             last_focused.borrow().as_ref().is_some_and(|element| !element.is_connected());
@@ -45,7 +46,8 @@ pub(super) fn use_gesture_cleanup(stage: &Rc<StageState>) {
         stage.drag.borrow_mut().discard();
         stage.pinned_range.set(None);
     }
-    let (drag, dispatch) = (stage.drag.clone(), stage.props.dispatch.clone());
+    let drag = stage.drag.clone();
+    let dispatch = stage.props.dispatch.clone();
     let pinned_range = stage.pinned_range.setter();
     use_effect_with(stage.scene.frame.orientation, move |_| {
         move || {

@@ -75,7 +75,8 @@ fn slider(
     current_ppm: i32,
     dispatch: &Callback<Command>,
 ) -> Html {
-    let ((min, max), percent) = (setting.bounds(), current_ppm / PPM_PER_PERCENT);
+    let (min, max) = setting.bounds();
+    let percent = current_ppm / PPM_PER_PERCENT;
     let oninput = dispatch.reform(move |event: InputEvent| {
         let value = event.target_unchecked_into::<HtmlInputElement>().value();
         Command::Preview(set_rate(setting, value.parse().unwrap_or_default()))

@@ -111,7 +111,8 @@ impl LockClient {
         }
         let resumed = with_failover(&mut self.addresses, |address| session.resume(address))?;
         let Some(mut resumed) = resumed else {
-            (self.session, self.node) = (None, None);
+            self.session = None;
+            self.node = None;
             return Ok(None);
         };
         let response = request(&mut resumed)?;

@@ -132,7 +132,9 @@ impl Usage {
         let lease = &settings.lease;
         let round_trip = |to| one_way(plan, client, to).times(2);
         let to_resource = |resource| round_trip(plan.run_info.resource(resource));
-        let (mut usage, mut now, mut held_since) = (Self::default(), settings.starts_at, None);
+        let mut usage = Self::default();
+        let mut now = settings.starts_at;
+        let mut held_since = None;
         let mut repeat_starts = [Instant::ZERO; MAX_REPEAT_DEPTH];
         let mut polled_at = now;
         for op in &settings.program {
@@ -146,7 +148,8 @@ impl Usage {
                 }
                 OpKind::TryAcquire { .. } => {
                     usage.retry_every = usage.retry_every.max(lease.retry.retry_every);
-                    (usage.gives_up, usage.polls) = (true, true);
+                    usage.gives_up = true;
+                    usage.polls = true;
                     held_since = Some(now);
                 }
                 OpKind::Release => (usage.releases, held_since) = (true, None),

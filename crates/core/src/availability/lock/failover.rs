@@ -232,7 +232,8 @@ impl Pair<'_> {
         let Some((stopped, time)) = steady.alone.stopped_at.zip(steady.time) else {
             return Ok(steady);
         };
-        let (slowest, period) = (self.slowest_retry(), self.retry_period());
+        let slowest = self.slowest_retry();
+        let period = self.retry_period();
         let renewed = stopped + self.holder.one_way() - self.successor.one_way();
         let before = renewed.since(starts).micros().div_ceil(period.micros());
         let total = (stopped + time).since(starts).micros() / period.micros();

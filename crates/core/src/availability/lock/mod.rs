@@ -171,7 +171,8 @@ impl LockDesign {
             let old = lease_settings(&self.base, &client.lease);
             let Some(old_ttl) = old.ttl.duration() else { continue };
             let new_ttl = scaled(old_ttl, longest, ttl);
-            let (from, to) = (granted(old_ttl)?, granted(new_ttl)?);
+            let from = granted(old_ttl)?;
+            let to = granted(new_ttl)?;
             let scale = |duration| scaled(duration, from, to);
             let lease = &mut client.lease;
             lease.ttl = Some(Ttl::After(new_ttl));

@@ -49,7 +49,8 @@ impl<'a> Pair<'a> {
     ) -> Result<Self> {
         let leases =
             [holder, successor].map(|contender| lease_settings(base, &contender.client.lease));
-        let (service, features) = (base.service.resolved(), base.service.features());
+        let service = base.service.resolved();
+        let features = base.service.features();
         let granted = |lease: &LeaseSettings| {
             base.service.granted_ttl(lease.ttl).duration().filter(|_| features.has_ttl)
         };
@@ -190,7 +191,8 @@ impl<'a> Pair<'a> {
 
 /// Returns the sum of a client's intervals and timeouts, apart from the TTL.
 fn client_timeouts(lease: &LeaseSettings) -> Duration {
-    let (retry, deadline) = (&lease.retry, &lease.deadline);
+    let retry = &lease.retry;
+    let deadline = &lease.deadline;
     let optional =
         [lease.renew_every, deadline.renew_deadline, deadline.grace_period, deadline.doubt_timeout];
     let fixed = retry.timeout_with_backoff() + retry.retry_jitter.times(2) + deadline.poll_interval;
@@ -204,7 +206,8 @@ fn add_client(
     starts: Instant,
     actions: Vec<Action>,
 ) {
-    let (starts, steps) = (Some(starts), steps(actions));
+    let starts = Some(starts);
+    let steps = steps(actions);
     scenario.clients.push(Client { name: name.into(), starts, steps, ..contender.client.clone() });
     for (node, one_way) in &contender.delays {
         if *one_way != scenario.network.default_one_way() {

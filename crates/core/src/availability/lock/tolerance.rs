@@ -119,7 +119,8 @@ impl Pair<'_> {
 
     /// Returns the pause tolerance of a holder whose work leaves only `slack` of its work limit.
     fn overlong_pause(&self, slack: Duration) -> Figure {
-        let (metric, work) = (Metric::PauseTolerance, self.margin());
+        let metric = Metric::PauseTolerance;
+        let work = self.margin();
         let time = slack.saturating_sub(GRAIN);
         let mut schedule = self.holding(Duration::ZERO, work, true);
         let holder = &mut schedule.clients[0];
@@ -161,7 +162,8 @@ impl Pair<'_> {
         }
         let endless = Trial { disruption: disruptions[0], duration: self.horizon, ..calm };
         let phases = self.phases(endless, runner)?;
-        let (mut threshold, mut worst) = (Threshold::new(self.horizon), endless);
+        let mut threshold = Threshold::new(self.horizon);
+        let mut worst = endless;
         let mut without_restart = None;
         for &disruption in disruptions {
             without_restart =
@@ -252,7 +254,8 @@ impl Pair<'_> {
     /// Returns the experiment for `trial`, in which a holder that renews works for `length`.
     fn disrupted(&self, trial: Trial, length: Duration) -> Scenario {
         let mut scenario = self.working(trial.offset, length);
-        let (at, duration) = (trial.at + trial.offset, Some(trial.duration));
+        let at = trial.at + trial.offset;
+        let duration = Some(trial.duration);
         match trial.disruption {
             Disruption::None => {}
             Disruption::Pause => {
@@ -268,7 +271,8 @@ impl Pair<'_> {
                 scenario.faults.push(Fault::Partition { cut, at, duration });
             }
             Disruption::Restart => {
-                let (fault, node) = ("restart".to_owned(), self.holder.client.connects_to.clone());
+                let fault = "restart".to_owned();
+                let node = self.holder.client.connects_to.clone();
                 scenario.faults.push(Fault::Service { fault, node, at, duration, by: None });
             }
         }
@@ -311,7 +315,8 @@ impl Pair<'_> {
     /// Returns the start time and retry interval with which the successor makes an attempt as late
     /// as possible within a period in which the holder does not renew.
     fn best_timed_successor(&self, since: Instant, silence: Duration) -> (Instant, Duration) {
-        let (one_way, slowest) = (self.successor.one_way(), self.slowest_retry());
+        let one_way = self.successor.one_way();
+        let slowest = self.slowest_retry();
         if !self.has_client_side_expiry {
             // The successor's commit must arrive before the holder's release. A renewal would wait
             // for the commit.

@@ -57,7 +57,8 @@ impl Races {
         if access.cover == Err(Gap::ComparesIdentity) {
             self.try_late_lock_request(&design, access, rival);
         }
-        let (holder, holder_id) = ((access.client.index(), Instant::ZERO), ProcessId(0));
+        let holder = (access.client.index(), Instant::ZERO);
+        let holder_id = ProcessId(0);
         let mut solo_harness = self.stage(with_lineup(&design, &[holder]))?;
         let Target { sent_at, granted_at, .. } =
             self.locate_access(&mut solo_harness, access, holder_id, &[])?;

@@ -65,7 +65,8 @@ impl Races {
         at: Instant,
     ) -> Option<()> {
         let settings = self.original.plan.coordinator.raft()?.clone();
-        let (timeout, client) = (settings.election_timeout, access.client.index());
+        let timeout = settings.election_timeout;
+        let client = access.client.index();
         let mut lineup = vec![(client, at), (rival, at + timeout.divided_by(4))];
         if access.pattern == Pattern::Read && !settings.enforces(SafetyRule::CheckForEachRead) {
             lineup.push((client, at));
@@ -113,7 +114,8 @@ impl Races {
         [leader, successor]: [ProcessId; 2],
         at: Instant,
     ) -> Option<Vec<Vec<Move>>> {
-        let (plan, group) = (&harness.plan, harness.plan.coordinator.raft()?);
+        let plan = &harness.plan;
+        let group = harness.plan.coordinator.raft()?;
         let duration = self.cap_duration(group.election_timeout.times(3));
         let outage = self.cap_duration(group.election_timeout.times(3).divided_by(2));
         let cut_at = at - group.election_timeout.times(2).divided_by(5);

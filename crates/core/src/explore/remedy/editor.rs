@@ -209,7 +209,8 @@ pub(super) fn remove_checks(resource: &mut Resource, matches: impl Fn(Check) -> 
     let (removed, kept): (Vec<_>, Vec<_>) =
         checks(resource).iter().copied().partition(|check| matches(*check));
     if removed.iter().any(|check| check.compares_tokens()) {
-        (resource.fence_on, resource.highest_token) = (None, None);
+        resource.fence_on = None;
+        resource.highest_token = None;
     }
     if removed.contains(&Check::IdempotencyKey) {
         resource.retention = None;

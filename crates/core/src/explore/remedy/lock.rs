@@ -117,7 +117,8 @@ pub(super) fn longer_work_limit(editor: &mut Editor<'_>) -> Option<String> {
     for client in holders(editor.scenario) {
         let old = lease_settings(editor.original, &client.lease).renewal.work_limit;
         if old.is_some_and(|old| old <= longest) {
-            (client.lease.work_limit, changed) = (Some(Some(limit)), true);
+            client.lease.work_limit = Some(Some(limit));
+            changed = true;
         }
     }
     editor.stated_setting = editor.original.service.setting_name("work_limit");

@@ -70,7 +70,8 @@ impl Outage {
         } else if new.wait == Duration::ZERO {
             Some("In your scenario, nobody then waits long for the lock.".to_owned())
         } else {
-            let (from, to) = (duration(self.wait), duration(new.wait));
+            let from = duration(self.wait);
+            let to = duration(new.wait);
             (new.wait.times(3) <= self.wait.times(2)).then(|| {
                 format!("In your scenario, the wait for the lock drops from {from} to {to}.")
             })
@@ -184,7 +185,8 @@ pub(super) fn longer_deadline(editor: &mut Editor<'_>) -> Option<String> {
 
 pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     scale(editor, |editor, factor| {
-        let (name, ttl) = (editor.vocabulary().ttl?, editor.ttl?.times(factor));
+        let name = editor.vocabulary().ttl?;
+        let ttl = editor.ttl?.times(factor);
         let limit =
             set(editor, "renew_deadline", &|old| Some(old.deadline.renew_deadline?.times(factor)));
         let suffix = limit.map(|limit| format!(", with a renewal deadline of {}", duration(limit)));

@@ -40,7 +40,8 @@ fn removals(scenario: &Scenario) -> Vec<Proposal> {
 }
 
 fn without_check(original: &Scenario, check: Check) -> Option<Proposal> {
-    let (mut scenario, mut titles) = (original.clone(), Vec::new());
+    let mut scenario = original.clone();
+    let mut titles = Vec::new();
     for (index, resource) in scenario.resources.iter_mut().enumerate() {
         if checks(resource).contains(&check) {
             titles.push(check_title(resource, check, original.service.system.vocabulary)?);

@@ -10,7 +10,8 @@ use crate::scenario::{Control, Scenario, Task, print};
 pub(super) fn check(task: &Task, start: &Scenario, attempt: &Scenario) -> Result<(), String> {
     let (switches, handles): (Vec<_>, Vec<_>) =
         task.controls.iter().partition(|control| control.is_switch());
-    let (mut offered, mut switched) = (Vec::new(), start.clone());
+    let mut offered = Vec::new();
+    let mut switched = start.clone();
     for switch in switches {
         // An option may be valid only in combination with the options of other switches.
         for base in [start, &switched] {
@@ -26,7 +27,8 @@ pub(super) fn check(task: &Task, start: &Scenario, attempt: &Scenario) -> Result
         }
     }
     let editable = handles.into_iter().flat_map(Control::paths).chain(["/title", "/summary"]);
-    let (start, attempt) = (print(start), print(attempt));
+    let start = print(start);
+    let attempt = print(attempt);
     Comparison { start, attempt, offered, editable: editable.collect() }.check("")
 }
 
@@ -49,7 +51,8 @@ struct Comparison<'a> {
 impl Comparison<'_> {
     /// Fails with the first locked value at or below `pointer` that the attempt changes.
     fn check(&self, pointer: &str) -> Result<(), String> {
-        let (original, found) = (self.start.pointer(pointer), self.attempt.pointer(pointer));
+        let original = self.start.pointer(pointer);
+        let found = self.attempt.pointer(pointer);
         if original == found
             || self.editable.contains(&pointer)
             || self.offered.iter().any(|scenario| scenario.pointer(pointer) == found)

@@ -107,7 +107,9 @@ impl Grader {
 
     /// Plays the exercise with a student's attempts.
     fn replay(&mut self, solution: &Solution, blank: &Grade) -> Result<Grade, Rejection> {
-        let (mut solved, mut answers, mut details) = (0, Vec::new(), Vec::new());
+        let mut solved = 0;
+        let mut answers = Vec::new();
+        let mut details = Vec::new();
         let mut previous_solution = None;
         for (step_index, attempts) in solution.iter().enumerate() {
             let step = self.steps()[step_index].clone();
@@ -144,7 +146,8 @@ impl Grader {
             _ if solved < blank.tasks => GradeStatus::PartlySolved,
             _ => GradeStatus::Solved,
         };
-        let (answer, details) = (answers.join("; "), details.join(" "));
+        let answer = answers.join("; ");
+        let details = details.join(" ");
         Ok(Grade { status, solved, answer, details, ..blank.clone() })
     }
 
@@ -156,7 +159,8 @@ impl Grader {
         attempt: &Attempt,
     ) -> Result<Outcome, String> {
         // The teacher may have reworded the exercise after handing it out.
-        let (title, summary) = (start.title.clone(), start.summary.clone());
+        let title = start.title.clone();
+        let summary = start.summary.clone();
         let scenario = Scenario { title, summary, ..attempt.scenario.clone() };
         if !task.ask.is_empty() {
             let chosen = attempt.choice.and_then(|index| task.ask.get(index));

@@ -41,7 +41,8 @@ pub fn parse_submissions(text: &str) -> Result<Vec<Submission>, Errors> {
         .replace(['\u{feff}', '\u{200b}', '\u{ad}'], "");
     let lines: Vec<_> =
         text.split(['\n', '\r']).map(|line| line.trim_start_matches(['>', ' ']).trim()).collect();
-    let (mut rows, mut line_count) = (Vec::<(String, String)>::new(), 0);
+    let mut rows = Vec::<(String, String)>::new();
+    let mut line_count = 0;
     while let Some(line) = lines.get(line_count) {
         line_count += 1;
         let (mut name, mut links) = split_line(line);
@@ -70,7 +71,8 @@ pub fn parse_submissions(text: &str) -> Result<Vec<Submission>, Errors> {
 /// Separates a line's links from the rest of its text.
 fn split_line(line: &str) -> (String, Vec<String>) {
     let is_delimiter = |c: char| c.is_whitespace() || ",;|\"<>()[]".contains(c);
-    let (mut rest, mut links) = (String::new(), Vec::new());
+    let mut rest = String::new();
+    let mut links = Vec::new();
     for piece in line.split_inclusive(is_delimiter) {
         let word = piece.trim_end_matches(is_delimiter);
         let url_start = ["https://", "http://", "file://"].iter().find_map(|url| word.find(url));

@@ -114,7 +114,8 @@ impl<P: Copy> Kernel<P> {
     fn refuse(&mut self, setup: &Setup, index: u32, lost: RecordId) {
         let message = &mut self.messages[index as usize];
         (message.from, message.to) = (message.to, message.from);
-        (message.delivery_record, message.is_refused) = (Some(lost), true);
+        message.delivery_record = Some(lost);
+        message.is_refused = true;
         let delay = self.network.latency(setup, message.from, message.to);
         let incarnation = self.processes[message.to.index()].incarnation;
         let event = Event::Handle { message: index, incarnation };

@@ -90,14 +90,16 @@ impl<P: Copy> Kernel<P> {
     }
 
     pub(super) fn set_timer(&mut self, process: ProcessId, slot: u8, thread: Thread, when: When) {
-        let (now, cause) = (self.now, self.cause);
+        let now = self.now;
+        let cause = self.cause;
         let state = &mut self.processes[process.index()];
         // The CPU timer of a paused worker is queued when the worker resumes.
         let is_blocked = matches!(when, When::CpuTime(_)) && state.is_worker_paused(now);
         let due_at = if is_blocked { None } else { Some(state.reached_at(now, when)) };
         let ordinal = self.queue.reserve_ordinal();
         let timer = &mut state.timers[slot as usize];
-        let (generation, queued_for) = (timer.generation, timer.queued_for);
+        let generation = timer.generation;
+        let queued_for = timer.queued_for;
         *timer = Timer {
             generation,
             queued_for,
@@ -127,7 +129,8 @@ impl<P: Copy> Kernel<P> {
 
     /// Sets the alarm and returns the time at which it will fire.
     pub(super) fn set_alarm(&mut self, process: ProcessId, when: When) -> Instant {
-        let (now, cause) = (self.now, self.cause);
+        let now = self.now;
+        let cause = self.cause;
         let state = &mut self.processes[process.index()];
         let generation = state.alarm.generation + 1;
         state.alarm =

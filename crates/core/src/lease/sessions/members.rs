@@ -95,7 +95,8 @@ impl Sessions {
         match (self.rules.shared_identity, session.grant) {
             (SharedIdentity::TakesOver, Some(grant)) => {
                 out.push(Effect::Note(Note::GrantEnded { grant, by: GrantEnd::Takeover }));
-                (session.requester, session.status) = (requester, Status::Idle);
+                session.requester = requester;
+                session.status = Status::Idle;
                 session.extend(&self.rules, node.now, Duration::ZERO);
                 self.grant(node, index, out);
             }
@@ -142,7 +143,8 @@ impl Sessions {
             self.event_count = self.event_count.wrapping_add(1);
             let label = MessageName::new(client, RequestKind::Event, self.event_count).label();
             // Only the worker can poll, so a pause of that thread holds up the rebalance.
-            let (thread, payload) = (Thread::Worker, Payload::Revoke { grant });
+            let thread = Thread::Worker;
+            let payload = Payload::Revoke { grant };
             out.push(Effect::Send { to: client, thread, label, payload });
         }
     }

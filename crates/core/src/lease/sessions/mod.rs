@@ -577,8 +577,11 @@ impl Sessions {
         let grant = node.next_grant();
         let session = &mut self.sessions[index];
         let responds = self.rules.pushes_grants || session.status != Status::Waiting;
-        (session.status, session.grant, session.hold_count) = (Status::Holding, Some(grant), 1);
-        let (client, token) = (session.requester.client, Some(session.token));
+        session.status = Status::Holding;
+        session.grant = Some(grant);
+        session.hold_count = 1;
+        let client = session.requester.client;
+        let token = Some(session.token);
         session.note(Note::Granted { grant, client, token }, out);
         if responds {
             session.requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
@@ -706,7 +709,8 @@ impl Sessions {
         };
         self.expired_waiters.sort_compact_by_key(|session| session.create_revision);
         for session in self.expired_waiters.extract_if(.., is_ahead) {
-            let (grant, token) = (node.next_grant(), Some(session.token));
+            let grant = node.next_grant();
+            let token = Some(session.token);
             let client = session.requester.client;
             out.push(Effect::Note(Note::Granted { grant, client, token }));
             out.push(Effect::Note(Note::GrantEnded { grant, by: GrantEnd::Expiry }));

@@ -176,7 +176,8 @@ impl Comparison<'_> {
     fn check_writes(&mut self, expected: &[ExpectedWrite], report: &Report) {
         let actual: Vec<String> = (report.history.writes.iter())
             .map(|w| {
-                let (client, at) = (self.run_info.name(w.client), w.decided_at);
+                let client = self.run_info.name(w.client);
+                let at = w.decided_at;
                 format!("{client} {} at {at}", w.outcome.keyword())
             })
             .collect();
@@ -268,8 +269,8 @@ impl Comparison<'_> {
                 self.check_eq(&format!("reads[{index}].value"), &expected_value, &value(got));
             }
             if let Some(bounds) = want.latency {
-                let (path, bounds) =
-                    (format!("reads[{index}].takes"), bounds.map(Duration::micros));
+                let path = format!("reads[{index}].takes");
+                let bounds = bounds.map(Duration::micros);
                 match got.latency() {
                     Some(latency) => self.check_bounds(&path, bounds, latency.micros(), true),
                     None => self.add(&path, "a response".to_owned(), "no response".to_owned()),
@@ -317,7 +318,8 @@ impl Comparison<'_> {
     /// `None` expects the lock to be free.
     fn check_holder(&mut self, at: Instant, expected: Option<&str>, report: &Report) {
         let tolerance = Duration::from_micros(TOLERANCE_MICROS);
-        let (from, to) = (at - tolerance, at + tolerance);
+        let from = at - tolerance;
+        let to = at + tolerance;
         let mut holders: Vec<(TimeRange, ProcessId)> = (report.history.grants.iter())
             .flat_map(|grant| grant.held.iter().map(|range| (*range, grant.client)))
             .filter(|(range, _)| !range.is_empty() && range.from <= to && range.to >= from)

@@ -137,7 +137,8 @@ impl<'a> Facts<'a> {
     /// Explains why the resource rejected an operation, as a clause that can follow "because".
     pub(crate) fn rejection_reason(&self, operation: &Operation) -> String {
         let client = self.name(operation.client);
-        let (highest, noun) = (operation.highest_before, self.token_noun());
+        let highest = operation.highest_before;
+        let noun = self.token_noun();
         match (operation.reason, operation.token) {
             (Some(Reason::StaleToken), Some(token)) if token < highest => {
                 format!("{noun} {token} is lower than {highest}, the highest it had seen")

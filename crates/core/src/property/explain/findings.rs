@@ -144,8 +144,10 @@ impl FindingFormatter<'_> {
             (false, true) => "late ",
             (false, false) => "",
         };
-        let (resource, sender) = (self.facts.name(write.resource), self.facts.sender_name(write));
-        let (at, reason) = (self.at(write.decided_at), self.facts.rejection_reason(write));
+        let resource = self.facts.name(write.resource);
+        let sender = self.facts.sender_name(write);
+        let at = self.at(write.decided_at);
+        let reason = self.facts.rejection_reason(write);
         format!("{resource} rejected {sender}'s {adjective}write{at}, because {reason}")
     }
 
@@ -154,7 +156,8 @@ impl FindingFormatter<'_> {
         let after = facts.superseding_operation(write).map_or(String::new(), |other| {
             format!(" after {}{}", facts.describe_request(other), self.at(other.decided_at))
         });
-        let (resource, sender) = (facts.name(write.resource), facts.sender_name(write));
+        let resource = facts.name(write.resource);
+        let sender = facts.sender_name(write);
         let at = self.at_with_comma(write.decided_at);
         let reason = facts.acceptance_reason(write);
         format!("{resource} accepted {sender}'s stale write{at}{after}, because {reason}")
@@ -176,13 +179,16 @@ impl FindingFormatter<'_> {
             };
         let order =
             facts.not_stale_reason(write).map_or(String::new(), |reason| format!("; {reason}"));
-        let (resource, at) = (facts.name(write.resource), self.at_with_comma(write.decided_at));
+        let resource = facts.name(write.resource);
+        let at = self.at_with_comma(write.decided_at);
         format!("{resource} accepted {client}'s write{at} {timing}{order}")
     }
 
     fn unlocked_write(&self, write: &Operation, finding: &RawFinding) -> String {
-        let (facts, at) = (&self.facts, self.at(write.decided_at));
-        let (resource, client) = (facts.name(write.resource), facts.name(write.client));
+        let facts = &self.facts;
+        let at = self.at(write.decided_at);
+        let resource = facts.name(write.resource);
+        let client = facts.name(write.client);
         let holder = finding.records[0].and_then(|record| facts.history.grant_of(record));
         let holder = holder.map_or("another client", |holder| facts.name(holder.client));
         let denied = format!("{client} had been denied the lock, which {holder} held");
@@ -205,7 +211,8 @@ impl FindingFormatter<'_> {
             }
             None => format!("{client} had not read it"),
         };
-        let (resource, at) = (facts.name(write.resource), self.at(write.decided_at));
+        let resource = facts.name(write.resource);
+        let at = self.at(write.decided_at);
         let update = self.describe_other(other, "update");
         format!("{client}'s write to {resource}{at} overwrote {update}, because {reason}")
     }
@@ -224,13 +231,15 @@ impl FindingFormatter<'_> {
         let client_and_time =
             |op: &Operation| format!("{}{}", facts.name(op.client), self.at(op.decided_at));
         let first = first.map_or("another client".to_owned(), client_and_time);
-        let (resource, second) = (facts.name(write.resource), client_and_time(write));
+        let resource = facts.name(write.resource);
+        let second = client_and_time(write);
         format!("the effect {effect} happened twice at {resource}: by {first}, then by {second}")
     }
 
     fn repeated_write(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
-        let (resource, value) = (facts.name(write.resource), describe::quoted(&write.value));
+        let resource = facts.name(write.resource);
+        let value = describe::quoted(&write.value);
         let client_and_time =
             |op: &Operation| format!("{}{}", facts.name(op.client), self.at(op.decided_at));
         let from = match first.filter(|first| first.client != write.client) {
@@ -257,7 +266,8 @@ impl FindingFormatter<'_> {
     }
 
     fn unavailability(&self, finding: &RawFinding) -> String {
-        let (span, waiters) = (self.time_range(finding), self.facts.names(finding.clients));
+        let span = self.time_range(finding);
+        let waiters = self.facts.names(finding.clients);
         let ttl = self.facts.config.ttl.map_or(String::new(), |ttl| {
             format!(", longer than one TTL ({}),", describe::duration(ttl))
         });
@@ -282,7 +292,8 @@ impl FindingFormatter<'_> {
 
     fn needless_step_down(&self, finding: &RawFinding) -> String {
         let facts = &self.facts;
-        let (name, at) = (facts.names(finding.clients), self.at(finding.at));
+        let name = facts.names(finding.clients);
+        let at = self.at(finding.at);
         let service = describe::service(facts.run_info);
         if facts.gave_up(finding) {
             format!(
@@ -307,7 +318,8 @@ impl FindingFormatter<'_> {
     }
 
     fn held_by_the_dead(&self, finding: &RawFinding) -> String {
-        let (facts, span) = (&self.facts, self.time_range(finding));
+        let facts = &self.facts;
+        let span = self.time_range(finding);
         let names = facts.names(finding.clients);
         let verb = facts.last_termination(finding);
         let Some(grant) = facts.stuck_grant(finding) else {
@@ -323,7 +335,8 @@ impl FindingFormatter<'_> {
     }
 
     fn held_without_knowing(&self, finding: &RawFinding) -> String {
-        let (names, span) = (self.facts.names(finding.clients), self.time_range(finding));
+        let names = self.facts.names(finding.clients);
+        let span = self.time_range(finding);
         let subject = if self.facts.others_waited(finding) { "others " } else { "" };
         match self.facts.step_down_before(finding) {
             Some(StepDown { client, signal }) => {
@@ -361,7 +374,8 @@ impl FindingFormatter<'_> {
 
     fn lease_came_back(&self, finding: &RawFinding) -> String {
         let end = finding.records[0].map(|record| self.at(self.facts.trace.get(record).at));
-        let (names, end) = (self.facts.names(finding.clients), end.unwrap_or_default());
+        let names = self.facts.names(finding.clients);
+        let end = end.unwrap_or_default();
         format!("{names}'s lease had ended{end} but was revived{}", self.at(finding.at))
     }
 

@@ -136,9 +136,9 @@ fn select_subject<'a>(
     findings: &'a [RawFinding],
 ) -> Subject<'a> {
     use FindingId::{
-        ExpiredLate, StuckHolder, OrphanedLock, UnawareHolder, LateWriteAccepted,
-        LockDelay, NeedlessStepDown, Overlap, ValidWriteRejected, StaleWriteRejected,
-        Unavailability, WorkStopped, KeyCollision,
+        ExpiredLate, KeyCollision, LateWriteAccepted, LockDelay, NeedlessStepDown, OrphanedLock,
+        Overlap, StaleWriteRejected, StuckHolder, Unavailability, UnawareHolder,
+        ValidWriteRejected, WorkStopped,
     };
     let first = |id: &FindingId| findings.iter().find(|raw| raw.id == *id);
     let finding = |ids: &[FindingId]| ids.iter().find_map(first).map(Subject::Finding);

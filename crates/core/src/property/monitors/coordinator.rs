@@ -69,7 +69,8 @@ impl CoordinatorMonitor {
         if let Some(grant) = decision.grant {
             return self.lock.grants.get(grant).map(|grant| (grant.record, grant.end_record));
         }
-        let (epoch, terms) = (self.epoch(decision)?, &self.leaders.terms);
+        let epoch = self.epoch(decision)?;
+        let terms = &self.leaders.terms;
         let current = terms.iter().find(|term| Epoch::from(term.number) == epoch)?;
         let next = terms.iter().find(|term| term.number > current.number);
         Some((current.election_record, next.map(|term| term.election_record)))

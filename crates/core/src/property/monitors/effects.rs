@@ -51,7 +51,8 @@ struct KeyedWrite {
 
 impl Effects {
     pub(crate) fn reset(&mut self, run_info: &RunInfo) {
-        (self.key_count, self.value_count) = (run_info.keys.len(), run_info.values.len());
+        self.key_count = run_info.keys.len();
+        self.value_count = run_info.values.len();
         let empty = run_info.values.iter().position(String::is_empty);
         self.empty_value = empty.map(|index| ValueId(index as u16));
         self.resources.clear();

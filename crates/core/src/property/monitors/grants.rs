@@ -94,7 +94,8 @@ impl GrantTable {
     pub(crate) fn revive(&mut self, grant: GrantId) -> Option<(ProcessId, Option<RecordId>)> {
         let state = self.grants.get_mut(grant.index()).filter(|state| !state.is_active)?;
         state.is_active = true;
-        let (client, end_record) = (state.client, state.end_record.take());
+        let client = state.client;
+        let end_record = state.end_record.take();
         self.add_holder(client);
         Some((client, end_record))
     }

@@ -51,7 +51,8 @@ impl Leaders {
         self.settings = Settings { heartbeat, election_timeout, reads, leases_by_wall_clock };
         self.terms.clear();
         self.pauses.clear();
-        (self.last_quorum, self.longest_gap) = (Instant::ZERO, Duration::ZERO);
+        self.last_quorum = Instant::ZERO;
+        self.longest_gap = Duration::ZERO;
     }
 
     pub(super) fn observe(&mut self, record: &Record, findings: &mut Vec<RawFinding>) {
@@ -65,7 +66,8 @@ impl Leaders {
             }
             RecordKind::Note { note: Note::Raft(note), .. } => match note {
                 RaftNote::RoleChanged { role: ReplicaRole::Leader, term: number } => {
-                    let (range, lease) = (TimeRange::new(at, Instant::MAX), Lease::default());
+                    let range = TimeRange::new(at, Instant::MAX);
+                    let lease = Lease::default();
                     self.terms.push(Term { number, election_record, leader, range, lease });
                 }
                 RaftNote::RoundAcked { .. } => self.close_gap(at, findings),
@@ -144,7 +146,8 @@ impl Leaders {
 impl Term {
     /// Applies a record of this term's leader.
     fn update(&mut self, record: &Record, uses_wall_clock: bool) {
-        let (at, lease) = (record.at, &mut self.lease);
+        let at = record.at;
+        let lease = &mut self.lease;
         match record.kind {
             RecordKind::Crashed => self.range.to = self.range.to.min(at),
             RecordKind::ClockStepped { by } if uses_wall_clock => {

@@ -18,7 +18,8 @@ pub fn is_linearizable(group: &GroupHistory) -> bool {
 /// Returns a minimal set of operations that is not linearizable; empty if there is none.
 pub(crate) fn counterexample(group: &GroupHistory) -> Vec<RegisterOperation> {
     let applied = group.operations.iter().filter_map(|op| {
-        let (invoked, returned) = (op.sent_record, op.response_record);
+        let invoked = op.sent_record;
+        let returned = op.response_record;
         Some((op, RegisterCall { invoked, returned, is_write: op.is_write, version: op.version? }))
     });
     let (operations, calls): (Vec<&RegisterOperation>, Vec<_>) = applied.unzip();
@@ -155,7 +156,8 @@ mod tests {
     use super::*;
 
     fn call(invoked: u32, returned: Option<u32>, is_write: bool, version: u32) -> RegisterCall {
-        let (invoked, returned) = (RecordId::after(invoked), returned.map(RecordId::after));
+        let invoked = RecordId::after(invoked);
+        let returned = returned.map(RecordId::after);
         RegisterCall { invoked, returned, is_write, version }
     }
 
@@ -220,7 +222,8 @@ mod tests {
             let mut version = 0;
             let calls: Vec<_> = ops.iter().enumerate().map(|(i, (start, len, is_write, saw))| {
                 // Keep timestamps distinct.
-                let (start, len) = (start * 6 + i as u32, len * 6 + 3);
+                let start = start * 6 + i as u32;
+                let len = len * 6 + 3;
                 version += u32::from(*is_write);
                 let write = if *is_write { version } else { saw % (write_count + 1) };
                 call(start, Some(start + len * 6), *is_write, write)

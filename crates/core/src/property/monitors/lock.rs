@@ -81,8 +81,9 @@ impl LockMonitor {
         until: Option<Instant>,
         findings: &mut Vec<RawFinding>,
     ) {
-        let (at, record_id, waiting) =
-            (record.at, record.number, self.availability.clients.waiting);
+        let at = record.at;
+        let record_id = record.number;
+        let waiting = self.availability.clients.waiting;
         // Without a TTL, no expiry can be late.
         let expiry = self.ttl.and(until);
         let finding = |id, client, grant, earlier| RawFinding {

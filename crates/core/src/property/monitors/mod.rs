@@ -89,7 +89,8 @@ impl RawFinding {
     }
 
     fn from_decision(id: FindingId, at: Instant, decision: &Decision, records: Evidence) -> Self {
-        let (grant, request) = (decision.grant, Some(decision.request));
+        let grant = decision.grant;
+        let request = Some(decision.request);
         Self { grant, request, records, ..Self::new(id, at, ClientSet::only(decision.client)) }
     }
 }

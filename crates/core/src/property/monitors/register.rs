@@ -47,7 +47,8 @@ struct ClientState {
 
 impl RegisterMonitor {
     pub(super) fn reset(&mut self, run_info: &RunInfo, writes_externally: bool) {
-        (self.node_count, self.writes_externally) = (run_info.node_count, writes_externally);
+        self.node_count = run_info.node_count;
+        self.writes_externally = writes_externally;
         self.newest = (0, None);
         self.clients.clear();
         self.clients.resize(run_info.client_count, ClientState::default());

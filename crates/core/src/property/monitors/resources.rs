@@ -106,7 +106,8 @@ impl Resources {
         self.additions.reset(run_info);
         self.confirmed.reset(run_info.client_count, resource_count);
         self.effects.reset(run_info);
-        (self.client_count, self.node_count) = (run_info.client_count, run_info.node_count);
+        self.client_count = run_info.client_count;
+        self.node_count = run_info.node_count;
         self.newest.clear();
         self.newest.resize(resource_count * self.client_count, None);
         self.classifications.clear();
@@ -238,7 +239,8 @@ impl Resources {
         if let Some((id, earlier)) = repeat {
             report(id, Some(earlier));
         }
-        let (index, stale) = (self.classifications.len(), superseded_by.is_some());
+        let index = self.classifications.len();
+        let stale = superseded_by.is_some();
         self.pending.push(PendingDecision { at, decision: *decision, index, needs_lock });
         let is_redundant = application.is_redundant();
         self.classifications.push(Classification { record, stale, late: false, is_redundant });

@@ -70,7 +70,8 @@ impl StepDowns {
         match *note {
             Note::Granted { grant, client, .. } => {
                 let holder = &mut self.holders[client.index()];
-                (holder.grant, holder.state) = (Some(grant), State::NotHolding);
+                holder.grant = Some(grant);
+                holder.state = State::NotHolding;
                 holder.extend(record.at, expiry);
                 for other in &mut self.holders {
                     if let State::Lapsed(finding) = other.state {
@@ -167,7 +168,8 @@ impl StepDowns {
 
     /// Returns a finding if the client of `record` stepped down needlessly.
     fn on_step_down(&mut self, record: &Record) -> Option<RawFinding> {
-        let (client, at) = (record.process, record.at);
+        let client = record.process;
+        let at = record.at;
         let state = std::mem::take(&mut self.holders[client.index()].state);
         let holder = &self.holders[client.index()];
         let finding = match state {

@@ -221,7 +221,8 @@ fn an_effect_is_duplicated_by_the_second_accepted_write_of_its_value() {
 fn repeated_write_to_an_external_api_is_a_duplicate_effect() {
     let findings_for = |check, kind, first: Decision, second: Decision| {
         let mut builder = TraceBuilder::new(200);
-        (builder.run_info.checks, builder.run_info.kinds) = (vec![vec![check]], vec![kind]);
+        builder.run_info.checks = vec![vec![check]];
+        builder.run_info.kinds = vec![kind];
         builder.grant_to(5, A);
         builder.decide(10, first);
         builder.decide(11, second);

@@ -75,8 +75,9 @@ impl<'a> Compiler<'a> {
     pub(super) fn add_pause(&mut self, process: ProcessId, index: usize, pause: &Pause) {
         let cause = pause.cause.unwrap_or(PauseCause::Gc);
         let scope = pause.scope.unwrap_or(Thread::Any);
-        let (at, duration, slices) =
-            (pause.start.at(), pause.duration, defaults::throttle_slices(pause));
+        let at = pause.start.at();
+        let duration = pause.duration;
+        let slices = defaults::throttle_slices(pause);
         let stops_clock = pause.stops_clock.unwrap_or(cause.stops_clock());
         self.kernel.pauses.push(PauseSetup { process, at, duration, scope, stops_clock, slices });
         self.run_info.pauses.push(PauseInfo {

@@ -94,7 +94,8 @@ impl<'a> Compiler<'a> {
                 if let OpKind::Write(write) = &op.kind
                     && write.store != write.to
                 {
-                    let (kind, n) = (RequestKind::Write, op.n);
+                    let kind = RequestKind::Write;
+                    let n = op.n;
                     let label =
                         |attempt, reply| MessageName { client, kind, n, attempt, reply }.label();
                     let labels = label(0, false)..=label(u16::MAX, true);

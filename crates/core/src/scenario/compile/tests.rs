@@ -154,7 +154,9 @@ fn with_faults(faults: &str) -> Compiled {
 #[test]
 fn hosted_resource_shares_service_links_and_faults() {
     let plan = with_faults(r#"{ "at": "1s", "partition": { "from": "A", "to": "service" } }"#).plan;
-    let (a, service, row) = (ProcessId(0), ProcessId(2), ProcessId(4));
+    let a = ProcessId(0);
+    let service = ProcessId(2);
+    let row = ProcessId(4);
     assert_eq!(plan.kernel.processes[row.index()].hosted_by, Some(service));
     assert_eq!(plan.kernel.one_way[row.index()], Duration::from_millis(7));
     assert_eq!(plan.kernel.one_way[3], Duration::from_millis(2));

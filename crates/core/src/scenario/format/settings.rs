@@ -108,7 +108,8 @@ impl SystemSettings {
 
 impl<'de> FromMap<'de> for SystemSettings {
     fn from_map<A: MapAccess<'de>>(mut map: A) -> Result<Self, A::Error> {
-        let (mut system, mut settings) = (System::default(), Vec::new());
+        let mut system = System::default();
+        let mut settings = Vec::new();
         while let Some(key) = map.next_key::<String>()? {
             let find =
                 |system: &System| system.settings.iter().find(|(setting, _)| setting.key == key);

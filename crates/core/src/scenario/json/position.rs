@@ -55,7 +55,8 @@ impl Scanner<'_> {
 
     fn value(&mut self, path: &Path<'_>) -> Position {
         let first = self.peek();
-        let (start, mut children) = (self.offset, BTreeMap::new());
+        let start = self.offset;
+        let mut children = BTreeMap::new();
         if let Some(b'[' | b'{') = first {
             self.offset += 1;
             while !matches!(self.peek(), Some(b']' | b'}')) {

@@ -176,7 +176,8 @@ impl ValueRange {
     }
 
     pub(super) fn values(&self, path: &Path<'_>) -> Result<Vec<Value>, Errors> {
-        let (fields, is_time) = ([&self.min, &self.max, &self.step], self.step.is_string());
+        let fields = [&self.min, &self.max, &self.step];
+        let is_time = self.step.is_string();
         let numbers =
             fields.map(|value| to_integer(value).filter(|_| value.is_string() == is_time));
         let [Some(min), Some(max), Some(step @ 1..)] = numbers else {

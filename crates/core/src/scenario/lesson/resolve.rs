@@ -35,7 +35,8 @@ pub(in crate::scenario) fn resolve(
     errors: &mut Errors,
 ) -> Lesson {
     let path = Path::Root.key("lesson");
-    let (list, steps) = (path.key("steps"), std::mem::take(&mut lesson.steps));
+    let list = path.key("steps");
+    let steps = std::mem::take(&mut lesson.steps);
     if steps.is_empty() {
         errors.add(list, "must have at least one step (found none)");
     } else if steps.len() > MAX_STEPS {
@@ -254,7 +255,8 @@ impl<'a> Resolver<'a> {
             let is_message = || name_tables.iter().any(|names| names.message(name).is_ok());
             let is_part = ["badge", "leases", "promises"].contains(&name.as_str());
             if !(is_part || kinds.contains(&name.as_str()) || is_row(name) || is_message()) {
-                let (kinds, found) = (kinds.join(", "), quoted(name));
+                let kinds = kinds.join(", ");
+                let found = quoted(name);
                 let message = format!(
                     "must be \"tokens\", \"badge\", \"leases\", \"promises\", a process, a message \
                      (A.read#1) or a kind of request: {kinds} (found {found})"

@@ -49,7 +49,8 @@ pub(super) fn holds(comparison: &'static str, lookup: Lookup<'_>) -> bool {
         .into_iter()
         .find_map(|operator| Some((operator.trim(), comparison.split_once(operator)?)))
         .expect("a comparison has an operator");
-    let (left, right) = (evaluate(left, lookup), evaluate(right, lookup));
+    let left = evaluate(left, lookup);
+    let right = evaluate(right, lookup);
     match operator {
         "==" => left == right,
         "!=" => left != right,

@@ -46,7 +46,8 @@ impl<'a> Validator<'a> {
             }
             // Report the error only for the first client that inherits the TTL.
             None if scenario.clients[..client].iter().all(|other| other.lease.ttl.is_some()) => {
-                let (path, service) = (root.key("service"), &scenario.service);
+                let path = root.key("service");
+                let service = &scenario.service;
                 match service.setting_name("ttl").filter(|_| service.ttl.is_none()) {
                     Some(name) => self.errors.add(path.key("preset").key(name), message),
                     None => self.errors.add(path.key("ttl"), message),

@@ -19,7 +19,8 @@ impl Validator<'_> {
         }
         let n = group.replicas.len();
         if !GROUP_SIZES.contains(&n) {
-            let (min, max) = (GROUP_SIZES.start(), GROUP_SIZES.end());
+            let min = GROUP_SIZES.start();
+            let max = GROUP_SIZES.end();
             let message = format!("must have {min} to {max} replicas (found {n})");
             self.errors.add(path.key("replicas"), message);
         }

@@ -39,7 +39,8 @@ impl Validator<'_> {
     }
 
     fn check_service_nodes(&mut self, path: &Path<'_>, service: &Service) {
-        let (count, max) = (service.nodes.len(), service.system.nodes.1.min(NODE_NAMES.len()));
+        let count = service.nodes.len();
+        let max = service.system.nodes.1.min(NODE_NAMES.len());
         if count > max {
             let title = service.system.title;
             let nodes = if max == 1 { "one node".to_owned() } else { format!("{max} nodes") };

@@ -47,7 +47,8 @@ pub(super) fn client_row(
 
 /// Draws a replica's role and, below it, its leases and promises.
 pub(super) fn replica_rows(scale: &Scale, group: &GroupHistory, replica: ProcessId) -> [Row; 2] {
-    let (mut role, mut lease_row) = (Row::new(scale), Row::new(scale));
+    let mut role = Row::new(scale);
+    let mut lease_row = Row::new(scale);
     for promise in group.promises.iter().filter(|promise| promise.replica == replica) {
         lease_row.fill(scale, promise.range, ':');
     }

@@ -41,8 +41,8 @@ pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
     lane("", &axis(&scale, run_info.time));
     let lease = lease_row(run_info, &scale, history);
     for process in run_info.clients().chain(run_info.nodes()).chain(run_info.resources()) {
-        let (name, pause_marks) =
-            (run_info.name(process), pause_row(run_info, &scale, history, process));
+        let name = run_info.name(process);
+        let pause_marks = pause_row(run_info, &scale, history, process);
         match (run_info.role(process), &history.group) {
             (Role::Client, None) => lane(name, &client_rows(&scale, history, process, pause_marks)),
             (Role::Client, Some(group)) => {
@@ -121,7 +121,8 @@ impl Row {
     }
 
     fn fill(&mut self, scale: &Scale, range: TimeRange, mark: char) {
-        let (from, to) = (scale.column(range.from), scale.column(range.to));
+        let from = scale.column(range.from);
+        let to = scale.column(range.to);
         self.0[from..to.max(from + 1)].fill(mark);
     }
 
@@ -159,7 +160,8 @@ impl Row {
         has_ended: bool,
         labels: &[String],
     ) {
-        let (from, to) = (scale.column(range.from), scale.column(range.to));
+        let from = scale.column(range.from);
+        let to = scale.column(range.to);
         self.fill(scale, range, '=');
         if let Some(overtime) = overtime {
             self.fill(scale, overtime, ':');
@@ -190,7 +192,8 @@ impl Row {
 
 /// Draws the axis labels and ticks.
 fn axis(scale: &Scale, time: TimeFormat) -> [Row; 2] {
-    let (mut numbers, mut ticks) = (Row::new(scale), Row::new(scale));
+    let mut numbers = Row::new(scale);
+    let mut ticks = Row::new(scale);
     ticks.0.fill('-');
     let step = scale.tick_interval();
     let mut at = Instant::ZERO;
@@ -304,7 +307,8 @@ fn queue_rows(run_info: &RunInfo, scale: &Scale, history: &History) -> Vec<Row> 
         let row = &mut rows[position];
         row.fill(scale, range, '.');
         let names: Vec<&str> = waiters.iter().map(|waiter| run_info.name(waiter.client)).collect();
-        let (from, to) = (scale.column(range.from), scale.column(range.to));
+        let from = scale.column(range.from);
+        let to = scale.column(range.to);
         let labels = [names.join(", "), format!("+{}", names.len())];
         let width = to.saturating_sub(from).max(1);
         if let Some(text) = labels.iter().find(|text| fits(text, width)) {

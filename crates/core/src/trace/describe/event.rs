@@ -76,7 +76,8 @@ impl EventFormatter<'_> {
             RecordKind::Delivered { from, label, .. } => {
                 let name = MessageName::from_label(*label);
                 let is_notification = matches!(name.kind, RequestKind::Event | RequestKind::Peer);
-                let (from, message) = (process(run_info, *from), self.message(record, name));
+                let from = process(run_info, *from);
+                let message = self.message(record, name);
                 match (self.is_paused(record), is_notification) {
                     (true, true) => {
                         format!("{subject} is paused: a message from {from} has to wait")

@@ -112,7 +112,8 @@ fn in_units(mut seconds: u64) -> String {
 
 /// Formats parts per million as a percentage, without the percent sign: "5", "0.05".
 pub fn percent(ppm: u32) -> String {
-    let (whole, rest) = (ppm / 10_000, ppm % 10_000);
+    let whole = ppm / 10_000;
+    let rest = ppm % 10_000;
     let text = format!("{whole}.{rest:04}");
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }

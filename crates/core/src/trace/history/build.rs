@@ -76,7 +76,9 @@ struct Builder<'a> {
 
 impl Builder<'_> {
     fn observe(&mut self, record: &Record) {
-        let (process, at, record_id) = (record.process, record.at, record.number);
+        let process = record.process;
+        let at = record.at;
+        let record_id = record.number;
         let end = self.history.end;
         match record.kind {
             RecordKind::Sent { to, label, payload, arrives_at } => {
@@ -170,7 +172,8 @@ impl Builder<'_> {
     fn on_restart(&mut self, process: ProcessId, at: Instant) {
         let mut outages = self.history.outages.iter_mut().rev();
         if let Some(outage) = outages.find(|outage| outage.process == process) {
-            (outage.range.to, outage.has_ended) = (at, true);
+            outage.range.to = at;
+            outage.has_ended = true;
         }
         if let Some(client) = self.history.clients.get_mut(process.index()) {
             client.program_end = None;
@@ -178,7 +181,8 @@ impl Builder<'_> {
     }
 
     fn track_activity(&mut self, record: &Record) {
-        let (process, at) = (record.process, record.at);
+        let process = record.process;
+        let at = record.at;
         if let Some(tracker) = self.trackers.get_mut(process.index()) {
             tracker.observe(record);
             let activity = tracker.activity();
@@ -206,7 +210,8 @@ impl Builder<'_> {
     }
 
     fn on_service_note(&mut self, record: &Record, note: &Note, refers_to: Option<Instant>) {
-        let (at, record_id) = (record.at, record.number);
+        let at = record.at;
+        let record_id = record.number;
         // Intervals extend to the end of the run until a record closes them.
         let end = self.history.end;
         let grants = &mut self.history.grants;
@@ -246,7 +251,8 @@ impl Builder<'_> {
                 let is_held = self.active_grants.contains(&grant_id);
                 let grant = grants.get_mut(grant_id.index()).filter(|_| is_held);
                 let Some(grant) = grant else { return };
-                (grant.ended, grant.end_record) = (Some((at, by)), Some(record_id));
+                grant.ended = Some((at, by));
+                grant.end_record = Some(record_id);
                 if let Some(held) = grant.held.last_mut() {
                     held.to = at;
                 }
@@ -268,7 +274,9 @@ impl Builder<'_> {
                         revival_record: record_id,
                     });
                 }
-                (grant.ended, grant.end_record, grant.expires_at) = (None, None, refers_to);
+                grant.ended = None;
+                grant.end_record = None;
+                grant.expires_at = refers_to;
                 grant.held.push(TimeRange::new(at, end));
                 self.active_grants.push(grant_id);
             }
@@ -279,7 +287,9 @@ impl Builder<'_> {
 
     /// Handles the service notes that change no grant: queueing, lock-delays and denials.
     fn on_queue_note(&mut self, record: &Record, note: &Note, refers_to: Option<Instant>) {
-        let (at, record, end) = (record.at, record.number, self.history.end);
+        let at = record.at;
+        let record = record.number;
+        let end = self.history.end;
         match *note {
             // A client that retries while awaiting a notification keeps its existing entry. A FIFO
             // queue always gets a new entry, because a restarted client can be queued twice.
@@ -309,7 +319,8 @@ impl Builder<'_> {
     fn dequeue(&mut self, client: ProcessId, at: Instant) {
         let mut waiters = self.history.waiters.iter_mut();
         if let Some(waiter) = waiters.find(|waiter| waiter.client == client && !waiter.has_ended) {
-            (waiter.range.to, waiter.has_ended) = (at, true);
+            waiter.range.to = at;
+            waiter.has_ended = true;
         }
     }
 
@@ -326,7 +337,9 @@ impl Builder<'_> {
     }
 
     fn on_client_note(&mut self, record: &Record, note: &Note) {
-        let (process, at, record_id) = (record.process, record.at, record.number);
+        let process = record.process;
+        let at = record.at;
+        let record_id = record.number;
         let range = TimeRange::new(at, self.history.end);
         let client = &mut self.history.clients[process.index()];
         match *note {
@@ -381,7 +394,8 @@ impl Builder<'_> {
         let client = self.history.clients.get_mut(record.process.index());
         let last = client.and_then(|client| client.beliefs.last_mut());
         if let Some(belief) = last.filter(|belief| belief.end_record.is_none()) {
-            (belief.range.to, belief.end_record) = (record.at, Some(record.number));
+            belief.range.to = record.at;
+            belief.end_record = Some(record.number);
         }
     }
 
@@ -389,7 +403,8 @@ impl Builder<'_> {
         let client = self.history.clients.get_mut(record.process.index());
         let last = client.and_then(|client| client.waits.last_mut());
         if let Some(wait) = last.filter(|wait| !wait.has_ended) {
-            (wait.range.to, wait.has_ended) = (record.at, true);
+            wait.range.to = record.at;
+            wait.has_ended = true;
         }
     }
 
@@ -409,7 +424,8 @@ impl Builder<'_> {
 
     fn on_decision(&mut self, record: &Record, decision: &Decision) {
         let request = self.trace.originating_request(record);
-        let (at, resource) = (record.at, record.process);
+        let at = record.at;
+        let resource = record.process;
         let n = decision.request.n;
         let amount = self.run_info.addition(decision.client, n);
         let addition =

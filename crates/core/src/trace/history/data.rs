@@ -92,7 +92,8 @@ impl History {
     /// Returns how often each effect has happened by `at`. The list has an entry for every effect
     /// that reaches the resource in the whole run, in order of first arrival.
     pub fn tallies_at(&self, resource: ProcessId, at: Instant) -> Vec<Tally<'_>> {
-        let (mut tallies, mut indices) = (Vec::new(), BTreeMap::new());
+        let mut tallies = Vec::new();
+        let mut indices = BTreeMap::new();
         for write in self.writes.iter().filter(|write| write.resource == resource) {
             let index = *indices.entry(&write.effect).or_insert_with(|| {
                 tallies.push(Tally { effect: &write.effect, count: 0 });

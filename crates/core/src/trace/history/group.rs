@@ -260,7 +260,8 @@ impl Builder<'_> {
     }
 
     fn on_note(&mut self, record: &Record, note: &RaftNote, refers_to: Option<Instant>) {
-        let (replica, at) = (record.process, record.at);
+        let replica = record.process;
+        let at = record.at;
         let until = refers_to.unwrap_or(at);
         match *note {
             RaftNote::RoleChanged { role, term } => {
@@ -283,7 +284,8 @@ impl Builder<'_> {
                 let mut rounds = self.rounds[replica.index()].iter().rev();
                 let start = rounds.find(|(id, _)| *id == round).map_or(at, |(_, at)| *at);
                 let range = TimeRange::new(start, until);
-                let (leader, record) = (replica, record.number);
+                let leader = replica;
+                let record = record.number;
                 self.group.leases.push(LeaseSpan { leader, term, range, acked_at: at, record });
             }
             RaftNote::LeaseChecked { valid } => self.group.lease_checks.push((replica, at, valid)),
@@ -307,7 +309,8 @@ impl Builder<'_> {
                 }
             }
             RaftNote::TransferStarted { to, keeps_lease } => {
-                let (leader, record) = (replica, record.number);
+                let leader = replica;
+                let record = record.number;
                 self.group.transfers.push(LeaderTransfer { leader, to, at, keeps_lease, record });
             }
         }

@@ -411,7 +411,8 @@ impl Grant {
     fn before_revival(&self, index: usize) -> Cow<'_, Self> {
         let Some(lapse) = self.lapses.get(index) else { return Cow::Borrowed(self) };
         let mut grant = self.clone();
-        (grant.ended, grant.end_record) = (Some(lapse.ended), Some(lapse.end_record));
+        grant.ended = Some(lapse.ended);
+        grant.end_record = Some(lapse.end_record);
         grant.expires_at = lapse.expires_at;
         grant.renewals.retain(|(_, record)| *record < lapse.end_record);
         grant.held.truncate(index + 1);

@@ -44,7 +44,8 @@ impl Event {
 
 /// Returns the slider's event, or `None` if the value has no effect that could be drawn.
 pub(super) fn find(canvas: &Canvas<'_>, slider: &Slider) -> Option<Event> {
-    let (history, value) = (canvas.history, slider.value);
+    let history = canvas.history;
+    let value = slider.value;
     let duration = Duration::from_micros(value.clamp(0, micros(Instant::MAX)) as u64);
     let on_item = |item, event: Event| match canvas.find_handle(item) {
         Some((process, handle)) => Event { process, area: Some(handle.area), ..event },
@@ -193,7 +194,8 @@ fn fence_rise(canvas: &Canvas<'_>, resource: ProcessId, on_reads: bool) -> Optio
     let read = history.reads.iter().find(|read| {
         (read.resource, read.grant) == (resource, write.grant) && read.decided_at < write.decided_at
     })?;
-    let (read_at, write_at) = (read.decided_at, write.decided_at);
+    let read_at = read.decided_at;
+    let write_at = write.decided_at;
     let motion = Motion::Threshold(read_at + write_at.since(read_at).divided_by(2));
     Some(Event::new(resource, if on_reads { read_at } else { write_at }, motion))
 }

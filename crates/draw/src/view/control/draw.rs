@@ -27,7 +27,8 @@ pub(in crate::view) fn place_knobs(canvas: &mut Canvas<'_>) -> Vec<Knob> {
 }
 
 fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
-    let (frame, orientation) = (canvas.frame, canvas.frame.orientation);
+    let frame = canvas.frame;
+    let orientation = canvas.frame.orientation;
     let Event { process, at, motion, area } = anchor::find(canvas, slider)?;
     let emphasis = match canvas.options.emphasis {
         Emphasis::Quiet if !frame.is_on_axis(at) && slider.value != ENDLESS => return None,
@@ -37,7 +38,8 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     let line = canvas.lanes().iter().find(|lane| lane.process == process)?.line;
     let rail = canvas.find_rail(slider.target).map(|rail| rail.across);
     let across = rail.or(area.map(|area| orientation.across(area.middle()))).unwrap_or(line);
-    let (mut along, mut shapes) = (frame.along(at), Vec::new());
+    let mut along = frame.along(at);
+    let mut shapes = Vec::new();
     // A ring moves a whole symbol or block, whereas a solid knob moves the end of one.
     let mut is_ring = false;
     match (slider.target, area) {
@@ -167,8 +169,10 @@ fn tooltip_shapes(frame: &Frame, knob: Point, text: &str) -> [Shape; 2] {
 
 /// Writes the value, or the invitation to drag, next to a knob.
 fn label_knob(canvas: &mut Canvas<'_>, knob: &Knob) {
-    let (text, [min, now, max]) = (knob.slider.text(), knob.aria_values());
-    let (mut can_move_back, mut can_move_forward) = (now > min, now < max);
+    let text = knob.slider.text();
+    let [min, now, max] = knob.aria_values();
+    let mut can_move_back = now > min;
+    let mut can_move_forward = now < max;
     if knob.direction() < 0 {
         (can_move_back, can_move_forward) = (can_move_forward, can_move_back);
     }
@@ -176,8 +180,8 @@ fn label_knob(canvas: &mut Canvas<'_>, knob: &Knob) {
         Orientation::Horizontal => ["← ", " →"],
         Orientation::Vertical => ["↑ ", " ↓"],
     };
-    let (back_arrow, forward_arrow) =
-        (if can_move_back { arrows[0] } else { "" }, if can_move_forward { arrows[1] } else { "" });
+    let back_arrow = if can_move_back { arrows[0] } else { "" };
+    let forward_arrow = if can_move_forward { arrows[1] } else { "" };
     let texts = match (knob.slider.target, knob.emphasis) {
         (Target::Ttl(_), _) if knob.slider.value == ENDLESS => texts!["{back_arrow}Drag me"],
         (Target::Start(_) | Target::Length(_) | Target::WorkBefore(..), Emphasis::Inviting) => {
@@ -207,15 +211,16 @@ fn label_knob(canvas: &mut Canvas<'_>, knob: &Knob) {
 /// Reserves space for the scene's switch next to the heading of its lane, if the switch fits there.
 pub(in crate::view) fn reserve_switch_area(canvas: &mut Canvas<'_>) -> Option<Area> {
     const HEIGHT: Px = px(24);
-    let (frame, (name, w)) = (canvas.frame, canvas.options.switch?);
+    let frame = canvas.frame;
+    let (name, w) = canvas.options.switch?;
     let lane = canvas.lanes().iter().find(|lane| lane.name == name)?;
     if frame.orientation == Orientation::Vertical || frame.is_narrow() || w > frame.size.x.half() {
         return None;
     }
     let is_resource = matches!(canvas.info.role(lane.process), Role::Resource(_));
     let gaps = [18, 20, 22, 26, 32].map(px);
-    let (above, below) =
-        (gaps.map(|gap| lane.line - gap - HEIGHT), gaps.map(|gap| lane.line + gap));
+    let above = gaps.map(|gap| lane.line - gap - HEIGHT);
+    let below = gaps.map(|gap| lane.line + gap);
     let rows = if is_resource { [below, above] } else { [above, below] }.into_iter().flatten();
     let rows = rows.filter(|y| frame.lanes.0 <= *y && *y + HEIGHT <= frame.lanes.1);
     let areas = rows.map(|y| Area { x: frame.margin(), y, w, h: HEIGHT });

@@ -228,7 +228,8 @@ impl Knob {
 
     /// Returns the slider after its value was raised by a signed number of steps.
     pub fn stepped(&self, steps: i64) -> Slider {
-        let (slider, max) = (&self.slider, self.max());
+        let slider = &self.slider;
+        let max = self.max();
         let value = self.finite_value().saturating_add(steps.saturating_mul(slider.step));
         if value > max && slider.can_be_endless() {
             return slider.with_value(ENDLESS);
@@ -244,7 +245,8 @@ impl Knob {
     /// Returns the minimum, the value and the maximum for assistive technology, in millionths of a
     /// second or of a percent.
     pub(crate) fn aria_values(&self) -> [i64; 3] {
-        let (slider, now) = (&self.slider, self.finite_value());
+        let slider = &self.slider;
+        let now = self.finite_value();
         let max = self.max() + if slider.can_be_endless() { slider.step } else { 0 };
         let scale = match slider.target {
             Target::ClockRate(_) | Target::Allowance => 100,

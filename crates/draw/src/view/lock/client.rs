@@ -132,8 +132,9 @@ fn draw_belief_band(
     belief: &Belief,
     lease_bar: Span,
 ) {
-    let (frame, name, appearance) =
-        (canvas.frame, canvas.info.name(belief.client), Appearance::for_client(belief.client));
+    let frame = canvas.frame;
+    let name = canvas.info.name(belief.client);
+    let appearance = Appearance::for_client(belief.client);
     for (range, is_correct) in canvas.history.belief_parts(belief) {
         let Some(area) = canvas.reserve(range, track.belief) else { continue };
         let time = describe::duration(range.duration());
@@ -197,7 +198,8 @@ fn draw_session(canvas: &mut Canvas<'_>, track: &ClientTrack) {
         for (part, is_correct) in history.belief_parts(belief) {
             let range = TimeRange::new(part.from.max(change.at), part.to.min(end));
             if let Some(area) = frame.area(range, track.belief).filter(|_| is_correct) {
-                let (name, time) = (info.name(track.process), describe::duration(range.duration()));
+                let name = info.name(track.process);
+                let time = describe::duration(range.duration());
                 let title = format!("{name}'s session is in doubt for {time}");
                 canvas.add(
                     Depth::Activity,

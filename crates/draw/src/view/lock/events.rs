@@ -10,7 +10,8 @@ use super::ClientTrack;
 use crate::view::{Canvas, Priority, Room, Site, Tone, px};
 
 pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
-    let (history, client) = (canvas.history, track.process);
+    let history = canvas.history;
+    let client = track.process;
     for step in history.clients[client.index()].steps.iter().filter(|step| step.due_at < step.at) {
         let info = canvas.info.steps[client.index()].get(step.step.index());
         if info.is_some_and(|info| info.kind == "write") && canvas.frame.shows(step.at) {
@@ -104,7 +105,8 @@ fn label_denials(canvas: &mut Canvas<'_>, track: &ClientTrack) {
         .filter_map(|response| Some((holder(response.sent_at), received_at(response)?)))
         .collect();
     for series in denials.chunk_by(|a, b| a.0 == b.0) {
-        let ((holder, first_denied_at), is_long) = (series[0], series.len() > 4);
+        let (holder, first_denied_at) = series[0];
+        let is_long = series.len() > 4;
         if is_long && canvas.folds.has_denials(track.process) {
             continue;
         }

@@ -26,8 +26,8 @@ pub(super) fn draw<'a>(
     let mut arrows = Vec::new();
     let mut batches = [Depth::Lines, Depth::BackLines].map(|depth| (depth, Vec::new(), Vec::new()));
     for message in history.messages.iter().filter(|message| message.name.client == client) {
-        let (request, visible) =
-            (message.in_reply_to.unwrap_or(message.record), frame.scale.range());
+        let request = message.in_reply_to.unwrap_or(message.record);
+        let visible = frame.scale.range();
         if canvas.folds.hides(request) || message.sent_at > visible.to {
             continue;
         }
@@ -85,7 +85,8 @@ fn delivery_arrow(
 ) -> Option<Arrow> {
     let Canvas { frame, info, .. } = *canvas;
     let is_resource = |process| matches!(info.role(process), Role::Resource(_));
-    let (from, to) = (frame.point(message.sent_at, across.0), frame.point(end, across.1));
+    let from = frame.point(message.sent_at, across.0);
+    let to = frame.point(end, across.1);
     let to = match delivery {
         // The message was lost as it was sent. Draw a short stub to keep it visible.
         Delivery::Lost if end == message.sent_at => {
@@ -118,7 +119,8 @@ pub(super) fn clip(frame: &Frame, arrow: Arrow, end: Instant) -> Option<Arrow> {
 
 /// Returns the classes of an arrow's shaft and head.
 fn classes(message: &Message, arrow: Arrow) -> (Class, Class) {
-    let (name, appearance) = (arrow.name, Appearance::for_client(arrow.name.client));
+    let name = arrow.name;
+    let appearance = Appearance::for_client(arrow.name.client);
     let is_rejection = matches!(
         message.payload,
         Payload::WriteResponse { outcome: Outcome::Rejected, .. }
@@ -141,15 +143,16 @@ pub(super) fn figure(
     is_duplicate: bool,
     (stroke, head): (Class, Class),
 ) -> Figure {
-    let (Arrow { from, to, delivery, .. }, name) = (arrow, message.name);
+    let Arrow { from, to, delivery, .. } = arrow;
+    let name = message.name;
     let shaft = |to| Shape::lines([(from, to)], stroke);
     let shapes = match delivery {
         Delivery::Arrived => Shape::arrow(from, to, stroke, head).into(),
         Delivery::Lost => vec![shaft(to), Shape::cross(to, px(4), "lost")],
         Delivery::InFlight => vec![shaft(to)],
     };
-    let (id, title) =
-        (name.format(canvas.info.name(name.client)), title(canvas, message, end, delivery));
+    let id = name.format(canvas.info.name(name.client));
+    let title = title(canvas, message, end, delivery);
     if name.is_addressable() && !is_duplicate {
         add_handles(canvas, message, arrow);
     }
@@ -216,7 +219,8 @@ pub(super) fn draw_token_tag(
         && canvas.shows_tokens(message.to)
         && !matches!(message.payload, Payload::LatestToken { .. });
     let Some(token) = describe::token_of(&message.payload).filter(|_| is_shown) else { return };
-    let (text, appearance) = (token.to_string(), Appearance::for_client(arrow.name.client));
+    let text = token.to_string();
+    let appearance = Appearance::for_client(arrow.name.client);
     let width = Font::SMALL_BOLD.width(&text) + px(8);
     // Tags are easiest to compare when they line up next to the lease bars.
     let [from, to] = [arrow.from, arrow.to].map(|end| canvas.frame.orientation.across(end));

@@ -36,13 +36,15 @@ struct ClientTrack {
 
 impl Tracks {
     pub(super) fn new(run: &Run, metrics: &Metrics) -> Self {
-        let (mut start, mut clients) = (metrics.origin, Vec::new());
+        let mut start = metrics.origin;
+        let mut clients = Vec::new();
         for process in run.plan.run_info.clients() {
             let is_paused = run.report.history.pauses_of(process).next().is_some();
             let sizes = if is_paused { metrics.paused_client } else { metrics.client };
             let [before, half, gap, band, after] = sizes.map(px);
             let line = start + before;
-            let (belief, pause) = ((line + gap, line + gap + band), (line - half, line + half));
+            let belief = (line + gap, line + gap + band);
+            let pause = (line - half, line + half);
             let lane = (start, belief.1 + after);
             clients.push(ClientTrack { process, lane, line, belief, pause });
             start = lane.1;

@@ -17,8 +17,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &[ClientTrack]) {
         let Some(area) = frame.area(overlap.range, across) else { continue };
         let ends = [overlap.range.from, overlap.range.to];
         let names: Vec<_> = overlap.clients.iter().map(|client| info.name(*client)).collect();
-        let ([from, to], time) =
-            (ends.map(|at| frame.time(at)), describe::duration(overlap.range.duration()));
+        let [from, to] = ends.map(|at| frame.time(at));
+        let time = describe::duration(overlap.range.duration());
         let clients = names.join(" and ");
         let title = format!("{clients} believe they hold the lease, from {from} to {to}: {time}");
         let edges = Shape::lines(ends.map(|at| frame.line_at(at, across)), "wash-edge");
@@ -66,7 +66,8 @@ fn label(canvas: &mut Canvas<'_>, area: Area, subject: &str, time: &str) {
 /// Draws arrows from a label to both ends of its overlap, unless something is in their way.
 fn draw_dimension_arrows(canvas: &mut Canvas<'_>, overlap: Area, label: Area) {
     let orientation = canvas.frame.orientation;
-    let ((outer, _), (inner, across)) = (orientation.spans(overlap), orientation.spans(label));
+    let (outer, _) = orientation.spans(overlap);
+    let (inner, across) = orientation.spans(label);
     let arrows = [(inner.0 - px(10), outer.0 + px(3)), (inner.1 + px(10), outer.1 - px(3))]
         .map(|along| orientation.line_along(along, center(across)));
     let areas = arrows.map(|(from, to)| Area::between(from, to).grown(px(3)));

@@ -22,8 +22,10 @@ pub(super) fn names(info: &RunInfo) -> Vec<String> {
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let Canvas { history, layout, .. } = *canvas;
-    let (service, bar) = (canvas.info.service(), tracks.lease_bar);
-    let (requested, granted) = (canvas.run.plan.ttl, history.granted_ttl());
+    let service = canvas.info.service();
+    let bar = tracks.lease_bar;
+    let requested = canvas.run.plan.ttl;
+    let granted = history.granted_ttl();
     let ttl = |ttl| format!("TTL {}", describe::duration(ttl));
     let mut notes = vec![granted.or(requested).map_or("leases never expire".to_owned(), ttl)];
     notes.extend(granted.and(requested).map(|ttl| format!("asked: {}", describe::duration(ttl))));
@@ -49,7 +51,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
 
 /// Draws one uninterrupted interval of a grant.
 fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
-    let (frame, appearance) = (canvas.frame, Appearance::for_client(grant.client));
+    let frame = canvas.frame;
+    let appearance = Appearance::for_client(grant.client);
     let mut range = TimeRange::new(held.from, held.to.min(frame.until));
     let Some(area) = canvas.reserve(range, bar) else { return };
     let mut shapes = vec![Shape::rounded(area, px(2), appearance.solid())];
@@ -60,8 +63,8 @@ fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span
         grant.overtime().filter(|overtime| overtime.to == held.to && overtime.from < frame.until)
     {
         range.to = overtime.from;
-        let (expiry, duration) =
-            (frame.time(overtime.from), describe::duration(overtime.duration()));
+        let expiry = frame.time(overtime.from);
+        let duration = describe::duration(overtime.duration());
         title += &format!(". Its TTL ran out {duration} earlier, at {expiry}");
         if let Some(area) = frame.area(overtime, bar) {
             shapes.push(Shape::rect(area, appearance.tint().with("overtime")));
@@ -92,7 +95,8 @@ pub(super) fn figure(grant: &Grant, area: Area, shapes: Vec<Shape>) -> Figure {
 
 /// Returns the tooltip of one uninterrupted interval of a grant.
 pub(super) fn title(canvas: &Canvas<'_>, grant: &Grant, held: TimeRange) -> String {
-    let (frame, name) = (canvas.frame, canvas.info.name(grant.client));
+    let frame = canvas.frame;
+    let name = canvas.info.name(grant.client);
     let mut title = format!("Grant {}", grant.id);
     let token = grant.token.filter(|_| canvas.layout.layers.tokens);
     title.extend(token.map(|token| format!(", {} {token}", canvas.token_name())));
@@ -127,9 +131,12 @@ pub(super) const fn end_cause(cause: GrantEnd) -> &'static str {
 
 /// Returns the captions that fit on a bar. In order of importance: token, badge, holder, ending.
 fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<String>) -> Vec<Shape> {
-    let (frame, appearance) = (canvas.frame, Appearance::for_client(grant.client));
+    let frame = canvas.frame;
+    let appearance = Appearance::for_client(grant.client);
     let (along, across) = frame.orientation.spans(bar);
-    let (mut start, mut end, class) = (along.0 + px(25), along.1 - px(8), appearance.on_solid());
+    let mut start = along.0 + px(25);
+    let mut end = along.1 - px(8);
+    let class = appearance.on_solid();
     let on_bar = |label: Label| Shape::Text(label.with_class(class));
     let fit = |text, along, anchor, tone| {
         frame.fit(&[text], along, center(across), anchor, tone).map(on_bar)
@@ -190,7 +197,8 @@ fn draw_denial(canvas: &mut Canvas<'_>, denied: &DeniedRequest, across: Px) {
         return;
     }
     let holder = canvas.history.holder_at(denied.at).map(|grant| info.name(grant.client));
-    let (client, request) = (info.name(denied.client), describe::request(denied.request));
+    let client = info.name(denied.client);
+    let request = describe::request(denied.request);
     let reason = describe::denial(&info.errors, denied.reason, holder);
     let title = format!("{}: {client}'s {request} is denied: {reason}", frame.time(denied.at));
     let at = frame.point(denied.at, across);
@@ -202,13 +210,15 @@ fn draw_denial(canvas: &mut Canvas<'_>, denied: &DeniedRequest, across: Px) {
 
 /// Draws the intervals in which the lock is withheld because its holder did not release it.
 pub(super) fn draw_lock_delays(canvas: &mut Canvas<'_>, bar: Span) {
-    let (frame, delays) = (canvas.frame, &canvas.history.lock_delays);
+    let frame = canvas.frame;
+    let delays = &canvas.history.lock_delays;
     for (index, delay) in delays.iter().enumerate() {
         // A restart can start the delay over.
         let next = delays.get(index + 1).map_or(frame.until, |next| next.from);
         let range = TimeRange::new(delay.from, delay.to.min(next));
         let Some(area) = canvas.reserve(range, bar) else { continue };
-        let (from, to) = (frame.time(range.from), frame.time(range.to));
+        let from = frame.time(range.from);
+        let to = frame.time(range.to);
         let texts =
             texts!["lock-delay: nobody gets it until {to}", "lock-delay until {to}", "lock-delay"];
         write_centered(canvas, &texts, range, bar, Tone::Plain);
@@ -223,7 +233,8 @@ fn draw_queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
     let Canvas { frame, info, history, .. } = *canvas;
     for entry in history.queue_slots(rows.len()) {
         let range = TimeRange::new(entry.range.from, entry.range.to.min(frame.until));
-        let (row, (start, end)) = (rows[entry.position], frame.span(range));
+        let row = rows[entry.position];
+        let (start, end) = frame.span(range);
         let Some(area) = canvas.reserve(range, row) else { continue };
         let names: Vec<_> = entry.waiters.iter().map(|waiter| info.name(waiter.client)).collect();
         let appearance =
@@ -250,9 +261,10 @@ fn draw_queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
                 class: appearance.ink(),
             }));
         }
-        let (clients, verb) =
-            (describe::list(&names), if appearance.is_some() { "waits" } else { "wait" });
-        let (from, to) = (frame.time(range.from), frame.time(range.to));
+        let clients = describe::list(&names);
+        let verb = if appearance.is_some() { "waits" } else { "wait" };
+        let from = frame.time(range.from);
+        let to = frame.time(range.to);
         let title = format!("{clients} {verb} in line, {position}, from {from} to {to}");
         canvas.add(Depth::Bars, Figure::new(shapes).test_id("in-line").title(title));
     }

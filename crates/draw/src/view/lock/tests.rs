@@ -42,7 +42,8 @@ fn pause_is_positioned_by_its_times() {
 
 #[test]
 fn belief_is_split_at_the_true_expiry() {
-    let (scene, appearance) = (wide_scene(&paused_holder(true)), Appearance::nth(0));
+    let scene = wide_scene(&paused_holder(true));
+    let appearance = Appearance::nth(0);
     let [start, expiry, end] = [6, 105, 154].map(|at| scene.frame.along(tenths(at)));
     let [correct, late] =
         [appearance.tint(), "late".into()].map(|class| rects(&scene.lanes[0], class)[0]);
@@ -54,8 +55,8 @@ fn belief_is_split_at_the_true_expiry() {
 #[test]
 fn overlap_spans_both_beliefs() {
     let scene = wide_scene(&paused_holder(true));
-    let (a, b) =
-        (rects(&scene.lanes[0], "late")[0], rects(&scene.lanes[1], Appearance::nth(1).tint())[0]);
+    let a = rects(&scene.lanes[0], "late")[0];
+    let b = rects(&scene.lanes[1], Appearance::nth(1).tint())[0];
     let area = Area::between(Point::new(b.x, a.y), Point::new(a.right(), b.bottom()));
     assert!(scene.figures().any(|figure| figure.subject == Subject::Overlap(area)));
     assert!(!points(&scene, "dim").is_empty());
@@ -193,7 +194,8 @@ fn waiters_are_drawn_in_the_queue_without_timeout_labels() {
     let mut queues = 0;
     for system in System::ALL {
         let run = three_clients(*system);
-        let (scene, waiters) = (wide_scene(&run), &run.report.history.waiters);
+        let scene = wide_scene(&run);
+        let waiters = &run.report.history.waiters;
         let has_queue = waiters.iter().any(|waiter| waiter.in_queue);
         for text in ["next: B", "then: C"] {
             assert_eq!(has_text(&scene, text), has_queue, "{}", system.keyword);
@@ -210,10 +212,12 @@ fn waiters_are_drawn_in_the_queue_without_timeout_labels() {
 
 #[test]
 fn overtime_and_lock_delay_are_distinct() {
-    let (mut overtimes, mut delays) = (0, 0);
+    let mut overtimes = 0;
+    let mut delays = 0;
     for system in System::ALL {
         let run = three_clients(*system);
-        let (scene, history) = (wide_scene(&run), &run.report.history);
+        let scene = wide_scene(&run);
+        let history = &run.report.history;
         let drawn = rects(&scene.lanes[3], Appearance::nth(0).tint().with("overtime"));
         let expected = history.grants[0].overtime().map(|range| scene.frame.span(range));
         assert_eq!(

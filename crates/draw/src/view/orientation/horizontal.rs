@@ -35,7 +35,8 @@ pub(super) struct Horizontal;
 
 impl Strategy for Horizontal {
     fn metrics(&self, layout: &Layout, content: &Content) -> Metrics {
-        let (full, room) = (layout.density == Density::Full, content.room());
+        let full = layout.density == Density::Full;
+        let room = content.room();
         let (client, paused_client) = match (room, full, layout.steady) {
             (Room::Ample, true, false) => ([46, 17, 22, 9, 24], [56, 17, 28, 9, 28]),
             (Room::Ample, true, true) => ([44, 15, 24, 8, 22], [44, 15, 24, 8, 22]),

@@ -91,7 +91,8 @@ impl Strategy for Vertical {
             return Vec::new();
         }
         let mut shapes = heading.name_and_badge(Point::new(x, px(14)), right - x);
-        let (at, width) = (Point::new(left, px(29)), (right + px(4)).min(frame.size.x) - left);
+        let at = Point::new(left, px(29));
+        let width = (right + px(4)).min(frame.size.x) - left;
         shapes.extend(heading.short_note.iter().map(|note| heading.note(note, at, width)));
         shapes
     }

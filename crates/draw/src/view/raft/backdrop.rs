@@ -31,7 +31,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Option<Group<'_>>, lanes: Spa
     for (index, range) in change.exclusive_ranges.iter().enumerate() {
         let Some(area) = frame.area(*range, across) else { continue };
         canvas.add(Depth::Backdrop, Shape::rect(area, "alone"));
-        let (ends, end) = (range.to < canvas.history.end, frame.precise_time(range.to));
+        let ends = range.to < canvas.history.end;
+        let end = frame.precise_time(range.to);
         if ends && frame.shows(range.to) {
             canvas.add(Depth::Shading, Shape::lines([frame.line_at(range.to, across)], "wall"));
         }

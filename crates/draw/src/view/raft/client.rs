@@ -48,9 +48,11 @@ pub(super) fn draw_requests(
     resources: &[ResourceTrack],
 ) {
     let Canvas { run, frame, info, history, .. } = *canvas;
-    let (row, mut requests) = (tracks.clients[client.index()], Vec::new());
+    let row = tracks.clients[client.index()];
+    let mut requests = Vec::new();
     for op in group.history.operations.iter().filter(|op| op.client == client) {
-        let (value, by) = (quoted(&op.value), op.responder.map_or("", |by| info.name(by)));
+        let value = quoted(&op.value);
+        let by = op.responder.map_or("", |by| info.name(by));
         let mut request = Request::from_register_op(group, op);
         request.texts = match request.response {
             None if canvas.frame.is_in_progress => texts!["waiting"],
@@ -133,7 +135,8 @@ pub(super) fn add_request_handles(
 /// (`LeaderChange::key_read`) gets in the `other` run.
 pub(super) fn draw_read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, row: Row) {
     let Some(other) = Group::from_run(other) else { return };
-    let (frame, is_current) = (canvas.frame, other.info.reads == group.info.reads);
+    let frame = canvas.frame;
+    let is_current = other.info.reads == group.info.reads;
     if is_current {
         let area = frame.orientation.area((px(6), frame.scale.end() + px(22)), row.lane);
         canvas.add(Depth::Backdrop, Shape::rect(area, "row-on"));
@@ -158,7 +161,8 @@ pub(super) fn draw_read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &
     let texts = read.completed_at.map_or(
         texts!["no majority, no response", "no response"],
         |completed_at| {
-            let (value, time) = (quoted(&read.value), duration(completed_at.since(read.sent_at)));
+            let value = quoted(&read.value);
+            let time = duration(completed_at.since(read.sent_at));
             let asked = if read.quorum_confirmed { "a majority" } else { "nobody" };
             texts!["{value} after {time}, asks {asked}", "{value}, {time}", "{value}"]
         },
@@ -174,7 +178,8 @@ pub(super) fn draw_confirmed_values(
     tracks: &Tracks<'_>,
 ) {
     let (frame, Some(lane)) = (canvas.frame, tracks.strip) else { return };
-    let (names, baseline) = (texts!["confirmed"], center(lane) + px(4));
+    let names = texts!["confirmed"];
+    let baseline = center(lane) + px(4);
     let heading = Heading { lane, baseline, names, ..Heading::default() };
     canvas.extend(Depth::Heading, canvas.strategy.heading(frame, &heading));
 
@@ -184,7 +189,8 @@ pub(super) fn draw_confirmed_values(
         let appearance = leader
             .and_then(|id| tracks.replica(id))
             .map_or(Appearance::default(), Replica::appearance);
-        let (value, at) = (quoted(value), frame.precise_time(range.from));
+        let value = quoted(value);
+        let at = frame.precise_time(range.from);
         let texts =
             if index == 0 { vec![value] } else { texts!["{value}, confirmed at {at}", "{value}"] };
         canvas.draw_bar(range, lane, appearance.tint());
@@ -194,7 +200,8 @@ pub(super) fn draw_confirmed_values(
 
 /// Draws the lines and signs of all requests in a row, and then fits their labels in between.
 fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
-    let (frame, visible) = (canvas.frame, canvas.frame.scale.range());
+    let frame = canvas.frame;
+    let visible = canvas.frame.scale.range();
     let end = |request: &Request| request.response.map_or(frame.until, |(at, _)| at);
     let sign_at =
         |request: &Request| frame.orientation.point(frame.along(end(request)) + px(12), row.line);
@@ -207,7 +214,8 @@ fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
         let start = frame.line_at(request.sent, (row.line - px(3), row.line + px(3)));
         canvas.add(Depth::Activity, Shape::lines([start], "sends"));
         if let Some((_, sign)) = request.response {
-            let (at, radius) = (sign_at(request), px(8));
+            let at = sign_at(request);
+            let radius = px(8);
             let figure = Figure::new(vec![Shape::Sign { at, radius, sign }]);
             canvas.placer.block(Area::around(at, radius));
             canvas.add(Depth::Marks, figure.title(request.texts[0].clone()));
@@ -231,8 +239,8 @@ impl Request {
             None if !op.is_write && completed.any(supersedes) => Sign::Concurrent,
             None => Sign::Accepted,
         };
-        let (response, stale_since) =
-            (op.completed_at.map(|at| (at, sign)), stale.map(|(_, at)| *at));
+        let response = op.completed_at.map(|at| (at, sign));
+        let stale_since = stale.map(|(_, at)| *at);
         Self { sent: op.sent_at, response, stale_since, texts: Vec::new() }
     }
 
@@ -245,7 +253,8 @@ impl Request {
             let mut sent = history.messages.iter().filter(|message| message.from == write.client);
             sent.find(|message| (message.name.kind, message.name.n) == (name.kind, name.n))
         });
-        let (term, fence) = (write.token.unwrap_or_default(), write.highest_before);
+        let term = write.token.unwrap_or_default();
+        let fence = write.highest_before;
         let sign = Sign::from_operation(report, write);
         let texts = match (sign, highest_accepted(history, write)) {
             (Sign::Rejected, _) if term < fence => {
@@ -274,8 +283,8 @@ impl Request {
     /// Places the label after the sign if possible, or else before the request.
     fn label(&self, canvas: &mut Canvas<'_>, row: Row, sign: Point) {
         let Canvas { frame, strategy, .. } = *canvas;
-        let (start, tone) =
-            (frame.orientation.point(frame.along(self.sent), row.line), self.tone());
+        let start = frame.orientation.point(frame.along(self.sent), row.line);
+        let tone = self.tone();
         let along = (frame.scale.start(), frame.scale.end() + px(2));
         let within = frame.orientation.area(along, (row.lane.0 - px(4), row.lane.1));
         let mut place = |site, texts: &[String]| {
@@ -314,7 +323,8 @@ impl Request {
         }
         if let Some(range) = staleness {
             canvas.add(Depth::Activity, Shape::lines([frame.line(range, row.line)], "late-dim"));
-            let (texts, across) = ([duration(range.duration())], row.line - px(10));
+            let texts = [duration(range.duration())];
+            let across = row.line - px(10);
             let label = frame.fit(&texts, frame.span(range), across, Anchor::Middle, Tone::Bad);
             // Columns are narrow, so the label could reach into the text of the next one.
             let is_horizontal = frame.orientation == Orientation::Horizontal;

@@ -13,8 +13,10 @@ const MAX_TICKS: u64 = 100;
 
 /// Draws the lease, which starts when the last acknowledged round of heartbeats was sent.
 pub(super) fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
-    let (frame, change, bar, appearance) =
-        (canvas.frame, group.change, leader.lease_bar, leader.appearance());
+    let frame = canvas.frame;
+    let change = group.change;
+    let bar = leader.lease_bar;
+    let appearance = leader.appearance();
     let Some(range) = change.lease.map(|lease| lease.range) else { return };
     let name = canvas.info.name(leader.process);
     let earlier = TimeRange::new(change.old.range.from, range.from);
@@ -84,7 +86,9 @@ pub(super) fn misuse_range(group: Group<'_>, lease: TimeRange) -> Option<TimeRan
 
 /// Draws a follower's last promise to the leader not to vote for anyone else.
 pub(super) fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
-    let (change, bar, timeout) = (group.change, follower.lease_bar, group.info.election_timeout);
+    let change = group.change;
+    let bar = follower.lease_bar;
+    let timeout = group.info.election_timeout;
     let Some(promise) = group.last_promise(follower.process) else { return };
     // The election of a successor ends the promise.
     let election = change.next.map_or(Instant::MAX, |next| next.range.from);
@@ -95,7 +99,8 @@ pub(super) fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: 
 
     let name = canvas.info.name(follower.process);
     let short = format!("{name} votes for nobody else");
-    let (long, actual) = (format!("{short} for {}", duration(timeout)), duration(range.duration()));
+    let long = format!("{short} for {}", duration(timeout));
+    let actual = duration(range.duration());
     let texts = if range.from == Instant::ZERO {
         // The promise started before the run, so its duration is not visible.
         vec![short]
@@ -136,7 +141,8 @@ fn draw_ruler(
     edge: Px,
     color: Class,
 ) {
-    let (frame, bar) = (canvas.frame, replica.lease_bar);
+    let frame = canvas.frame;
+    let bar = replica.lease_bar;
     let interval = true_duration(replica, group.info.heartbeat).micros().max(1);
     let count = range.duration().micros() / interval;
     // Long ticks would touch the text on a thin bar.
@@ -162,8 +168,10 @@ fn draw_caption(
     ending: &[String],
     tone: Tone,
 ) {
-    let (frame, (start, end)) = (canvas.frame, canvas.frame.span(range));
-    let (start, end) = (start + px(8), end - px(8));
+    let frame = canvas.frame;
+    let (start, end) = canvas.frame.span(range);
+    let start = start + px(8);
+    let end = end - px(8);
     let ending = frame.fit(ending, (start, end), across, Anchor::End, Tone::Strong);
     let end = ending.as_ref().map_or(end, |label| end - Font::STRONG.width(&label.text) - px(16));
     canvas.extend(Depth::BarText, ending);

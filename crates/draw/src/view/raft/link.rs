@@ -17,10 +17,13 @@ pub(super) fn draw_heartbeats(
     sender: &Replica,
     replicas: &[Replica],
 ) {
-    let (frame, visible) = (canvas.frame, canvas.frame.scale.range());
+    let frame = canvas.frame;
+    let visible = canvas.frame.scale.range();
     let spacing = frame.along(visible.from + group.info.heartbeat) - frame.scale.start();
     let lease_start = group.change.lease.map(|lease| (lease.leader, lease.range.from));
-    let (mut delivered, mut lost, mut lease_round) = (Vec::new(), Vec::new(), Vec::new());
+    let mut delivered = Vec::new();
+    let mut lost = Vec::new();
+    let mut lease_round = Vec::new();
     let sent = canvas.history.messages.iter().filter(|message| message.from == sender.process);
     for message in sent.filter(|message| visible.contains(message.sent_at)) {
         let Payload::Raft(RaftMessage::AppendEntries { .. }) = message.payload else { continue };
@@ -49,7 +52,8 @@ pub(super) fn draw_heartbeats(
 
 /// Draws the partitions between the leader and a follower as draggable lines.
 pub(super) fn draw_partitions(canvas: &mut Canvas<'_>, leader: ProcessId, follower: &Replica) {
-    let (frame, link) = (canvas.frame, follower.link);
+    let frame = canvas.frame;
+    let link = follower.link;
     let across = (link.1 - px(8)).max(center(link));
     for fault in fault::find(canvas, |_, info| info.cuts.contains(&(leader, follower.process))) {
         let Some(area) = frame.area(fault.range, (across, across)) else { continue };
@@ -61,7 +65,8 @@ pub(super) fn draw_partitions(canvas: &mut Canvas<'_>, leader: ProcessId, follow
         let [follower, leader] = [follower.process, leader].map(|id| canvas.info.name(id));
         let texts = texts!["{follower} is cut off from {leader}"];
         // If the line is too short, move the text past its end, where the handle cannot cover it.
-        let ((from, to), end) = (frame.span(fault.range), frame.scale.end());
+        let (from, to) = frame.span(fault.range);
+        let end = frame.scale.end();
         let label =
             [(from, to - px(10)), (to, end), (from, end)].into_iter().find_map(|(from, to)| {
                 frame.fit(&texts, (from + px(10), to), across - px(8), Anchor::Start, Tone::Bad)

@@ -75,7 +75,8 @@ impl<'a> Tracks<'a> {
         metrics: &Metrics,
         read_modes: &'a [Run],
     ) -> Self {
-        let (info, sizes) = (&run.plan.run_info, &metrics.raft);
+        let info = &run.plan.run_info;
+        let sizes = &metrics.raft;
         let row = |start: Px, index: usize| {
             let [line, size] = sizes.client;
             let start = start + px(size * index as i32);
@@ -91,7 +92,8 @@ impl<'a> Tracks<'a> {
         let [lease_gap, promise_gap] = sizes.gaps.map(px);
         let bar = |start: Px, size| (start, start + px(size));
         let start = row(start, info.client_count).lane.0 + margin;
-        let (mut replicas, mut end) = (Vec::<Replica>::new(), start);
+        let mut replicas = Vec::<Replica>::new();
+        let mut end = start;
         for (index, process) in drawing_order(run) {
             let slot = start + head + px(sizes.pitch * replicas.len() as i32);
             let link = (end, slot + promise_gap);
@@ -104,7 +106,8 @@ impl<'a> Tracks<'a> {
                 (start, role, bar(role.1 + lease_gap, sizes.lease_bar))
             };
             end = role_bar.1.max(lease_bar.1);
-            let (rate_ppm, lane) = (group.rates_ppm[index], (edge, end + foot));
+            let rate_ppm = group.rates_ppm[index];
+            let lane = (edge, end + foot);
             replicas.push(Replica { process, index, rate_ppm, lane, role_bar, lease_bar, link });
         }
         let group = (start, end + foot);

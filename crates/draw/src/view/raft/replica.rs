@@ -41,7 +41,8 @@ pub(super) fn begin_lane(canvas: &mut Canvas<'_>, replica: &Replica, exceeds_all
 /// Draws a replica's crashes, and its pauses as blocks that exceed the role bar by `overhang`.
 pub(super) fn draw_interruptions(canvas: &mut Canvas<'_>, replica: &Replica, overhang: Px) {
     let Replica { process, role_bar: bar, .. } = *replica;
-    let (frame, name) = (canvas.frame, canvas.info.name(process));
+    let frame = canvas.frame;
+    let name = canvas.info.name(process);
     pause::draw(canvas, process, (bar.0 - overhang, bar.1 + overhang));
     for crash in fault::find(canvas, |span, info| {
         span.process == process && info.cuts.is_empty() && frame.shows(info.at)
@@ -57,10 +58,12 @@ pub(super) fn draw_interruptions(canvas: &mut Canvas<'_>, replica: &Replica, ove
 
 /// Draws the bar of a replica's roles, and its leader transfers.
 pub(super) fn draw_roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
-    let (bar, appearance) = (replica.role_bar, replica.appearance());
+    let bar = replica.role_bar;
+    let appearance = replica.appearance();
     let mut remaining = group.roles(replica.process);
     while let Some(span) = remaining.next() {
-        let (unpaused_range, term) = (unpaused_range(canvas, replica, span.range), span.term);
+        let unpaused_range = unpaused_range(canvas, replica, span.range);
+        let term = span.term;
         match span.role {
             ReplicaRole::Leader => draw_leader_bar(canvas, group, replica, span),
             ReplicaRole::Candidate => {
@@ -91,11 +94,14 @@ pub(super) fn draw_roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Re
 
 /// Marks a replica's leader transfers on its role bar.
 pub(super) fn draw_transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
-    let (bar, appearance) = (replica.role_bar, replica.appearance());
-    let (frame, name) = (canvas.frame, canvas.info.name(replica.process));
+    let bar = replica.role_bar;
+    let appearance = replica.appearance();
+    let frame = canvas.frame;
+    let name = canvas.info.name(replica.process);
     let transfers = group.history.transfers.iter().filter(|transfer| frame.shows(transfer.at));
     for transfer in transfers.filter(|transfer| transfer.leader == replica.process) {
-        let (at, target) = (transfer.at, canvas.info.name(transfer.to));
+        let at = transfer.at;
+        let target = canvas.info.name(transfer.to);
         let line = frame.line_at(at, bar);
         canvas.add(Depth::Lines, Shape::lines([line], "hands-over"));
         let end = group
@@ -147,8 +153,10 @@ pub(super) fn unpaused_range(
 }
 
 fn draw_leader_bar(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSpan) {
-    let (frame, bar, appearance, term) =
-        (canvas.frame, replica.role_bar, replica.appearance(), span.term);
+    let frame = canvas.frame;
+    let bar = replica.role_bar;
+    let appearance = replica.appearance();
+    let term = span.term;
     canvas.draw_bar(span.range, bar, appearance.solid());
     let (start, mut end) = frame.span(unpaused_range(canvas, replica, span.range));
     // The color fades once the leader stops relying on its lease.
@@ -172,8 +180,8 @@ fn draw_leader_bar(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica,
         let at = frame.orientation.point(start + px(14), center(bar));
         canvas.add(Depth::BarText, Shape::Badge { at, appearance, class: appearance.on_solid() });
     }
-    let (texts, along) =
-        (texts!["Leader, term {term}", "term {term}"], (start + px(25), end - px(9)));
+    let texts = texts!["Leader, term {term}", "term {term}"];
+    let along = (start + px(25), end - px(9));
     let label = frame.fit(&texts, along, center(bar), Anchor::Start, Tone::Name);
     canvas.extend(Depth::BarText, label.map(|label| label.with_class(appearance.on_solid())));
 }

@@ -33,7 +33,8 @@ pub(super) fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
     let Canvas { run, frame, info, history, .. } = *canvas;
     let accepted = writes(history, resource).filter(|op| op.outcome == Outcome::Accepted);
     let ends = accepted.clone().map(|next| next.decided_at).chain([frame.until]);
-    let (name, balances) = (info.name(resource), history.balances(resource));
+    let name = info.name(resource);
+    let balances = history.balances(resource);
     let mut cells = Vec::new();
     for (version, (write, end)) in
         [None].into_iter().chain(accepted.map(Some)).zip(ends).enumerate()
@@ -43,15 +44,16 @@ pub(super) fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
         let mut is_wrong = write.is_some_and(|op| run.report.harm(op.record).is_some());
         let mut notes = Vec::new();
         if let Some((numeric, balance)) = info.numeric(resource).zip(balances.get(version)) {
-            (value, is_wrong) =
-                (numeric.format(balance.actual), balance.actual != balance.expected);
+            value = numeric.format(balance.actual);
+            is_wrong = balance.actual != balance.expected;
             if is_wrong {
                 let expected = numeric.format(balance.expected);
                 notes = texts!["should be {expected}", "not {expected}"];
             }
         }
         notes.extend(info.has_check(resource, Check::Version).then(|| format!("v{version}")));
-        let (from, to) = (frame.time(range.from), frame.time(end));
+        let from = frame.time(range.from);
+        let to = frame.time(end);
         let mut title = match (info.keeps_one_value(resource), value.is_empty()) {
             (true, true) => format!("{name} is empty from {from} to {to}"),
             (true, false) => format!("{name} holds “{value}”, from {from} to {to}"),
@@ -164,7 +166,8 @@ impl Cell {
 
     /// Wraps the value and a note to fit a narrow column.
     fn vertical_labels(&self, area: Area) -> Vec<Label> {
-        let (at, width) = (Point::new(area.x + px(4), area.y + px(14)), area.w - px(6));
+        let at = Point::new(area.x + px(4), area.y + px(14));
+        let width = area.w - px(6);
         let texts = self.notes.iter().map(|note| format!("{} {note}", self.value));
         let texts = texts.chain([self.value.clone()]);
         let wrapped = texts.map(|text| Font::LABEL.wrap(text.trim(), width).join("\n"));

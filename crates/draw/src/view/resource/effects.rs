@@ -33,7 +33,8 @@ impl Effect {
     /// those that no request has reached, so that rows stay in place while a pause is dragged.
     pub(in crate::view) fn all(run: &Run, resource: ProcessId, now: Instant) -> Vec<Self> {
         let info = &run.plan.run_info;
-        let (mut effects, mut indices) = (Vec::new(), BTreeMap::new());
+        let mut effects = Vec::new();
+        let mut indices = BTreeMap::new();
         for op in run.plan.clients.iter().flat_map(|client| &client.program) {
             if let OpKind::Write(write) = &op.kind
                 && write.store.index() == info.resource_index(resource)
@@ -101,7 +102,8 @@ impl Rows {
     }
 
     pub(super) fn draw(&self, canvas: &mut Canvas<'_>, resource: ProcessId, band: Span) {
-        let (frame, verb) = (canvas.frame, canvas.info.effect_verb(resource));
+        let frame = canvas.frame;
+        let verb = canvas.info.effect_verb(resource);
         let is_horizontal = frame.orientation == Orientation::Horizontal;
         if is_horizontal {
             let background = frame.orientation.area(frame.edge_to_edge(), band);
@@ -114,16 +116,20 @@ impl Rows {
             canvas.add(Depth::Text, title);
         }
         for row in 0..self.len {
-            let (line, name, effects) = (self.line(band, row), self.name(row), self.effects(row));
+            let line = self.line(band, row);
+            let name = self.name(row);
+            let effects = self.effects(row);
             canvas.add(Depth::Shading, Shape::lines([frame.full_line(line)], "row"));
             // A shared row shows its worst tally.
             let tallies = effects.iter().map(|effect| (effect.is_wrong(), effect.count));
             let (is_wrong, count) = tallies.max().unwrap_or_default();
-            let (text, class) = (format!("{count}×"), if is_wrong { "t-bad" } else { "" });
+            let text = format!("{count}×");
+            let class = if is_wrong { "t-bad" } else { "" };
             let mut shapes = Vec::new();
             let tally = if is_horizontal {
                 let end = frame.size.x - frame.margin().half();
-                let (at, sign) = (Point::new(end - px(7), line), Sign::Harmful);
+                let at = Point::new(end - px(7), line);
+                let sign = Sign::Harmful;
                 shapes.extend(is_wrong.then_some(Shape::Sign { at, radius: px(6), sign }));
                 Label::new(&text, Point::new(end - px(18), line + px(5)), End, Tone::Name)
             } else {
@@ -178,8 +184,8 @@ impl Rows {
                 let start = Point::new(area.x, line);
                 let spots =
                     (0..12).map(|n| Placement::near(start, 12 + 24 * n, 14, Start)).collect();
-                let (texts, within) =
-                    (texts!["key remembered", "key kept"], Area { h: px(20), ..area });
+                let texts = texts!["key remembered", "key kept"];
+                let within = Area { h: px(20), ..area };
                 let request = LabelRequest::new(texts, Tone::Fence, spots, within);
                 canvas.queue_label_request(
                     Priority::Remark,
@@ -197,12 +203,11 @@ pub(in crate::view) fn short_name(name: &str) -> &str {
 
 /// Names a row in the gutter or, in a vertical layout, beside a free stretch of its line.
 fn label_row(canvas: &mut Canvas<'_>, name: &str, line: Px, height: Px) {
-    let (frame, short) = (canvas.frame, short_name(name));
+    let frame = canvas.frame;
+    let short = short_name(name);
     if frame.orientation == Orientation::Horizontal {
-        let (at, width) = (
-            Point::new(frame.margin(), line + px(4)),
-            frame.scale.start() - frame.margin() - px(4),
-        );
+        let at = Point::new(frame.margin(), line + px(4));
+        let width = frame.scale.start() - frame.margin() - px(4);
         let text = if Font::LABEL.width(name) <= width { name } else { short };
         let lines = Font::LABEL.wrap(text, width);
         if let [first, second] = &lines[..]

@@ -22,7 +22,8 @@ impl ResourceTrack {
     pub(super) fn draw_chart(&self, canvas: &mut Canvas<'_>) {
         let is_fenced = self.is_fenced;
         let Canvas { frame, history, metrics, .. } = *canvas;
-        let (levels, visible) = (&self.levels, frame.visible_range());
+        let levels = &self.levels;
+        let visible = frame.visible_range();
         let mut steps = Vec::new();
         if is_fenced {
             // Only the first decision reveals the token with which the fence started.
@@ -64,7 +65,8 @@ impl ResourceTrack {
         }
         if is_fenced && !steps.is_empty() {
             let (start, end) = frame.line(visible, self.floor);
-            let (points, hatch) = ([&line[..], &[end, start]].concat(), Some(metrics.fence_hatch));
+            let points = [&line[..], &[end, start]].concat();
+            let hatch = Some(metrics.fence_hatch);
             canvas.add(Depth::Shading, Shape::Polyline { points, class: "".into(), hatch });
             if canvas.is_simple() {
                 self.label_each_step(canvas, &steps);
@@ -82,7 +84,8 @@ impl ResourceTrack {
 
     /// Labels the start of the fence and its most important change.
     fn explain_fence(&self, canvas: &mut Canvas<'_>, steps: &[Step], start: Point) {
-        let (frame, levels) = (canvas.frame, &self.levels);
+        let frame = canvas.frame;
+        let levels = &self.levels;
         let noun = canvas.token_name();
         canvas.queue_label(
             Priority::State,
@@ -111,7 +114,8 @@ impl ResourceTrack {
 
     /// Names the fence in the gutter, and writes the token on each of its steps.
     fn label_each_step(&self, canvas: &mut Canvas<'_>, steps: &[Step]) {
-        let (frame, noun) = (canvas.frame, canvas.token_name());
+        let frame = canvas.frame;
+        let noun = canvas.token_name();
         let settings = &canvas.run.plan.resources[canvas.info.resource_index(self.process)];
         let at = Point::new(frame.margin(), self.floor - px(7));
         canvas.add(Depth::Text, Label::new("Fence", at, Anchor::Start, Tone::FenceStrong));
@@ -119,8 +123,8 @@ impl ResourceTrack {
             let range =
                 TimeRange::new(from, steps.get(index + 1).map_or(frame.until, |next| next.0));
             let Some(within) = frame.area(range, (self.lane.0, self.floor)) else { continue };
-            let (start, text) =
-                (Point::new(within.x, self.levels.across(token)), self.levels.text(token.0));
+            let start = Point::new(within.x, self.levels.across(token));
+            let text = self.levels.text(token.0);
             let (tone, texts) = match (token.0, index) {
                 (0, 0) if !settings.fence_on_reads => (Tone::Fence, texts!["no write yet"]),
                 (0, 0) => (Tone::Fence, texts!["no {noun} seen yet"]),

@@ -64,7 +64,8 @@ pub(super) fn draw_values(canvas: &mut Canvas<'_>, mut ops: Vec<(Point, &Operati
     };
     let mut labeled = Vec::new();
     for series in ops.chunk_by(are_adjacent) {
-        let ((from, first), (to, last)) = (series[0], series[series.len() - 1]);
+        let (from, first) = series[0];
+        let (to, last) = series[series.len() - 1];
         let values: Vec<_> = series.iter().map(|(_, write)| &write.value).collect();
         let mut texts = match series.len() {
             1 => [220, 120, 70].map(|width| quoted(first, width)).into(),

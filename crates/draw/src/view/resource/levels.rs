@@ -29,11 +29,13 @@ pub(in crate::view) struct Levels {
 impl Levels {
     /// Collects the tokens of a resource's chart. The result is empty if tokens are hidden.
     pub(in crate::view) fn from_run(run: &Run, resource: ProcessId, layout: &Layout) -> Self {
-        let (info, history) = (&run.plan.run_info, &run.report.history);
+        let info = &run.plan.run_info;
+        let history = &run.report.history;
         if !layout.layers.tokens || !info.sees_tokens(resource) {
             return Self::default();
         }
-        let (grants, writes) = (history.grants.iter(), writes(history, resource));
+        let grants = history.grants.iter();
+        let writes = writes(history, resource);
         let mut tokens: Vec<_> = grants.clone().filter_map(|grant| grant.token).collect();
         tokens.extend(writes.filter_map(|write| write.token));
         if tokens.is_empty() {
@@ -61,7 +63,9 @@ impl Levels {
     }
 
     pub(super) fn arrange(&mut self, low: Px, high: Px, spacing: Px) {
-        (self.low, self.high, self.spacing) = (low, high, spacing);
+        self.low = low;
+        self.high = high;
+        self.spacing = spacing;
     }
 
     /// Returns the token at which an operation is plotted: its own, or else its grant's. If the

@@ -172,7 +172,8 @@ impl ResourceTrack {
 
 /// Returns the alternative labels of a rejected operation.
 fn rejection_texts(canvas: &Canvas<'_>, op: &Operation) -> Vec<String> {
-    let (token, fence) = (op.token.filter(|_| canvas.shows_tokens(op.resource)), op.highest_before);
+    let token = op.token.filter(|_| canvas.shows_tokens(op.resource));
+    let fence = op.highest_before;
     match (op.reason, token) {
         (Some(Reason::StaleToken), Some(token)) => {
             texts!["{token} < {fence}: rejected", "rejected"]

@@ -66,7 +66,8 @@ impl ResourceTrack {
     /// Chooses the contents of a lane, which [`Self::arrange`] then positions. `run` may be only
     /// the beginning of the `complete` run.
     pub(super) fn new(run: &Run, complete: &Run, process: ProcessId, layout: &Layout) -> Self {
-        let (info, is_simple) = (&run.plan.run_info, layout.is_simple());
+        let info = &run.plan.run_info;
+        let is_simple = layout.is_simple();
         let levels = Levels::from_run(complete, process, layout);
         let is_fenced = levels.len() > 0 && info.compares_tokens(process) && !levels.uses_ordinals;
         let has_cells = is_simple
@@ -143,7 +144,8 @@ impl ResourceTrack {
             self.arrange_chart(start, metrics, orientation, rows);
         } else {
             let [before, gap, size, after] = metrics.values.map(px);
-            let (line, end) = (start + before, start + before + gap + size + after);
+            let line = start + before;
+            let end = start + before + gap + size + after;
             self.levels.arrange(line, line, Px::ZERO);
             (self.band, self.lane.1) = match orientation {
                 _ if rows == 0 => ((line + gap, end - after), end),
@@ -216,7 +218,9 @@ impl ResourceTrack {
     }
 
     fn begin_lane(&self, canvas: &mut Canvas<'_>) {
-        let (info, history, resource) = (canvas.info, canvas.history, self.process);
+        let info = canvas.info;
+        let history = canvas.history;
+        let resource = self.process;
         let checks = describe::resource_checks(info.checks(resource), canvas.token_name());
         let summary = format!("{}: {checks}", describe::heading(info, resource));
         let first = writes(history, resource).next().filter(|_| !self.is_fenced);

@@ -45,7 +45,8 @@ fn summary(run: &Run, at: Option<u64>) -> String {
 
 #[test]
 fn summary_explains_the_balance() {
-    let (lost, restart) = (bank_run("none", "16s", ""), r#""on_loss": "restart""#);
+    let lost = bank_run("none", "16s", "");
+    let restart = r#""on_loss": "restart""#;
     for (run, at, expected) in [
         (&bank_run("none", "1s", ""), None, "Final balance|$170|= $100 + $50 + $20|"),
         (&lost, None, "Final balance|$150|should be $170|$20 lost"),

@@ -111,7 +111,8 @@ fn service_table() -> String {
         let cells = |settings: &[(&'static str, Value)]| {
             let cell = |check| {
                 let mut design = Row::new("", check).design(Usage::Overwrite);
-                (design.service.system, design.service.settings) = (system, settings.to_vec());
+                design.service.system = system;
+                design.service.settings = settings.to_vec();
                 answer(&design)
             };
             let own = system.supports_lock_key.then(|| cell("lock-key"));

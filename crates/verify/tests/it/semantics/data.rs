@@ -171,7 +171,9 @@ fn parse(mut resource: Value, [a, b]: [&Value; 2]) -> Result<Document, String> {
 
 #[test]
 fn the_kind_of_a_resource_follows_from_its_description() {
-    let (a, b, keyed) = (&json!("1"), &json!("2"), &json!({"value": "1", "idempotency_key": "k"}));
+    let a = &json!("1");
+    let b = &json!("2");
+    let keyed = &json!({"value": "1", "idempotency_key": "k"});
     for (resource, writes, kind) in [
         (json!({}), [a, a], Kind::Log),
         (json!({ "initial": 1, "check": "external" }), [a, b], Kind::Register),

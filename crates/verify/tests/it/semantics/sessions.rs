@@ -196,7 +196,8 @@ fn consul_frees_a_lock_long_after_the_ttl() {
     let blocker_at = |millis| report.history.blocker_at(at(millis));
     let grant = report.history.grants[0].id;
     assert_eq!(blocker_at(5000), Some(LockBlocker::Held { grant, until: Some(at(10_100)) }));
-    let (since, until) = (at(10_100), Some(at(20_105)));
+    let since = at(10_100);
+    let until = Some(at(20_105));
     assert_eq!(blocker_at(15_000), Some(LockBlocker::Overdue { grant, since, until }));
     assert_eq!(blocker_at(25_000), Some(LockBlocker::LockDelay { until: at(35_105) }));
     assert_eq!(blocker_at(35_200), None);

@@ -21,8 +21,10 @@ impl Chain<'_> {
             let accepted = facts.history.writes.iter().filter(|op| op.outcome == Outcome::Accepted);
             let mut writes = accepted.filter(|write| write.grant == Some(grant.id));
             if let Some(first) = writes.next() {
-                let (resource, name) = (facts.name(first.resource), facts.name(first.client));
-                let (count, token) = (1 + writes.count(), facts.with_token(first));
+                let resource = facts.name(first.resource);
+                let name = facts.name(first.client);
+                let count = 1 + writes.count();
+                let token = facts.with_token(first);
                 let write = match count {
                     1 => format!("{name}'s write"),
                     _ => format!("the first of {name}'s {count} writes"),
@@ -42,13 +44,15 @@ impl Chain<'_> {
 
     /// Explains why several clients believed at the same time that they held the lease.
     pub(super) fn add_overlap(&mut self, finding: &RawFinding) {
-        let (facts, range) = (self.facts, finding.range());
+        let facts = self.facts;
+        let range = finding.range();
         let beliefs = facts.history.beliefs().filter(|belief| belief.range.overlaps(range));
         for belief in beliefs.filter(|belief| finding.clients.contains(belief.client)) {
             let Some(grant) = facts.history.grant(belief.grant) else { continue };
             self.add_grant(Essential, grant);
             let grant = &*grant.period_before(finding.records[0].unwrap_or(grant.record));
-            let (name, until) = (facts.name(belief.client), belief.range.to);
+            let name = facts.name(belief.client);
+            let until = belief.range.to;
             if let Some((ended_at, _)) =
                 grant.ended.filter(|(ended_at, _)| *ended_at < range.to.min(until))
             {
@@ -79,7 +83,8 @@ impl Chain<'_> {
 
     pub(super) fn add_belief_end(&mut self, priority: Priority, belief: &Belief) {
         let Some(record) = belief.end_record else { return };
-        let (name, reason) = (self.facts.name(belief.client), self.facts.belief_end_reason(record));
+        let name = self.facts.name(belief.client);
+        let reason = self.facts.belief_end_reason(record);
         self.add(priority, record, format!("{name} stopped believing it held the lease: {reason}"));
     }
 
@@ -102,8 +107,8 @@ impl Chain<'_> {
             (Some(at), _) | (_, Some(at)) => format!("until {}", time(at)),
             (None, None) => "with no expiry".to_owned(),
         };
-        let (service, name) =
-            (describe::service(self.facts.run_info), self.facts.name(grant.client));
+        let service = describe::service(self.facts.run_info);
+        let name = self.facts.name(grant.client);
         let clause = format!("{service} granted {name} the lease{token_phrase}, {until}");
         self.add(priority, grant.record, clause);
     }
@@ -111,7 +116,8 @@ impl Chain<'_> {
     /// Adds "A's lease expired{suffix}", if the grant ended.
     pub(super) fn add_grant_end(&mut self, priority: Priority, grant: &Grant, suffix: &str) {
         let (Some((at, cause)), Some(record)) = (grant.ended, grant.end_record) else { return };
-        let (facts, name) = (self.facts, self.facts.name(grant.client));
+        let facts = self.facts;
+        let name = self.facts.name(grant.client);
         let mut notes = facts.history.clients[grant.client.index()].notes.iter();
         let release =
             notes.find(|entry| entry.note == Note::AutoReleaseStarted { grant: grant.id });
@@ -177,7 +183,8 @@ impl Chain<'_> {
         let grant = &*grant.period_before(operation.record);
         let ended = grant.ended.filter(|_| operation.late || lapse.is_some());
         let Some((ended_at, cause)) = ended else { return };
-        let (name, sent_at) = (facts.name(grant.client), operation.sent_at);
+        let name = facts.name(grant.client);
+        let sent_at = operation.sent_at;
         let detected_loss =
             facts.loss_detected_before(grant, operation.sent_record.unwrap_or(operation.record));
         let paused = if sent_at < ended_at {
@@ -215,7 +222,8 @@ impl Chain<'_> {
     }
 
     fn add_revival(&mut self, priority: Priority, grant: &Grant, record: RecordId) {
-        let (trace, name) = (self.facts.trace, self.facts.name(grant.client));
+        let trace = self.facts.trace;
+        let name = self.facts.name(grant.client);
         let clause = match trace.originating_request(trace.get(record)).map(|sent| sent.kind) {
             Some(RecordKind::Sent { payload: Payload::Renew { .. }, .. }) => {
                 format!("{name}'s renewal revived its old lease")
@@ -228,7 +236,8 @@ impl Chain<'_> {
     /// Describes where an operation was when the lease ended. If it waited at a paused resource,
     /// also adds a link for that pause.
     fn explain_in_flight(&mut self, operation: &Operation, ended_at: Instant) -> String {
-        let (facts, noun) = (self.facts, self.facts.operation_noun(operation));
+        let facts = self.facts;
+        let noun = self.facts.operation_noun(operation);
         let delivery = facts.trace.get(operation.record).cause.map(|cause| facts.trace.get(cause));
         let stall = facts.pauses(operation.resource).find(|pause| {
             let range = pause.span.range;
@@ -261,7 +270,8 @@ impl Chain<'_> {
             |pause: &Pause<'_>| pause.span.range.contains(ended_at) && pause.affects_worker();
         let duration = |pause: &Pause<'_>| pause.span.range.duration();
         let pause = pauses().find(at_end).or_else(|| pauses().max_by_key(duration))?;
-        let (at, start_record) = (pause.span.range.from, pause.span.start_record);
+        let at = pause.span.range.from;
+        let start_record = pause.span.start_record;
         let checked = facts.notes_between(grant.client, at, at).any(|entry| {
             entry.record < start_record && matches!(entry.note, Note::Checked { holds: true, .. })
         });
@@ -356,7 +366,8 @@ impl Facts<'_> {
 
     /// Describes what the holder was doing when its lease ended unnoticed.
     fn describe_step_at(&self, grant: &Grant, ended_at: Instant) -> String {
-        let (name, client) = (self.name(grant.client), grant.client.index());
+        let name = self.name(grant.client);
+        let client = grant.client.index();
         let mut steps = self.history.clients[client].steps.iter();
         let Some(current) = steps.rfind(|step| (grant.at..=ended_at).contains(&step.at)) else {
             return format!("; {name} was not notified");

@@ -12,9 +12,11 @@ use crate::trace::{RecordKind, describe};
 
 impl Chain<'_> {
     pub(super) fn add_operation(&mut self, finding: Option<&RawFinding>, operation: &Operation) {
-        let (facts, id) = (self.facts, finding.map(|finding| finding.id));
+        let facts = self.facts;
+        let id = finding.map(|finding| finding.id);
         let evidence = finding.and_then(|finding| finding.records[0]);
-        let (name, resource) = (facts.name(operation.client), facts.name(operation.resource));
+        let name = facts.name(operation.client);
+        let resource = facts.name(operation.resource);
         self.add_lease(Essential, operation);
         let (source, role) = match id {
             Some(StaleRead) => (facts.copy_source(operation), "its copy dates from then"),
@@ -79,7 +81,9 @@ impl Chain<'_> {
 
     /// Adds an accepted operation and its effect on the fence.
     pub(super) fn add_accepted(&mut self, priority: Priority, operation: &Operation) {
-        let (facts, resource, noun) = (self.facts, operation.resource, self.facts.token_noun());
+        let facts = self.facts;
+        let resource = operation.resource;
+        let noun = self.facts.token_noun();
         let raised = operation.highest_after > operation.highest_before;
         let fence = match operation.token.filter(|_| raised) {
             Some(token) if facts.run_info.has_check(resource, Check::TokenEqual) => {
@@ -90,7 +94,8 @@ impl Chain<'_> {
             }
             _ => String::new(),
         };
-        let (request, token) = (facts.describe_request(operation), facts.with_token(operation));
+        let request = facts.describe_request(operation);
+        let token = facts.with_token(operation);
         let clause = format!("{} accepted {request}{token}{fence}", facts.name(resource));
         self.add(priority, operation.record, clause);
     }
@@ -131,16 +136,18 @@ impl Chain<'_> {
             (false, ..) => "sent",
         };
         let owner = if sender == client { "its" } else { &format!("{}'s", facts.name(client)) };
-        let (noun, token) = (facts.operation_noun(operation), facts.with_token(operation));
+        let noun = facts.operation_noun(operation);
+        let token = facts.with_token(operation);
         self.add(Helpful, record, format!("{} {verb} {owner} {noun}{token}", facts.name(sender)));
     }
 
     fn add_decision(&mut self, id: Option<FindingId>, operation: &Operation) {
-        let (facts, name) = (self.facts, self.facts.name(operation.client));
-        let (resource, request) =
-            (facts.name(operation.resource), facts.describe_request(operation));
-        let (accepted, reason) =
-            (format!("{resource} accepted {request}"), facts.acceptance_reason(operation));
+        let facts = self.facts;
+        let name = self.facts.name(operation.client);
+        let resource = facts.name(operation.resource);
+        let request = facts.describe_request(operation);
+        let accepted = format!("{resource} accepted {request}");
+        let reason = facts.acceptance_reason(operation);
         let clause = match (operation.outcome, id) {
             (_, Some(StaleRead)) => {
                 format!("{name} read its own copy of {resource}, which missed that write")

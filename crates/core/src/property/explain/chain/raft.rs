@@ -13,7 +13,8 @@ impl Chain<'_> {
     /// Adds the links about the group. `subject` is the operation at a resource that the headline
     /// is about, if any. The caller has already added the links for that operation.
     pub(super) fn add_raft(&mut self, raft: RaftFacts<'_>, subject: Option<&Operation>) {
-        let (facts, read) = (self.facts, raft.key_read());
+        let facts = self.facts;
+        let read = raft.key_read();
         let Some((old, next)) = raft.old_and_next_leader() else { return };
         let served_at = subject.map(|op| op.sent_at).or_else(|| raft.response_sent_at(read?));
         let until = next.map(|next| next.range.from).or(served_at).unwrap_or(facts.history.end);
@@ -23,7 +24,8 @@ impl Chain<'_> {
         }
         if let Some(lease) = raft.last_lease(old, until) {
             let article = if next.is_some() { "the last" } else { "a" };
-            let (name, end) = (facts.name(old.replica), facts.time(lease.range.to));
+            let name = facts.name(old.replica);
+            let end = facts.time(lease.range.to);
             let mut clause =
                 format!("{name} sent {article} heartbeat that a majority acknowledged");
             if raft.info.reads == ReadMode::Lease {
@@ -46,7 +48,8 @@ impl Chain<'_> {
         if let Some(write) = writes.rfind(|write| write.completed_at.is_some_and(|at| at <= until))
             && let Some((replica, record)) = write.responder.zip(write.response_record)
         {
-            let (replica, client) = (facts.name(replica), facts.name(write.client));
+            let replica = facts.name(replica);
+            let client = facts.name(write.client);
             let committed = format!("{replica} had committed {}", quoted(&write.value));
             self.add(Essential, record, format!("{committed} and confirmed it to {client}"));
         }
@@ -92,7 +95,8 @@ impl Chain<'_> {
                 (ReadMode::Lease, false) => "gave up its lease and told",
                 _ => "told",
             };
-            let (from, to) = (facts.name(transfer.leader), facts.name(transfer.to));
+            let from = facts.name(transfer.leader);
+            let to = facts.name(transfer.to);
             self.add(Helpful, transfer.record, format!("{from} {verb} {to} to take over"));
         }
         for fault in facts.history.faults.iter().rev().filter(|fault| fault.at <= until) {
@@ -106,8 +110,9 @@ impl Chain<'_> {
     }
 
     fn add_election(&mut self, raft: RaftFacts<'_>, old: &RoleSpan, next: &RoleSpan) {
-        let (facts, name, elected_at) =
-            (self.facts, self.facts.name(next.replica), next.range.from);
+        let facts = self.facts;
+        let name = self.facts.name(next.replica);
+        let elected_at = next.range.from;
         let promise = raft.group.promises.iter().rfind(|promise| {
             (promise.replica, promise.leader) == (next.replica, old.replica)
                 && promise.range.from <= elected_at
@@ -115,13 +120,15 @@ impl Chain<'_> {
         if let Some(promise) =
             promise.filter(|last| !last.is_canceled && last.range.to <= elected_at)
         {
-            let (timeout, actual) = (raft.info.election_timeout, promise.range.duration());
+            let timeout = raft.info.election_timeout;
+            let actual = promise.range.duration();
             // A promise made before the run started is clipped at time zero, so its shorter
             // duration does not indicate clock drift.
             let drifted = timeout != actual && promise.range.from > Instant::ZERO;
             let actual =
                 if drifted { &format!(" ({} of true time)", duration(actual)) } else { "" };
-            let (old, timeout) = (facts.name(old.replica), duration(timeout));
+            let old = facts.name(old.replica);
+            let timeout = duration(timeout);
             let clause = format!(
                 "{name} had heard nothing from {old} for {timeout} by its own clock{actual}, and \
                  could vote for another leader"
@@ -150,8 +157,9 @@ impl Chain<'_> {
     fn add_register_read(&mut self, raft: RaftFacts<'_>, read: &RegisterOperation) {
         let facts = self.facts;
         let RecordKind::Sent { to, .. } = facts.trace.get(read.sent_record).kind else { return };
-        let (client, to, sent_at) =
-            (facts.name(read.client), facts.name(to), facts.time(read.sent_at));
+        let client = facts.name(read.client);
+        let to = facts.name(to);
+        let sent_at = facts.time(read.sent_at);
         let request_clause = format!("{client} asked {to} for the value");
         let Some(response) = read.response_record else {
             return self.add(

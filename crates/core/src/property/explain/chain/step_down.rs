@@ -8,7 +8,8 @@ use crate::time::TimeRange;
 
 impl Chain<'_> {
     pub(super) fn add_step_down(&mut self, finding: &RawFinding) {
-        let (facts, history) = (self.facts, self.facts.history);
+        let facts = self.facts;
+        let history = self.facts.history;
         let Some(grant) = facts.grant(finding.grant) else { return };
         let name = facts.name(grant.client);
         self.add_grant(Essential, grant);

@@ -11,7 +11,9 @@ use crate::trace::{Role, describe};
 
 impl Chain<'_> {
     pub(super) fn add_wait(&mut self, finding: &RawFinding) {
-        let (facts, history, range) = (self.facts, self.facts.history, finding.range());
+        let facts = self.facts;
+        let history = self.facts.history;
+        let range = finding.range();
         let held = |grant: &&Grant| grant.held.iter().any(|held| held.overlaps(range));
         for grant in history.grants.iter().filter(held).take(2) {
             self.add_idle_holder(grant, range);
@@ -67,7 +69,8 @@ impl Chain<'_> {
 
     /// Adds the faults and clock steps that happened before the end of a wait.
     pub(super) fn add_wait_faults(&mut self, range: TimeRange) {
-        let (history, run_info) = (self.facts.history, self.facts.run_info);
+        let history = self.facts.history;
+        let run_info = self.facts.run_info;
         for outage in run_info.nodes().flat_map(|node| history.outages_of(node)) {
             let name = describe::process(run_info, outage.process);
             let clause = match outage.has_ended {
@@ -98,8 +101,8 @@ impl Chain<'_> {
                 .iter()
                 .any(|fault| (fault.process, fault.at) == (step.process, step.at));
             if !is_fault && !matches!(run_info.role(step.process), Role::Resource(_)) {
-                let (name, by) =
-                    (describe::process(run_info, step.process), describe::clock_step(step.by));
+                let name = describe::process(run_info, step.process);
+                let by = describe::clock_step(step.by);
                 self.add(Helpful, step.record, format!("{name}'s wall clock was set {by}"));
             }
         }
@@ -107,7 +110,8 @@ impl Chain<'_> {
 
     /// Explains why a holder could not work, and what kept its lease alive.
     fn add_idle_holder(&mut self, grant: &Grant, range: TimeRange) {
-        let (facts, name) = (self.facts, self.facts.name(grant.client));
+        let facts = self.facts;
+        let name = self.facts.name(grant.client);
         self.add_grant(Essential, grant);
         let responses = facts.history.messages.iter().filter(|message| {
             matches!(message.payload, Payload::Granted { grant: id, .. } if id == grant.id)
@@ -138,7 +142,8 @@ impl Chain<'_> {
     /// Explains why a holder was unaware of its lease: it gave the lease up, or its lock request
     /// timed out.
     fn add_unaware_holder(&mut self, grant: &Grant, range: TimeRange) {
-        let (facts, name) = (self.facts, self.facts.name(grant.client));
+        let facts = self.facts;
+        let name = self.facts.name(grant.client);
         let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.id);
         let timeouts = facts.notes_between(grant.client, Instant::ZERO, range.to).filter(|entry| {
             matches!(entry.note, Note::RequestFailed { request, error: RequestError::TimedOut, .. }

@@ -19,7 +19,8 @@ impl RaftFacts<'_> {
     ) -> Option<String> {
         let leader_for = |record| self.group.leaders().find(|leader| Some(leader.record) == record);
         let name = |leader: &RoleSpan| self.facts.name(leader.replica);
-        let ([old, new], span) = (finding.records.map(leader_for), formatter.time_range(finding));
+        let [old, new] = finding.records.map(leader_for);
+        let span = formatter.time_range(finding);
         Some(match finding.id {
             FindingId::TwoLeaders => {
                 let [old, new] =
@@ -47,7 +48,8 @@ impl RaftFacts<'_> {
             }
             _ => {
                 let [read, missed] = self.stale_read(finding)?;
-                let (response, newer) = (self.describe_response(read), quoted(&missed.value));
+                let response = self.describe_response(read);
+                let newer = quoted(&missed.value);
                 let observation = match missed.is_write {
                     true => format!("{newer} had been confirmed"),
                     false => format!("{} had read {newer}", self.facts.name(missed.client)),
@@ -74,7 +76,8 @@ impl RaftFacts<'_> {
             return String::new();
         }
         let describe = |op: &RegisterOperation| {
-            let (client, value) = (self.facts.name(op.client), quoted(&op.value));
+            let client = self.facts.name(op.client);
+            let value = quoted(&op.value);
             let sent_at = self.facts.time(op.sent_at);
             match (op.is_write, op.completed_at.map(|at| self.facts.time(at))) {
                 (true, Some(at)) => format!("{client}'s write of {value}, confirmed at {at}"),
@@ -136,7 +139,8 @@ impl RaftFacts<'_> {
         if let Some(newer) = concurrent.map(|write| quoted_value(&write.value)) {
             return format!("the read was sent before {newer} was confirmed");
         }
-        let (at, end) = (read.completed_at.unwrap_or(read.sent_at), self.facts.history.end);
+        let at = read.completed_at.unwrap_or(read.sent_at);
+        let end = self.facts.history.end;
         let is_responder =
             |role: &&RoleSpan| role.range.contains(at) && Some(role.replica) == read.responder;
         let leader = self.group.leaders().find(is_responder);

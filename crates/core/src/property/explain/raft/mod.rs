@@ -164,7 +164,8 @@ impl<'a> RaftFacts<'a> {
         }
         // Starts sort before ends, so that adjacent ranges merge.
         changes.sort_compact_by_key(|(at, is_start)| (*at, !*is_start));
-        let (mut blocked_count, mut since) = (0, Instant::ZERO);
+        let mut blocked_count = 0;
+        let mut since = Instant::ZERO;
         let mut exclusive_ranges = Vec::new();
         for (at, is_start) in changes {
             let previous = blocked_count;

@@ -56,7 +56,8 @@ impl Compiler<'_> {
         } else if client.identity.is_some() && !usage.uses_identity() {
             self.warn_no_effect(path.key("identity"), "this lock does not compare identities");
         }
-        let (path, service) = (path.key("lease"), &self.scenario.service);
+        let path = path.key("lease");
+        let service = &self.scenario.service;
         let defaults = LeaseOverrides::from(service.default_client(settings.lease.ttl));
         for &key in LeaseOverrides::KEYS {
             let Some(value) = client.lease.get(key) else { continue };

@@ -22,7 +22,8 @@ use lease::{RETRIES_AT_EXPIRY, retries_at_expiry};
 
 impl Compiler<'_> {
     pub(super) fn warn_about_ignored_settings(&mut self, clients: &[client::Settings]) {
-        let (scenario, root) = (self.scenario, Path::Root);
+        let scenario = self.scenario;
+        let root = Path::Root;
         let features = (self.service.system.machine)().features(&self.service);
         match &scenario.group {
             Some(group) => self.check_group(&root.key("group"), group),
@@ -89,7 +90,8 @@ impl Compiler<'_> {
     }
 
     fn check_preset(&mut self, path: &Path<'_>, features: Features) {
-        let (service, clients) = (&self.scenario.service, &self.scenario.clients);
+        let service = &self.scenario.service;
+        let clients = &self.scenario.clients;
         let Some(library) = &service.preset else { return };
         let is_overridden = |key: &&str| {
             (*key == "ttl" && service.ttl.is_some())
@@ -222,7 +224,8 @@ impl Compiler<'_> {
     }
 
     fn check_write(&mut self, path: &Path<'_>, write: &Write, features: Features) {
-        let (group, resources) = (self.scenario.group.as_ref(), &self.scenario.resources);
+        let group = self.scenario.group.as_ref();
+        let resources = &self.scenario.resources;
         // The result is `None` for the register of a Raft group.
         let resource = match write.to.as_ref().or(group.and_then(|group| group.writes_to.as_ref()))
         {

@@ -54,7 +54,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
             responses.entry(request).or_insert(response);
         }
     }
-    let (mut last_caption, mut last_payload) = (None, None);
+    let mut last_caption = None;
+    let mut last_payload = None;
     for request in between(program.client, resource.process) {
         let is_repeat = last_payload.replace(request.payload) == Some(request.payload);
         let is_retry = is_repeat && request.name.attempt > 1;
@@ -118,9 +119,10 @@ impl Link<'_> {
         response: Option<&Message>,
     ) -> Option<Arrow> {
         let Canvas { frame, history, .. } = *canvas;
-        let (line, op) = (self.program.line, canvas.operation(request.record));
-        let (endpoint, style) =
-            (self.resource.arrow_endpoint(history, op, line), Style::new(canvas, request, op));
+        let line = self.program.line;
+        let op = canvas.operation(request.record);
+        let endpoint = self.resource.arrow_endpoint(history, op, line);
+        let style = Style::new(canvas, request, op);
         let returns_data = op.is_some_and(|op| !op.is_write && op.outcome == Outcome::Accepted);
         let is_fast =
             op.is_some_and(|op| frame.along(op.decided_at) - frame.along(op.sent_at) < MIN_SLANT);
@@ -136,8 +138,8 @@ impl Link<'_> {
                 .writes
                 .iter()
                 .rfind(|op| op.sent_record == Some(request.record) && op.decided_at == copy.at);
-            let (endpoint, style) =
-                (self.resource.arrow_endpoint(history, op, line), Style::new(canvas, request, op));
+            let endpoint = self.resource.arrow_endpoint(history, op, line);
+            let style = Style::new(canvas, request, op);
             draw_delivery(canvas, request, request.name, index + 1, (line, endpoint), style);
         }
         let Some(response) = response else { return request_arrow };
@@ -205,7 +207,8 @@ impl Link<'_> {
         is_harmful: bool,
         is_retry: bool,
     ) -> Vec<String> {
-        let (info, numeric) = (canvas.info, canvas.info.numeric(request.to));
+        let info = canvas.info;
+        let numeric = canvas.info.numeric(request.to);
         let balance_of =
             |version: u32| self.balances.get(version as usize).map(|balance| balance.actual);
         let verb = if is_retry { "retries" } else { "writes" };
@@ -292,7 +295,8 @@ impl Link<'_> {
     /// Returns the end of the work in progress at `at`, if a write to the resource follows the
     /// work.
     fn next_write_time(&self, canvas: &Canvas<'_>, at: Instant) -> Option<Instant> {
-        let (history, client) = (canvas.history, self.program.client);
+        let history = canvas.history;
+        let client = self.program.client;
         let step = history.clients[client.index()].steps.iter().rfind(|step| step.at < at)?;
         let program = &canvas.run.plan.clients[client.index()].program;
         let mut ops = program.iter().skip(step.step.index()).map(|op| &op.kind);
@@ -326,9 +330,10 @@ fn label_delay(canvas: &mut Canvas<'_>, request: &Message, arrow: Arrow, tone: T
 /// Returns the text of a request's tag: its token, expected version and idempotency key, if
 /// relevant.
 fn tag_text(canvas: &Canvas<'_>, request: &Message) -> Option<String> {
-    let (info, resource) = (canvas.info, request.to);
-    let (by_key, by_version) =
-        (info.checks_keys(resource), info.has_check(resource, Check::Version));
+    let info = canvas.info;
+    let resource = request.to;
+    let by_key = info.checks_keys(resource);
+    let by_version = info.has_check(resource, Check::Version);
     let ignores_tokens =
         !info.compares_tokens(resource) && (by_key || by_version || info.has_effects(resource));
     let token = describe::token_of(&request.payload)
@@ -352,7 +357,8 @@ fn draw_delivery(
 ) -> Option<Arrow> {
     let frame = canvas.frame;
     let (end, delivery) = message::deliveries(frame, message).nth(index)?;
-    let (mut from, mut to) = (frame.point(message.sent_at, across.0), frame.point(end, across.1));
+    let mut from = frame.point(message.sent_at, across.0);
+    let mut to = frame.point(end, across.1);
     if delivery == Delivery::Lost {
         to = from.lerp(to, 0.6);
         // The slant keeps a lost response off the arrow of its request.
@@ -362,7 +368,8 @@ fn draw_delivery(
     } else if to.x - from.x < MIN_SLANT {
         // Move only the client's end of the arrow. The other end must line up with the data.
         let x = if message.name.reply { from.x } else { to.x };
-        (from.x, to.x) = (x, x);
+        from.x = x;
+        to.x = x;
     }
     let arrow = Arrow { name, from, to, delivery, involves_resource: true };
     let arrow = message::clip(frame, arrow, end)?;

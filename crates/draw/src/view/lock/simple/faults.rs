@@ -56,7 +56,8 @@ pub(super) fn draw_for_client(canvas: &mut Canvas<'_>, track: &ProgramTrack, is_
             } else {
                 (track.pause.1, track.lane.1)
             };
-            let (middle, half) = (center(side), (side.1 - side.0).half().clamp(px(2), px(10)));
+            let middle = center(side);
+            let half = (side.1 - side.0).half().clamp(px(2), px(10));
             draw_interval(canvas, &fault, (middle - half, middle + half), texts);
         }
     }

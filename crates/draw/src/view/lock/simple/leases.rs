@@ -19,7 +19,8 @@ const MARK_SPACING: Px = px(12);
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
     let Canvas { info, history, .. } = *canvas;
-    let (process, line) = (info.service(), center(bar));
+    let process = info.service();
+    let line = center(bar);
     let names = service::names(info);
     let heading = Heading { names, ..canvas.heading(process, lane, line + px(4), Vec::new()) };
     canvas.begin_lane(process, "service", line, heading, service::SUMMARY.to_owned());
@@ -54,7 +55,8 @@ fn draw_lease(
     bar: Span,
     next: Option<&Grant>,
 ) {
-    let (frame, appearance) = (canvas.frame, Appearance::for_client(grant.client));
+    let frame = canvas.frame;
+    let appearance = Appearance::for_client(grant.client);
     let range = TimeRange::new(held.from, held.to.min(frame.until));
     let Some(area) = canvas.reserve(range, bar) else { return };
     let mut shapes = vec![Shape::rounded(area, px(3), appearance.solid())];
@@ -65,13 +67,16 @@ fn draw_lease(
         Some((_, cause)) => Some(service::end_cause(cause)),
         None => grant.expires_at.is_none().then_some("never expires →"),
     };
-    let (start, mut end) = (area.x + px(8), area.right() - px(4));
+    let start = area.x + px(8);
+    let mut end = area.right() - px(4);
     // If the lock service grants the lock twice, the later bar covers the end of this bar.
     if let Some(next) = next.filter(|next| held.contains(next.at)) {
-        (end, ending) = (frame.along(next.at) - px(4), None);
+        end = frame.along(next.at) - px(4);
+        ending = None;
     }
 
-    let (name, noun) = (canvas.info.name(grant.client), canvas.token_name());
+    let name = canvas.info.name(grant.client);
+    let noun = canvas.token_name();
     let holder = match grant.token.filter(|_| canvas.layout.layers.tokens) {
         Some(n) => texts!["held by {name}, {noun} {n}", "{name}, {noun} {n}", "{name}, {n}", "{n}"],
         None => texts!["held by {name}", "{name}"],
@@ -90,7 +95,8 @@ fn draw_lease(
 
 /// Cuts a notch into a bar at each renewal. Returns the positions of the visible notches.
 fn draw_notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Vec<Point> {
-    let (frame, name) = (canvas.frame, canvas.info.name(grant.client));
+    let frame = canvas.frame;
+    let name = canvas.info.name(grant.client);
     let mut renewals: Vec<_> = grant.renewals.iter().filter(|(at, _)| frame.shows(*at)).collect();
     renewals.dedup_by(|next, kept| frame.along(next.0) - frame.along(kept.0) < MARK_SPACING);
     for &&(at, record) in &renewals {
@@ -142,7 +148,8 @@ fn label_foreign_end(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
 
 /// Draws a bracket over the countdown in which a released lease came closest to expiring.
 fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
-    let (frame, appearance) = (canvas.frame, Appearance::for_client(grant.client));
+    let frame = canvas.frame;
+    let appearance = Appearance::for_client(grant.client);
     let (Some((_, GrantEnd::Release)), Some(expiry)) = (grant.ended, grant.expires_at) else {
         return;
     };
@@ -151,7 +158,10 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     canvas.set_rail(Target::Ttl(grant.client), bar.0 - px(6));
     let area = frame.area(TimeRange::new(start, expiry), (bar.0 - px(8), bar.0 - px(4)));
     let Some(area) = area.filter(|_| frame.shows(expiry)) else { return };
-    let (left, right, top, bottom) = (area.x, area.right(), area.y, area.bottom());
+    let left = area.x;
+    let right = area.right();
+    let top = area.y;
+    let bottom = area.bottom();
     let corners = [(left, bottom), (left, top), (right, top), (right, bottom)];
     let corners = corners.map(|(x, y)| Point::new(x, y)).into();
     canvas.add(Depth::Lines, Shape::polyline(corners, appearance.stroke().with("m thin")));
@@ -193,7 +203,8 @@ fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, across: Px) {
         .collect();
     lost.dedup_by(|next, kept| next.0.x - kept.0.x < MARK_SPACING);
     for (n, (at, message)) in lost.into_iter().enumerate() {
-        let (time, name) = (frame.time(message.sent_at), info.name(message.from));
+        let time = frame.time(message.sent_at);
+        let name = info.name(message.from);
         let figure =
             Figure::new(vec![Shape::circle(at, px(6), "notch"), Shape::cross(at, px(3), "lost")])
                 .record(message.record);

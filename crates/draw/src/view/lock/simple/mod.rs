@@ -98,7 +98,9 @@ impl Tracks {
 impl ProgramTrack {
     /// Creates a lane that starts at `end`, and advances `end` past the lane.
     fn append(client: ProcessId, end: &mut Px, [before, after]: [i32; 2], bar: i32) -> Self {
-        let (start, line, half) = (*end, *end + px(before), px(bar).half());
+        let start = *end;
+        let line = *end + px(before);
+        let half = px(bar).half();
         *end = line + px(after);
         Self { client, lane: (start, *end), line, pause: (line - half, line + half) }
     }

@@ -64,8 +64,10 @@ fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
 /// Draws the client's steps, and returns the phases that the steps form.
 fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<(Phase, TimeRange)> {
     let Canvas { frame, info, history, .. } = *canvas;
-    let (client, client_history) = (track.client, &history.clients[track.client.index()]);
-    let (mut phases, mut last_answer) = (Vec::<(Phase, TimeRange)>::new(), None);
+    let client = track.client;
+    let client_history = &history.clients[track.client.index()];
+    let mut phases = Vec::<(Phase, TimeRange)>::new();
+    let mut last_answer = None;
     let slow_response_width = Px(frame.plot().w.0 / 5);
     for (index, step) in client_history.steps.iter().enumerate() {
         let next = client_history.steps.get(index + 1);
@@ -101,7 +103,8 @@ fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<(Phase, Time
 
 /// Draws the client's line. Only the first long wait and the work after it are labeled.
 fn draw_activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, phases: &[(Phase, TimeRange)]) {
-    let (frame, stroke) = (canvas.frame, Appearance::for_client(track.client).stroke());
+    let frame = canvas.frame;
+    let stroke = Appearance::for_client(track.client).stroke();
     let mut captions = vec![
         (Phase::Working, texts!["working"]),
         (Phase::Waiting, texts!["waiting for the lock", "waiting"]),
@@ -170,12 +173,13 @@ fn draw_check(
     holds: Option<bool>,
     is_labeled: bool,
 ) {
-    let (at, appearance) =
-        (canvas.frame.point(step.at, track.line), Appearance::for_client(track.client));
+    let at = canvas.frame.point(step.at, track.line);
+    let appearance = Appearance::for_client(track.client);
     let corners = [(0, -8), (8, 0), (0, 8), (-8, 0), (0, -8)];
     let corners = corners.map(|(dx, dy)| at.shifted(px(dx), px(dy))).into();
     let answer = holds.map_or("no answer", |holds| if holds { "yes" } else { "no" });
-    let (time, name) = (canvas.frame.time(step.at), canvas.info.name(track.client));
+    let time = canvas.frame.time(step.at);
+    let name = canvas.info.name(track.client);
     let figure = Figure::new(vec![Shape::polyline(corners, appearance.stroke().with("diamond"))])
         .title(format!("{time}: {name} checks whether it still holds the lease: {answer}"));
     canvas.add(Depth::Marks, figure.record(step.record));
@@ -242,8 +246,8 @@ fn is_releasing(canvas: &Canvas<'_>, track: &ProgramTrack, at: Instant) -> bool 
 /// Connects the end of each lease to its holder's line, if the holder carries on without noticing.
 pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrack, lock_edge: Px) {
     let Canvas { frame, info, history, .. } = *canvas;
-    let (client_history, appearance) =
-        (&history.clients[track.client.index()], Appearance::for_client(track.client));
+    let client_history = &history.clients[track.client.index()];
+    let appearance = Appearance::for_client(track.client);
     for (range, is_correct) in
         client_history.beliefs.iter().flat_map(|belief| history.belief_parts(belief))
     {
@@ -261,7 +265,8 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
         );
         canvas.placer.avoid_line(from, to);
         let (top, bottom) = frame.line_at(range.from, (track.lane.0, track.pause.0));
-        let (site, name) = (Site::Beside(Area::between(top, bottom)), info.name(track.client));
+        let site = Site::Beside(Area::between(top, bottom));
+        let name = info.name(track.client);
         canvas.queue_label(
             Priority::Event,
             site,

@@ -47,7 +47,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
 
 fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
     let Some(lease @ LeaseSpan { range, .. }) = group.change.lease else { return };
-    let (across, name) = (leader.lease_bar, canvas.info.name(leader.process));
+    let across = leader.lease_bar;
+    let name = canvas.info.name(leader.process);
     let all_spans = group.history.leases.iter().filter(|other| {
         other.leader == leader.process && group.change.old.range.contains(other.range.from)
     });
@@ -100,8 +101,11 @@ fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     let Some(range) = group.last_promise(follower.process).map(|promise| promise.range) else {
         return;
     };
-    let (frame, across, timeout) = (canvas.frame, follower.lease_bar, group.info.election_timeout);
-    let (name, appearance) = (canvas.info.name(follower.process), follower.appearance());
+    let frame = canvas.frame;
+    let across = follower.lease_bar;
+    let timeout = group.info.election_timeout;
+    let name = canvas.info.name(follower.process);
+    let appearance = follower.appearance();
     let all_spans = group.promises(follower.process).map(|promise| promise.range);
     let texts = texts!["{name}'s promise, renewed by each heartbeat", "{name}'s promise"];
     draw_renewals(canvas, follower, all_spans, range, &texts);
@@ -167,8 +171,10 @@ fn draw_renewals(
 
 /// Writes a caption on the bar of a lease or promise, leaving room for a knob at its end.
 fn draw_caption(canvas: &mut Canvas<'_>, replica: &Replica, range: TimeRange, texts: &[String]) {
-    let ((from, to), tone) = (canvas.frame.span(range), Tone::Holder(replica.appearance().hue));
-    let (along, across) = ((from + px(9), to - px(10)), center(replica.lease_bar) - px(1));
+    let (from, to) = canvas.frame.span(range);
+    let tone = Tone::Holder(replica.appearance().hue);
+    let along = (from + px(9), to - px(10));
+    let across = center(replica.lease_bar) - px(1);
     canvas.extend(Depth::BarText, canvas.frame.fit(texts, along, across, Anchor::Start, tone));
 }
 
@@ -189,8 +195,8 @@ pub(super) fn draw_last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tra
         let shapes = arrow(canvas, from, Point::new(frame.along(at), follower.role_bar.0), leader);
         canvas.extend(Depth::BackLines, shapes);
     }
-    let (at, tone) =
-        (Point::new(from.x, leader.lease_bar.1 + px(12)), Tone::Holder(leader.appearance().hue));
+    let at = Point::new(from.x, leader.lease_bar.1 + px(12));
+    let tone = Tone::Holder(leader.appearance().hue);
     let mut texts = texts!["last heartbeat a majority answered", "last heartbeat"];
     // A lesson leaves out remarks, and the lease's own caption names the majority.
     if frame.is_narrow() || !canvas.layout.layers.remarks {

@@ -51,9 +51,11 @@ impl Tracks {
         metrics: &Metrics,
         options: &SceneOptions<'_>,
     ) -> Self {
-        let (info, group) = (&run.plan.run_info, Group::from_run(run));
+        let info = &run.plan.run_info;
+        let group = Group::from_run(run);
         let is_visible = |process: &ProcessId| !options.hidden_lanes.contains(process);
-        let (mut clients, mut end) = (Vec::new(), metrics.origin + px(8));
+        let mut clients = Vec::new();
+        let mut end = metrics.origin + px(8);
         for client in info.clients().filter(is_visible) {
             let lane = (end, end + CLIENT_ROW_HEIGHT);
             clients.push((client, Row { lane, line: center(lane) }));
@@ -99,7 +101,8 @@ impl Tracks {
                 (role_bar.1, role_bar.1)
             };
             end = lease_bar.1;
-            let (lane, rate_ppm) = ((link.0, end), settings.rates_ppm[index]);
+            let lane = (link.0, end);
+            let rate_ppm = settings.rates_ppm[index];
             replicas.push(Replica { process, index, rate_ppm, lane, role_bar, lease_bar, link });
         }
         // A knob on the last promise needs a row for its label.
@@ -128,7 +131,8 @@ impl CoordinatorLanes for Tracks {
         }
         let group = Group::from_run(canvas.run);
         for replica in &self.replicas {
-            let (name, line) = (canvas.info.name(replica.process), center(replica.role_bar));
+            let name = canvas.info.name(replica.process);
+            let line = center(replica.role_bar);
             let heading = Heading {
                 appearance: Some(replica.appearance()),
                 ..canvas.heading(replica.process, replica.lane, line + px(4), Vec::new())

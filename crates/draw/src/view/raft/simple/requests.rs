@@ -175,7 +175,8 @@ fn describe(
     op: &RegisterOperation,
     replica: &Replica,
 ) -> (Vec<String>, bool) {
-    let (value, name) = (describe::value(&op.value), canvas.info.name(replica.process));
+    let value = describe::value(&op.value);
+    let name = canvas.info.name(replica.process);
     let Some(time) = op.completed_at.map(|at| duration(at.since(op.sent_at))) else {
         if canvas.frame.is_in_progress {
             return (texts!["waiting"], false);
@@ -285,7 +286,8 @@ fn draw_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, acros
         let value = describe::value(value);
         if let Some(leader) = leader.filter(|_| index > 0).and_then(|leader| tracks.replica(leader))
         {
-            let (name, appearance) = (canvas.info.name(leader.process), leader.appearance());
+            let name = canvas.info.name(leader.process);
+            let appearance = leader.appearance();
             draw_bar(canvas, range, across, appearance.tint());
             let texts = texts!["{value}, written by {name}", "{value}"];
             canvas.draw_bar_text(&texts, range, across, Tone::Name, appearance.ink());

@@ -79,7 +79,8 @@ fn visible_roles(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica) -> Ve
 
 /// Draws a notch below the role bar for each round of heartbeats.
 pub(super) fn draw_heartbeats(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
-    let (frame, edge) = (canvas.frame, replica.role_bar.1);
+    let frame = canvas.frame;
+    let edge = replica.role_bar.1;
     if frame.along(frame.scale.range().from + group.info.heartbeat) - frame.scale.start()
         < MIN_SPACING
     {
@@ -98,7 +99,8 @@ pub(super) fn draw_heartbeats(canvas: &mut Canvas<'_>, group: Group<'_>, replica
     let Some(&(_, first)) = notches.first() else { return };
     canvas.add(Depth::Lines, Shape::lines(notches, replica.appearance().stroke().with("m")));
     if replica.process == group.change.old.replica {
-        let (at, tone) = (first.shifted(px(-7), px(9)), Tone::Holder(replica.appearance().hue));
+        let at = first.shifted(px(-7), px(9));
+        let tone = Tone::Holder(replica.appearance().hue);
         label_beside(canvas, Priority::Event, &[at], tone, texts!["heartbeats"]);
     }
 }

@@ -56,7 +56,8 @@ fn draw_silence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     let times: Vec<_> = heartbeat_times.filter(|at| *at < end).chain([end]).collect();
     let gaps = times.windows(2).map(|pair| TimeRange::new(pair[0], pair[1]));
     let Some(range) = gaps.max_by_key(|gap| gap.duration()) else { return };
-    let (frame, across) = (canvas.frame, follower.role_bar.0 - px(12));
+    let frame = canvas.frame;
+    let across = follower.role_bar.0 - px(12);
     let ends = (across, across + px(5));
     if range.duration().divided_by(2) < group.info.heartbeat
         || canvas.reserve(range, ends).is_none()
@@ -66,8 +67,8 @@ fn draw_silence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     let lines =
         [frame.line(range, across), frame.line_at(range.from, ends), frame.line_at(range.to, ends)];
     canvas.add(Depth::Lines, Shape::lines(lines, "lead"));
-    let (at, time) =
-        (Point::new(frame.along(range.from), across - px(9)), duration(range.duration()));
+    let at = Point::new(frame.along(range.from), across - px(9));
+    let time = duration(range.duration());
     label_beside(canvas, Priority::State, &[at], Tone::Plain, texts!["{time} of silence"]);
 }
 
@@ -78,7 +79,8 @@ fn draw_fence(
     follower: &Replica,
     new_term_role: Option<&RoleSpan>,
 ) {
-    let (frame, base) = (canvas.frame, follower.role_bar.0);
+    let frame = canvas.frame;
+    let base = follower.role_bar.0;
     let raised_at = new_term_role.map_or(frame.until, |span| span.range.from);
     let ranges = [TimeRange::new(Instant::ZERO, raised_at), TimeRange::new(raised_at, frame.until)];
     let mut outline = Vec::new();
@@ -128,7 +130,8 @@ fn draw_stale_append(
     new_term_role: &RoleSpan,
     position: i32,
 ) {
-    let (frame, has_fence) = (canvas.frame, canvas.layout.layers.tokens);
+    let frame = canvas.frame;
+    let has_fence = canvas.layout.layers.tokens;
     let stale_append =
         first_stale_append(canvas.history, group, follower, new_term_role.range.from);
     let Some((message, arrived_at)) = stale_append.filter(|(_, at)| frame.shows(*at)) else {
@@ -138,10 +141,12 @@ fn draw_stale_append(
     // Simultaneous arrows fan out, so that no arrow seems to pass through another follower's
     // rejection sign.
     let x = (frame.along(arrived_at) + px(30 * position)).min(frame.scale.end());
-    let (old_term, new_term) = (group.change.old.term, new_term_role.term);
+    let old_term = group.change.old.term;
+    let new_term = new_term_role.term;
     let mut to = Point::new(x, follower.role_bar.0);
     if has_fence {
-        let (at, radius) = (to.shifted(Px::ZERO, -FENCE_HEIGHTS[1]), px(7));
+        let at = to.shifted(Px::ZERO, -FENCE_HEIGHTS[1]);
+        let radius = px(7);
         let name = canvas.info.name(follower.process);
         let sign = Figure::new(vec![Shape::Sign { at, radius, sign: Sign::Rejected }]);
         canvas.add(
@@ -162,7 +167,8 @@ fn draw_stale_append(
     let shapes = arrow(canvas, from, to, leader);
     canvas.add(Depth::BackLines, Figure::new(shapes.into()).record(message.record));
     if position == 0 {
-        let (at, tone) = (from.toward(to, 18.0), Tone::Holder(leader.appearance().hue));
+        let at = from.toward(to, 18.0);
+        let tone = Tone::Holder(leader.appearance().hue);
         label_beside(
             canvas,
             Priority::Event,
@@ -187,7 +193,8 @@ fn draw_election(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     };
     let voters: Vec<_> =
         votes(canvas.history, next.term).filter(is_counted).map(|vote| vote.from).collect();
-    let (x, mut sites) = (canvas.frame.along(next.range.from), Vec::new());
+    let x = canvas.frame.along(next.range.from);
+    let mut sites = Vec::new();
     canvas.select_lane(Some(next.replica));
     for voter in voters.iter().filter_map(|voter| tracks.replica(*voter)) {
         let from = Point::new(x, facing_edge(voter.role_bar, center(winner.role_bar)));
@@ -197,7 +204,8 @@ fn draw_election(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
         sites.push(to.toward(from, 20.0));
     }
     // The winner also votes for itself.
-    let (count, total) = (voters.len() + 1, canvas.info.node_count);
+    let count = voters.len() + 1;
+    let total = canvas.info.node_count;
     let texts = texts!["elected by {count} of {total}", "{count} of {total} votes"];
     label_beside(canvas, Priority::Event, &sites, Tone::Plain, texts);
 }

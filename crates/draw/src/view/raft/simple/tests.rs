@@ -42,7 +42,8 @@ fn unanswered_read_is_blamed_on_the_majority_only_if_the_leader_asked_for_one() 
 
 #[test]
 fn drawing_without_readers_shows_each_replica_rejecting_the_old_term() {
-    let (run, mut layout) = (gallery_run("leader-paused"), layout(868));
+    let run = gallery_run("leader-paused");
+    let mut layout = layout(868);
     let scene = without_clients(&run, &layout);
     assert_eq!(signs(&scene), [Sign::Rejected; 2]);
     assert!(has_text(&scene, "7 < 8: rejected") && has_text(&scene, "2 of 3"));
