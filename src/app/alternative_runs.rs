@@ -4,7 +4,7 @@ use crate::app::edit::fencing::is_fenced;
 use crate::app::edit::{Edit, Path, ValueEdit, fault_time};
 use crate::app::run::{Run, ShownScenario};
 use leaseline::scenario::{Scenario, compile};
-use leaseline::time::{HORIZON, Instant};
+use leaseline::sim::time::{HORIZON, Instant};
 use leaseline::trace::describe;
 use leaseline_draw::Shared;
 
@@ -88,10 +88,10 @@ impl ShownScenario {
 mod tests {
     use super::*;
     use crate::app::{App, Command, PauseEdit, PauseRef, Route};
-    use leaseline::property::Verdict;
-    use leaseline::protocol::Ttl;
+    use leaseline::check::Verdict;
     use leaseline::scenario::{Document, gallery};
-    use leaseline::time::Duration;
+    use leaseline::sim::protocol::Ttl;
+    use leaseline::sim::time::Duration;
     use std::rc::Rc;
 
     fn page(scenario: &str, variant: Option<&str>) -> App {

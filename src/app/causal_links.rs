@@ -1,8 +1,8 @@
 //! Causes and effects of a record.
 
-use leaseline::id::{GrantId, RecordId};
-use leaseline::protocol::{Note, Payload};
-use leaseline::sort::SortCompact as _;
+use leaseline::sim::id::{GrantId, RecordId};
+use leaseline::sim::protocol::{Note, Payload};
+use leaseline::sim::sort::SortCompact as _;
 use leaseline::trace::{Record, RecordKind, Trace};
 
 /// The causes and effects of one record.

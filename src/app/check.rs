@@ -3,10 +3,10 @@
 use crate::app::Version;
 use crate::app::edit::fencing::is_fenced;
 use crate::app::lesson::stable_hash;
-use leaseline::property::Protection;
+use leaseline::check::Protection;
 use leaseline::scenario::json::pretty_print;
 use leaseline::scenario::{print, write_outcome};
-use leaseline::sort::SortCompact as _;
+use leaseline::sim::sort::SortCompact as _;
 use serde_json::Value;
 
 impl Version {
@@ -88,10 +88,10 @@ fn slug(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use crate::app::{Command, DesignForm, Edit, page};
-    use leaseline::availability::Metric;
-    use leaseline::questionnaire::Work;
+    use leaseline::analysis::availability::Metric;
+    use leaseline::analysis::questionnaire::Work;
     use leaseline::scenario::{Changes, Document};
-    use leaseline::time::Duration;
+    use leaseline::sim::time::Duration;
     use std::rc::Rc;
 
     #[test]

@@ -2,12 +2,14 @@
 
 use crate::app::describe;
 use crate::app::run::ShownScenario;
-use leaseline::guarantee::{Access, Guarantee, Pattern};
-use leaseline::id::RecordId;
-use leaseline::property::Verdict;
-use leaseline::protocol::{ClockKind, InFlight, LeaseSettings, LossDetection, OnLoss, Outcome};
+use leaseline::analysis::guarantee::{Access, Guarantee, Pattern};
+use leaseline::check::Verdict;
+use leaseline::sim::id::RecordId;
+use leaseline::sim::protocol::{
+    ClockKind, InFlight, LeaseSettings, LossDetection, OnLoss, Outcome,
+};
 
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::time::{Duration, Instant};
 
 use leaseline::trace::history::{Operation, PauseSpan};
 

@@ -3,12 +3,12 @@
 
 use crate::app::describe;
 use crate::app::run::Run;
-use leaseline::client::{Op, OpKind, TokenChoice};
-use leaseline::id::ProcessId;
-use leaseline::lease::{CodeLine, CodeValue};
-use leaseline::protocol::{MessageName, Note, Outcome, Reason, RenewedBy, RequestKind};
-use leaseline::resource::Check;
-use leaseline::time::Instant;
+use leaseline::model::client::{Op, OpKind, TokenChoice};
+use leaseline::model::resource::Check;
+use leaseline::model::service::{CodeLine, CodeValue};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{MessageName, Note, Outcome, Reason, RenewedBy, RequestKind};
+use leaseline::sim::time::Instant;
 use leaseline::trace::history::Operation;
 use leaseline::trace::{Record, RecordKind, Role};
 

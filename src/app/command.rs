@@ -11,8 +11,8 @@ use crate::app::state::ExerciseCommand;
 use crate::app::{DesignForm, Place, Tool};
 use leaseline::Scenario;
 
-use leaseline::id::RecordId;
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::id::RecordId;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::{Folding, ViewMode};
 use std::rc::Rc;
 

@@ -2,14 +2,14 @@
 
 use crate::app::edit::{MessageEdit, PauseEdit};
 use leaseline::Run;
-use leaseline::id::ProcessId;
-use leaseline::kernel::Thread;
-use leaseline::resource::Check;
+use leaseline::model::resource::Check;
 use leaseline::scenario::PauseCause;
-use leaseline::setting::Value;
-use leaseline::time::{Duration, Instant, LocalTime};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::kernel::Thread;
+use leaseline::sim::setting::Value;
+use leaseline::sim::time::{Duration, Instant, LocalTime};
 
-use leaseline::protocol::{MessageName, RequestKind};
+use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::trace::describe::pause_cause;
 pub(crate) use leaseline::trace::describe::{
     TimeFormat, activity, capitalized, duration, heading, leading_name, list, process,

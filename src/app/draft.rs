@@ -8,7 +8,7 @@ use crate::app::route::Route;
 use crate::app::state::App;
 use crate::app::version::Version;
 use leaseline::scenario::{self, Document, Scenario};
-use leaseline::setting::Keyword as _;
+use leaseline::sim::setting::Keyword as _;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::rc::Rc;
@@ -231,7 +231,7 @@ impl Navigation {
 mod tests {
     use super::*;
     use crate::app::{PauseEdit, PauseRef, page};
-    use leaseline::time::Duration;
+    use leaseline::sim::time::Duration;
 
     fn pause_for(seconds: u64) -> Edit {
         let edit = PauseEdit::Duration(Duration::from_seconds(seconds));

@@ -1,13 +1,13 @@
 //! Groups trace records into event table rows and playhead steps.
 
 use crate::app::describe;
-use leaseline::id::{FencingToken, ProcessId, RecordId};
-use leaseline::property::Report;
-use leaseline::protocol::{
+use leaseline::check::Report;
+use leaseline::sim::id::{FencingToken, ProcessId, RecordId};
+use leaseline::sim::protocol::{
     BeliefEnd, MessageName, Note, Outcome, Payload, RaftMessage, RaftNote, RequestKind,
 };
-use leaseline::setting::keyword_enums;
-use leaseline::time::Instant;
+use leaseline::sim::setting::keyword_enums;
+use leaseline::sim::time::Instant;
 use leaseline::trace::describe::EventFormatter;
 use leaseline::trace::{Record, RecordKind, RunInfo, Trace};
 use leaseline_draw::view::{Fold, FoldKind, Folding, Folds};

@@ -2,7 +2,7 @@
 
 use crate::app::Command;
 use leaseline::scenario::{Document, Scenario, gallery, link};
-use leaseline::sort::SortCompact as _;
+use leaseline::sim::sort::SortCompact as _;
 use serde_json::Value;
 use std::rc::Rc;
 
@@ -83,7 +83,7 @@ fn searchable_text(document: &Document, keywords: &[&str]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::lease::System;
+    use leaseline::model::service::System;
 
     #[test]
     fn a_search_needs_every_word_in_any_case() {

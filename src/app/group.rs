@@ -2,11 +2,11 @@
 
 use crate::app::run::{Run, ShownScenario};
 use crate::app::{Edit, Path, ValueEdit};
-use leaseline::id::ProcessId;
-use leaseline::property::Verdict;
-use leaseline::protocol::{ReadMode, RequestKind};
+use leaseline::check::Verdict;
 use leaseline::scenario::Scenario;
-use leaseline::time::{Duration, HORIZON, Instant};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{ReadMode, RequestKind};
+use leaseline::sim::time::{Duration, HORIZON, Instant};
 use leaseline::trace::describe;
 use serde_json::Value;
 

@@ -9,8 +9,8 @@ use leaseline::scenario::link::Solution;
 use leaseline::scenario::{
     Answer, AnswerStyle, Control, LessonStep, Mark, Scenario, Span, Task, ViewMode, print,
 };
-use leaseline::sort::SortCompact as _;
-use leaseline::time::Instant;
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_worker::DesignState;
 use serde_json::Value;

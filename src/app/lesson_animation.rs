@@ -4,7 +4,7 @@ use crate::app::control::interpolate_controls;
 use crate::app::lesson_attack::AttackReel;
 use crate::app::run::ShownScenario;
 use leaseline::scenario::{Control, Scenario};
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use std::rc::Rc;
 

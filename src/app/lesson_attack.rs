@@ -2,10 +2,10 @@
 
 use crate::app::describe::typeset;
 use crate::app::run::ShownScenario;
-use leaseline::explore::format_count;
-use leaseline::judge::{Attack, Trial, Volley, describe_schedule};
-use leaseline::protocol::Outcome;
+use leaseline::analysis::explore::format_count;
+use leaseline::course::judge::{Attack, Trial, Volley, describe_schedule};
 use leaseline::scenario::Scenario;
+use leaseline::sim::protocol::Outcome;
 use leaseline_draw::Shared;
 use std::rc::Rc;
 

@@ -4,7 +4,7 @@ use crate::app::describe::capitalized;
 use crate::app::edit::Path;
 use crate::app::form::FieldKind;
 use leaseline::scenario::{Scenario, parse_duration, print};
-use leaseline::time::Duration;
+use leaseline::sim::time::Duration;
 
 /// A field for one value of the scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,8 +40,9 @@ impl TaskField {
         let value = match field.kind() {
             FieldKind::Choice if path.last_key() == "service" => {
                 let faults = scenario.service.system.faults();
-                let is_restart =
-                    |fault: &&leaseline::lease::ServiceFault| fault.keyword.starts_with("restart");
+                let is_restart = |fault: &&leaseline::model::service::ServiceFault| {
+                    fault.keyword.starts_with("restart")
+                };
                 let choices =
                     faults.filter(is_restart).map(|fault| choice(fault.keyword)).collect();
                 FieldValue::Choice(text, choices)

@@ -2,7 +2,7 @@
 
 use crate::app::snippet::LinkTarget;
 use crate::app::version::Source;
-use leaseline::judge::{WorkBudget, requires_progress};
+use leaseline::course::judge::{WorkBudget, requires_progress};
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{Document, Lesson, LessonStep};
 use serde_json::Value;

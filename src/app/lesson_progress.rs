@@ -2,7 +2,7 @@
 
 use leaseline::scenario::link::Attempt;
 use leaseline::scenario::{Changes, Control, LessonStep, Paragraph, Scenario, Span};
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use std::rc::Rc;
 
 /// The state of the current task or question.

@@ -4,7 +4,7 @@ use crate::app::lesson::{LESSONS, LessonCommand};
 use crate::app::{App, Command, Draft, Edit, Path, PauseEdit, PauseRef, Route, ValueEdit, page};
 use leaseline::Verdict;
 use leaseline::scenario::{ViewMode, link};
-use leaseline::time::Duration;
+use leaseline::sim::time::Duration;
 
 fn at_step(name: &str, step: usize) -> App {
     App::new(&Route { lesson: Some((name.to_owned(), step)), ..Route::default() })

@@ -144,7 +144,7 @@ mod tests {
     fn edited() -> App {
         let mut app = App::new(&Route::default());
         app.apply(Command::Edit(Edit::Fencing(false)));
-        app.apply(Command::Edit(Edit::Ttl(leaseline::protocol::Ttl::Never)));
+        app.apply(Command::Edit(Edit::Ttl(leaseline::sim::protocol::Ttl::Never)));
         app
     }
 

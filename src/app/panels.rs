@@ -11,10 +11,10 @@ use crate::app::standalone::FileContents;
 use crate::app::version::Version;
 use crate::app::{DesignForm, MapAxes};
 use leaseline::Scenario;
-use leaseline::id::ProcessId;
 use leaseline::scenario::json::pretty_print;
-use leaseline::setting::SettingType as _;
-use leaseline::setting::keyword_enums;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::setting::SettingType as _;
+use leaseline::sim::setting::keyword_enums;
 use std::rc::Rc;
 
 /// The state of everything around the timeline.

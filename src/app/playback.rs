@@ -1,6 +1,6 @@
 //! Playback of a run.
 
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::time::{Duration, Instant};
 use leaseline_draw::view::Story;
 
 /// The playback speed in quarters of the story's own pace: `Speed(4)` plays at 1×.

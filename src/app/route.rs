@@ -3,8 +3,8 @@
 use crate::app::lesson::LessonPosition;
 use crate::app::place::Place;
 use leaseline::scenario;
-use leaseline::setting::{Keyword, keyword_enums};
-use leaseline::time::Instant;
+use leaseline::sim::setting::{Keyword, keyword_enums};
+use leaseline::sim::time::Instant;
 use leaseline_draw::view::ViewMode;
 
 keyword_enums! {

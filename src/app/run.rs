@@ -2,10 +2,10 @@
 
 use crate::app::alternative_runs::CutOff;
 use crate::app::event::Events;
-use leaseline::id::ProcessId;
-use leaseline::protocol::{RequestKind, Ttl};
 use leaseline::scenario::{self, Errors, Plan, Scenario};
-use leaseline::time::Instant;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{RequestKind, Ttl};
+use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::view;
 use std::cell::OnceCell;

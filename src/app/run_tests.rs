@@ -3,10 +3,10 @@
 
 use crate::app::Run;
 use crate::app::event::EventOutcome;
-use leaseline::id::ProcessId;
-use leaseline::kernel::Thread;
-use leaseline::protocol::Outcome;
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::kernel::Thread;
+use leaseline::sim::protocol::Outcome;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::{ClientStatus, Operation};
 use proptest::prelude::*;
 

@@ -4,10 +4,10 @@ use crate::app::edit::{
     self, Edit, FaultEdit, MessageEdit, Moment, Path, PauseEdit, PauseRef, ValueEdit,
 };
 use crate::app::{ShownScenario, move_transfer, remove_transfer};
-use leaseline::id::{ProcessId, StepId};
-use leaseline::protocol::{MessageName, RequestKind};
 use leaseline::scenario::{Fault, Scenario, Transfer};
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::id::{ProcessId, StepId};
+use leaseline::sim::protocol::{MessageName, RequestKind};
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::Role;
 use leaseline_draw::view::control::{Knob, Target};
 use leaseline_draw::view::gesture::{Change, Part, TimelineItem};
@@ -321,7 +321,7 @@ pub(crate) fn item_span(
 mod tests {
     use super::*;
     use crate::app::{App, Command, page};
-    use leaseline::protocol::Outcome;
+    use leaseline::sim::protocol::Outcome;
 
     fn write_of(app: &App, client: u8) -> (Instant, Outcome) {
         let writes = &app.shown().run().report.history.writes;

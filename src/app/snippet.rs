@@ -5,7 +5,7 @@ use crate::app::lesson::LessonPosition;
 use crate::app::route::{Settings, Theme, Ui};
 use leaseline::Run;
 use leaseline::scenario::picture_name;
-use leaseline::setting::keyword_enums;
+use leaseline::sim::setting::keyword_enums;
 use leaseline_draw::view::{Layout, Scene};
 use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, utf8_percent_encode};
 use std::fmt::Write as _;

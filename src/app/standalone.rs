@@ -3,7 +3,7 @@
 use crate::app::snippet::LinkTarget;
 use crate::app::state::App;
 use crate::app::version::Source;
-use leaseline::setting::keyword_enums;
+use leaseline::sim::setting::keyword_enums;
 use std::rc::Rc;
 
 keyword_enums! {

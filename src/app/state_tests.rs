@@ -4,12 +4,12 @@ use crate::app::edit::{Insertion, PauseEdit, PauseRef};
 use crate::app::{
     App, Command, Direction, Draft, Edit, LessonCommand, OpenLesson, Route, Settings, Tool, Ui,
 };
-use leaseline::id::{ProcessId, ResourceId};
-use leaseline::property::Verdict;
-use leaseline::protocol::Ttl;
-use leaseline::resource::Check;
+use leaseline::check::Verdict;
+use leaseline::model::resource::Check;
+use leaseline::sim::id::{ProcessId, ResourceId};
+use leaseline::sim::protocol::Ttl;
 
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::Stroke;
 use proptest::prelude::*;
 

@@ -4,10 +4,10 @@ use crate::app::describe;
 use crate::app::document::OpenDocument;
 use crate::app::edit::{Edit, issues_tokens};
 use crate::app::run::Run;
-use leaseline::lease::System;
-use leaseline::protocol::LeaseOverrides;
-use leaseline::resource::Check;
+use leaseline::model::resource::Check;
+use leaseline::model::service::System;
 use leaseline::scenario::{Fault, Scenario};
+use leaseline::sim::protocol::LeaseOverrides;
 use leaseline_draw::Shared;
 use std::rc::Rc;
 
@@ -173,7 +173,7 @@ mod tests {
     use super::*;
     use crate::app::{Command, page};
     use leaseline::scenario::{Document, gallery};
-    use leaseline::setting::Value;
+    use leaseline::sim::setting::Value;
     use leaseline_draw::view::{Layout, Scene};
 
     fn find_system(predicate: impl Fn(&Run) -> bool) -> System {

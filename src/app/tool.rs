@@ -1,6 +1,6 @@
 //! The tools that place something on a lane.
 
-use leaseline::lease::FaultEffect;
+use leaseline::model::service::FaultEffect;
 use leaseline::trace::describe::{capitalized, lower_first};
 
 use crate::app::ShownScenario;

@@ -1,9 +1,9 @@
 //! The list of writes below the timeline.
 
 use leaseline::Run;
-use leaseline::protocol::{MessageName, Outcome, RequestKind};
-use leaseline::sort::SortCompact as _;
-use leaseline::time::Instant;
+use leaseline::sim::protocol::{MessageName, Outcome, RequestKind};
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::Instant;
 use leaseline::trace::history::{Message, Operation};
 use leaseline_draw::view::Sign;
 use std::collections::BTreeSet;

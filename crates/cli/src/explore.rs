@@ -10,12 +10,12 @@ use crate::input::ScenarioArgs;
 use crate::output::Output;
 use crate::progress::Progress;
 use crate::{Error, Result};
-use leaseline::assessment::{Assessor, DesignReport, Detail, Fix, Stage};
-use leaseline::availability::{Design, Figure, Metric, Proposal, Tuning};
-use leaseline::explore::{Budget, Clocks, Coverage, Rating, Safety, Task};
-use leaseline::property::AvailabilityLimits;
+use leaseline::analysis::assessment::{Assessor, DesignReport, Detail, Fix, Stage};
+use leaseline::analysis::availability::{Design, Figure, Metric, Proposal, Tuning};
+use leaseline::analysis::explore::{Budget, Clocks, Coverage, Rating, Safety, Task};
+use leaseline::check::AvailabilityLimits;
 use leaseline::scenario::{Keyword as _, parse_duration};
-use leaseline::time::Duration;
+use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;
 use leaseline::{Options, Scenario};
 

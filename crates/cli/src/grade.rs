@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use crate::input::{self, Input};
 use crate::output::Output;
 use crate::{Error, Result};
-use leaseline::judge::{Grade, Grader, grades_to_csv, parse_submissions, summarize_grades};
+use leaseline::course::judge::{Grade, Grader, grades_to_csv, parse_submissions, summarize_grades};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {

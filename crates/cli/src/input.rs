@@ -6,10 +6,10 @@ use std::io::{self, Read};
 
 use crate::{Error, Result};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use leaseline::judge::MAX_SUBMISSIONS_BYTES;
+use leaseline::course::judge::MAX_SUBMISSIONS_BYTES;
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{self, Variant};
-use leaseline::setting::Keyword;
+use leaseline::sim::setting::Keyword;
 use leaseline::{Document, Errors, Run, Scenario};
 
 /// The maximum number of bytes to read. The parser's own limit is lower.

@@ -5,11 +5,11 @@ use std::path::PathBuf;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use leaseline::Scenario;
-use leaseline::lease::System;
-use leaseline::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::analysis::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::model::service::System;
 use leaseline::scenario::json::pretty_print;
 use leaseline::scenario::{Keyword, Preset, Service, closest, parse_duration, print};
-use leaseline::time::Duration;
+use leaseline::sim::time::Duration;
 use serde_json::{Value, json};
 
 use crate::output::{Output, write_file};

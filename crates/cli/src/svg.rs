@@ -8,7 +8,7 @@ use crate::output::{Output, write_file};
 use crate::{Error, Result};
 use leaseline::Run;
 use leaseline::scenario::{self, Scenario};
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use leaseline_draw::Width;
 use leaseline_draw::pictures::{self, Picture, Theme};
 use leaseline_draw::view::{SceneOptions, ViewMode};

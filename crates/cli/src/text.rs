@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 
 use leaseline::Run;
-use leaseline::property::ReportHeader;
-use leaseline::protocol::Outcome;
-use leaseline::time::Instant;
+use leaseline::check::ReportHeader;
+use leaseline::sim::protocol::Outcome;
+use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
 use leaseline::trace::history::{Grant, Operation, RegisterOperation, RoleSpan};
 

@@ -22,7 +22,8 @@ const MAX_LINES: usize = 14;
 
 /// Runs all snippets for a system.
 pub fn run(system: &'static System) -> Result<Vec<Snippet>> {
-    let model = leaseline::lease::System::ALL.iter().find(|model| model.keyword == system.key);
+    let model =
+        leaseline::model::service::System::ALL.iter().find(|model| model.keyword == system.key);
     let server_count = model.map_or(1, |model| model.nodes.0);
     let cluster = Cluster::start(system, server_count, &Service::default())?;
     let database = Cluster::start_storage()?;

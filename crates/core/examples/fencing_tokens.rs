@@ -3,8 +3,8 @@
 //!
 //! Run it with `cargo run --example fencing_tokens`.
 
-use leaseline::protocol::Outcome;
 use leaseline::scenario::gallery_entry;
+use leaseline::sim::protocol::Outcome;
 use leaseline::trace::history::Operation;
 use leaseline::{Document, Errors};
 

@@ -3,10 +3,10 @@
 //!
 //! Run it with `cargo run --example labs_lease`.
 
-use leaseline::id::ResourceId;
-use leaseline::protocol::{Outcome, Reason};
 use leaseline::scenario::gallery_entry;
-use leaseline::time::Instant;
+use leaseline::sim::id::ResourceId;
+use leaseline::sim::protocol::{Outcome, Reason};
+use leaseline::sim::time::Instant;
 use leaseline::{Document, Errors, Report, Run};
 
 fn main() -> Result<(), Errors> {

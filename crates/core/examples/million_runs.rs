@@ -6,9 +6,9 @@
 //! Run it with `cargo run --release --example million_runs`. An optional argument sets the number
 //! of runs in thousands, which is useful under a profiler.
 
-use leaseline::property::Monitors;
+use leaseline::check::Monitors;
 use leaseline::scenario::{Plan, Simulator, compile, gallery_entry};
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Document, Errors};
 use std::num::NonZero;
 use std::thread;

@@ -38,50 +38,26 @@
 //!
 //! | Module | Contents |
 //! |---|---|
-//! | [`scenario`] | The file format, validation, the built-in gallery and links |
-//! | [`kernel`] | The discrete-event simulator: clocks, network, pauses and faults |
-//! | [`client`], [`lease`], [`raft`], [`resource`] | The simulated processes |
-//! | [`protocol`] | The messages that processes exchange and the events they record |
+//! | [`sim`] | The discrete-event simulator, with its times, ids and messages |
+//! | [`model`] | The simulated clients, lock services, Raft groups and resources |
 //! | [`trace`] | Recorded runs and the history derived from them |
-//! | [`property`] | Monitors, findings, verdicts and explanations |
-//! | [`guarantee`] | The analysis that decides whether a design is safe under any timing |
-//! | [`availability`] | Failover time, outage and pause tolerance, and stuck locks |
-//! | [`cause`] | Reruns that find the faults and settings behind a harmful run |
-//! | [`explore`] | The search for harmful schedules |
-//! | [`assessment`] | The report on a design: both answers, the fixes, and settings that meet a need |
-//! | [`questionnaire`] | Building a scenario from three answers about a design |
-//! | [`judge`] | Judging attempts at a lesson's tasks, and verifying lessons |
-//! | [`csv`] | CSV fields that a spreadsheet cannot run as formulas |
-//! | [`sort`] | Stable sorting that keeps WebAssembly modules small |
-//! | [`time`], [`id`], [`setting`] | Basic types |
+//! | [`check`] | Monitors, findings, verdicts and explanations |
+//! | [`scenario`] | The file format, validation, the built-in gallery and links |
+//! | [`analysis`] | Answers about a design: guarantees, harmful schedules, causes and availability |
+//! | [`course`] | Judging and grading attempts at a lesson's tasks |
 
 #![warn(clippy::missing_errors_doc)]
 
-pub mod assessment;
-pub mod availability;
-pub mod cause;
-pub mod client;
+pub mod analysis;
+pub mod check;
 mod codec;
-mod copy;
-pub mod csv;
-pub mod explore;
-pub mod guarantee;
-pub mod id;
-pub mod judge;
-pub mod kernel;
-pub mod lease;
-pub mod property;
-pub mod protocol;
-pub mod questionnaire;
-pub mod raft;
-pub mod resource;
+pub mod course;
+pub mod model;
 pub mod scenario;
-pub mod setting;
-pub mod sort;
-pub mod time;
+pub mod sim;
 pub mod trace;
 
-pub use explore::{Answer, Conclusion, Options};
-pub use property::{Headline, Report, Verdict};
-pub use resource::Check;
+pub use analysis::explore::{Answer, Conclusion, Options};
+pub use check::{Headline, Report, Verdict};
+pub use model::resource::Check;
 pub use scenario::{Document, Errors, Run, Scenario};

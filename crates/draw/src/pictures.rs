@@ -8,8 +8,8 @@ use std::rc::Rc;
 use crate::part::render_to_string;
 use crate::render::{TimelineProps, timeline};
 use crate::view::Scene;
-use leaseline::setting::keyword_enums;
-use leaseline::time::Instant;
+use leaseline::sim::setting::keyword_enums;
+use leaseline::sim::time::Instant;
 
 const THEME_CSS: &str = include_str!("../../../www/tokens.css");
 const DRAWING_CSS: &str = include_str!("../../../www/drawing.css");

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use std::str::FromStr;
 
 use leaseline::Run;
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 
 use crate::view::{
     Font, Layout, Orientation, Scene, SceneOptions, Slide, ViewMode, Widescreen, slides,

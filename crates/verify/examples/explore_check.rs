@@ -8,9 +8,9 @@
 use leaseline_verify::brute_force;
 
 use brute_force::{BruteForce, ChangeSpace, Grid, MutablePlan, without_faults};
-use leaseline::explore::{Budget, Options};
+use leaseline::analysis::explore::{Budget, Options};
 use leaseline::scenario::{Document, Errors, Scenario, gallery};
-use leaseline::time::Duration;
+use leaseline::sim::time::Duration;
 
 /// The number of random pairs to try, both with and without the scenario's own faults.
 const PAIRS: usize = 500_000;

@@ -5,10 +5,10 @@
 
 use leaseline_verify::raft_schedules;
 
-use leaseline::protocol::{ReadMode, SafetyRule};
 use leaseline::scenario::{Scenario, Simulator, json, print};
-use leaseline::setting::Keyword as _;
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::protocol::{ReadMode, SafetyRule};
+use leaseline::sim::setting::Keyword as _;
+use leaseline::sim::time::{Duration, Instant};
 use raft_schedules::{DroppedAssumptions, plan, run_and_check, scenario};
 
 fn main() {

@@ -1,8 +1,8 @@
 //! Shorthands for tests of design changes.
 
 use leaseline::Scenario;
-use leaseline::assessment::{Detail, Fix};
-use leaseline::explore::{Budget, Options};
+use leaseline::analysis::assessment::{Detail, Fix};
+use leaseline::analysis::explore::{Budget, Options};
 
 /// Enough to rate a change by the analysis and by a run without faults.
 pub const NO_SEARCH: Budget = Budget { singles: 0, pairs: 0, shards: 1 };

@@ -1,12 +1,12 @@
 //! A brute-force search for safety violations, used to check the explorer. The two share only the
 //! simulator and the monitors.
 
-use leaseline::id::ProcessId;
-use leaseline::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thread};
-use leaseline::property::{Monitors, Verdict};
-use leaseline::protocol::{MessageName, RequestKind};
+use leaseline::check::{Monitors, Verdict};
 use leaseline::scenario::{Plan, Scenario, Simulator, compile, simulate};
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thread};
+use leaseline::sim::protocol::{MessageName, RequestKind};
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::{PauseInfo, RecordKind};
 
 /// The start times and durations to try.

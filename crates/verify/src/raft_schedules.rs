@@ -3,18 +3,18 @@
 use std::ops::Range;
 
 use fastrand::Rng;
-use leaseline::id::ProcessId;
-use leaseline::kernel::MessageFault;
-use leaseline::property::{FindingId, Report, is_linearizable};
-use leaseline::protocol::{
-    Command, LeaseOverrides, LogEntry, MessageName, Note, RaftNote, ReadMode, ReplicaRole,
-    RequestKind, SafetyRule,
-};
+use leaseline::check::{FindingId, Report, is_linearizable};
 use leaseline::scenario::{
     Action, Client, Clock, Cut, Fault, Group, GroupStart, Network, Node, Pause, PauseStart, Plan,
     Scenario, Simulator, Step, Transfer, Write, compile,
 };
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::kernel::MessageFault;
+use leaseline::sim::protocol::{
+    Command, LeaseOverrides, LogEntry, MessageName, Note, RaftNote, ReadMode, ReplicaRole,
+    RequestKind, SafetyRule,
+};
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::{RecordKind, Trace};
 
 /// The clock drift that leader leases tolerate.

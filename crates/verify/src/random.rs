@@ -4,12 +4,12 @@
 //! takes its simplest option. Proptest shrinks a scenario by using fewer or smaller numbers.
 
 use leaseline::Document;
-use leaseline::client::{Else, TokenChoice, WriteElse};
-use leaseline::lease::{FaultEffect, System};
-use leaseline::protocol::{LeaseOverrides, ReadMode, SafetyRule};
-use leaseline::resource::{self, Check};
+use leaseline::model::client::{Else, TokenChoice, WriteElse};
+use leaseline::model::resource::{self, Check};
+use leaseline::model::service::{FaultEffect, System};
 use leaseline::scenario::PauseCause;
-use leaseline::setting::{Keyword, Kind, Setting};
+use leaseline::sim::protocol::{LeaseOverrides, ReadMode, SafetyRule};
+use leaseline::sim::setting::{Keyword, Kind, Setting};
 use serde_json::{Value, json};
 
 const CLIENTS: [&str; 4] = ["A", "B", "worker 2.b", "Жロ"];

@@ -1,8 +1,8 @@
 //! Measures the availability of a design at several TTLs, one per step.
 
 use leaseline::Scenario;
-use leaseline::availability::{Design, TtlPoint};
-use leaseline::time::Duration;
+use leaseline::analysis::availability::{Design, TtlPoint};
+use leaseline::sim::time::Duration;
 
 use crate::{RequestId, WorkerResponse};
 

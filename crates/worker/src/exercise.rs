@@ -1,6 +1,6 @@
 //! Verifies and grades exercises. Both can involve searches, which would block the page.
 
-use leaseline::judge::{Grade, Grader, Submission, parse_submissions, verify_lesson};
+use leaseline::course::judge::{Grade, Grader, Submission, parse_submissions, verify_lesson};
 use leaseline::scenario::Error;
 use leaseline::{Document, Errors};
 

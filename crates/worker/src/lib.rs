@@ -10,8 +10,8 @@ mod report;
 
 use std::rc::Rc;
 
-use leaseline::explore::{Explorer, Phase, safety_map};
-use leaseline::questionnaire::most_instructive;
+use leaseline::analysis::explore::{Explorer, Phase, safety_map};
+use leaseline::analysis::questionnaire::most_instructive;
 use leaseline::{Answer, Conclusion, Options, Scenario};
 
 use availability::TtlSweep;

@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use leaseline::assessment::DesignReport;
-use leaseline::availability::TtlPoint;
-use leaseline::explore::{Cell, MapTarget, TestedAssumption};
-use leaseline::judge::Grade;
-use leaseline::time::{Duration, Instant};
+use leaseline::analysis::assessment::DesignReport;
+use leaseline::analysis::availability::TtlPoint;
+use leaseline::analysis::explore::{Cell, MapTarget, TestedAssumption};
+use leaseline::course::judge::Grade;
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Answer, Scenario};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -62,7 +62,7 @@ pub enum WorkerResponse {
     Grades(RequestId, Result<Vec<Grade>, String>),
 }
 
-/// The parameters of a [safety map](leaseline::explore::safety_map).
+/// The parameters of a [safety map](leaseline::analysis::explore::safety_map).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct MapRequest {
     /// The scenario, with the varied values normalized so that a drag needs no new request.

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use leaseline::assessment::{Assessor, Detail, Stage};
+use leaseline::analysis::assessment::{Assessor, Detail, Stage};
 use leaseline::{Options, Scenario};
 
 use crate::{RequestId, STEP_RECORDS, WorkerResponse};

@@ -1,7 +1,7 @@
-use leaseline::assessment::Detail;
-use leaseline::explore::{Cell, MapTarget};
+use leaseline::analysis::assessment::Detail;
+use leaseline::analysis::explore::{Cell, MapTarget};
 use leaseline::scenario::{self, gallery_entry};
-use leaseline::time::Duration;
+use leaseline::sim::time::Duration;
 use leaseline::{Document, Scenario, Verdict};
 
 use super::*;

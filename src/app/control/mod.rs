@@ -9,12 +9,12 @@ mod tests;
 
 use crate::app::edit::EditError;
 use crate::app::{Command, Edit, Path, Selection, ShownScenario, ValueEdit};
-use leaseline::id::ProcessId;
-use leaseline::protocol::{ClockKind, InFlight, LossDetection, OnLoss};
-use leaseline::protocol::{GrantEnd, Note};
-use leaseline::resource::Check;
+use leaseline::model::resource::Check;
 use leaseline::scenario::{Changes, Control, Keyword, Scenario, parse_duration};
-use leaseline::time::{HORIZON, Offset};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{ClockKind, InFlight, LossDetection, OnLoss};
+use leaseline::sim::protocol::{GrantEnd, Note};
+use leaseline::sim::time::{HORIZON, Offset};
 use leaseline_draw::view::control::{ENDLESS, Slider, Target};
 use leaseline_draw::view::gesture::Precision;
 use serde_json::Value;

@@ -2,9 +2,9 @@
 
 use crate::app::edit::{fault_time, is_same_message};
 use crate::app::{PPM_PER_PERCENT, RateSetting, ShownScenario};
-use leaseline::id::{ProcessId, StepId};
 use leaseline::scenario::{Action, Fault, step_path};
-use leaseline::time::Duration;
+use leaseline::sim::id::{ProcessId, StepId};
+use leaseline::sim::time::Duration;
 use leaseline::trace::describe::capitalized;
 use leaseline_draw::view::control::{ENDLESS, Slider, Target};
 use leaseline_draw::view::gesture::{TimelineItem, default_tick};

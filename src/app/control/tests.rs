@@ -2,7 +2,7 @@
 
 use super::*;
 use leaseline::scenario::{Document, gallery, print};
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use leaseline_draw::view::control::{Emphasis, Knob, KnobDrag};
 use leaseline_draw::view::{Layout, Scene, SceneOptions, ViewMode, px};
 use serde_json::json;

@@ -1,13 +1,13 @@
 //! The answers in the form of "Check my design", as the user typed them.
 
 use crate::app::describe::parse_seconds;
-use leaseline::lease::System;
-use leaseline::protocol::Ttl;
-use leaseline::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::analysis::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::model::service::System;
+use leaseline::sim::protocol::Ttl;
 
 use leaseline::scenario::{Library, Preset, Scenario, Service, parse_duration};
-use leaseline::setting::{SettingType as _, Value};
-use leaseline::time::Duration;
+use leaseline::sim::setting::{SettingType as _, Value};
+use leaseline::sim::time::Duration;
 
 /// The answer to "What do you lock with?".
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,8 +5,8 @@ mod safety_map;
 mod worst_case;
 
 use crate::app::edit::PauseRef;
-use leaseline::explore::Cell;
-use leaseline::time::Duration;
+use leaseline::analysis::explore::Cell;
+use leaseline::sim::time::Duration;
 use leaseline::{Answer, Scenario};
 use leaseline_worker::{DesignState, MapRequest};
 
@@ -47,7 +47,7 @@ pub(crate) fn pause_limit(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::explore::Explorer;
+    use leaseline::analysis::explore::Explorer;
     use leaseline::scenario::gallery_entry;
     use leaseline::{Document, Options, Verdict};
 

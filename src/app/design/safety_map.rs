@@ -5,12 +5,12 @@
 
 use crate::app::edit::{MessageEdit, message_faults};
 use crate::app::{App, Edit, PauseEdit, PauseRef, Run, Selection, describe};
-use leaseline::explore::MapTarget;
-use leaseline::id::ProcessId;
-use leaseline::protocol::{MessageName, RequestKind, Ttl};
+use leaseline::analysis::explore::MapTarget;
 use leaseline::scenario::{PauseStart, Scenario, compile};
-use leaseline::setting::keyword_enums;
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{MessageName, RequestKind, Ttl};
+use leaseline::sim::setting::keyword_enums;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::Message;
 use leaseline_worker::MapRequest;
 use std::rc::Rc;
@@ -314,7 +314,7 @@ fn fraction(part: Duration, total: Duration) -> f64 {
 mod tests {
     use super::*;
     use crate::app::{Command, page};
-    use leaseline::property::Verdict;
+    use leaseline::check::Verdict;
 
     #[test]
     fn maps_write_delays_if_there_is_no_pause() {

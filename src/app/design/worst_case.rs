@@ -31,9 +31,9 @@ impl Version {
 mod tests {
     use crate::app::route::Route;
     use crate::app::{App, Command, Draft, Edit, Place, page};
-    use leaseline::availability::{Design, Metric};
-    use leaseline::protocol::Ttl;
-    use leaseline::time::Duration;
+    use leaseline::analysis::availability::{Design, Metric};
+    use leaseline::sim::protocol::Ttl;
+    use leaseline::sim::time::Duration;
 
     #[test]
     fn worst_cases_lead_back_to_the_edited_scenario() {

@@ -3,7 +3,7 @@
 use leaseline::scenario::{
     Action, Client, Clock, Cut, Fault, Link, ProcessName, Scenario, Step, Write,
 };
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::time::{Duration, Instant};
 
 use crate::app::edit::operation::{for_each_write, writes};
 use crate::app::edit::program::message_mut;

@@ -3,7 +3,7 @@
 use crate::app::edit::pause::{clamp_duration, clamp_instant};
 use crate::app::edit::{EditError, not_found};
 use leaseline::scenario::{Fault, Scenario};
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 
 /// A change to a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,11 +6,11 @@
 use std::rc::Rc;
 
 use leaseline::Verdict;
-use leaseline::client::TokenChoice;
+use leaseline::model::client::TokenChoice;
 
-use leaseline::protocol::{Outcome, ReadMode};
-use leaseline::resource::{Check, Checks, Kind};
+use leaseline::model::resource::{Check, Checks, Kind};
 use leaseline::scenario::{FenceOn, Resource, Scenario, Service, Write};
+use leaseline::sim::protocol::{Outcome, ReadMode};
 
 use crate::app::describe::list;
 use crate::app::edit::operation::{for_each_write, writes};
@@ -283,7 +283,7 @@ pub(crate) fn side_effects(before: &Scenario, after: &Scenario) -> Option<String
 mod tests {
     use super::*;
     use crate::app::page;
-    use leaseline::lease::System;
+    use leaseline::model::service::System;
     use leaseline::scenario::{Document, gallery};
 
     fn with_checks(checks: &[Check]) -> Scenario {

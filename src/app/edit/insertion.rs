@@ -1,13 +1,13 @@
 //! Adds what a [`Tool`] draws on a lane.
 
-use leaseline::id::ProcessId;
-use leaseline::lease::FaultEffect;
-use leaseline::protocol::RequestKind;
+use leaseline::model::service::FaultEffect;
 use leaseline::scenario::{
     ClockStep, Cut, Fault, Pause, PauseCause, PauseStart, ProcessName, Scenario, Transfer,
 };
-use leaseline::sort::SortCompact as _;
-use leaseline::time::{Duration, Instant, Offset};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::RequestKind;
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::{Duration, Instant, Offset};
 use leaseline::trace::describe::lower_first;
 use leaseline_draw::view::gesture::default_tick;
 use leaseline_draw::view::{Stroke, snap};

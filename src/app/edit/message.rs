@@ -1,9 +1,9 @@
 //! Edits to the network faults of one message.
 
 use crate::app::edit::EditError;
-use leaseline::protocol::MessageName;
 use leaseline::scenario::{Fault, MAX_FAULTS, Scenario};
-use leaseline::time::{Duration, HORIZON};
+use leaseline::sim::protocol::MessageName;
+use leaseline::sim::time::{Duration, HORIZON};
 
 /// A change to the faults of one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -99,9 +99,9 @@ pub(crate) fn is_same_message(one: &str, other: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::id::ProcessId;
-    use leaseline::protocol::RequestKind;
     use leaseline::scenario::Client;
+    use leaseline::sim::id::ProcessId;
+    use leaseline::sim::protocol::RequestKind;
 
     const WRITE: MessageName = MessageName {
         client: ProcessId(0),

@@ -29,12 +29,12 @@ pub(crate) use value::{Path, ValueEdit};
 
 use crate::app::group::describe_group_edit;
 use crate::app::{control, describe, process_name};
-use leaseline::id::StepId;
-use leaseline::lease::System;
-use leaseline::protocol::{MessageName, Ttl};
-use leaseline::resource::Check;
+use leaseline::model::resource::Check;
+use leaseline::model::service::System;
 use leaseline::scenario::{Errors, Preset, Scenario};
-use leaseline::time::Instant;
+use leaseline::sim::id::StepId;
+use leaseline::sim::protocol::{MessageName, Ttl};
+use leaseline::sim::time::Instant;
 use leaseline_draw::view::control::Slider;
 use std::rc::Rc;
 

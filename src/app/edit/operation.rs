@@ -1,12 +1,12 @@
 //! Adds a read or write at a given time, and moves a step to a given time.
 
 use leaseline::Run;
-use leaseline::id::{ProcessId, StepId};
-use leaseline::kernel::Thread;
-use leaseline::protocol::RequestKind;
-use leaseline::resource::Kind;
+use leaseline::model::resource::Kind;
 use leaseline::scenario::{Action, Resource, Scenario, Step, Write, step_path};
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::id::{ProcessId, StepId};
+use leaseline::sim::kernel::Thread;
+use leaseline::sim::protocol::RequestKind;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 
 use crate::app::edit::program::{self, StepPath, siblings_mut};
 use crate::app::edit::{EditError, not_found};

@@ -1,9 +1,9 @@
 //! Edits to one pause.
 
 use crate::app::edit::{EditError, not_found};
-use leaseline::kernel::Thread;
 use leaseline::scenario::{Pause, PauseCause, PauseStart, Scenario};
-use leaseline::time::{Duration, HORIZON, Instant, TimeRange};
+use leaseline::sim::kernel::Thread;
+use leaseline::sim::time::{Duration, HORIZON, Instant, TimeRange};
 
 /// The minimum duration of an edited pause or fault. Anything shorter is too small to drag.
 pub(crate) const MIN_PAUSE: Duration = Duration::from_millis(10);

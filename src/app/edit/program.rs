@@ -3,10 +3,10 @@
 //! Faults and pauses refer to steps by number, as in `A.write#2`. These references are renumbered,
 //! so that each stays with its step.
 
-use leaseline::id::StepId;
 use leaseline::scenario::{
     Action, Client, Fault, PauseStart, Scenario, ServedBy, Step, step_names, step_path,
 };
+use leaseline::sim::id::StepId;
 
 use crate::app::edit::{EditError, Path, not_found};
 

@@ -2,9 +2,9 @@
 
 use crate::app::edit::program::siblings_mut;
 use crate::app::edit::{EditError, not_found};
-use leaseline::id::StepId;
 use leaseline::scenario::{Action, Client, MAX_STEPS, Scenario, Step, step_path};
-use leaseline::time::{Duration, HORIZON, Instant};
+use leaseline::sim::id::StepId;
+use leaseline::sim::time::{Duration, HORIZON, Instant};
 
 /// The predecessor of a step in a client's program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,11 +2,11 @@
 
 use crate::app::edit::fencing;
 use crate::app::run::Run;
-use leaseline::lease::System;
-use leaseline::protocol::LeaseOverrides;
-use leaseline::resource::Check;
+use leaseline::model::resource::Check;
+use leaseline::model::service::System;
 use leaseline::scenario::{Fault, Library, Preset, Resource, Scenario, compile, settings_error};
-use leaseline::setting::{Kind, Value};
+use leaseline::sim::protocol::LeaseOverrides;
+use leaseline::sim::setting::{Kind, Value};
 
 /// Switches to `system` and drops the settings and faults that it does not support. If `system`
 /// issues no tokens, fencing is turned off, because fenced resources would reject every write.

@@ -7,7 +7,7 @@ use crate::app::edit::rename::rename;
 use crate::app::edit::{EditError, Moment, PauseRef, Period, TypedTime, not_found};
 use crate::app::form::{Field, FieldKind, process_names};
 use leaseline::scenario::{Document, Scenario, Timestamp, parse_duration, print};
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use leaseline::trace::describe::capitalized;
 use serde_json::{Map, Value};
 use std::fmt;

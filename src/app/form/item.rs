@@ -3,7 +3,7 @@
 use crate::app::describe;
 use crate::app::edit::new_client;
 use leaseline::Scenario;
-use leaseline::lease::{FaultEffect, System};
+use leaseline::model::service::{FaultEffect, System};
 use serde_json::{Value, json};
 
 /// Returns the noun for a type of the schema.

@@ -3,11 +3,11 @@
 mod field;
 mod item;
 
-use leaseline::lease::System;
-use leaseline::protocol::LeaseOverrides;
-use leaseline::resource::Check;
+use leaseline::model::resource::Check;
+use leaseline::model::service::System;
 use leaseline::scenario::Service;
-use leaseline::setting::{SettingType as _, Value};
+use leaseline::sim::protocol::LeaseOverrides;
+use leaseline::sim::setting::{SettingType as _, Value};
 
 pub(crate) use field::{Field, FieldKind};
 pub(crate) use item::{

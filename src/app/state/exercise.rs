@@ -2,7 +2,7 @@
 
 use crate::app::version::{Source, Version};
 use crate::app::{App, Card, Command, LessonCommand, SourceText};
-use leaseline::judge::parse_submissions;
+use leaseline::course::judge::parse_submissions;
 use leaseline::scenario::Document;
 use leaseline::scenario::json::pretty_print;
 use serde_json::Value;

@@ -4,7 +4,7 @@ use crate::app::{
     App, Command, Edit, ExerciseCommand, LESSONS, LessonCommand, Problem, Route, TaskCommand,
     TaskStatus, plain_text,
 };
-use leaseline::judge::{Grade, GradeStatus, Grader, parse_submissions, verify_lesson};
+use leaseline::course::judge::{Grade, GradeStatus, Grader, parse_submissions, verify_lesson};
 use leaseline::scenario::link::{Attempt, Solution, encode_solution};
 use leaseline::scenario::{Changes, Document, Lesson, LessonStep, Task, course};
 use leaseline_verify::files;

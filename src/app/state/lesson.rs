@@ -8,7 +8,7 @@ use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::app::version::Version;
 use leaseline::scenario::Scenario;
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use std::rc::Rc;
 

@@ -3,10 +3,10 @@
 
 use std::rc::Rc;
 
-use leaseline::availability::Metric;
-use leaseline::client::OpKind;
+use leaseline::analysis::availability::Metric;
+use leaseline::model::client::OpKind;
 use leaseline::scenario::{self, DEFAULT_SCENARIO, Scenario};
-use leaseline::time::Duration;
+use leaseline::sim::time::Duration;
 
 use crate::app::document::OpenDocument;
 use crate::app::panels::TypedForm;

@@ -2,7 +2,7 @@
 
 use crate::app::playback::Playback;
 use crate::app::{App, Direction};
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline_draw::view::Story;
 use std::rc::Rc;
 

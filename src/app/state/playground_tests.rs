@@ -6,9 +6,9 @@ use crate::app::{
     editable_processes, page, write_entries,
 };
 use leaseline::Verdict;
-use leaseline::id::{ProcessId, StepId};
 use leaseline::scenario::gallery;
-use leaseline::time::Instant;
+use leaseline::sim::id::{ProcessId, StepId};
+use leaseline::sim::time::Instant;
 use leaseline_draw::view::Stroke;
 use std::rc::Rc;
 

@@ -2,8 +2,8 @@ use crate::app::{
     App, Command, Draft, Edit, FrameOutcome, LessonCommand, OpenLesson, PauseEdit, PauseRef, Route,
     TaskCommand, TaskStatus,
 };
-use leaseline::protocol::Outcome;
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::protocol::Outcome;
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Answer, Scenario, Verdict};
 use leaseline_worker::DesignState;
 use serde_json::{Value, json};

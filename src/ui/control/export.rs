@@ -5,8 +5,8 @@ use crate::ui::control::dialog;
 use crate::ui::control::figure::FigureExport;
 use crate::ui::control::standalone::standalone_form;
 use crate::web;
-use leaseline::availability::Metric;
-use leaseline::explore::Answer;
+use leaseline::analysis::availability::Metric;
+use leaseline::analysis::explore::Answer;
 use leaseline::trace::describe::short_duration;
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 use crate::app::describe::{format_seconds, parse_typed_duration};
 use crate::app::{Command, Edit};
 use crate::web;
-use leaseline::time::{Duration, HORIZON};
+use leaseline::sim::time::{Duration, HORIZON};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

@@ -2,8 +2,8 @@
 
 use crate::app::{Command, EventKind, Filter, PanelState};
 use crate::ui::control::{Choice, compact_menu};
-use leaseline::id::ProcessId;
-use leaseline::setting::Keyword as _;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::setting::Keyword as _;
 use leaseline::trace::RunInfo;
 use leaseline::trace::describe;
 use web_sys::HtmlInputElement;

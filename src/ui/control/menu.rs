@@ -1,7 +1,7 @@
 //! Menus.
 
 use crate::ui::panel::{Icon, icon};
-use leaseline::setting::Keyword;
+use leaseline::sim::setting::Keyword;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 

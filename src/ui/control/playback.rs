@@ -4,8 +4,8 @@ use crate::app::{App, Command, Direction, Run, Speed, describe};
 
 use crate::ui::control::{Choice, menu};
 use crate::ui::panel::{Icon, click, icon, icon_button};
-use leaseline::id::RecordId;
-use leaseline::time::Instant;
+use leaseline::sim::id::RecordId;
+use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::view::Folding;
 use yew::prelude::*;

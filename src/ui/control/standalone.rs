@@ -7,7 +7,7 @@ use crate::ui::RELOAD_ADVICE;
 use crate::ui::control::{Choice, blocked_download_notice, dialog, menu};
 use crate::web;
 use leaseline::scenario::LessonStep;
-use leaseline::setting::Keyword as _;
+use leaseline::sim::setting::Keyword as _;
 use yew::prelude::*;
 
 /// Renders the form as a dialog of its own.

@@ -3,8 +3,8 @@
 use crate::app::{App, Card, Command, Edit, SystemRun, describe};
 use crate::ui::control::dialog;
 use crate::ui::panel::{click, verdict_glyph};
-use leaseline::lease::System;
-use leaseline::property::Verdict;
+use leaseline::check::Verdict;
+use leaseline::model::service::System;
 use leaseline::scenario::{Preset, PresetSetting};
 use leaseline_draw::part::{keyed, part};
 use leaseline_draw::render::{TimelineProps, timeline};

@@ -3,10 +3,10 @@
 use crate::app::{OpenLesson, Run, ShownScenario, Switch, marks_in};
 use crate::ui::lesson::figure::switches;
 use crate::ui::lesson::targets::AnswerTarget;
-use leaseline::id::ProcessId;
-use leaseline::protocol::MessageName;
 use leaseline::scenario::{Control, LessonStep, Mark, ViewMode};
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::MessageName;
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::RunInfo;
 use leaseline_draw::Shared;
 use leaseline_draw::view::{Folding, Layers, Layout, LeaseBars, Scene, SceneOptions};

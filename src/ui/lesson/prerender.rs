@@ -3,7 +3,7 @@
 use crate::app::control::sliders;
 use crate::app::{App, OpenLesson, Route};
 use crate::ui::lesson::{LessonDrawing, lesson_figure, lesson_page};
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
 use leaseline_draw::view::control::Emphasis;

@@ -5,7 +5,7 @@ use crate::app::{Command, LessonCommand, OpenLesson, ShownScenario, Version};
 use crate::ui::lesson::LessonDrawing;
 use crate::ui::panel::click;
 use leaseline::scenario::{Recap, Scenario};
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};

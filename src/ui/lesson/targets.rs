@@ -6,7 +6,7 @@ use crate::ui::lesson::question::correctness_class;
 use crate::ui::panel::click;
 use crate::web;
 use leaseline::scenario::Answer;
-use leaseline::sort::SortCompact as _;
+use leaseline::sim::sort::SortCompact as _;
 use leaseline::trace::RunInfo;
 use leaseline_draw::view::{Area, Point, Px, Scene, px};
 use web_sys::{Element, HtmlElement};

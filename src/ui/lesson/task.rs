@@ -13,7 +13,7 @@ use crate::ui::lesson::solution::solution_button;
 use crate::ui::lesson::text::MarkupRenderer;
 
 use leaseline::scenario::{Paragraph, Span, Task};
-use leaseline::time::Duration;
+use leaseline::sim::time::Duration;
 use yew::prelude::*;
 
 /// The response to the student's latest action.

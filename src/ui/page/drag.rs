@@ -5,7 +5,7 @@ use crate::app::{Command, Edit, gesture_edit};
 use crate::ui::pending::Pending;
 use gloo_render::{AnimationFrame, request_animation_frame};
 use gloo_timers::callback::Timeout;
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use leaseline_draw::view::control::KnobDrag;
 use leaseline_draw::view::gesture::{Gesture, GestureOutcome, Precision};
 use leaseline_draw::view::{Orientation, Point, Px, StrokeDrag, TimeScale, snap, tick_for_range};

@@ -3,7 +3,7 @@
 use crate::app::{App, Command, OpenLesson, Theme};
 use crate::ui::page::effects::use_window_event;
 use js_sys::{JSON, Object, Reflect};
-use leaseline::setting::Keyword as _;
+use leaseline::sim::setting::Keyword as _;
 use serde::{Deserialize, Serialize};
 use web_sys::Window;
 use yew::prelude::*;

@@ -3,7 +3,7 @@
 use crate::app::{App, Card, MapPosition, OpenLesson, Place, SafetyMap};
 use crate::ui::worker::{self, Listener};
 use js_sys::Function;
-use leaseline::assessment::DesignReport;
+use leaseline::analysis::assessment::DesignReport;
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
 use leaseline_worker::{

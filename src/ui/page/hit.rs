@@ -1,8 +1,8 @@
 //! Hit testing: maps DOM elements to timeline items.
 
-use leaseline::id::{ProcessId, StepId};
-use leaseline::kernel::Label;
-use leaseline::protocol::MessageName;
+use leaseline::sim::id::{ProcessId, StepId};
+use leaseline::sim::kernel::Label;
+use leaseline::sim::protocol::MessageName;
 use leaseline_draw::view::gesture::{Part, TimelineItem};
 use web_sys::Element;
 

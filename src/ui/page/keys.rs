@@ -1,7 +1,7 @@
 //! The timeline's key bindings.
 
 use crate::app::{Command, Direction};
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::time::{Duration, Instant};
 use leaseline_draw::view::Orientation;
 use leaseline_draw::view::control::{Knob, Slider};
 use leaseline_draw::view::gesture::{Change, Grip, Part, Precision};
@@ -117,7 +117,7 @@ impl Key {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::id::ProcessId;
+    use leaseline::sim::id::ProcessId;
     use leaseline_draw::view::gesture::TimelineItem;
 
     const fn at(millis: u64) -> Instant {

@@ -3,7 +3,7 @@
 use crate::app::{App, Card, SystemRun};
 use crate::ui::pending::Pending;
 use gloo_timers::callback::Timeout;
-use leaseline::lease::System;
+use leaseline::model::service::System;
 use leaseline::scenario::Scenario;
 use std::rc::Rc;
 use yew::prelude::*;

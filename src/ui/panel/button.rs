@@ -2,8 +2,8 @@
 
 use crate::app::{Command, PanelState};
 use crate::ui::panel::{Icon, icon};
-use leaseline::id::RecordId;
-use leaseline::time::Instant;
+use leaseline::sim::id::RecordId;
+use leaseline::sim::time::Instant;
 use web_sys::Element;
 use yew::prelude::*;
 

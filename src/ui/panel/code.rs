@@ -2,7 +2,7 @@
 
 use crate::app::Run;
 use crate::app::code::{Code, code};
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use yew::prelude::*;
 

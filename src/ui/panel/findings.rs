@@ -2,8 +2,8 @@
 
 use crate::app::{Command, Run, describe};
 use crate::ui::panel::button::show_record;
-use leaseline::property::Severity;
-use leaseline::sort::SortCompact as _;
+use leaseline::check::Severity;
+use leaseline::sim::sort::SortCompact as _;
 use leaseline_draw::Shared;
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! Decorative icons. Every control also has a text label.
 
-use leaseline::property;
+use leaseline::check;
 use yew::prelude::*;
 
 /// A 16 × 16 icon, as SVG path data for its stroked and filled parts.
@@ -63,18 +63,18 @@ pub(crate) fn logo() -> Html {
 }
 
 /// Renders a verdict's icon at `size` pixels. Icons differ in shape as well as color.
-pub(crate) fn verdict_glyph(verdict: property::Verdict, size: u32) -> Html {
+pub(crate) fn verdict_glyph(verdict: check::Verdict, size: u32) -> Html {
     let size = size.to_string();
     let (class, shapes) = match verdict {
-        property::Verdict::Safe => (
+        check::Verdict::Safe => (
             "glyph safe",
             html! { <><circle cx="14" cy="14" r="13" /><path d="m8.2 14.4 4.1 4.4 7.6-9.1" /></> },
         ),
-        property::Verdict::Degraded => (
+        check::Verdict::Degraded => (
             "glyph degraded",
             html! { <><rect x="2" y="2" width="24" height="24" rx="5" /><path d="M8 14h12" /></> },
         ),
-        property::Verdict::Violated => (
+        check::Verdict::Violated => (
             "glyph violated",
             html! { <><path d="M14 2.5 27 25.5H1z" class="body" /><path d="M14 11v7M14 21.4v.2" /></> },
         ),

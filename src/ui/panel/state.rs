@@ -2,10 +2,10 @@
 
 use crate::app::{Command, PanelState, Run, describe};
 use crate::ui::panel::click;
-use leaseline::id::{FencingToken, ProcessId};
-use leaseline::kernel::readings_at;
-use leaseline::protocol::{Outcome, Reason};
-use leaseline::time::{Instant, LocalTime};
+use leaseline::sim::id::{FencingToken, ProcessId};
+use leaseline::sim::kernel::readings_at;
+use leaseline::sim::protocol::{Outcome, Reason};
+use leaseline::sim::time::{Instant, LocalTime};
 use leaseline::trace::history::LockBlocker;
 use leaseline_draw::Shared;
 use leaseline_draw::render::badge_icon;
@@ -239,7 +239,7 @@ fn resource(run: &Run, process: ProcessId, at: Instant) -> Html {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::lease::System;
+    use leaseline::model::service::System;
     use leaseline::scenario::Document;
     use leaseline_draw::part::render_to_string;
 

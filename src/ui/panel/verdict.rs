@@ -3,7 +3,7 @@
 use crate::app::{Command, Run, ShownScenario, describe};
 use crate::ui::panel::button::show_record;
 use crate::ui::panel::verdict_glyph;
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use yew::prelude::*;
 

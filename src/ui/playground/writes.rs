@@ -2,7 +2,7 @@
 
 use crate::app::{App, Command, Selection, WriteEntry, write_entries};
 use crate::ui::panel::click;
-use leaseline::sort::SortCompact as _;
+use leaseline::sim::sort::SortCompact as _;
 use leaseline::trace::describe::TimeFormat;
 use leaseline_draw::part::part;
 use leaseline_draw::render::sign_icon;

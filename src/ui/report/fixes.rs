@@ -7,8 +7,8 @@ use crate::ui::page::Reports;
 use crate::ui::panel::click;
 use crate::web;
 use leaseline::Answer;
-use leaseline::assessment::{DesignReport, Fix, READ_FIRST_ID};
-use leaseline::explore::Rating;
+use leaseline::analysis::assessment::{DesignReport, Fix, READ_FIRST_ID};
+use leaseline::analysis::explore::Rating;
 use yew::prelude::*;
 
 /// Renders the fixes, with everything else that was tried folded into one line.

@@ -6,10 +6,10 @@ use crate::ui::control::{Choice, compact_menu, menu, preset_notes, select_on_foc
 use crate::ui::panel::click;
 use crate::ui::request::{Reply, use_reply};
 use leaseline::Scenario;
-use leaseline::assessment::design_facts;
-use leaseline::questionnaire::{Guard, Work};
+use leaseline::analysis::assessment::design_facts;
+use leaseline::analysis::questionnaire::{Guard, Work};
 use leaseline::scenario::PresetSetting;
-use leaseline::setting::Keyword as _;
+use leaseline::sim::setting::Keyword as _;
 use leaseline_draw::Shared;
 use leaseline_worker::{WorkerRequest, WorkerResponse};
 use std::rc::Rc;

@@ -4,9 +4,9 @@
 use crate::app::{App, Command, MapAxes, MapPosition, SafetyMap, describe};
 use crate::ui::control::{Choice, compact_menu};
 use crate::ui::panel::on_toggle;
-use leaseline::explore::{Cell, MapTarget};
-use leaseline::property::Verdict;
-use leaseline::time::{Duration, Instant};
+use leaseline::analysis::explore::{Cell, MapTarget};
+use leaseline::check::Verdict;
+use leaseline::sim::time::{Duration, Instant};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::hatches;

@@ -14,8 +14,8 @@ mod ttl_chart;
 use crate::app::App;
 use crate::ui::control::with_code;
 use crate::ui::page::{PageContext, ShownReport};
-use leaseline::assessment::DesignReport;
-use leaseline::explore::Rating;
+use leaseline::analysis::assessment::DesignReport;
+use leaseline::analysis::explore::Rating;
 use yew::prelude::*;
 
 pub(super) use actions::{actions, markdown_card};

@@ -5,9 +5,9 @@ use crate::app::{
     set_read_mode, summarize_reads,
 };
 use crate::ui::panel::{click, verdict_glyph};
-use leaseline::lease::systems_using;
-use leaseline::protocol::ReadMode;
+use leaseline::model::service::systems_using;
 use leaseline::scenario::Group;
+use leaseline::sim::protocol::ReadMode;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use yew::prelude::*;

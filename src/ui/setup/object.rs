@@ -3,8 +3,8 @@
 use crate::app::form::{self, FieldKind, default_text, keys};
 use crate::app::{Path, ValueEdit, describe};
 use crate::ui::setup::{FormContext, collapsible, field, list, preset};
-use leaseline::resource::Check;
-use leaseline::setting::Keyword as _;
+use leaseline::model::resource::Check;
+use leaseline::sim::setting::Keyword as _;
 use serde_json::Value;
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 use crate::app::Path;
 use crate::app::form::{self, FieldKind};
 use crate::ui::setup::{FormContext, field, object};
-use leaseline::lease::FaultEffect;
+use leaseline::model::service::FaultEffect;
 use serde_json::Value;
 use yew::prelude::*;
 

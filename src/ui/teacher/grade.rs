@@ -5,7 +5,7 @@ use crate::app::{App, Command, ExerciseCommand};
 use crate::ui::RELOAD_ADVICE;
 use crate::ui::control::{blocked_download_notice, dialog};
 use crate::ui::request::{Reply, use_reply};
-use leaseline::judge::{Grade, GradeStatus, grades_to_csv, summarize_grades};
+use leaseline::course::judge::{Grade, GradeStatus, grades_to_csv, summarize_grades};
 use leaseline_worker::{WorkerRequest, WorkerResponse};
 use std::rc::Rc;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};

@@ -1,12 +1,12 @@
 //! Asks Leaseline for the schedule that a behavior replays on real servers.
 
 use anyhow::{Context as _, Result, bail};
-use leaseline::assessment::Detail;
-use leaseline::availability::{Design, Metric};
-use leaseline::explore::Rating;
-use leaseline::protocol::Note;
+use leaseline::analysis::assessment::Detail;
+use leaseline::analysis::availability::{Design, Metric};
+use leaseline::analysis::explore::Rating;
 use leaseline::scenario::{Action, Fault, PauseStart, Step, compile};
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::protocol::Note;
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
 use leaseline::{Document, Options, Run, Scenario};
 use leaseline_verify::conformance::{Behavior, Replay};

@@ -5,10 +5,10 @@ mod hand_written;
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use hand_written::HandWritten;
-use leaseline::kernel::{Observer, Record, RecordKind};
-use leaseline::property::Monitors;
-use leaseline::protocol::{Note, Outcome, Payload};
+use leaseline::check::Monitors;
 use leaseline::scenario::{Plan, Simulator, compile};
+use leaseline::sim::kernel::{Observer, Record, RecordKind};
+use leaseline::sim::protocol::{Note, Outcome, Payload};
 use leaseline::trace::Trace;
 use leaseline::{Document, Options};
 use std::hint::black_box;

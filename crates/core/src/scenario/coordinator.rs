@@ -1,24 +1,24 @@
 //! The choice between a lock service and a Raft group.
 
-use crate::copy::clone_in_place;
-use crate::id::{GrantId, ProcessId};
-use crate::kernel::{Readings, Wake};
-use crate::protocol::{Effects, Membership, Payload};
-use crate::time::Duration;
-use crate::{lease, raft};
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::{GrantId, ProcessId};
+use crate::sim::kernel::{Readings, Wake};
+use crate::sim::protocol::{Effects, Membership, Payload};
+use crate::sim::time::Duration;
+use crate::{model::raft, model::service};
 
 /// The system that decides which process may act.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Coordinator {
     /// A lock service that grants leases to clients.
-    Lock(lease::Settings),
+    Lock(service::Settings),
     /// A Raft group that elects a leader and replicates a register.
     Raft(raft::Settings),
 }
 
 impl Coordinator {
     /// Returns the settings of the lock service, or `None` for a Raft group.
-    pub const fn lock(&self) -> Option<&lease::Settings> {
+    pub const fn lock(&self) -> Option<&service::Settings> {
         match self {
             Self::Lock(service) => Some(service),
             Self::Raft(_) => None,
@@ -51,7 +51,7 @@ impl Coordinator {
 /// A run uses only one field. The other keeps its buffers for later plans.
 #[derive(Debug, Default)]
 pub(super) struct Nodes {
-    service: lease::Service,
+    service: service::Service,
     group: raft::Group,
 }
 

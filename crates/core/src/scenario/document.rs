@@ -2,8 +2,8 @@
 
 use serde_json::Value;
 
+use crate::check::Expectation;
 use crate::codec::quoted;
-use crate::property::Expectation;
 use crate::scenario::error::Path;
 use crate::scenario::format::{File, VariantKeys, decode};
 use crate::scenario::{
@@ -232,7 +232,10 @@ mod tests {
         )
         .unwrap();
         let variant = document.variant("fencing off").unwrap();
-        assert_eq!(variant.scenario.resources[0].check, Some(crate::resource::Check::None.into()));
+        assert_eq!(
+            variant.scenario.resources[0].check,
+            Some(crate::model::resource::Check::None.into())
+        );
         assert_eq!(variant.expect.as_ref().unwrap().verdict, None);
         assert_eq!(variant.value["expect"]["stale_writes_accepted"], 0);
         assert!(variant.variants.is_empty() && variant.value.get("variants").is_none());

@@ -1,6 +1,6 @@
 //! Parses durations such as `250us`, `3.4s` and `1m30s`.
 
-use crate::time::{Duration, HORIZON, UNITS};
+use crate::sim::time::{Duration, HORIZON, UNITS};
 
 /// Parses a duration that may be negative. Returns `(is_negative, magnitude)`.
 pub(super) fn signed_duration(text: &str) -> Result<(bool, Duration), String> {

@@ -1,11 +1,11 @@
 //! Simulates past the end of a run to find out whether any work was cut off.
 
-use crate::client::{Op, OpKind};
-use crate::id::ProcessId;
-use crate::kernel::{FaultKind, FaultSetup, MessageFault, Observer};
-use crate::protocol::{MessageName, Note, Payload};
+use crate::model::client::{Op, OpKind};
 use crate::scenario::{Plan, Simulator};
-use crate::time::{Duration, HORIZON, Instant};
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::{FaultKind, FaultSetup, MessageFault, Observer};
+use crate::sim::protocol::{MessageName, Note, Payload};
+use crate::sim::time::{Duration, HORIZON, Instant};
 use crate::trace::{Record, RecordKind};
 
 /// The number of times that the programs may run before they are considered to loop forever.

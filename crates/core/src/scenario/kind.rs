@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::resource::{Check, Kind};
+use crate::model::resource::{Check, Kind};
 use crate::scenario::{Action, Scenario, Step, Write};
 
 impl Scenario {

@@ -31,7 +31,7 @@ mod upgrade;
 mod validate;
 
 pub use crate::codec::closest;
-pub use crate::setting::Keyword;
+pub use crate::sim::setting::Keyword;
 pub(crate) use compile::defaults::{HEARTBEAT, lease as lease_settings};
 pub(crate) use compile::service_fault;
 pub use compile::{Compiled, compile, unmatched_faults};

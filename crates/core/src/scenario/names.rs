@@ -7,10 +7,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::codec::quoted_list;
-use crate::id::{ProcessId, ResourceId};
-use crate::protocol::{MessageName, RequestKind};
 use crate::scenario::validate::MAX_NAME_CHARS;
 use crate::scenario::{Node, Scenario};
+use crate::sim::id::{ProcessId, ResourceId};
+use crate::sim::protocol::{MessageName, RequestKind};
 
 /// The main rules for names, for editors. The validator also rejects a few invisible characters.
 const NAME_PATTERN: &str = r"^[^#\s\x00-\x1f]([^#\x00-\x1f]*[^#\s\x00-\x1f])?$";

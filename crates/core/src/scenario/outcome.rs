@@ -4,16 +4,16 @@ use std::ops::Range;
 
 use serde_json::Value;
 
-use crate::codec;
-use crate::property::{
+use crate::check::{
     Bounds, Expectation, ExpectedGrant, ExpectedLeader, ExpectedRead, ExpectedWrite, Metric,
     Verdict,
 };
+use crate::codec;
 use crate::scenario::error::Path;
 use crate::scenario::json::{Position, parse, pretty_print};
 use crate::scenario::{Document, Errors, Keyword as _, Run, Scenario};
-use crate::sort::SortCompact as _;
-use crate::time::Instant;
+use crate::sim::sort::SortCompact as _;
+use crate::sim::time::Instant;
 
 /// Returns `text` with each `expect` updated to the current outcome of its scenario or variant.
 /// Only the verdict, events, data and harm counts change; the rest of the file is preserved.

@@ -13,7 +13,7 @@ use crate::codec::quoted;
 use crate::scenario::error::Path;
 use crate::scenario::json::MAX_FILE_BYTES;
 use crate::scenario::{Errors, Scenario, print};
-use crate::setting::keyword_enums;
+use crate::sim::setting::keyword_enums;
 
 /// The maximum number of operations in a patch.
 const MAX_OPERATIONS: usize = 256;

@@ -1,9 +1,9 @@
 //! The compiled form of a scenario.
 
 use crate::scenario::Coordinator;
-use crate::time::{Duration, Instant};
+use crate::sim::time::{Duration, Instant};
 use crate::trace::{MonitorConfig, RunInfo};
-use crate::{client, kernel, resource};
+use crate::{model::client, model::resource, sim::kernel};
 
 /// The input of one run, with names resolved to ids and all defaults filled in.
 #[derive(Clone, Debug)]
@@ -14,9 +14,9 @@ pub struct Plan {
     pub kernel: kernel::Setup,
     /// The lock service or Raft group.
     pub coordinator: Coordinator,
-    /// The resources, indexed by [`ResourceId`](crate::id::ResourceId).
+    /// The resources, indexed by [`ResourceId`](crate::sim::id::ResourceId).
     pub resources: Vec<resource::Settings>,
-    /// The clients, indexed by [`ProcessId`](crate::id::ProcessId).
+    /// The clients, indexed by [`ProcessId`](crate::sim::id::ProcessId).
     pub clients: Vec<client::Settings>,
     /// The longest TTL that any client requests, or `None` if no lease expires.
     pub ttl: Option<Duration>,

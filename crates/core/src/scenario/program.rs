@@ -1,10 +1,10 @@
 //! Unrolls a client's repeats and resolves references to its steps.
 
-use crate::id::StepId;
-use crate::protocol::RequestKind;
 use crate::scenario::names::parse_ordinal;
 use crate::scenario::{Action, Client, Step};
-use crate::time::Duration;
+use crate::sim::id::StepId;
+use crate::sim::protocol::RequestKind;
+use crate::sim::time::Duration;
 
 /// One operation of an unrolled program.
 #[derive(Clone, Copy, Debug)]

@@ -1,10 +1,10 @@
 //! Compiles, simulates and checks a scenario in one call.
 
-use crate::id::RecordId;
-use crate::property::Report;
+use crate::check::Report;
 use crate::scenario::ending::cut_off_clients;
 use crate::scenario::{Compiled, Errors, Plan, Scenario, Simulator, Timestamp, compile};
-use crate::time::Instant;
+use crate::sim::id::RecordId;
+use crate::sim::time::Instant;
 use crate::trace::describe::TimeFormat;
 use crate::trace::{Record, RecordKind, Trace};
 

@@ -1,15 +1,15 @@
 //! The driver that connects the kernel to the state machines of a plan.
 
-use crate::client::{Client, Wiring};
-use crate::copy::clone_in_place;
-use crate::id::ProcessId;
-use crate::kernel::{Effect, Kernel, Observer, Wake};
-use crate::protocol::{Effects, Membership, Note, Outcome, Payload};
-use crate::raft::Group;
-use crate::resource::{Check, Resource};
+use crate::model::client::{Client, Wiring};
+use crate::model::raft::Group;
+use crate::model::resource::{Check, Resource};
 use crate::scenario::Plan;
 use crate::scenario::coordinator::Nodes;
-use crate::time::{Duration, Instant};
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::{Effect, Kernel, Observer, Wake};
+use crate::sim::protocol::{Effects, Membership, Note, Outcome, Payload};
+use crate::sim::time::{Duration, Instant};
 use crate::trace::{Role, Trace};
 
 /// Runs plans, reusing its buffers. Once they have grown, a lock service run does not allocate.

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::scenario::format::File;
 use crate::scenario::{Errors, Scenario, Timestamp, parse_duration, print};
-use crate::time::{Duration, HORIZON, Instant};
+use crate::sim::time::{Duration, HORIZON, Instant};
 use crate::trace::describe;
 
 /// The keys whose values are instants.
@@ -149,7 +149,7 @@ fn map_instant(key: &str, value: &mut Value, convert: &mut Convert<'_>) {
 #[cfg(test)]
 mod tests {
     use crate::scenario::{Document, print};
-    use crate::time::Instant;
+    use crate::sim::time::Instant;
 
     /// Builds a scenario that uses each of `times` under a different key.
     fn scenario(times: [&str; 7]) -> String {

@@ -4,7 +4,7 @@ use std::fmt;
 
 use time::{Date, Month};
 
-use crate::time::{Duration, Instant, Offset};
+use crate::sim::time::{Duration, Instant, Offset};
 use crate::trace::describe;
 
 const SECOND: i64 = 1_000_000;

@@ -148,9 +148,9 @@ mod tests {
 
     #[test]
     fn every_current_name_exists() {
-        use crate::property::FindingId;
-        use crate::protocol::LeaseOverrides;
-        use crate::setting::Keyword as _;
+        use crate::check::FindingId;
+        use crate::sim::protocol::LeaseOverrides;
+        use crate::sim::setting::Keyword as _;
 
         assert!(LEASE_KEYS.iter().all(|(_, key)| LeaseOverrides::KEYS.contains(key)));
         assert!(FINDINGS.iter().all(|(_, id)| FindingId::from_keyword(id).is_some()));

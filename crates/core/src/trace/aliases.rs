@@ -1,7 +1,7 @@
 //! Written values that stand for the same operation, because they share an idempotency key.
 
-use crate::copy::clone_in_place;
-use crate::id::{KeyId, ResourceId, ValueId};
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::{KeyId, ResourceId, ValueId};
 
 /// The values that share an operation with another value.
 #[derive(Debug, Default, PartialEq, Eq)]

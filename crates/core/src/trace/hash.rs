@@ -55,8 +55,8 @@ impl Trace {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::id::{ProcessId, RecordId};
-    use crate::time::Instant;
+    use crate::sim::id::{ProcessId, RecordId};
+    use crate::sim::time::Instant;
     use crate::trace::{Record, RecordKind};
 
     #[test]

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
-use crate::time::Instant;
+use crate::sim::time::Instant;
 use crate::trace::describe::{EventFormatter, TimeFormat};
 use crate::trace::history::History;
 use crate::trace::{Record, RecordKind, Role, RunInfo, Trace};

@@ -13,11 +13,11 @@ pub use listing::listing;
 
 use std::collections::BTreeMap;
 
-use crate::id::{KeyId, ProcessId, RecordId, ResourceId, ValueId};
-use crate::kernel::{self, Observer, Thread};
-use crate::protocol::{ErrorNames, Note, Payload, ReadMode};
-use crate::resource::{Check, Kind, Numeric};
-use crate::time::{Duration, Instant, TimeRange};
+use crate::model::resource::{Check, Kind, Numeric};
+use crate::sim::id::{KeyId, ProcessId, RecordId, ResourceId, ValueId};
+use crate::sim::kernel::{self, Observer, Thread};
+use crate::sim::protocol::{ErrorNames, Note, Payload, ReadMode};
+use crate::sim::time::{Duration, Instant, TimeRange};
 
 /// A kernel record with Leaseline's payload and note types.
 pub type Record = kernel::Record<Payload, Note>;

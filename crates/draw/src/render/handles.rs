@@ -1,8 +1,8 @@
 //! Drag handles. Their `data-*` attributes tell the page's event handlers what is being dragged.
 
-use leaseline::id::ProcessId;
-use leaseline::protocol::RequestKind;
-use leaseline::time::Instant;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::RequestKind;
+use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
 use yew::virtual_dom::VTag;
 use yew::{Html, classes, html};

@@ -16,8 +16,8 @@ mod tests;
 
 use std::rc::Rc;
 
-use leaseline::id::{ProcessId, RecordId};
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::id::{ProcessId, RecordId};
+use leaseline::sim::time::{Duration, Instant};
 use yew::{AttrValue, Html, html};
 
 use crate::Shared;

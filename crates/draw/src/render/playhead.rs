@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use yew::virtual_dom::VTag;
 use yew::{Html, html};
 

@@ -11,7 +11,7 @@ fn render(layout: Layout, editable: bool) -> String {
     let scene = Rc::new(Scene::new(&run, &layout));
     let props = TimelineProps {
         playhead: Some(tenths(153)),
-        selected: Some(TimelineItem::Pause { process: leaseline::id::ProcessId(0), index: 0 }),
+        selected: Some(TimelineItem::Pause { process: leaseline::sim::id::ProcessId(0), index: 0 }),
         editable,
         ..TimelineProps::picture(scene, "ll")
     };
@@ -126,7 +126,7 @@ fn marks_differ_without_their_colors() {
     }
     // Clients that share a hue do not share a badge.
     let clients: Vec<_> =
-        (0..36).map(|n| Appearance::for_client(leaseline::id::ProcessId(n))).collect();
+        (0..36).map(|n| Appearance::for_client(leaseline::sim::id::ProcessId(n))).collect();
     for (n, appearance) in clients.iter().enumerate() {
         assert!(!clients[..n].contains(appearance), "client {n}");
     }

@@ -1,6 +1,6 @@
 //! The time axis, the grid, and the playhead's chip.
 
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
 
 use super::ticks::{ticks, without_unit};

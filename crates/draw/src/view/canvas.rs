@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use leaseline::Run;
-use leaseline::id::{ProcessId, RecordId};
-use leaseline::sort::SortCompact as _;
-use leaseline::time::TimeRange;
+use leaseline::sim::id::{ProcessId, RecordId};
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::TimeRange;
 use leaseline::trace::history::{History, Message, Operation, StepStart};
 use leaseline::trace::{Role, RunInfo, describe};
 

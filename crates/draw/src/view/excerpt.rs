@@ -4,9 +4,9 @@
 //! renewals, denials or heartbeats is still drawn in full, because those are folded or thinned out.
 
 use leaseline::Run;
-use leaseline::id::RecordId;
-use leaseline::protocol::{Note, Payload, RaftNote};
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::id::RecordId;
+use leaseline::sim::protocol::{Note, Payload, RaftNote};
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::{Record, RecordKind, describe};
 
 use super::{

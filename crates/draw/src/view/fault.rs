@@ -1,7 +1,7 @@
 //! Scheduled faults: partitions, slow links, crashes, shutdowns, and failures of the lock service.
 
-use leaseline::id::{ProcessId, RecordId};
-use leaseline::time::TimeRange;
+use leaseline::sim::id::{ProcessId, RecordId};
+use leaseline::sim::time::TimeRange;
 use leaseline::trace::history::FaultSpan;
 use leaseline::trace::{FaultInfo, Role, describe};
 

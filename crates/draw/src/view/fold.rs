@@ -4,12 +4,12 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::id::{ProcessId, RecordId};
-use leaseline::kernel::LossCause;
-use leaseline::property::Report;
-use leaseline::protocol::{Outcome, Payload, RequestKind};
-use leaseline::sort::SortCompact as _;
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::check::Report;
+use leaseline::sim::id::{ProcessId, RecordId};
+use leaseline::sim::kernel::LossCause;
+use leaseline::sim::protocol::{Outcome, Payload, RequestKind};
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::{History, Message, Operation};
 use leaseline::trace::{Record, Trace};
 

@@ -1,6 +1,6 @@
 //! The coordinate system of a scene.
 
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::TimeFormat;
 
 use super::{

@@ -1,7 +1,7 @@
 //! Collapses long idle intervals on the time axis.
 
-use leaseline::sort::SortCompact as _;
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 
 const MAX_GAPS: usize = 4;
 

@@ -5,9 +5,9 @@
 //! independent of the tick marks on the axis. An item's start never moves past its end.
 
 use crate::view::{TimeScale, snap};
-use leaseline::id::{ProcessId, StepId};
-use leaseline::protocol::MessageName;
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::id::{ProcessId, StepId};
+use leaseline::sim::protocol::MessageName;
+use leaseline::sim::time::{Duration, Instant};
 
 /// The distance in pixels at which a press becomes a drag.
 pub(super) const DRAG_THRESHOLD: f64 = 3.0;
@@ -264,7 +264,7 @@ mod tests {
     use super::*;
 
     use crate::view::px;
-    use leaseline::time::TimeRange;
+    use leaseline::sim::time::TimeRange;
 
     fn tenths(tenths: u64) -> Instant {
         Instant::from_micros(tenths * 100_000)

@@ -2,7 +2,7 @@
 
 use crate::view::{Bracket, Orientation};
 use leaseline::scenario::ViewMode;
-use leaseline::time::TimeRange;
+use leaseline::sim::time::TimeRange;
 
 /// The settings for laying out a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

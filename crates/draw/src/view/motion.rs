@@ -1,8 +1,8 @@
 //! The things that move while a run is in progress: countdowns and writes on their way.
 
-use leaseline::id::ProcessId;
-use leaseline::protocol::{Outcome, Payload};
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{Outcome, Payload};
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe;
 use leaseline::trace::history::Message;
 

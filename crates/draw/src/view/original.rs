@@ -1,6 +1,6 @@
 //! Outlines of the original run, drawn over an edited one.
 
-use leaseline::id::RecordId;
+use leaseline::sim::id::RecordId;
 
 use super::{Px, Scene, Shape, Subject, px};
 

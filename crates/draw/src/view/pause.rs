@@ -1,8 +1,8 @@
 //! Pauses of clients and replicas.
 
-use leaseline::id::ProcessId;
-use leaseline::kernel::Thread;
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::kernel::Thread;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::PauseSpan;
 use leaseline::trace::{PauseInfo, describe};
 

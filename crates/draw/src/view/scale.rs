@@ -1,7 +1,7 @@
 //! Converts between instants and coordinates.
 
 use crate::view::{Gaps, Px};
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 
 /// A mapping between true time and coordinates along the time axis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -3,10 +3,10 @@
 use std::rc::Rc;
 
 use leaseline::Run;
-use leaseline::id::{ProcessId, RecordId};
-use leaseline::property::Report;
-use leaseline::protocol::MessageName;
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::check::Report;
+use leaseline::sim::id::{ProcessId, RecordId};
+use leaseline::sim::protocol::MessageName;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::{Trace, describe};
 
 use super::canvas::distinctive_ending;

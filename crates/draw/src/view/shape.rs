@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use leaseline::id::{FencingToken, GrantId, ProcessId, RecordId};
-use leaseline::property::Report;
-use leaseline::protocol::{MessageName, Outcome};
-use leaseline::time::Instant;
+use leaseline::check::Report;
+use leaseline::sim::id::{FencingToken, GrantId, ProcessId, RecordId};
+use leaseline::sim::protocol::{MessageName, Outcome};
+use leaseline::sim::time::Instant;
 use leaseline::trace::history::Operation;
 
 use super::{Area, Bracket, Label, Point, Px};

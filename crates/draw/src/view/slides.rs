@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use leaseline::Run;
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 
 use super::{Depth, Label, Point, Px, Scene, Shape, Story, Summary, Tone, px, summary};
 

@@ -1,8 +1,8 @@
 //! The part of a run that the time axis shows.
 
 use leaseline::Run;
-use leaseline::protocol::GrantEnd;
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::protocol::GrantEnd;
+use leaseline::sim::time::{Instant, TimeRange};
 
 /// The room after the last event, as a divisor of the time until that event.
 const MARGIN_DIVISOR: u64 = 6;

@@ -1,6 +1,6 @@
 //! A drag along an empty stretch of a lane, which draws something new there.
 
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 
 use super::gesture::{DRAG_THRESHOLD, Precision};
 use super::{Anchor, Label, Lane, Point, Px, Scene, Shape, TimeScale, Tone, px, snap};

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use leaseline::Run;
-use leaseline::id::ProcessId;
-use leaseline::protocol::Outcome;
-use leaseline::resource::Numeric;
-use leaseline::sort::SortCompact as _;
-use leaseline::time::Instant;
+use leaseline::model::resource::Numeric;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::Outcome;
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::Instant;
 use leaseline::trace::describe::{self, capitalized};
 use leaseline::trace::history::{GroupHistory, Operation};
 

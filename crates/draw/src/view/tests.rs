@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use leaseline::Run;
 use leaseline::scenario::{Document, gallery, gallery_entry};
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 
 use super::{Area, Class, Depth, Lane, Layout, Point, Scene, Shape, ViewMode, px};
 

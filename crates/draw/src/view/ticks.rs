@@ -1,7 +1,7 @@
 //! Chooses and formats the ticks of the time axis.
 
 use crate::view::TimeScale;
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::describe::{self, TimeFormat};
 
 /// One tick of the time axis.
@@ -128,7 +128,7 @@ fn format_base_60(count: u64) -> String {
 mod tests {
     use super::*;
     use crate::view::{Px, px};
-    use leaseline::time::TimeRange;
+    use leaseline::sim::time::TimeRange;
 
     fn numbers(micros: u64, pixels: i32) -> Vec<String> {
         labels(TimeFormat::default(), micros, pixels)

@@ -1,9 +1,9 @@
 //! The events that a program sees through a client library, which hides the individual requests.
 
 use leaseline::Run;
-use leaseline::id::ProcessId;
-use leaseline::protocol::{BeliefEnd, LossSignal, Note, Outcome};
-use leaseline::time::Instant;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{BeliefEnd, LossSignal, Note, Outcome};
+use leaseline::sim::time::Instant;
 use leaseline::trace::RecordKind;
 
 use super::{Arrival, Response, Time};

@@ -12,9 +12,9 @@ pub use recording::{
 };
 pub use standard::{EXEMPTIONS, STANDARD_BEHAVIORS};
 
-use leaseline::protocol::{MessageName, Outcome, Payload, RequestKind};
 use leaseline::scenario::Errors;
-use leaseline::time::Instant;
+use leaseline::sim::protocol::{MessageName, Outcome, Payload, RequestKind};
+use leaseline::sim::time::Instant;
 use leaseline::trace::Role;
 use leaseline::{Document, Run};
 use serde_json::Value;

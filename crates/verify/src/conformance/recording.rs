@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use leaseline::scenario::parse_duration;
-use leaseline::time::Duration;
+use leaseline::sim::time::Duration;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};

@@ -9,9 +9,9 @@ pub use mutate::input;
 use std::rc::Rc;
 
 use fastrand::Rng;
-use leaseline::explore::{Budget, Options};
-use leaseline::judge::{WorkBudget, judge_with_budget, verify_lesson_with_budget};
-use leaseline::property::{ReportHeader, compare};
+use leaseline::analysis::explore::{Budget, Options};
+use leaseline::check::{ReportHeader, compare};
+use leaseline::course::judge::{WorkBudget, judge_with_budget, verify_lesson_with_budget};
 use leaseline::scenario::{link, print};
 use leaseline::trace::{ascii, listing};
 use leaseline::{Document, Run, Scenario};

@@ -6,11 +6,11 @@
 //! the analysis is too generous.
 
 use fastrand::Rng;
-use leaseline::client::{Else, TokenChoice, WriteElse};
-use leaseline::lease::System;
-use leaseline::protocol::{LeaseOverrides, Outcome, ReadMode, SafetyRule};
+use leaseline::model::client::{Else, TokenChoice, WriteElse};
+use leaseline::model::service::System;
 use leaseline::scenario::FenceOn;
-use leaseline::setting::{Keyword, Kind, Setting};
+use leaseline::sim::protocol::{LeaseOverrides, Outcome, ReadMode, SafetyRule};
+use leaseline::sim::setting::{Keyword, Kind, Setting};
 use leaseline::{Check, Document, Scenario};
 use serde_json::{Value, json};
 
@@ -354,7 +354,7 @@ impl Generator {
             0..=4 => checks.insert(self.rng.usize(..=checks.len()), json!(self.keyword::<Check>())),
             5 => drop(checks.remove(self.rng.usize(..checks.len()))),
             6 => resource["fence_on"] = json!(self.keyword::<FenceOn>()),
-            7 => resource["kind"] = json!(self.keyword::<leaseline::resource::Kind>()),
+            7 => resource["kind"] = json!(self.keyword::<leaseline::model::resource::Kind>()),
             8 => resource["highest_token"] = json!(self.rng.u8(..3)),
             _ => resource["retention"] = json!(self.duration()),
         }

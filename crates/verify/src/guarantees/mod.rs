@@ -11,12 +11,12 @@ pub use schedule::{Attack, harmful_schedules};
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::explore::Budget;
-use leaseline::guarantee::Guarantee;
-use leaseline::kernel::Observer as _;
-use leaseline::lease::System;
+use leaseline::analysis::explore::Budget;
+use leaseline::analysis::guarantee::Guarantee;
+use leaseline::model::service::System;
 use leaseline::scenario::{Action, Step};
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::kernel::Observer as _;
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Answer, Document, Options, Run, Scenario, Verdict};
 use serde_json::{Value, json};
 

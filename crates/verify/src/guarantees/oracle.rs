@@ -5,12 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use leaseline::client::OpKind;
-use leaseline::id::{KeyId, ProcessId};
-use leaseline::kernel::Observer;
-use leaseline::protocol::{Decision, MessageName, Note, Outcome, Payload};
-use leaseline::resource::Kind;
+use leaseline::model::client::OpKind;
+use leaseline::model::resource::Kind;
 use leaseline::scenario::Plan;
+use leaseline::sim::id::{KeyId, ProcessId};
+use leaseline::sim::kernel::Observer;
+use leaseline::sim::protocol::{Decision, MessageName, Note, Outcome, Payload};
 use leaseline::trace::{Record, RecordKind};
 
 /// A way in which the data is wrong.

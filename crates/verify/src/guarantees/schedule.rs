@@ -5,17 +5,17 @@ use std::collections::BTreeSet;
 use std::mem;
 
 use fastrand::Rng;
-use leaseline::guarantee::Breach;
-use leaseline::id::{ProcessId, ResourceId, StepId};
-use leaseline::kernel::{Observer, Thread};
-use leaseline::lease::FaultEffect;
-use leaseline::property::Monitors;
-use leaseline::protocol::{MessageName, Note, Outcome, Payload, RequestKind};
+use leaseline::analysis::guarantee::Breach;
+use leaseline::check::Monitors;
+use leaseline::model::service::FaultEffect;
 use leaseline::scenario::{
     ClockStep, Cut, Fault, Pause, PauseStart, Plan, ProcessName, Simulator, Transfer, compile,
     step_names,
 };
-use leaseline::time::{Duration, Instant, Offset};
+use leaseline::sim::id::{ProcessId, ResourceId, StepId};
+use leaseline::sim::kernel::{Observer, Thread};
+use leaseline::sim::protocol::{MessageName, Note, Outcome, Payload, RequestKind};
+use leaseline::sim::time::{Duration, Instant, Offset};
 use leaseline::trace::{Record, RecordKind};
 use leaseline::{Scenario, Verdict};
 

@@ -1,6 +1,6 @@
 //! Checks that a run without a stored trace reuses the previous run's allocations.
 
-use leaseline::property::Monitors;
+use leaseline::check::Monitors;
 use leaseline::scenario::{Document, Plan, Simulator, compile, gallery};
 use serde_json::json;
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::guarantee::{Gap, Guarantee, assumption_ids};
-use leaseline::protocol::SafetyRule;
+use leaseline::analysis::guarantee::{Gap, Guarantee, assumption_ids};
+use leaseline::sim::protocol::SafetyRule;
 use leaseline::{Document, Options, Scenario, Verdict};
 use leaseline_verify::files;
 use serde_json::{Value, json};

@@ -1,9 +1,9 @@
 //! Tests that the answer describes the design rather than one timeline.
 
-use leaseline::explore::{Answer, Budget, Conclusion, Explorer, Options};
-use leaseline::property::{FindingId, Report, Verdict};
+use leaseline::analysis::explore::{Answer, Budget, Conclusion, Explorer, Options};
+use leaseline::check::{FindingId, Report, Verdict};
 use leaseline::scenario::{Document, Fault, Scenario, gallery, gallery_entry, print};
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 
 use leaseline_verify::files;
 
@@ -84,7 +84,7 @@ fn the_search_moves_a_read_earlier_to_expose_a_fast_clock() {
 #[test]
 fn each_assumption_has_a_counterexample() {
     let mut leader_lease = design("lease-without-clock");
-    leader_lease.group.as_mut().unwrap().reads = Some(leaseline::protocol::ReadMode::Lease);
+    leader_lease.group.as_mut().unwrap().reads = Some(leaseline::sim::protocol::ReadMode::Lease);
     let api = Document::parse(gallery_entry("external-api").unwrap().json).unwrap();
     for (scenario, id) in [
         (design("database-counter"), "failover"),

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 
 use leaseline::Verdict;
-use leaseline::assessment::{DesignReport, Detail, Fix, MAX_FIXES, Question};
-use leaseline::availability::{Design, Metric, Tuning, Value};
-use leaseline::explore::{Budget, Options, Rating};
-use leaseline::property::AvailabilityLimits;
-use leaseline::protocol::Outcome;
-use leaseline::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::analysis::assessment::{DesignReport, Detail, Fix, MAX_FIXES, Question};
+use leaseline::analysis::availability::{Design, Metric, Tuning, Value};
+use leaseline::analysis::explore::{Budget, Options, Rating};
+use leaseline::analysis::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::check::AvailabilityLimits;
 use leaseline::scenario::{Document, Library, Preset, Scenario, gallery_entry, parse_duration};
-use leaseline::time::Duration;
+use leaseline::sim::protocol::Outcome;
+use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;
 use leaseline_verify::conformance::{Recording, recorded_systems};
 use leaseline_verify::files;
@@ -358,7 +358,7 @@ fn a_job_that_outlasts_its_lease_gets_the_change_that_stops_that_first() {
 
 #[test]
 fn a_preset_declares_only_remedies_that_exist() {
-    let catalog = files::read("crates/core/src/explore/remedy/catalog.rs");
+    let catalog = files::read("crates/core/src/analysis/explore/remedy/catalog.rs");
     for preset in Preset::all() {
         for remedy in &preset.remedies {
             assert!(

@@ -1,10 +1,10 @@
 //! Checks the availability figures against plain sweeps that share no code with their search.
 
-use leaseline::availability::{Design, Figure, Metric, Value};
-use leaseline::lease::System;
-use leaseline::protocol::{BeliefEnd, Note, RaftNote, ReplicaRole};
+use leaseline::analysis::availability::{Design, Figure, Metric, Value};
+use leaseline::model::service::System;
 use leaseline::scenario::{Preset, compile, parse_duration, print, simulate};
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::protocol::{BeliefEnd, Note, RaftNote, ReplicaRole};
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::{Record, RecordKind};
 use leaseline::{Document, Scenario};
 use leaseline_verify::files;

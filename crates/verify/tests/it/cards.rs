@@ -1,7 +1,7 @@
 //! Checks `www/cards/`. Each card briefly answers the same questions about one lock service.
 
 use leaseline::Document;
-use leaseline::lease::System;
+use leaseline::model::service::System;
 use serde_json::Value;
 
 use leaseline_verify::conformance::{Recording, recorded_systems};

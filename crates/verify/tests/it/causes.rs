@@ -1,6 +1,6 @@
 //! Explanations name the faults and settings that the outcome depends on, and no others.
 
-use leaseline::property::{CauseKind, FindingId};
+use leaseline::check::{CauseKind, FindingId};
 use leaseline::scenario::gallery;
 use leaseline::trace::ascii;
 use leaseline::trace::describe::plain;
@@ -195,7 +195,7 @@ fn a_forgotten_fence_is_explained() {
 
 #[test]
 fn a_stale_write_is_not_blamed_on_the_rightful_holders_deadline() {
-    use leaseline::questionnaire::most_instructive;
+    use leaseline::analysis::questionnaire::most_instructive;
     let client = |name: &str, starts: &str| {
         let steps =
             json!([{ "acquire": {} }, { "work": "4s" }, { "write": name }, { "release": {} }]);

@@ -1,10 +1,10 @@
 //! Tests leases whose expiry is stamped with one machine's clock and compared with another's.
 
 use fastrand::Rng;
-use leaseline::lease::System;
+use leaseline::model::service::System;
 use leaseline::scenario::{Changes, gallery_entry};
 use leaseline::scenario::{Clock, compile, simulate};
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Run, Scenario};

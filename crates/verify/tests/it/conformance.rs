@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::availability::{Design, Metric};
+use leaseline::analysis::availability::{Design, Metric};
 use leaseline::scenario::Fault;
 use leaseline::{Document, Scenario, Verdict};
 use serde_json::Value;

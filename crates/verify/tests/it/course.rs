@@ -5,8 +5,8 @@
 
 use std::sync::LazyLock;
 
-use leaseline::explore::{Budget, Options};
-use leaseline::judge::{attack, judge};
+use leaseline::analysis::explore::{Budget, Options};
+use leaseline::course::judge::{attack, judge};
 use leaseline::scenario::{Changes, Document, LessonStep, Scenario, Span, Task, course};
 use serde_json::{Value, json};
 

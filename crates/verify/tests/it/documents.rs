@@ -2,10 +2,10 @@
 
 use std::fs;
 
-use leaseline::lease::{Description, FaultEffect, System};
-use leaseline::protocol::{LeaseOverrides, LeaseSettings};
+use leaseline::model::service::{Description, FaultEffect, System};
 use leaseline::scenario::json::pretty_print;
-use leaseline::setting::{self, Setting};
+use leaseline::sim::protocol::{LeaseOverrides, LeaseSettings};
+use leaseline::sim::setting::{self, Setting};
 
 use leaseline_verify::files;
 

@@ -1,6 +1,6 @@
 //! Checks the error messages for invalid files: path, allowed values, actual value and suggestion.
 
-use leaseline::lease::System;
+use leaseline::model::service::System;
 use leaseline::scenario::{Document, compile};
 use serde_json::{Value, json};
 

@@ -1,11 +1,11 @@
 //! Tests the explorer's conclusions and remedies for lock service scenarios.
 
-use leaseline::explore::{Answer, Budget, Conclusion, Explorer, Options};
-use leaseline::id::ProcessId;
-use leaseline::kernel::MessageFault;
-use leaseline::property::{FindingId, Report, Verdict};
+use leaseline::analysis::explore::{Answer, Budget, Conclusion, Explorer, Options};
+use leaseline::check::{FindingId, Report, Verdict};
 use leaseline::scenario::{Document, Fault, Pause, PauseStart, Scenario, compile, gallery_entry};
-use leaseline::time::Duration;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::kernel::MessageFault;
+use leaseline::sim::time::Duration;
 
 use leaseline_verify::brute_force::{
     BruteForce, Change, ChangeSpace, Grid, MutablePlan, without_faults,
@@ -176,7 +176,7 @@ fn enabling_token_resets_defeats_fencing() {
     assert_eq!(conclusion.answer, Answer::Lucky, "{}", conclusion.sentence);
     let report = round_trip_report(&conclusion.counterexample.expect("a counterexample"));
     let is_stale =
-        |finding: &leaseline::property::Finding| finding.id == FindingId::StaleWriteAccepted;
+        |finding: &leaseline::check::Finding| finding.id == FindingId::StaleWriteAccepted;
     assert!(report.findings.iter().any(is_stale), "{}", conclusion.sentence);
 }
 

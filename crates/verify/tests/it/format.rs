@@ -70,11 +70,8 @@ fn an_expected_token_may_be_a_range() {
         });
         let document = Document::from_value(file).unwrap();
         let run = document.scenario.run().unwrap();
-        let mismatches = leaseline::property::compare(
-            &document.expect.unwrap(),
-            &run.report,
-            &run.plan.run_info,
-        );
+        let mismatches =
+            leaseline::check::compare(&document.expect.unwrap(), &run.report, &run.plan.run_info);
         assert_eq!(mismatches.len(), mismatch_count);
     }
 }

@@ -1,10 +1,10 @@
 //! Checks that every gallery scenario and variant meets its expectations.
 
 use leaseline::Run;
-use leaseline::property::{Expectation, Severity, compare};
-use leaseline::resource::Check;
+use leaseline::check::{Expectation, Severity, compare};
+use leaseline::model::resource::Check;
 use leaseline::scenario::{Document, Scenario, compile, gallery, unmatched_faults, write_outcome};
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::time::{Duration, Instant};
 use leaseline_verify::files;
 
 /// Returns the differences between a run and its expectation.

@@ -3,7 +3,7 @@
 //! To update, run `INSTA_UPDATE=always cargo test --test it golden` and review `git diff`.
 
 use leaseline::Run;
-use leaseline::property::Report;
+use leaseline::check::Report;
 use leaseline::scenario::{self, Document, Scenario};
 use leaseline::trace::ascii;
 

@@ -1,10 +1,10 @@
 //! Tests Raft groups with scenario files, hand-computed schedules and random schedules.
 
 use leaseline::Run;
-use leaseline::property::compare;
-use leaseline::protocol::{ReadMode, ReplicaRole};
+use leaseline::check::compare;
 use leaseline::scenario::{Document, Scenario, Simulator, gallery, print};
-use leaseline::time::Instant;
+use leaseline::sim::protocol::{ReadMode, ReplicaRole};
+use leaseline::sim::time::Instant;
 use leaseline::trace::{self};
 use leaseline_draw::view::{Layout, Scene, px};
 

@@ -1,9 +1,9 @@
 //! Tests the explorer on Raft groups, with a counterexample for each leader lease assumption.
 
-use leaseline::explore::{Answer, Budget, Clocks, Conclusion, Options};
-use leaseline::property::{FindingId, Report, Verdict};
-use leaseline::protocol::ReadMode;
+use leaseline::analysis::explore::{Answer, Budget, Clocks, Conclusion, Options};
+use leaseline::check::{FindingId, Report, Verdict};
 use leaseline::scenario::{Document, Scenario, gallery_entry, print};
+use leaseline::sim::protocol::ReadMode;
 use leaseline_verify::advice::changes;
 
 use leaseline_verify::files;

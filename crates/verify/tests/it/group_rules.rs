@@ -1,8 +1,8 @@
 //! Raft edge cases that the gallery does not cover.
 
-use leaseline::property::{FindingId, Report};
+use leaseline::check::{FindingId, Report};
 use leaseline::scenario::Document;
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 
 /// Runs a scenario built from two JSON fragments: the group's keys and the top-level keys.
 fn report(group: &str, rest: &str) -> Report {

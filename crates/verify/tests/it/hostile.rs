@@ -1,10 +1,10 @@
 //! Checks that valid links cannot ask for unlimited drawing or judging.
 
 use leaseline::Document;
-use leaseline::judge::{Grader, grades_to_csv, parse_submissions};
-use leaseline::property::FindingId;
+use leaseline::check::FindingId;
+use leaseline::course::judge::{Grader, grades_to_csv, parse_submissions};
 use leaseline::scenario::link::decode;
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline_draw::view::{Folding, Layout, Scene, ViewMode};
 use leaseline_verify::fuzz::{assert_draws, assert_judges};
 use leaseline_verify::{files, hostile_links};

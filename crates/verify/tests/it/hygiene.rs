@@ -1,7 +1,7 @@
 //! Checks the repository for forbidden strings. Each pattern is split in two so that this file does
 //! not match it.
 
-use leaseline::lease::System;
+use leaseline::model::service::System;
 
 use leaseline_verify::files;
 
@@ -92,7 +92,7 @@ fn lock_services_are_named_only_in_the_lease_module() {
         .into_iter()
         .flat_map(files::walk)
     {
-        if !file.ends_with(".rs") || file.starts_with("crates/core/src/lease/") {
+        if !file.ends_with(".rs") || file.starts_with("crates/core/src/model/service/") {
             continue;
         }
         for (line, content) in (1..).zip(files::read(&file).lines()) {

@@ -7,7 +7,10 @@ use regex::Regex;
 const BASE: [&str; 9] =
     ["csv", "sort", "codec", "time", "id", "copy", "setting", "kernel", "protocol"];
 
-/// Returns whether one top-level module of the core crate may use another.
+/// Matches the folders of the core crate whose children are layers of their own.
+const GROUPS: &str = "sim|model|analysis|course";
+
+/// Returns whether one layer of the core crate may use another.
 fn may_use(module: &str, dependency: &str) -> bool {
     if let Some(index) = BASE.iter().position(|base| *base == module) {
         return BASE[..index].contains(&dependency);
@@ -18,11 +21,11 @@ fn may_use(module: &str, dependency: &str) -> bool {
         "judge" | "questionnaire" => true,
         _ if matches!(dependency, "judge" | "questionnaire") => false,
         // These modules share only `BASE`, so a simulated process cannot inspect another's state.
-        "client" | "lease" | "raft" | "resource" => BASE.contains(&dependency),
+        "client" | "service" | "raft" | "resource" => BASE.contains(&dependency),
         // A trace describes each resource's checks.
         "trace" => BASE.contains(&dependency) || dependency == "resource",
         // Findings come from the trace, never from the state of a process.
-        "property" => may_use("trace", dependency) || dependency == "trace",
+        "check" => may_use("trace", dependency) || dependency == "trace",
         "scenario" => !["availability", "cause", "guarantee", "explore"].contains(&dependency),
         "availability" | "cause" | "guarantee" => dependency != "explore",
         "explore" => true,
@@ -77,14 +80,22 @@ impl Scanner {
 
 fn assert_layers(src: &str, may_use: impl Fn(&str, &str) -> bool) {
     let scanner = Scanner::new();
+    let group = Regex::new(&format!(r"\b({GROUPS})::")).expect("a valid pattern");
     let mut violations = Vec::new();
     for file in files::walk(src) {
         let Some(path) = file[src.len()..].strip_suffix(".rs") else { continue };
-        let path: Vec<_> = path.trim_end_matches("/mod").split('/').collect();
-        if path == ["lib"] || path.iter().any(|module| module.ends_with("tests")) {
+        let mut path: Vec<_> = path.trim_end_matches("/mod").split('/').collect();
+        // Read the crate as if the children of each group were at its root.
+        if GROUPS.split('|').any(|group| group == path[0]) {
+            path.remove(0);
+        }
+        let source = files::read(&file);
+        let source = group.replace_all(&source, "");
+        if path.is_empty() || path == ["lib"] || path.iter().any(|module| module.ends_with("tests"))
+        {
             continue;
         }
-        for dependency in scanner.imports(&files::read(&file), path.len()) {
+        for dependency in scanner.imports(&source, path.len()) {
             if dependency != path[0] && !may_use(path[0], &dependency) {
                 violations.push(format!("{file}: `{}` must not use `{dependency}`", path[0]));
             }

@@ -1,11 +1,11 @@
 //! Property tests for the metrics, intervals, token order and expectations of random runs.
 
 use leaseline::Run;
-use leaseline::id::ProcessId;
-use leaseline::property::{Finding, FindingId, Metric, Report, compare};
-use leaseline::protocol::Outcome;
+use leaseline::check::{Finding, FindingId, Metric, Report, compare};
 use leaseline::scenario::{self, Document, Plan, Scenario};
-use leaseline::time::Instant;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::Outcome;
+use leaseline::sim::time::Instant;
 use leaseline::trace::Trace;
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -131,7 +131,7 @@ proptest! {
     #[test]
     fn reports_render_and_refer_to_existing_records(scenario in lock_scenarios()) {
         let Run { plan, trace, report, .. } = run(&scenario);
-        let exists = |id: leaseline::id::RecordId| id.index() < trace.records.len();
+        let exists = |id: leaseline::sim::id::RecordId| id.index() < trace.records.len();
         prop_assert!(report.chain.len() <= 7);
         prop_assert!(!report.chain.is_empty() || report.history.grants.is_empty());
         prop_assert!(report.chain.is_sorted_by_key(|link| link.record));
@@ -165,7 +165,7 @@ proptest! {
 
 /// Builds an `expect` block that describes the run as fully as possible.
 fn expectation(plan: &Plan, trace: &Trace, report: &Report) -> Value {
-    let header = leaseline::property::ReportHeader { title: "", variant: None, warnings: &[] };
+    let header = leaseline::check::ReportHeader { title: "", variant: None, warnings: &[] };
     let object = report.to_json(&plan.run_info, trace, &header);
     let time = |micros: &Value| format!("{}us", micros.as_u64().expect("a number"));
     let array = |key: &str| object[key].as_array().expect("a list").clone();

@@ -1,7 +1,7 @@
 //! Names may contain spaces, punctuation and any script.
 
-use leaseline::explore::Budget;
-use leaseline::judge::verify_lesson_with_budget;
+use leaseline::analysis::explore::Budget;
+use leaseline::course::judge::verify_lesson_with_budget;
 use leaseline::scenario::print;
 use leaseline::trace::ascii;
 use leaseline::{Document, Errors};

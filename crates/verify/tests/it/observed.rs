@@ -1,13 +1,13 @@
 //! Checks the models against `observed/`, whose expectations come from real systems.
 
-use leaseline::explore::Rating;
+use leaseline::analysis::explore::Rating;
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use std::collections::BTreeSet;
 
-use leaseline::availability::{Design, Metric};
-use leaseline::guarantee::Guarantee;
-use leaseline::protocol::Note;
-use leaseline::time::{Duration, Instant};
+use leaseline::analysis::availability::{Design, Metric};
+use leaseline::analysis::guarantee::Guarantee;
+use leaseline::sim::protocol::Note;
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
 use leaseline::{Answer, Document, Options, Verdict};
 use leaseline_verify::conformance::{Recording, recorded_systems};
@@ -178,7 +178,7 @@ fn the_search_finds_harm_that_needs_only_a_rebalance() {
 fn a_pause_defeats_the_generation_and_the_remedies_replace_its_check() {
     let service = json!({ "preset": "kafka-consumer" });
     let design = kafka_design(&service, "token", &json!({ "work": "4s" }));
-    let harmful = leaseline::questionnaire::most_instructive(&design);
+    let harmful = leaseline::analysis::questionnaire::most_instructive(&design);
     assert_eq!((harmful.clients[0].pauses.len(), harmful.faults.len()), (1, 1));
     let conclusion = harmful.explore(Options { moves: 1, ..Options::default() }).unwrap();
     assert!(conclusion.sentence.contains("cleaned up empty groups"), "{}", conclusion.sentence);

@@ -1,8 +1,8 @@
 //! Tests the findings and remedies for needless step-downs and stuck locks.
 
-use leaseline::assessment::Fix;
-use leaseline::explore::Rating;
-use leaseline::property::{FindingId, Report, Verdict};
+use leaseline::analysis::assessment::Fix;
+use leaseline::analysis::explore::Rating;
+use leaseline::check::{FindingId, Report, Verdict};
 use leaseline::scenario::{Document, Scenario};
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::files;
@@ -152,8 +152,8 @@ fn a_remedy_makes_no_claim_about_data_that_the_scenario_lacks() {
         "leaseline": 1, "service": { "preset": "client-go" },
         "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }],
     });
-    let design = leaseline::availability::Design::of(&parse(&file)).unwrap();
-    let figure = design.figure(leaseline::availability::Metric::OutageTolerance);
+    let design = leaseline::analysis::availability::Design::of(&parse(&file)).unwrap();
+    let figure = design.figure(leaseline::analysis::availability::Metric::OutageTolerance);
     let remedies = remedies(&figure.schedule.unwrap());
     assert!(!remedies.is_empty());
     assert!(remedies.iter().all(|remedy| !remedy.explanation().contains("data")), "{remedies:?}");

@@ -1,9 +1,9 @@
 //! Tests the preset files and their translation into general settings.
 
-use leaseline::protocol::{LeaseOverrides, OnDoubt, Ttl};
 use leaseline::scenario::{Preset, PresetSetting, compile, print};
-use leaseline::setting::Value as Setting;
-use leaseline::time::Duration;
+use leaseline::sim::protocol::{LeaseOverrides, OnDoubt, Ttl};
+use leaseline::sim::setting::Value as Setting;
+use leaseline::sim::time::Duration;
 use leaseline::{Document, Errors, Scenario};
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::files;

@@ -1,9 +1,9 @@
 //! Tests the scenarios that "Check my design" builds.
 
-use leaseline::explore::Explorer;
-use leaseline::protocol::Ttl;
-use leaseline::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::analysis::explore::Explorer;
+use leaseline::analysis::questionnaire::{Guard, Questionnaire, Work};
 use leaseline::scenario::{Fault, Library, Preset, Service};
+use leaseline::sim::protocol::Ttl;
 use leaseline::{Answer, Options, Verdict};
 
 fn answers(preset: &'static Preset, work: Work, guard: Guard) -> Questionnaire {

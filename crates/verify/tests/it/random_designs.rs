@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::explore::Budget;
+use leaseline::analysis::explore::Budget;
 use leaseline::scenario::FenceOn;
 use leaseline::{Answer, Document, Options};
 use leaseline_verify::guarantees::{

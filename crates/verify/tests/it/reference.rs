@@ -3,14 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::client::OpKind;
-use leaseline::id::{GrantId, KeyId, ProcessId, RecordId, ValueId};
-use leaseline::kernel::Thread;
-use leaseline::property::{Metrics, Verdict};
-use leaseline::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind};
-use leaseline::resource::{Check, Kind};
+use leaseline::check::{Metrics, Verdict};
+use leaseline::model::client::OpKind;
+use leaseline::model::resource::{Check, Kind};
 use leaseline::scenario::{Coordinator, Plan};
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::id::{GrantId, KeyId, ProcessId, RecordId, ValueId};
+use leaseline::sim::kernel::Thread;
+use leaseline::sim::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind};
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
 
 /// The expected results for a run.

@@ -1,8 +1,8 @@
 //! Tests which design changes the report offers, and what it says about them.
 
-use leaseline::assessment::{Detail, Fix};
-use leaseline::explore::{Budget, Options, Rating};
-use leaseline::lease::System;
+use leaseline::analysis::assessment::{Detail, Fix};
+use leaseline::analysis::explore::{Budget, Options, Rating};
+use leaseline::model::service::System;
 use leaseline::scenario::{Document, gallery_entry};
 use leaseline::trace::describe::plain;
 use leaseline_verify::advice::{NO_SEARCH, changes};

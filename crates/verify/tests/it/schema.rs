@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use jsonschema::Validator;
-use leaseline::judge::verify_lesson;
-use leaseline::property::FindingId;
+use leaseline::check::FindingId;
+use leaseline::course::judge::verify_lesson;
 use leaseline::scenario::{Document, gallery, print, schema};
 use proptest::prelude::*;
 use serde_json::{Value, json};

@@ -6,12 +6,12 @@
 
 use std::sync::LazyLock;
 
-use leaseline::id::ProcessId;
-use leaseline::lease::System;
-use leaseline::protocol::{LeaseOverrides, Note};
+use leaseline::model::service::System;
 use leaseline::scenario::{Compiled, compile, schema, simulate};
-use leaseline::setting::{Kind, Setting};
-use leaseline::time::Instant;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{LeaseOverrides, Note};
+use leaseline::sim::setting::{Kind, Setting};
+use leaseline::sim::time::Instant;
 use leaseline::trace::RecordKind;
 use leaseline::{Document, Errors};
 use leaseline_verify::files;

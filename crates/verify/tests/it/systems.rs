@@ -3,10 +3,10 @@
 //! `crates/verify/tests/it/systems/`.
 
 use leaseline::Run;
-use leaseline::id::ProcessId;
-use leaseline::lease::System;
-use leaseline::protocol::Outcome;
+use leaseline::model::service::System;
 use leaseline::scenario::Document;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::Outcome;
 use leaseline::trace::ascii;
 use serde_json::json;
 

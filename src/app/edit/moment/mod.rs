@@ -10,10 +10,10 @@ use crate::app::edit::{
     EditError, FaultEdit, MessageEdit, PauseEdit, PauseRef, fault_time, message_faults, not_found,
 };
 use crate::app::{Selection, describe, move_transfer, process_name};
-use leaseline::id::StepId;
-use leaseline::protocol::{MessageName, RequestKind};
 use leaseline::scenario::Timestamp;
-use leaseline::time::{Duration, HORIZON, Instant, TimeRange};
+use leaseline::sim::id::StepId;
+use leaseline::sim::protocol::{MessageName, RequestKind};
+use leaseline::sim::time::{Duration, HORIZON, Instant, TimeRange};
 use leaseline::{Run, Scenario};
 
 /// The least time for which an extended run continues after the moved event.

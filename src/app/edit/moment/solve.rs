@@ -5,9 +5,9 @@
 use crate::app::edit::moment::{Moment, Period};
 use crate::app::edit::step::set_work_before;
 use crate::app::edit::{EditError, PauseRef, WorkBefore, moved_step, not_found, work_before};
-use leaseline::id::{ProcessId, StepId};
 use leaseline::scenario::{Action, step_path};
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::id::{ProcessId, StepId};
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::history::{Grant, LockBlocker};
 use leaseline::{Run, Scenario};
 

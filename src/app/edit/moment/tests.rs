@@ -1,6 +1,6 @@
 use super::*;
 use crate::app::{App, Command, Edit, Path, ValueEdit, page};
-use leaseline::lease::System;
+use leaseline::model::service::System;
 
 const PAUSE: Period = Period::Pause(PauseRef { process: 0, index: 0 });
 const START: Moment = Moment::Start(PAUSE);

@@ -3,8 +3,8 @@
 //! Here, a mark is an SVG element that represents a trace record, not a lesson's `Mark`.
 
 use crate::app::{CausalLinks, Run};
-use leaseline::id::RecordId;
-use leaseline::sort::SortCompact as _;
+use leaseline::sim::id::RecordId;
+use leaseline::sim::sort::SortCompact as _;
 use leaseline_draw::Shared;
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;

@@ -3,8 +3,8 @@
 use crate::app::{ComparedRun, Run, ShownScenario, differing_writes};
 use crate::ui::page::stage::StageProps;
 use crate::ui::panel::verdict;
-use leaseline::id::RecordId;
-use leaseline::time::Instant;
+use leaseline::sim::id::RecordId;
+use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};

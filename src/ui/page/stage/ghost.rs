@@ -1,7 +1,7 @@
 //! The preview of what a drag on a lane would draw.
 
 use super::StageProps;
-use leaseline::id::ProcessId;
+use leaseline::sim::id::ProcessId;
 use leaseline_draw::render::plain;
 use leaseline_draw::view::{Px, Scene};
 use yew::prelude::*;

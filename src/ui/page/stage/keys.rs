@@ -8,7 +8,7 @@ use crate::ui::page::keys::{Key, item_key, knob_key, playhead_key, timeline_key}
 use crate::ui::page::stage::causal_links::next_mark;
 use crate::ui::page::stage::pointer::StageState;
 use crate::web;
-use leaseline::id::ProcessId;
+use leaseline::sim::id::ProcessId;
 use leaseline_draw::view::{Folding, Stroke, snap};
 use web_sys::Element;
 use yew::prelude::*;

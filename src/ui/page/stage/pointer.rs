@@ -9,7 +9,7 @@ use crate::ui::page::stage::ghost::Hover;
 use crate::ui::page::touch::blocks_scrolling;
 use crate::web;
 use gloo_events::{EventListener, EventListenerOptions};
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::control::{Knob, KnobDrag};
 use leaseline_draw::view::gesture::{Gesture, Grip, Part, Precision, TimelineItem, default_tick};
 use leaseline_draw::view::{Bracket, Folding, Orientation, Point, Scene, StrokeDrag};

@@ -3,7 +3,7 @@
 use super::controls::Controls;
 use crate::app::ShownScenario;
 use crate::ui::lesson::LessonDrawing;
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::view::{Layout, Scene, SceneOptions};
 use std::rc::Rc;

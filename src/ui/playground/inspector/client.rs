@@ -9,9 +9,9 @@ use crate::app::{
 use crate::ui::control::{TimeField, option_switch, time_field};
 use crate::ui::panel::{Icon, click, icon_button};
 use leaseline::scenario::{Action, parse_duration, print};
-use leaseline::setting::Value;
-use leaseline::sort::SortCompact as _;
-use leaseline::time::Duration;
+use leaseline::sim::setting::Value;
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::Duration;
 use yew::prelude::*;
 
 /// The shortest interval at which something can repeat.

@@ -6,8 +6,8 @@ use crate::app::{
     set_read_mode, with_election_timeout,
 };
 use crate::ui::control::{TimeField, keyword_menu, time_field};
-use leaseline::protocol::ReadMode;
-use leaseline::time::Duration;
+use leaseline::sim::protocol::ReadMode;
+use leaseline::sim::time::Duration;
 use leaseline_draw::Shared;
 use std::rc::Rc;
 use web_sys::HtmlInputElement;

@@ -6,9 +6,9 @@ use crate::app::edit::{Moment, message_faults};
 use crate::app::{App, Command, Edit, MessageEdit, sending_step};
 use crate::ui::control::{TimeField, time_field};
 use crate::ui::panel::click;
-use leaseline::protocol::MessageName;
 use leaseline::scenario::{Action, step_path};
-use leaseline::time::Duration;
+use leaseline::sim::protocol::MessageName;
+use leaseline::sim::time::Duration;
 use yew::prelude::*;
 
 /// The delay between a message and its duplicate.

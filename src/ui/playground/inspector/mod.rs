@@ -14,7 +14,7 @@ use crate::app::{
 };
 use crate::ui::control::focused_text;
 use crate::ui::panel::click;
-use leaseline::id::ProcessId;
+use leaseline::sim::id::ProcessId;
 use serde_json::Value;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

@@ -5,7 +5,7 @@ use crate::app::{App, Command, Edit, Selection, ValueEdit, describe, form};
 use crate::ui::control::{filtered_keyword_menu, keyword_menu};
 use crate::ui::panel::click;
 use leaseline::Check;
-use leaseline::resource::Kind;
+use leaseline::model::resource::Kind;
 use yew::prelude::*;
 
 pub(super) fn fields(app: &App, dispatch: &Callback<Command>, resource: usize) -> Fields {

@@ -4,11 +4,11 @@ use super::client::put_duration;
 use super::{Fields, leave_for};
 use crate::app::{App, Card, Command, Edit, Path, ShownScenario, ValueEdit, describe};
 use crate::ui::control::{Choice, TimeField, keyword_menu, menu, time_field};
-use leaseline::lease::System;
-use leaseline::protocol::Ttl;
+use leaseline::model::service::System;
 use leaseline::scenario::{Scenario, Service};
-use leaseline::setting::{Kind, SettingType as _, Value};
-use leaseline::time::Duration;
+use leaseline::sim::protocol::Ttl;
+use leaseline::sim::setting::{Kind, SettingType as _, Value};
+use leaseline::sim::time::Duration;
 use std::rc::Rc;
 use yew::prelude::*;
 

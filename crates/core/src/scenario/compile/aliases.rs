@@ -7,9 +7,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::client::{self, OpKind};
-use crate::id::{KeyId, ResourceId, ValueId};
-use crate::resource::Kind;
+use crate::model::client::{self, OpKind};
+use crate::model::resource::Kind;
+use crate::sim::id::{KeyId, ResourceId, ValueId};
 use crate::trace::{Alias, Aliases};
 
 /// Finds the aliases in the clients' programs, given the kind of each resource.

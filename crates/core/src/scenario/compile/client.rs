@@ -1,16 +1,16 @@
 //! Compiles client settings, programs and pauses.
 
-use crate::client::{Else, Op, OpKind, Settings, TokenChoice, WriteElse, WriteOp};
-use crate::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
-use crate::kernel::{PauseSetup, Thread};
-use crate::lease::Owner;
-use crate::protocol::{AfterRestart, AutoRelease};
+use crate::model::client::{Else, Op, OpKind, Settings, TokenChoice, WriteElse, WriteOp};
+use crate::model::service::Owner;
 use crate::scenario::compile::{Compiler, defaults};
 use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
 use crate::scenario::{
     Action, CheckMethod, CheckStep, Client, Pause, PauseCause, PauseStart, ServedBy, Write,
 };
-use crate::sort::SortCompact as _;
+use crate::sim::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
+use crate::sim::kernel::{PauseSetup, Thread};
+use crate::sim::protocol::{AfterRestart, AutoRelease};
+use crate::sim::sort::SortCompact as _;
 use crate::trace::{PauseInfo, StepInfo};
 
 impl<'a> Compiler<'a> {

@@ -1,13 +1,13 @@
 //! Default values for omitted settings.
 
-use crate::id::{FencingToken, ProcessId};
-use crate::lease;
-use crate::protocol::{
+use crate::model::service;
+use crate::scenario::{Network, Pause, PauseCause, Scenario, Service};
+use crate::sim::id::{FencingToken, ProcessId};
+use crate::sim::protocol::{
     LeaseOverrides, LeaseSettings, LossDetection, OnDeniedRenewal, OnDoubt, Ttl,
 };
-use crate::scenario::{Network, Pause, PauseCause, Scenario, Service};
-use crate::setting::{Setting, SettingType as _, Value};
-use crate::time::Duration;
+use crate::sim::setting::{Setting, SettingType as _, Value};
+use crate::sim::time::Duration;
 
 pub(in crate::scenario) const ELECTION_TIMEOUT: Duration = Duration::from_seconds(1);
 pub(crate) const HEARTBEAT: Duration = Duration::from_millis(100);
@@ -35,10 +35,14 @@ pub(in crate::scenario) fn throttle_slices(pause: &Pause) -> Option<(Duration, D
 }
 
 /// Returns the lock service's settings with defaults filled in.
-pub(super) fn service(service: &Service, first_node: ProcessId, node_count: u8) -> lease::Settings {
+pub(super) fn service(
+    service: &Service,
+    first_node: ProcessId,
+    node_count: u8,
+) -> service::Settings {
     let value =
         |(setting, default): &(Setting, Value)| service.configured(setting.key).unwrap_or(*default);
-    lease::Settings {
+    service::Settings {
         system: service.system,
         first_token: FencingToken(service.first_token.unwrap_or(service.system.first_token)),
         first_node,
@@ -110,7 +114,7 @@ impl Service {
     }
 
     /// Returns the settings with defaults filled in, for queries that do not depend on the nodes.
-    pub(crate) fn resolved(&self) -> lease::Settings {
+    pub(crate) fn resolved(&self) -> service::Settings {
         service(self, ProcessId(0), 1)
     }
 
@@ -124,7 +128,7 @@ impl Service {
     }
 
     /// Returns the capabilities of the service as it is configured.
-    pub(crate) fn features(&self) -> lease::Features {
+    pub(crate) fn features(&self) -> service::Features {
         (self.system.machine)().features(&self.resolved())
     }
 

@@ -1,15 +1,15 @@
 //! Compiles faults and warns about those that can never take effect.
 
-use crate::client::{OpKind, Settings};
-use crate::id::ProcessId;
-use crate::kernel::{FaultKind, FaultSetup, MessageFault};
-use crate::lease::{FaultEffect, ServiceFault};
-use crate::protocol::{AutoRelease, MessageName, RequestKind};
+use crate::model::client::{OpKind, Settings};
+use crate::model::service::{FaultEffect, ServiceFault};
 use crate::scenario::compile::Compiler;
 use crate::scenario::names::SERVICE;
 use crate::scenario::{Cut, Fault};
-use crate::sort::SortCompact as _;
-use crate::time::{Duration, Instant, Offset};
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::{FaultKind, FaultSetup, MessageFault};
+use crate::sim::protocol::{AutoRelease, MessageName, RequestKind};
+use crate::sim::sort::SortCompact as _;
+use crate::sim::time::{Duration, Instant, Offset};
 use crate::trace::FaultInfo;
 
 impl<'a> Compiler<'a> {

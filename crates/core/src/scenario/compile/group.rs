@@ -1,12 +1,12 @@
 //! Compiles a Raft group.
 
-use crate::client::{self, Op, OpKind, TokenChoice};
-use crate::id::ProcessId;
-use crate::protocol::SafetyRule;
-use crate::raft::{ReplicaSettings, Settings};
-use crate::resource::{self, Check};
+use crate::model::client::{self, Op, OpKind, TokenChoice};
+use crate::model::raft::{ReplicaSettings, Settings};
+use crate::model::resource::{self, Check};
 use crate::scenario::Group;
 use crate::scenario::compile::{Compiler, defaults};
+use crate::sim::id::ProcessId;
+use crate::sim::protocol::SafetyRule;
 use crate::trace::GroupInfo;
 
 impl Compiler<'_> {

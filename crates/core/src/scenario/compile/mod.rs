@@ -12,18 +12,18 @@ mod until;
 
 pub(crate) use fault::service_fault;
 
-use crate::id::{FencingToken, ProcessId};
-use crate::kernel::ProcessSetup;
-use crate::lease;
-use crate::protocol::MessageName;
-use crate::resource::{self, Numeric};
+use crate::model::resource::{self, Numeric};
+use crate::model::service;
 use crate::scenario::compile::network::is_hosted;
 use crate::scenario::names::Names;
 use crate::scenario::{Clock, Coordinator, Errors, FenceOn, Plan, Scenario, Simulator, validate};
-use crate::sort::SortCompact as _;
-use crate::time::{Duration, HORIZON, Instant};
+use crate::sim::id::{FencingToken, ProcessId};
+use crate::sim::kernel::ProcessSetup;
+use crate::sim::protocol::MessageName;
+use crate::sim::sort::SortCompact as _;
+use crate::sim::time::{Duration, HORIZON, Instant};
 use crate::trace::{RecordKind, RunInfo, Trace};
-use crate::{client as lease_client, kernel};
+use crate::{model::client as lease_client, sim::kernel};
 
 /// A scenario ready to run.
 #[derive(Clone, Debug)]
@@ -82,7 +82,7 @@ struct Compiler<'a> {
     names: Names<'a>,
     run_info: RunInfo,
     kernel: kernel::Setup,
-    service: lease::Settings,
+    service: service::Settings,
     warnings: Vec<String>,
 }
 
@@ -99,7 +99,7 @@ impl<'a> Compiler<'a> {
                 service: scenario.service.system.server,
                 checks_membership: matches!(
                     scenario.service.resolved().promises().lock_key,
-                    lease::ComparedValue::Membership { .. }
+                    service::ComparedValue::Membership { .. }
                 ),
                 compares_client_clocks: scenario.service.features().compares_client_clocks,
                 checks_epoch: scenario.service.resolved().promises().checks_epoch,
@@ -108,7 +108,7 @@ impl<'a> Compiler<'a> {
                 ..RunInfo::default()
             },
             kernel: kernel::Setup { until, ..kernel::Setup::default() },
-            service: lease::Settings {
+            service: service::Settings {
                 seed: scenario.seed.unwrap_or_default(),
                 ..defaults::service(
                     &scenario.service,

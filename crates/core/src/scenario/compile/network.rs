@@ -1,13 +1,13 @@
 //! Links and their delays.
 
-use crate::client::Settings;
-use crate::id::ProcessId;
-use crate::kernel::Connections;
-use crate::protocol::{LeaseSettings, MessageName, RequestKind, Transport};
-use crate::resource::Check;
+use crate::model::client::Settings;
+use crate::model::resource::Check;
 use crate::scenario::Resource;
 use crate::scenario::compile::Compiler;
 use crate::scenario::names::SERVICE;
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::Connections;
+use crate::sim::protocol::{LeaseSettings, MessageName, RequestKind, Transport};
 
 /// Returns whether a resource lives in the lock service's own store.
 pub(super) fn is_hosted(resource: &Resource) -> bool {

@@ -1,9 +1,9 @@
 //! Tests multiple nodes, timers, queues, events and custom settings with the test-only lock service
 //! `pair`.
 
-use crate::lease::System;
-use crate::protocol::{GrantEnd, Note, Payload};
+use crate::model::service::System;
 use crate::scenario::{Document, Plan, compile, print, simulate};
+use crate::sim::protocol::{GrantEnd, Note, Payload};
 use crate::trace::{RecordKind, Trace};
 
 fn run(service: &str, faults: &str) -> (Plan, Trace) {
@@ -38,7 +38,7 @@ fn grants(plan: &Plan, trace: &Trace) -> Vec<(String, u32, u64)> {
             Some((
                 name,
                 grant.0.get(),
-                record.at.since(crate::time::Instant::ZERO).micros() / 1_000_000,
+                record.at.since(crate::sim::time::Instant::ZERO).micros() / 1_000_000,
             ))
         }
         _ => None,

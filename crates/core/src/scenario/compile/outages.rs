@@ -1,12 +1,12 @@
 //! Derives the periods in which a client cannot reach the lock service.
 
-use crate::client::Settings;
-use crate::id::ProcessId;
-use crate::kernel::{FaultKind, Setup};
-use crate::protocol::{CountedFrom, LeaseSettings, LossDetection};
+use crate::model::client::Settings;
 use crate::scenario::compile::Compiler;
-use crate::sort::SortCompact as _;
-use crate::time::{Duration, Instant, TimeRange};
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::{FaultKind, Setup};
+use crate::sim::protocol::{CountedFrom, LeaseSettings, LossDetection};
+use crate::sim::sort::SortCompact as _;
+use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::LeaseInfo;
 
 impl Compiler<'_> {

@@ -1,9 +1,9 @@
-use crate::client::{Op, OpKind};
-use crate::id::ProcessId;
-use crate::kernel::{FaultKind, MessageFault};
-use crate::protocol::{LossDetection, MessageName, RequestKind, Ttl};
+use crate::model::client::{Op, OpKind};
 use crate::scenario::{Compiled, Document, compile};
-use crate::time::{Duration, Instant};
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::{FaultKind, MessageFault};
+use crate::sim::protocol::{LossDetection, MessageName, RequestKind, Ttl};
+use crate::sim::time::{Duration, Instant};
 
 #[track_caller]
 fn compiled(text: &str) -> Compiled {
@@ -34,7 +34,7 @@ fn compiles_the_paused_holder() {
     assert!(warnings.is_empty());
     assert_eq!(plan.run_info.names, ["A", "B", "service", "storage"]);
     assert_eq!((plan.run_info.client_count, plan.run_info.node_count), (2, 1));
-    assert_eq!(plan.run_info.checks, [[crate::resource::Check::Token]]);
+    assert_eq!(plan.run_info.checks, [[crate::model::resource::Check::Token]]);
     assert_eq!(plan.until(), seconds(22));
     assert_eq!(plan.coordinator.lock().unwrap().first_token.0, 33);
     assert_eq!(plan.clients[1].lease.retry.retry_every, Duration::from_seconds(3));
@@ -44,7 +44,7 @@ fn compiles_the_paused_holder() {
     assert_eq!(one_way(1, 3), Duration::from_millis(300));
     assert_eq!(one_way(3, 1), Duration::from_millis(300));
     assert_eq!(plan.kernel.pauses[0].duration, Duration::from_seconds(11));
-    assert_eq!(plan.run_info.value(crate::id::ValueId(1)), "B: write under valid lease");
+    assert_eq!(plan.run_info.value(crate::sim::id::ValueId(1)), "B: write under valid lease");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use crate::scenario::compile::defaults;
 use crate::scenario::ending::last_activity;
 use crate::scenario::{Action, Client, Clock, Fault, Node, Plan, Scenario, Simulator, Step};
-use crate::time::{Duration, HORIZON, Instant};
+use crate::sim::time::{Duration, HORIZON, Instant};
 
 /// Returns the plan's estimated end or, if a program outlasts the estimate, two TTLs after the last
 /// program ends. Only a simulation can tell how long clients wait for each other and for faults.

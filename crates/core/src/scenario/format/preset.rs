@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::scalars::keyword_index;
 use crate::codec::{FromMap, MapVisitor, Parse, ShortOrLong};
 use crate::scenario::{Library, Preset};
-use crate::setting;
+use crate::sim::setting;
 
 /// The short form, and the value of `name` in the long form.
 struct Name(Library);

@@ -5,17 +5,17 @@ use serde::de::DeserializeSeed as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
-use crate::client::{Else, TokenChoice, WriteElse};
+use crate::check::{Answer, FindingId, Verdict};
 use crate::codec::{Parse, describe_value, one_of};
-use crate::kernel::Thread;
-use crate::lease::System;
-use crate::property::{Answer, FindingId, Verdict};
-use crate::protocol::{Outcome, ReadMode, Reason, SafetyRule, Ttl};
-use crate::resource::{Check, Kind};
+use crate::model::client::{Else, TokenChoice, WriteElse};
+use crate::model::resource::{Check, Kind};
+use crate::model::service::System;
 use crate::scenario::patch::Op;
 use crate::scenario::{CheckMethod, FenceOn, PauseCause, ServedBy, Timestamp, ViewMode, duration};
-use crate::setting::{Keyword, SettingType as _};
-use crate::time::{Duration, Instant, Offset};
+use crate::sim::kernel::Thread;
+use crate::sim::protocol::{Outcome, ReadMode, Reason, SafetyRule, Ttl};
+use crate::sim::setting::{Keyword, SettingType as _};
+use crate::sim::time::{Duration, Instant, Offset};
 
 /// Implements `Deserialize` with a parser, and `Serialize` with an expression that is `Display`.
 macro_rules! impl_string {

@@ -11,10 +11,10 @@ use serde_json::{Map, Value};
 use super::adapters::out_of_range;
 use super::scalars::{duration, keyword_index, ttl};
 use crate::codec::{FromMap, MapVisitor, Parse, pairs};
-use crate::lease::System;
-use crate::protocol::{LeaseOverrides, Ttl};
-use crate::setting::{self, Kind, Setting, SettingType as _};
-use crate::time::Duration;
+use crate::model::service::System;
+use crate::sim::protocol::{LeaseOverrides, Ttl};
+use crate::sim::setting::{self, Kind, Setting, SettingType as _};
+use crate::sim::time::Duration;
 
 impl Setting {
     fn parse(&self, value: &Value) -> Result<setting::Value, String> {

@@ -8,8 +8,8 @@ use crate::scenario::duration::signed_duration;
 use crate::scenario::error::Path;
 use crate::scenario::lesson::changes::validate_pointer;
 use crate::scenario::{Changes, Errors, Scenario, print};
-use crate::sort::SortCompact as _;
-use crate::time::Duration;
+use crate::sim::sort::SortCompact as _;
+use crate::sim::time::Duration;
 
 /// The maximum number of values in a [`ValueRange`]. Judging an attempt simulates each value.
 const MAX_VALUES: usize = 200;

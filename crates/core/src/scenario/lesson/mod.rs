@@ -22,10 +22,10 @@ pub use task::{Answer, AnswerStyle, Claim, Goal, Task};
 pub use text::{Mark, Paragraph, Span};
 
 use crate::codec::pairs;
-use crate::protocol::MessageName;
 use crate::scenario::{Names, Scenario};
-use crate::setting::keyword_enums;
-use crate::time::Instant;
+use crate::sim::protocol::MessageName;
+use crate::sim::setting::keyword_enums;
+use crate::sim::time::Instant;
 
 /// A lesson. Its title is the scenario's, and also becomes the title of the page.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]

@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
+use crate::check::Expectation;
 use crate::codec::{quoted, unknown};
-use crate::property::Expectation;
-use crate::protocol::RequestKind;
 use crate::scenario::document::MAX_COPIED_BYTES;
 use crate::scenario::error::Path;
 use crate::scenario::lesson::changes::validate_pointer;
@@ -14,7 +13,8 @@ use crate::scenario::lesson::{
 };
 use crate::scenario::names::Names;
 use crate::scenario::{Errors, Scenario, Variant, validate};
-use crate::time::Instant;
+use crate::sim::protocol::RequestKind;
+use crate::sim::time::Instant;
 
 /// The maximum number of steps in a lesson. Verifying a lesson runs the scenario for each step.
 const MAX_STEPS: usize = 100;

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use crate::property::{self, Bounds, Expectation};
+use crate::check::{self, Bounds, Expectation};
 use crate::scenario::{Changes, Control, Document, Errors, Paragraph, Scenario, ValueRange};
-use crate::time::Instant;
+use crate::sim::time::Instant;
 
 /// Something for the student to do: meet goals, attack the design, or answer a question.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]
@@ -90,7 +90,7 @@ pub struct Claim {
     /// The outcome of the run.
     pub run: Option<Expectation>,
     /// The answer that the playground gives for the design.
-    pub design: Option<property::Answer>,
+    pub design: Option<check::Answer>,
 }
 
 /// A possible answer to a question.

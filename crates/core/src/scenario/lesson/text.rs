@@ -2,10 +2,10 @@
 //! and `**text**` is the instruction.
 
 use crate::codec::quoted;
-use crate::protocol::MessageName;
 use crate::scenario::names::{Names, parse_ordinal};
 use crate::scenario::{Scenario, parse_duration};
-use crate::time::Instant;
+use crate::sim::protocol::MessageName;
+use crate::sim::time::Instant;
 
 /// A paragraph.
 pub type Paragraph = Vec<Span>;

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::scenario::link::{LinkError, encode_json, unpack};
 use crate::scenario::{Document, Scenario, print};
-use crate::time::Instant;
+use crate::sim::time::Instant;
 
 const KEY: &str = "solution";
 

@@ -4,16 +4,16 @@ use schemars::JsonSchema;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::client::{Else, TokenChoice, WriteElse};
 use crate::codec::is_default;
-use crate::kernel::Thread;
-use crate::protocol::LeaseOverrides;
+use crate::model::client::{Else, TokenChoice, WriteElse};
 use crate::scenario::format::{EmptyObject, Integer, RunsOrStops, Shorthand};
 use crate::scenario::model::{Amount, duration_from_keys};
 use crate::scenario::validate::MAX_STEPS;
 use crate::scenario::{Clock, ProcessName};
-use crate::setting::{Keyword, keyword_enums};
-use crate::time::{Duration, Instant};
+use crate::sim::kernel::Thread;
+use crate::sim::protocol::LeaseOverrides;
+use crate::sim::setting::{Keyword, keyword_enums};
+use crate::sim::time::{Duration, Instant};
 
 /// A process that runs a program.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -5,10 +5,10 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::codec::ShortOrLong;
-use crate::lease::{FaultEffect, System};
+use crate::model::service::{FaultEffect, System};
 use crate::scenario::model::duration_from_keys;
 use crate::scenario::{Link, ProcessName};
-use crate::time::{Duration, Instant, Offset};
+use crate::sim::time::{Duration, Instant, Offset};
 
 /// A fault of a message, a link, a process or the lock service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]

@@ -4,11 +4,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::codec::is_default;
-use crate::protocol::{ReadMode, SafetyRule};
 use crate::scenario::format::Integer;
 use crate::scenario::validate::{GROUP_SIZES, MAX_RATE_PPM, MAX_TERM};
 use crate::scenario::{Node, ProcessName};
-use crate::time::{Duration, Instant};
+use crate::sim::protocol::{ReadMode, SafetyRule};
+use crate::sim::time::{Duration, Instant};
 
 type Drift = Integer<0, { MAX_RATE_PPM as u64 }>;
 type Term = Integer<0, { MAX_TERM as u64 }>;

@@ -17,18 +17,18 @@ pub use client::{
 pub use fault::{Cut, Fault};
 pub use group::{FollowerStart, Group, GroupStart, Transfer};
 
+use crate::check::AvailabilityLimits;
 use crate::codec::is_default;
-use crate::lease::{IDLE_TIMEOUT, System};
-use crate::property::AvailabilityLimits;
-use crate::protocol::{ReadMode, Ttl};
-use crate::resource::{Checks, Kind};
+use crate::model::resource::{Checks, Kind};
+use crate::model::service::{IDLE_TIMEOUT, System};
 use crate::scenario::format::{Integer, Shorthand, SystemSettings};
 use crate::scenario::validate::{
     MAX_AMOUNT, MAX_CLIENTS, MAX_FAULTS, MAX_RATE_PPM, MAX_RESOURCES, MAX_TOKEN,
 };
 use crate::scenario::{Library, ProcessName, Timestamp};
-use crate::setting::{self, SettingType as _, keyword_enums};
-use crate::time::{Duration, Instant, Offset};
+use crate::sim::protocol::{ReadMode, Ttl};
+use crate::sim::setting::{self, SettingType as _, keyword_enums};
+use crate::sim::time::{Duration, Instant, Offset};
 
 type Token = Integer<0, MAX_TOKEN>;
 type Amount = Integer<{ -MAX_AMOUNT }, { MAX_AMOUNT as u64 }>;

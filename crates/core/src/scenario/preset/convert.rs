@@ -1,9 +1,9 @@
 //! Moves values between a library's settings and the general settings of a scenario.
 
 use super::Library;
-use crate::protocol::Ttl;
 use crate::scenario::{Action, Client, Scenario, Service, Step};
-use crate::setting::{SettingType as _, Value};
+use crate::sim::protocol::Ttl;
+use crate::sim::setting::{SettingType as _, Value};
 
 impl From<Library> for Service {
     fn from(library: Library) -> Self {

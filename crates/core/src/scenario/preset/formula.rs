@@ -12,8 +12,8 @@
 //! Operators are surrounded by spaces. `never` is longer than every duration.
 
 use crate::scenario::parse_duration;
-use crate::setting::Value;
-use crate::time::Duration;
+use crate::sim::setting::Value;
+use crate::sim::time::Duration;
 
 /// Returns the value of the setting with a name, if there is such a setting.
 type Lookup<'a> = &'a dyn Fn(&str) -> Option<Value>;

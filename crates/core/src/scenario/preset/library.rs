@@ -2,9 +2,9 @@
 
 use super::{Preset, PresetRule, formula};
 use crate::codec::unknown;
-use crate::protocol::{LeaseOverrides, Ttl};
-use crate::setting::{Kind, Setting, SettingType as _, Value};
-use crate::time::{Duration, HORIZON};
+use crate::sim::protocol::{LeaseOverrides, Ttl};
+use crate::sim::setting::{Kind, Setting, SettingType as _, Value};
+use crate::sim::time::{Duration, HORIZON};
 
 /// A configured client library.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -16,10 +16,10 @@ use serde::Deserialize;
 pub use library::Library;
 
 use crate::codec::{self, describe_value, one_of, pairs};
-use crate::lease::System;
-use crate::protocol::LeaseOverrides;
+use crate::model::service::System;
 use crate::scenario::{Source, parse_duration};
-use crate::setting::{Setting, Value};
+use crate::sim::protocol::LeaseOverrides;
+use crate::sim::setting::{Setting, Value};
 
 macro_rules! presets {
     ($($name:literal,)*) => {

@@ -1,12 +1,12 @@
 //! Rules for clients, their programs and their pauses.
 
-use crate::client::MAX_REPEAT_DEPTH;
-use crate::protocol::LeaseOverrides;
+use crate::model::client::MAX_REPEAT_DEPTH;
 use crate::scenario::compile::defaults::{lease, throttle_slices};
 use crate::scenario::error::Path;
 use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
 use crate::scenario::validate::Validator;
 use crate::scenario::{Action, Client, Pause, PauseStart, Scenario, ServedBy, Step, Write, quoted};
+use crate::sim::protocol::LeaseOverrides;
 
 impl<'a> Validator<'a> {
     pub(super) fn check_client(&mut self, path: &Path<'_>, client: &'a Client) {

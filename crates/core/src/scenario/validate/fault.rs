@@ -4,7 +4,7 @@ use crate::codec::one_of;
 use crate::scenario::error::Path;
 use crate::scenario::validate::Validator;
 use crate::scenario::{Cut, Fault, quoted};
-use crate::time::{Duration, Instant};
+use crate::sim::time::{Duration, Instant};
 
 impl Validator<'_> {
     pub(super) fn check_fault(&mut self, path: &Path<'_>, fault: &Fault) {

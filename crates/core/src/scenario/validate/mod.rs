@@ -11,12 +11,12 @@ mod service;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::codec::quoted_list;
-use crate::lease::System;
+use crate::model::service::System;
 use crate::scenario::error::Path;
 use crate::scenario::names::{NODE_NAMES, Names, SERVICE};
 use crate::scenario::program::step_count;
 use crate::scenario::{Clock, Errors, ProcessName, Scenario, quoted};
-use crate::time::{Duration, HORIZON, Instant};
+use crate::sim::time::{Duration, HORIZON, Instant};
 
 pub use client::settings_error;
 pub(super) use expect::expectation;

@@ -1,6 +1,6 @@
 //! Rules for resources and for combining their checks.
 
-use crate::resource::{Check, Checks, Kind};
+use crate::model::resource::{Check, Checks, Kind};
 use crate::scenario::error::Path;
 use crate::scenario::{Keyword as _, Resource, Write, quoted};
 

@@ -1,12 +1,12 @@
 //! Rules for the lock service, its nodes and table-driven settings.
 
-use crate::protocol::Ttl;
 use crate::scenario::error::Path;
 use crate::scenario::names::{NODE_NAMES, SERVICE};
 use crate::scenario::validate::{MAX_NAME_CHARS, Validator, too_large};
 use crate::scenario::{Node, PauseStart, Service, quoted};
-use crate::setting::{Kind, Setting, Value};
-use crate::time::Duration;
+use crate::sim::protocol::Ttl;
+use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::time::Duration;
 
 impl Validator<'_> {
     pub(super) fn check_service(&mut self, path: &Path<'_>, service: &Service) {

@@ -1,8 +1,8 @@
 //! The lanes of a Raft group: roles, leases, promises and client requests.
 
-use crate::id::ProcessId;
-use crate::protocol::{Outcome, ReplicaRole};
-use crate::time::{Instant, TimeRange};
+use crate::sim::id::ProcessId;
+use crate::sim::protocol::{Outcome, ReplicaRole};
+use crate::sim::time::{Instant, TimeRange};
 use crate::trace::ascii::{Row, Scale};
 use crate::trace::history::{GroupHistory, History};
 

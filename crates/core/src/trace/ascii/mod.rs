@@ -7,9 +7,9 @@ use std::iter;
 
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
-use crate::id::{ProcessId, RecordId};
-use crate::protocol::{Note, Outcome, RequestKind};
-use crate::time::{Duration, Instant, TimeRange};
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::protocol::{Note, Outcome, RequestKind};
+use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::describe::TimeFormat;
 use crate::trace::history::{History, QueueSlot};
 use crate::trace::listing::{COLUMNS, MAX_NAME_WIDTH, append_events, lane_name, padded};

@@ -1,12 +1,12 @@
 //! Descriptions of individual records.
 
-use crate::id::{FencingToken, GrantId, StepId};
-use crate::kernel::Thread;
-use crate::protocol::{
+use crate::sim::id::{FencingToken, GrantId, StepId};
+use crate::sim::kernel::Thread;
+use crate::sim::protocol::{
     BeliefEnd, Decision, DenialReason, ErrorNames, ExitCause, GrantEnd, LockRecord, MessageName,
     Note, Outcome, Payload, Reason, ReleaseChecks, RequestError, RequestKind, Ttl,
 };
-use crate::time::Instant;
+use crate::sim::time::Instant;
 use crate::trace::describe::{
     TimeFormat, clock_step, denial, duration, exit_cause, grant_end, group, loss_cause,
     loss_signal, pause_effect, pause_subject, process, quoted,

@@ -1,7 +1,7 @@
 //! Descriptions of Raft messages and notes.
 
-use crate::id::ValueId;
-use crate::protocol::{Command, RaftMessage, RaftNote, ReplicaRole};
+use crate::sim::id::ValueId;
+use crate::sim::protocol::{Command, RaftMessage, RaftNote, ReplicaRole};
 use crate::trace::RunInfo;
 use crate::trace::describe::quoted;
 

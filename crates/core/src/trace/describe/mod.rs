@@ -11,12 +11,14 @@ pub(crate) use event::belief_end;
 pub use event::{EventFormatter, request, token_of};
 pub use time::{TimeFormat, duration, percent, short_duration, time_of_day};
 
-use crate::id::ProcessId;
-use crate::kernel::LossCause;
-use crate::kernel::Thread;
-use crate::protocol::{DenialReason, ErrorNames, ExitCause, GrantEnd, LossSignal, SessionNames};
-use crate::resource::Check;
-use crate::time::{Duration, Offset};
+use crate::model::resource::Check;
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::LossCause;
+use crate::sim::kernel::Thread;
+use crate::sim::protocol::{
+    DenialReason, ErrorNames, ExitCause, GrantEnd, LossSignal, SessionNames,
+};
+use crate::sim::time::{Duration, Offset};
 use crate::trace::history::{Activity, ClientStatus, SessionState};
 use crate::trace::{PauseInfo, Role, RunInfo};
 

@@ -1,6 +1,6 @@
 //! Formatting of instants and durations.
 
-use crate::time::{Duration, Instant};
+use crate::sim::time::{Duration, Instant};
 
 const SECOND: u64 = 1_000_000;
 const MINUTE: u64 = 60 * SECOND;

@@ -1,7 +1,7 @@
 //! Tracks each client's activity over time.
 
-use crate::id::StepId;
-use crate::protocol::{ExitCause, MessageName, Note, RequestKind};
+use crate::sim::id::StepId;
+use crate::sim::protocol::{ExitCause, MessageName, Note, RequestKind};
 use crate::trace::{Record, RecordKind};
 
 /// A client's activity at one instant.

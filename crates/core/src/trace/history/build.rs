@@ -2,11 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use crate::id::{FencingToken, GrantId, ProcessId, RecordId};
-use crate::kernel::{Label, LossCause};
-use crate::protocol::{Decision, ExitCause, GrantEnd, MessageName, Note, Outcome, RequestKind};
-use crate::resource::Kind;
-use crate::time::{Instant, TimeRange};
+use crate::model::resource::Kind;
+use crate::sim::id::{FencingToken, GrantId, ProcessId, RecordId};
+use crate::sim::kernel::{Label, LossCause};
+use crate::sim::protocol::{
+    Decision, ExitCause, GrantEnd, MessageName, Note, Outcome, RequestKind,
+};
+use crate::sim::time::{Instant, TimeRange};
 use crate::trace::history::activity::ActivityTracker;
 use crate::trace::history::data::Addition;
 use crate::trace::history::types::Lapse;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::id::{ProcessId, RecordId};
-use crate::protocol::Outcome;
-use crate::time::Instant;
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::protocol::Outcome;
+use crate::sim::time::Instant;
 use crate::trace::history::{History, Operation, last_at};
 
 /// The value of a numeric register between two accepted writes.

@@ -1,11 +1,11 @@
 //! The history of a Raft group: roles, leases, promises and register operations.
 
-use crate::id::{ProcessId, RecordId};
-use crate::kernel::Label;
-use crate::protocol::{
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::kernel::Label;
+use crate::sim::protocol::{
     Command, MessageName, Note, Payload, RaftMessage, RaftNote, ReplicaRole, RequestKind,
 };
-use crate::time::{Duration, Instant, Offset, TimeRange};
+use crate::sim::time::{Duration, Instant, Offset, TimeRange};
 use crate::trace::{GroupInfo, Record, RecordKind, Role, RunInfo, Trace};
 
 /// The indexed events of a Raft group.

@@ -26,9 +26,9 @@ pub use types::{
     StepStart, Wait, Waiter,
 };
 
-use crate::id::{GrantId, ProcessId, RecordId};
-use crate::protocol::{LossSignal, Note, Payload};
-use crate::time::{Duration, Instant, TimeRange};
+use crate::sim::id::{GrantId, ProcessId, RecordId};
+use crate::sim::protocol::{LossSignal, Note, Payload};
+use crate::sim::time::{Duration, Instant, TimeRange};
 
 /// The indexed events of one run. Queries for an instant include all events at that instant.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

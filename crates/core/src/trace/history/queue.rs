@@ -1,7 +1,7 @@
 //! The lock's queue over time.
 
-use crate::sort::SortCompact as _;
-use crate::time::{Instant, TimeRange};
+use crate::sim::sort::SortCompact as _;
+use crate::sim::time::{Instant, TimeRange};
 use crate::trace::history::{History, Waiter};
 
 /// A queue position during a period in which its occupants do not change.

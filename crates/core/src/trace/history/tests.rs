@@ -1,9 +1,9 @@
 //! Tests history queries against handwritten traces.
 
-use crate::id::FencingToken;
-use crate::property::trace_builder::{A, B, SERVICE, STORAGE, TraceBuilder, rejected, write};
-use crate::protocol::{GrantEnd, Note, Outcome, Reason};
-use crate::time::{Duration, Instant, TimeRange};
+use crate::check::trace_builder::{A, B, SERVICE, STORAGE, TraceBuilder, rejected, write};
+use crate::sim::id::FencingToken;
+use crate::sim::protocol::{GrantEnd, Note, Outcome, Reason};
+use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::history::{ClientStatus, History};
 use crate::trace::{FaultInfo, RecordKind};
 
@@ -74,7 +74,7 @@ fn overwrite_revives_an_old_grant() {
     builder.grant_to(5, A);
     builder.start_belief(6, A, 1);
     builder.end_grant(105, 1, GrantEnd::Expiry);
-    let grant = crate::property::trace_builder::grant(1);
+    let grant = crate::check::trace_builder::grant(1);
     builder.note(150, SERVICE, Note::GrantRevived { grant });
     let history = history(&builder);
     let holds = |at| history.holder_at(tenths(at)).is_some();

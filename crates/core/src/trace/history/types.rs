@@ -2,13 +2,13 @@
 
 use std::borrow::Cow;
 
-use crate::id::{FencingToken, GrantId, KeyId, ProcessId, RecordId, StepId};
-use crate::kernel::LossCause;
-use crate::protocol::{
+use crate::model::resource::Numeric;
+use crate::sim::id::{FencingToken, GrantId, KeyId, ProcessId, RecordId, StepId};
+use crate::sim::kernel::LossCause;
+use crate::sim::protocol::{
     DenialReason, GrantEnd, MessageName, Note, Outcome, Payload, Reason, RequestKind,
 };
-use crate::resource::Numeric;
-use crate::time::{Instant, Offset, TimeRange};
+use crate::sim::time::{Instant, Offset, TimeRange};
 use crate::trace::history::Activity;
 use crate::trace::history::data::Addition;
 use crate::trace::{Record, Trace};

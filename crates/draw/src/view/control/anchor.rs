@@ -1,9 +1,11 @@
 //! Finds the event that each knob is attached to, such as a lease's expiry for the TTL.
 
-use leaseline::id::{ProcessId, StepId};
-use leaseline::kernel::{Thread, readings_at};
-use leaseline::protocol::{CountedFrom, GrantEnd, LossSignal, Note, Outcome, Payload, RequestKind};
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::id::{ProcessId, StepId};
+use leaseline::sim::kernel::{Thread, readings_at};
+use leaseline::sim::protocol::{
+    CountedFrom, GrantEnd, LossSignal, Note, Outcome, Payload, RequestKind,
+};
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::Grant;
 
 use super::{ENDLESS, Motion, Slider, Target, micros};

@@ -7,9 +7,9 @@
 mod anchor;
 mod draw;
 
-use leaseline::id::{ProcessId, StepId};
-use leaseline::protocol::MessageName;
-use leaseline::time::{Duration, Instant, Offset, TimeRange};
+use leaseline::sim::id::{ProcessId, StepId};
+use leaseline::sim::protocol::MessageName;
+use leaseline::sim::time::{Duration, Instant, Offset, TimeRange};
 use leaseline::trace::describe::{self, short_duration};
 
 use super::gesture::{DRAG_THRESHOLD, Precision, TimelineItem};

@@ -1,9 +1,9 @@
 //! A client's lane: its activity, steps, beliefs and session.
 
-use leaseline::id::ProcessId;
-use leaseline::kernel::Thread;
-use leaseline::sort::SortCompact as _;
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::kernel::Thread;
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe;
 use leaseline::trace::history::{Belief, History, SessionState};
 

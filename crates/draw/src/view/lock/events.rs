@@ -1,8 +1,8 @@
 //! Labels for the events on a client's line.
 
-use leaseline::id::ProcessId;
-use leaseline::protocol::{BeliefEnd, ExitCause, Note, Payload, RequestError, RequestKind};
-use leaseline::time::Instant;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{BeliefEnd, ExitCause, Note, Payload, RequestError, RequestKind};
+use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
 use leaseline::trace::history::Message;
 

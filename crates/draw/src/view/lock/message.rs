@@ -1,8 +1,8 @@
 //! Message arrows and the tokens they carry.
 
-use leaseline::id::ProcessId;
-use leaseline::protocol::{Outcome, Payload, RequestKind};
-use leaseline::time::Instant;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{Outcome, Payload, RequestKind};
+use leaseline::sim::time::Instant;
 use leaseline::trace::Role;
 use leaseline::trace::describe::{self, EventFormatter};
 use leaseline::trace::history::Message;

@@ -11,7 +11,7 @@ pub(super) mod simple;
 mod tests;
 
 use leaseline::Run;
-use leaseline::id::ProcessId;
+use leaseline::sim::id::ProcessId;
 
 use super::resource::ResourceTrack;
 use super::scene::CoordinatorLanes;

@@ -1,8 +1,8 @@
 //! The lock service's lane: grants, denials, lock-delays and the wait queue.
 
-use leaseline::protocol::GrantEnd;
-use leaseline::sort::SortCompact as _;
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::protocol::GrantEnd;
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::history::{DeniedRequest, Grant};
 use leaseline::trace::{RunInfo, describe};
 

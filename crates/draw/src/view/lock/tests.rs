@@ -1,9 +1,9 @@
 //! The geometry of lock scenarios.
 
 use leaseline::Run;
-use leaseline::id::ProcessId;
-use leaseline::lease::System;
-use leaseline::time::TimeRange;
+use leaseline::model::service::System;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::time::TimeRange;
 
 use crate::view::tests::{
     gallery_run, has_text, label_defects, paused_holder, points, rects, run_json, tenths,
@@ -76,7 +76,7 @@ fn late_write_lands_below_the_raised_fence() {
 #[test]
 fn any_token_check_makes_a_fence() {
     let mut run = paused_holder(true);
-    run.plan.run_info.checks[0].insert(0, leaseline::resource::Check::IdempotencyKey);
+    run.plan.run_info.checks[0].insert(0, leaseline::model::resource::Check::IdempotencyKey);
     assert!(!points(&wide_scene(&run), "step").is_empty());
 }
 
@@ -246,7 +246,7 @@ fn labels_do_not_overlap_with_any_lock_service() {
 #[test]
 fn adjacent_writes_share_a_label() {
     let mut run = gallery_run("billing-twice, never asks");
-    run.plan.run_info.kinds[0] = leaseline::resource::Kind::Log;
+    run.plan.run_info.kinds[0] = leaseline::model::resource::Kind::Log;
     let scene = wide_scene(&run);
     for text in ["“charge customer 1” to “charge customer 3”", "same values"] {
         assert_eq!(count_labels(scene.lanes.last().unwrap(), text), 1, "{text}");

@@ -4,7 +4,7 @@
 mod horizontal;
 mod vertical;
 
-use leaseline::time::TimeRange;
+use leaseline::sim::time::TimeRange;
 use leaseline::trace::describe::TimeFormat;
 
 use super::{

@@ -1,6 +1,6 @@
 //! Time runs down, with headings at the top and the axis on the left.
 
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 
 use super::{Content, Heading, Metrics, RaftMetrics, Room, Site, Strategy};
 use crate::view::Anchor::{End, Middle, Start};

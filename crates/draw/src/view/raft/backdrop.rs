@@ -1,6 +1,6 @@
 //! The shading behind the replicas: when only one of them can lead, and when two serve reads.
 
-use leaseline::time::TimeRange;
+use leaseline::sim::time::TimeRange;
 use leaseline::trace::describe;
 
 use super::Group;

@@ -1,10 +1,10 @@
 //! The clients' view of a Raft group: confirmed values and the result of each request.
 
 use leaseline::Run;
-use leaseline::id::ProcessId;
-use leaseline::property::Report;
-use leaseline::sort::SortCompact as _;
-use leaseline::time::{Instant, TimeRange};
+use leaseline::check::Report;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::{duration, quoted};
 use leaseline::trace::history::{Operation, RegisterOperation};
 

@@ -1,7 +1,7 @@
 //! The leader's lease and its followers' promises, each measured by its own clock.
 
-use leaseline::protocol::ReadMode;
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::protocol::ReadMode;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe::duration;
 
 use super::{Group, MILLION, Replica};

@@ -1,7 +1,7 @@
 //! Heartbeats and partitions between replicas.
 
-use leaseline::id::ProcessId;
-use leaseline::protocol::{Payload, RaftMessage};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{Payload, RaftMessage};
 
 use super::{Group, Replica};
 use crate::view::{Anchor, Canvas, Depth, Font, Px, Shape, Tone, center, fault, px};

@@ -15,10 +15,10 @@ pub(super) mod simple;
 mod tests;
 
 use leaseline::Run;
-use leaseline::id::ProcessId;
-use leaseline::property::LeaderChange;
-use leaseline::sort::SortCompact as _;
-use leaseline::time::{Instant, TimeRange};
+use leaseline::check::LeaderChange;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::GroupInfo;
 use leaseline::trace::history::{GroupHistory, Promise, RoleSpan};
 

@@ -1,7 +1,7 @@
 //! A replica's lane: its clock, roles, pauses and crashes.
 
-use leaseline::protocol::ReplicaRole;
-use leaseline::time::TimeRange;
+use leaseline::sim::protocol::ReplicaRole;
+use leaseline::sim::time::TimeRange;
 use leaseline::trace::describe;
 use leaseline::trace::history::RoleSpan;
 

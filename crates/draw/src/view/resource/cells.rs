@@ -1,9 +1,9 @@
 //! A band of cells that shows a register's value over time, or a log's entries.
 
-use leaseline::id::ProcessId;
-use leaseline::protocol::Outcome;
-use leaseline::resource::Check;
-use leaseline::time::{Instant, TimeRange};
+use leaseline::model::resource::Check;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::Outcome;
+use leaseline::sim::time::{Instant, TimeRange};
 
 use super::writes;
 use crate::view::{

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use leaseline::Run;
-use leaseline::client::OpKind;
-use leaseline::id::ProcessId;
-use leaseline::protocol::Outcome;
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::model::client::OpKind;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::Outcome;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe::{self, capitalized};
 use leaseline::trace::history::Operation;
 

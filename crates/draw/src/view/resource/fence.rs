@@ -3,9 +3,9 @@
 //! If the resource checks tokens, the chart shows its *fence*: the highest token seen so far.
 //! Writes with a lower token are rejected.
 
-use leaseline::id::FencingToken;
-use leaseline::protocol::Outcome;
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::id::FencingToken;
+use leaseline::sim::protocol::Outcome;
+use leaseline::sim::time::{Instant, TimeRange};
 
 use super::{ResourceTrack, writes};
 use crate::view::control::Target;

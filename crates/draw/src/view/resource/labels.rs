@@ -1,6 +1,6 @@
 //! Labels for the outcomes and values of operations.
 
-use leaseline::protocol::Reason;
+use leaseline::sim::protocol::Reason;
 use leaseline::trace::history::Operation;
 
 use super::highest_accepted;

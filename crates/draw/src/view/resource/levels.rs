@@ -1,8 +1,8 @@
 //! The token axis of a resource's chart.
 
 use leaseline::Run;
-use leaseline::id::{FencingToken, ProcessId};
-use leaseline::sort::SortCompact as _;
+use leaseline::sim::id::{FencingToken, ProcessId};
+use leaseline::sim::sort::SortCompact as _;
 use leaseline::trace::history::{History, Operation};
 
 use super::writes;

@@ -1,8 +1,8 @@
 //! The marks that show the outcome of each read and write.
 
-use leaseline::id::ProcessId;
-use leaseline::property::FindingId;
-use leaseline::protocol::{Outcome, Reason};
+use leaseline::check::FindingId;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{Outcome, Reason};
 use leaseline::trace::history::Operation;
 
 use super::{DataDisplay, ResourceTrack};

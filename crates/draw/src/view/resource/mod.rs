@@ -11,9 +11,9 @@ mod marks;
 mod tests;
 
 use leaseline::Run;
-use leaseline::id::{FencingToken, ProcessId};
-use leaseline::protocol::Outcome;
-use leaseline::resource::Check;
+use leaseline::model::resource::Check;
+use leaseline::sim::id::{FencingToken, ProcessId};
+use leaseline::sim::protocol::Outcome;
 use leaseline::trace::history::{History, Operation};
 use leaseline::trace::{RunInfo, describe};
 

@@ -1,11 +1,11 @@
 //! Chooses the events that matter and writes their captions.
 
 use leaseline::Run;
-use leaseline::id::{FencingToken, ProcessId, RecordId};
-use leaseline::kernel::Thread;
-use leaseline::protocol::{GrantEnd, Outcome, ReadMode};
-use leaseline::sort::SortCompact as _;
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::id::{FencingToken, ProcessId, RecordId};
+use leaseline::sim::kernel::Thread;
+use leaseline::sim::protocol::{GrantEnd, Outcome, ReadMode};
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::{self, EventFormatter, TimeFormat};
 use leaseline::trace::history::{Grant, History, Operation, PauseSpan, RegisterOperation};
 use leaseline::trace::{FaultInfo, RecordKind, RunInfo};

@@ -6,8 +6,8 @@ mod beats;
 mod tests;
 
 use leaseline::Run;
-use leaseline::sort::SortCompact as _;
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 
 /// The playing time that each beat adds, in seconds.
 const SECONDS_PER_BEAT: f64 = 1.5;

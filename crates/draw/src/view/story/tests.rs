@@ -1,6 +1,6 @@
 use leaseline::Run;
-use leaseline::protocol::Outcome;
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::protocol::Outcome;
+use leaseline::sim::time::{Duration, Instant};
 
 use super::Story;
 use crate::view::tests::{gallery_runs, paused_holder};

@@ -4,10 +4,10 @@
 mod designs;
 mod model;
 
-use leaseline::guarantee::Breach;
-use leaseline::lease::System;
-use leaseline::protocol::{ReadMode, SafetyRule};
-use leaseline::setting::{Kind, Value};
+use leaseline::analysis::guarantee::Breach;
+use leaseline::model::service::System;
+use leaseline::sim::protocol::{ReadMode, SafetyRule};
+use leaseline::sim::setting::{Kind, Value};
 use leaseline::{Check, Document, Scenario};
 use leaseline_verify::files;
 use serde_json::json;

@@ -7,13 +7,13 @@
 use std::num::NonZeroU32;
 
 use leaseline::Scenario;
-use leaseline::client::{OpKind, TokenChoice, WriteElse, WriteOp};
-use leaseline::id::{FencingToken, GrantId, ProcessId, ResourceId};
-use leaseline::kernel::Readings;
-use leaseline::protocol::{Membership, OnLoss, Outcome, Payload, RenewalMode, WriteRequest};
-use leaseline::resource::{self, Kind, Resource};
+use leaseline::model::client::{OpKind, TokenChoice, WriteElse, WriteOp};
+use leaseline::model::resource::{self, Kind, Resource};
 use leaseline::scenario::compile;
-use leaseline::time::{Duration, LocalTime};
+use leaseline::sim::id::{FencingToken, GrantId, ProcessId, ResourceId};
+use leaseline::sim::kernel::Readings;
+use leaseline::sim::protocol::{Membership, OnLoss, Outcome, Payload, RenewalMode, WriteRequest};
+use leaseline::sim::time::{Duration, LocalTime};
 use stateright::{Checker as _, Model, Property};
 
 const HOLDERS: usize = 3;
@@ -123,7 +123,7 @@ struct State {
 }
 
 struct Untimed {
-    clients: Vec<leaseline::client::Settings>,
+    clients: Vec<leaseline::model::client::Settings>,
     resources: Vec<resource::Settings>,
     lock: Lock,
     fault: Option<Fault>,

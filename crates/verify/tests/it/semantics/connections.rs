@@ -1,7 +1,7 @@
 //! Retransmission, refused connections and backoff.
 
-use leaseline::availability::{Design, Metric};
-use leaseline::protocol::{Note, RequestError};
+use leaseline::analysis::availability::{Design, Metric};
+use leaseline::sim::protocol::{Note, RequestError};
 use leaseline::trace::RecordKind;
 use leaseline::{Document, Run};
 use serde_json::{Value, json};
@@ -160,7 +160,10 @@ fn a_client_without_a_request_timeout_can_keep_the_lock_forever() {
         "clients": [client("A"), client("B")],
     });
     let design = Design::of(&Document::from_value(file.clone()).unwrap().scenario).unwrap();
-    assert_eq!(design.figure(Metric::StuckLock).value, leaseline::availability::Value::Yes);
+    assert_eq!(
+        design.figure(Metric::StuckLock).value,
+        leaseline::analysis::availability::Value::Yes
+    );
 
     // The run still ends by itself, although A's request never does.
     file["faults"] = json!([{ "drop": { "message": "A.acquire#1.reply" } }]);

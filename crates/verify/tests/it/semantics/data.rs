@@ -1,10 +1,10 @@
 //! Harm as seen in the data: balances, effects, and the kinds of resources.
 
 use super::assert_scenario;
-use leaseline::property::Report;
-use leaseline::resource::Kind;
+use leaseline::check::Report;
+use leaseline::model::resource::Kind;
 use leaseline::scenario::Document;
-use leaseline::time::Instant;
+use leaseline::sim::time::Instant;
 use serde_json::{Value, json};
 
 /// Returns a scenario in which A adds $50 and B adds $20. A pauses between its read and its write.

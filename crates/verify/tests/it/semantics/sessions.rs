@@ -1,8 +1,8 @@
 //! Session-based lock services: expiry, queueing and tokens.
 
-use leaseline::id::ProcessId;
 use leaseline::scenario::Document;
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::history::{LockBlocker, SessionState};
 use serde_json::{Value, json};
 
@@ -13,7 +13,7 @@ fn at(millis: u64) -> Instant {
 }
 
 /// Runs a scenario in which A crashes while B waits for the lock. `faults` are added to the crash.
-fn crash_holder(service: Value, faults: &[Value], expect: Value) -> leaseline::property::Report {
+fn crash_holder(service: Value, faults: &[Value], expect: Value) -> leaseline::check::Report {
     // A crashes before its first renewal.
     let crash = json!({ "crash": { "process": "A" }, "at": "1500ms" });
     let faults: Vec<&Value> = [&crash].into_iter().chain(faults).collect();

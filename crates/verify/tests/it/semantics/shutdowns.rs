@@ -1,9 +1,9 @@
 //! Clean shutdowns, and the release at an `exit` step.
 
-use leaseline::id::ProcessId;
-use leaseline::property::Report;
+use leaseline::check::Report;
 use leaseline::scenario::Document;
-use leaseline::time::TimeRange;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::time::TimeRange;
 use leaseline::trace::describe::plain;
 use serde_json::{Value, json};
 

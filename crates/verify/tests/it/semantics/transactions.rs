@@ -1,6 +1,6 @@
 //! A lease row that clients acquire in a transaction and check against their own clocks.
 
-use leaseline::availability::{Design, Metric, Value as Figure};
+use leaseline::analysis::availability::{Design, Metric, Value as Figure};
 use leaseline::{Document, Scenario, Verdict};
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use serde_json::{Value, json};

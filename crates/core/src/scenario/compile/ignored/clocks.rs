@@ -3,15 +3,15 @@
 //! An offset cancels out of every duration that a process measures. It matters only where a reading
 //! of one clock is compared with a reading of another.
 
-use crate::client::Settings;
-use crate::lease::Features;
-use crate::protocol::{ClockKind, CountedFrom};
+use crate::model::client::Settings;
+use crate::model::service::Features;
 use crate::scenario::Clock;
 use crate::scenario::compile::Compiler;
 use crate::scenario::compile::ignored::lease::{LeaseUsage, NEVER_ACQUIRES, NO_TTL};
 use crate::scenario::error::Path;
-use crate::setting::Value;
-use crate::time::Duration;
+use crate::sim::protocol::{ClockKind, CountedFrom};
+use crate::sim::setting::Value;
+use crate::sim::time::Duration;
 
 const NO_TIMESTAMP: &str = "this lock never compares one machine's clock with another's";
 

@@ -1,18 +1,18 @@
 //! The conditions under which each lease setting takes effect.
 
-use crate::client::{OpKind, Settings};
-use crate::lease::Features;
-use crate::protocol::{
-    AfterLoss, AfterRestart, AutoRelease, CountedFrom, LeaseOverrides, LeaseSettings, LocalCheck,
-    LossDetection, OnDoubt, OnLoss, OnUnansweredAcquire, ReleaseChecks, RenewalMode, Transport,
-    UnknownAcquire,
-};
-use crate::resource::Check;
+use crate::model::client::{OpKind, Settings};
+use crate::model::resource::Check;
+use crate::model::service::Features;
 use crate::scenario::Client;
 use crate::scenario::compile::Compiler;
 use crate::scenario::compile::network::is_hosted;
 use crate::scenario::error::Path;
-use crate::time::Duration;
+use crate::sim::protocol::{
+    AfterLoss, AfterRestart, AutoRelease, CountedFrom, LeaseOverrides, LeaseSettings, LocalCheck,
+    LossDetection, OnDoubt, OnLoss, OnUnansweredAcquire, ReleaseChecks, RenewalMode, Transport,
+    UnknownAcquire,
+};
+use crate::sim::time::Duration;
 
 const GIVES_UP_BEFORE_DEADLINE: &str =
     "the client already gives up at doubt_timeout; set on_doubt to \"ignore\"";

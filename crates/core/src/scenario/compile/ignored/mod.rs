@@ -7,16 +7,16 @@ mod lease;
 
 use std::fmt::Display;
 
-use crate::client::{self, TokenChoice};
-use crate::kernel::Thread;
-use crate::lease::Features;
-use crate::protocol::{LeaseSettings, ReadMode, RenewedBy, SafetyRule, Ttl};
-use crate::resource::{Check, Kind};
+use crate::model::client::{self, TokenChoice};
+use crate::model::resource::{Check, Kind};
+use crate::model::service::Features;
 use crate::scenario::compile::Compiler;
 use crate::scenario::error::Path;
 use crate::scenario::{Action, FenceOn, Group, Pause, PauseCause, Resource, Step, Write};
-use crate::setting::Value;
-use crate::time::Duration;
+use crate::sim::kernel::Thread;
+use crate::sim::protocol::{LeaseSettings, ReadMode, RenewedBy, SafetyRule, Ttl};
+use crate::sim::setting::Value;
+use crate::sim::time::Duration;
 
 use lease::{RETRIES_AT_EXPIRY, retries_at_expiry};
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::client::OpKind;
-use leaseline::protocol::{MessageName, Outcome, Payload};
-use leaseline::resource::Check;
-use leaseline::time::Instant;
+use leaseline::model::client::OpKind;
+use leaseline::model::resource::Check;
+use leaseline::sim::protocol::{MessageName, Outcome, Payload};
+use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
 use leaseline::trace::history::{Balance, Message, Operation};
 

@@ -1,7 +1,7 @@
 //! Crashes, shutdowns, network outages and failures of the lock service.
 
-use leaseline::id::ProcessId;
-use leaseline::time::{Duration, Instant};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::{Role, describe};
 
 use super::ProgramTrack;

@@ -1,7 +1,7 @@
 //! The lock's lane: a bar for each grant, with a notch for each renewal.
 
-use leaseline::protocol::{GrantEnd, RequestKind};
-use leaseline::time::{Duration, TimeRange};
+use leaseline::sim::protocol::{GrantEnd, RequestKind};
+use leaseline::sim::time::{Duration, TimeRange};
 use leaseline::trace::describe::{self, short_duration};
 
 use leaseline::trace::history::Grant;

@@ -12,7 +12,7 @@ mod program;
 #[cfg(test)]
 mod tests;
 
-use leaseline::id::ProcessId;
+use leaseline::sim::id::ProcessId;
 use leaseline::trace::RunInfo;
 
 use crate::view::resource::ResourceTrack;

@@ -1,7 +1,7 @@
 //! A client's lane: a line that is dotted while the client waits and thick while it works.
 
-use leaseline::protocol::{BeliefEnd, ExitCause, LossSignal, Note};
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::protocol::{BeliefEnd, ExitCause, LossSignal, Note};
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::history::StepStart;
 use leaseline::trace::{RecordKind, describe};
 

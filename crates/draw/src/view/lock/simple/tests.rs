@@ -1,7 +1,7 @@
 //! The Simple view of lock scenarios.
 
 use leaseline::Run;
-use leaseline::id::ProcessId;
+use leaseline::sim::id::ProcessId;
 
 use crate::view::tests::{has_text, points, run_json, tenths};
 use crate::view::{Arrow, Delivery, Layout, Scene, SceneOptions, Subject, ViewMode, px};

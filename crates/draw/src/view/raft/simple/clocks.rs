@@ -1,8 +1,8 @@
 //! The leader's lease and its followers' promises, each measured by its owner's clock.
 
-use leaseline::id::ProcessId;
-use leaseline::protocol::ReadMode;
-use leaseline::time::{Duration, Instant, TimeRange};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::ReadMode;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe::{duration, list};
 use leaseline::trace::history::LeaseSpan;
 

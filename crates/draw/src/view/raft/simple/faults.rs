@@ -1,6 +1,6 @@
 //! Partitions and other faults, drawn just above the bar of the replica that they affect.
 
-use leaseline::id::ProcessId;
+use leaseline::sim::id::ProcessId;
 use leaseline::trace::Role;
 
 use super::{Tracks, label_beside};

@@ -14,8 +14,8 @@ mod terms;
 mod tests;
 
 use leaseline::Run;
-use leaseline::id::ProcessId;
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::GroupInfo;
 
 use super::{Group, Replica, Row, client, drawing_order, replica};

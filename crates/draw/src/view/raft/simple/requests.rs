@@ -1,7 +1,7 @@
 //! The clients' reads and writes, and the value that the group stores.
 
-use leaseline::protocol::MessageName;
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::protocol::MessageName;
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::{self, capitalized, duration};
 use leaseline::trace::history::{Operation, RegisterOperation};
 

@@ -1,7 +1,7 @@
 //! The bar of a replica's roles.
 
-use leaseline::protocol::{Payload, RaftMessage, ReplicaRole};
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::protocol::{Payload, RaftMessage, ReplicaRole};
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::history::RoleSpan;
 
 use super::{draw_bar, fits_on_bar, label_beside, terms};

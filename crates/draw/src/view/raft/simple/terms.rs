@@ -1,7 +1,7 @@
 //! Elections, and the term as a fencing token that each replica checks.
 
-use leaseline::protocol::{Payload, RaftMessage};
-use leaseline::time::{Instant, TimeRange};
+use leaseline::sim::protocol::{Payload, RaftMessage};
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::duration;
 use leaseline::trace::history::{History, Message, RoleSpan};
 

@@ -1,0 +1,508 @@
+//! Decides which design changes to simulate, and which of them to offer.
+
+use crate::analysis::assessment::fix::{new_risk, sentences};
+use crate::analysis::assessment::{Advice, Detail, Fix, MAX_FIXES, READ_FIRST_ID};
+use crate::analysis::availability::{Availability, Design, Figure, Metric, Tuning, Value};
+use crate::analysis::explore::remedy::{
+    Outage, Proposal, Role, Trial, Writes, design_of, has_role, weakenings,
+};
+use crate::analysis::explore::{Explorer, Options, Rating, Safety, Task};
+use crate::analysis::questionnaire::Questionnaire;
+use crate::check::{AvailabilityLimits, Verdict};
+use crate::scenario::{Fault, Preset, ProcessName, Scenario};
+use crate::sim::time::Duration;
+
+/// The purpose of a change, most urgent first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Goal {
+    /// Stop harm, or the loss of the lease, that needs no fault.
+    Repair,
+    /// End an outage that the user entered.
+    Recover,
+    /// Protect the data.
+    Protect,
+    /// Keep the lock from getting stuck.
+    Unstick,
+    /// Let a holder that any outage replaces survive a short one.
+    Endure,
+    /// Hand the lock over sooner at a clean shutdown.
+    HandOver,
+    /// Show that a protected design needs one of its safeguards.
+    Weaken,
+}
+
+/// A change and its simulation.
+#[derive(Debug)]
+struct Attempt {
+    goal: Goal,
+    proposal: Proposal,
+    /// The effect on availability that the change was proposed for, if it has that effect.
+    gain: Option<String>,
+    trial: Trial,
+}
+
+/// The search for fixes to one design.
+#[derive(Debug)]
+pub(super) struct Adviser {
+    scenario: Scenario,
+    answers: Option<Questionnaire>,
+    rating: Rating,
+    /// Whether some client never gets the lock, although nobody crashes.
+    starves: bool,
+    /// Whether some client's writes never take effect, even without a fault.
+    drops_writes: bool,
+    /// Whether no client gets as far as a write without a fault, which no guard is to blame for.
+    never_writes: bool,
+    availability: Availability,
+    attempts: Vec<Attempt>,
+}
+
+impl Adviser {
+    pub(super) fn new(
+        scenario: &Scenario,
+        answers: Option<Questionnaire>,
+        explorer: &Explorer,
+        availability: &Availability,
+    ) -> Self {
+        Self {
+            scenario: scenario.clone(),
+            answers,
+            rating: explorer.rating(),
+            starves: explorer.starvation().is_some(),
+            drops_writes: explorer.drops_writes(),
+            never_writes: design_of(scenario)
+                .run()
+                .is_ok_and(|run| run.report.history.writes.is_empty()),
+            availability: availability.clone(),
+            attempts: Vec::new(),
+        }
+    }
+
+    /// Starts a trial for each change that may solve one of the design's problems.
+    pub(super) fn plan(&mut self, explorer: &Explorer, options: Options, detail: Detail) {
+        let scenario = self.scenario.clone();
+        let planner = explorer.planner(&scenario);
+        let repairs: &[Role] = match self.rating {
+            // Other timing would only hide that a check locks some client out.
+            Rating::Broken if self.drops_writes => &[Role::Support],
+            Rating::Broken => &[Role::Support, Role::Mitigation],
+            _ if self.overruns() => &[Role::Mitigation],
+            _ => &[],
+        };
+        self.try_all(Goal::Repair, planner.single_changes(repairs), options);
+        if let Some(outage) = self.entered_outage() {
+            let mut proposals = self.tuned_for_entered_faults();
+            proposals.retain(|proposal| outage.improvement(&proposal.scenario).is_some());
+            if proposals.is_empty() {
+                proposals = planner.single_changes(&[Role::Availability]);
+            }
+            self.try_all(Goal::Recover, proposals, options);
+        }
+        if !self.rating.is_safe() {
+            self.try_all(
+                Goal::Protect,
+                planner.combinations(&[Role::Guard, Role::Support]),
+                options,
+            );
+            self.try_all(Goal::Protect, planner.single_changes(&[Role::Mitigation]), options);
+        }
+        if self.can_stick() {
+            // A lock that starts to expire must not cost a protected design its protection.
+            let proposals = match self.rating {
+                Rating::Protected => planner.combinations(&[Role::Progress]),
+                _ => planner.single_changes(&[Role::Progress]),
+            };
+            self.try_all(Goal::Unstick, proposals, options);
+        }
+        if self.availability.value(Metric::OutageTolerance) == Value::Time(Duration::ZERO) {
+            self.try_all(Goal::Endure, planner.single_changes(&[Role::Tolerance]), options);
+        }
+        if self.shutdown_is_slow() {
+            self.try_all(Goal::HandOver, planner.single_changes(&[Role::Handover]), options);
+        }
+        if self.rating == Rating::Protected && detail == Detail::Full {
+            self.try_all(Goal::Weaken, weakenings(&scenario), options);
+        }
+    }
+
+    pub(super) fn unfinished_trials(&mut self) -> Vec<&mut dyn Task> {
+        let trials = self.attempts.iter_mut().map(|attempt| &mut attempt.trial as &mut dyn Task);
+        trials.filter(|trial| !trial.is_done()).collect()
+    }
+
+    /// Sorts the results of the finished trials.
+    pub(super) fn advice(&self) -> Advice {
+        let mut advice = Advice::default();
+        let mut helpful = Vec::new();
+        for attempt in &self.attempts {
+            let safety = attempt.trial.safety();
+            if attempt.goal == Goal::Weaken {
+                advice.safeguards.extend(self.safeguard(attempt, &safety));
+            } else if let Some(effect) = self.benefit(attempt, &safety) {
+                let fix =
+                    Fix { cost: self.lost_work(attempt), ..self.fix(attempt, &safety, effect) };
+                helpful.push((attempt.goal, fix));
+            } else if matches!(attempt.goal, Goal::Repair | Goal::Protect) && !self.rating.is_safe()
+            {
+                let effect = self.shortcoming(attempt, &safety);
+                advice.insufficient.push(self.fix(attempt, &safety, effect));
+            }
+        }
+        let mut solved: Vec<_> = helpful.iter().map(|(goal, _)| *goal).collect();
+        // A change is tried only once, so one that ends an outage may also free the lock.
+        let mut recoveries = helpful.iter().filter(|(goal, _)| *goal == Goal::Recover);
+        if self.can_stick() && recoveries.any(|(_, fix)| cannot_stick(&fix.scenario)) {
+            solved.push(Goal::Unstick);
+        }
+        advice.limits = self.limits(&solved, &advice.insufficient);
+        // The figure's row mentions a quicker handover, so it must not displace a real fix.
+        advice.is_optional = self.rating.is_safe()
+            && advice.limits.is_empty()
+            && solved.iter().all(|goal| *goal == Goal::HandOver);
+        helpful.retain(|(goal, _)| *goal != Goal::HandOver || self.rating.is_safe());
+        let offered = choose(&helpful);
+        for (index, (_, mut fix)) in helpful.into_iter().enumerate() {
+            if offered.contains(&index) {
+                self.add_costs(&mut fix);
+                advice.fixes.push(fix);
+            } else {
+                advice.alternatives.push(fix);
+            }
+        }
+        advice
+    }
+
+    /// Explains a slow failover after a shutdown, if a change would speed it up.
+    pub(super) fn handover_hint(&self) -> Option<String> {
+        let attempt = self.attempts.iter().find(|attempt| attempt.goal == Goal::HandOver)?;
+        let entry = self.preset().and_then(|preset| preset.remedy(attempt.proposal.id));
+        let change = match entry.and_then(|entry| entry.sets.first()) {
+            Some((name, _)) => format!("`{name}`"),
+            None => "Releasing it".to_owned(),
+        };
+        let time = measure(&attempt.proposal.scenario, Metric::CleanFailover)?.short_text();
+        Some(format!("The lock is not released. {change} cuts this to {time}."))
+    }
+
+    fn preset(&self) -> Option<&'static Preset> {
+        self.scenario.service.preset.as_ref().map(|library| library.preset)
+    }
+
+    /// Returns whether the holder loses its lease without any fault.
+    fn overruns(&self) -> bool {
+        self.availability.value(Metric::PauseTolerance) == Value::Never
+    }
+
+    fn can_stick(&self) -> bool {
+        self.starves || self.availability.value(Metric::StuckLock) == Value::Yes
+    }
+
+    /// Returns whether a clean shutdown saves less than half of the failover time.
+    fn shutdown_is_slow(&self) -> bool {
+        let crash = self.availability.value(Metric::Failover).duration();
+        let shutdown = self.availability.value(Metric::CleanFailover).duration();
+        crash.zip(shutdown).is_some_and(|(crash, shutdown)| shutdown.times(2) > crash)
+    }
+
+    /// Returns the outage in the scenario's own run, if the user wrote that run.
+    fn entered_outage(&self) -> Option<Outage> {
+        // The three questions come with a pause or a crash that the user never entered.
+        let is_generated = self.answers.is_some()
+            && self.scenario.faults.iter().all(|fault| matches!(fault, Fault::Crash { .. }));
+        if is_generated || self.scenario.run().ok()?.report.verdict != Verdict::Degraded {
+            return None;
+        }
+        Outage::of(&self.scenario).filter(|outage| !outage.is_empty())
+    }
+
+    /// Treats the scenario's own faults as needs: its holder must survive the longest outage, or
+    /// else failover after its crash or shutdown must take half as long.
+    fn tuned_for_entered_faults(&self) -> Vec<Proposal> {
+        if self.preset().is_none() {
+            return Vec::new();
+        }
+        let is_client =
+            |name: &ProcessName| self.scenario.clients.iter().any(|client| client.name == *name);
+        let mut needs = AvailabilityLimits::default();
+        let mut stop = None;
+        for fault in &self.scenario.faults {
+            let outage = match fault {
+                Fault::Crash { process, .. } if is_client(process) => {
+                    stop = Some(Metric::Failover);
+                    None
+                }
+                Fault::Shutdown { .. } => {
+                    stop = Some(Metric::CleanFailover);
+                    None
+                }
+                Fault::Crash { restart_after: duration, .. }
+                | Fault::Partition { duration, .. }
+                | Fault::Service { duration, .. } => *duration,
+                _ => None,
+            };
+            needs.outage_tolerance = needs.outage_tolerance.max(outage);
+        }
+        if let Some(metric) = stop.filter(|_| needs.is_empty()) {
+            let time = self.availability.value(metric).duration();
+            metric.set_need(&mut needs, time.map(|time| time.divided_by(2)));
+        }
+        let options = match self.scenario.tune(&needs, &self.availability) {
+            Ok(Tuning::Found(option)) => vec![option],
+            Ok(Tuning::Conflict { closest, .. }) => closest,
+            Ok(Tuning::Met) | Err(_) => Vec::new(),
+        };
+        let proposal = |option: crate::analysis::availability::Proposal| {
+            Proposal::new("settings", option.title, option.scenario)
+        };
+        options.into_iter().take(1).map(proposal).collect()
+    }
+
+    fn try_all(&mut self, goal: Goal, proposals: Vec<Proposal>, options: Options) {
+        for proposal in proposals {
+            let attempt = self.attempt(goal, proposal, options);
+            self.attempts.extend(attempt);
+        }
+    }
+
+    /// Starts a trial, unless the change is a repeat, is invalid, or was proposed only for an
+    /// effect on availability that it does not have.
+    fn attempt(&self, goal: Goal, mut proposal: Proposal, options: Options) -> Option<Attempt> {
+        if let Some(answers) = &self.answers {
+            proposal.scenario = answers.refit(proposal.scenario).ok()?;
+        }
+        let changed = &proposal.scenario;
+        let mut tried = self.attempts.iter().map(|attempt| &attempt.proposal.scenario);
+        if *changed == self.scenario || tried.any(|other| other == changed) {
+            return None;
+        }
+        let gain = match goal {
+            Goal::Repair if self.overruns() => {
+                keeps_lease(changed).then(|| "The lease then lasts for the whole job.".to_owned())
+            }
+            Goal::Repair if self.drops_writes => Some("Every client can then write.".to_owned()),
+            Goal::Repair => Some("A run without faults then does no harm.".to_owned()),
+            Goal::Recover => Some(Outage::of(&self.scenario)?.improvement(changed)?),
+            Goal::Unstick => {
+                let is_fixed = cannot_stick(changed) && (self.overruns() || keeps_lease(changed));
+                if !is_fixed {
+                    return None;
+                }
+                Some(match self.availability.value(Metric::Failover) {
+                    Value::Never => {
+                        let failover = measure(changed, Metric::Failover)?.text();
+                        format!("The lock cannot get stuck, and failover takes {failover}.")
+                    }
+                    _ => "The lock cannot get stuck.".to_owned(),
+                })
+            }
+            Goal::Endure => {
+                let figure =
+                    measure(changed, Metric::OutageTolerance).filter(|new| !new.is_bad())?;
+                figure.value.duration()?;
+                Some(format!("The holder then survives an outage of {}.", figure.text()))
+            }
+            Goal::HandOver => {
+                let old = self.availability.value(Metric::CleanFailover).duration()?;
+                let figure = measure(changed, Metric::CleanFailover)?;
+                figure.value.duration().filter(|new| new.times(2) <= old)?;
+                Some(format!("Failover after a shutdown then takes {}.", figure.text()))
+            }
+            Goal::Protect | Goal::Weaken => None,
+        };
+        let trial = Trial::new(changed, options)?;
+        Some(Attempt { goal, proposal, gain, trial })
+    }
+
+    fn writes(&self, attempt: &Attempt) -> Writes {
+        match attempt.trial.writes() {
+            Writes::AllFail if self.never_writes && !self.overruns() => Writes::Succeed,
+            writes => writes,
+        }
+    }
+
+    /// Describes what a change achieves, or returns `None` if it is not a fix.
+    fn benefit(&self, attempt: &Attempt, safety: &Safety) -> Option<String> {
+        let writes = self.writes(attempt);
+        let is_worse = self.rating.is_safe() && !safety.rating.is_safe()
+            || safety.rating == Rating::Broken && self.rating != Rating::Broken
+            || attempt.trial.starves() && (!self.starves || attempt.goal == Goal::Unstick);
+        if is_worse || writes == Writes::AllFail {
+            return None;
+        }
+        let protects = safety.rating == Rating::Protected && self.rating != Rating::Protected;
+        if attempt.goal == Goal::Protect {
+            return protects.then(|| "Protects the data.".to_owned());
+        }
+        if attempt.goal == Goal::Repair {
+            let is_repaired = safety.rating != Rating::Broken && writes == Writes::Succeed;
+            if !is_repaired {
+                return None;
+            }
+            if protects && !self.overruns() {
+                return Some("Protects the data.".to_owned());
+            }
+        }
+        let data = match safety.rating {
+            Rating::Protected if protects => Some("It also protects the data.".to_owned()),
+            Rating::Protected | Rating::NoData => None,
+            Rating::Lucky if attempt.goal == Goal::Repair => {
+                Some(format!("Still Lucky: {}", continuation(&attempt.trial.weakness()?)))
+            }
+            Rating::Lucky | Rating::Broken => Some("It does not protect the data.".to_owned()),
+            Rating::NotKnown => Some("Whether the data is safe is not known.".to_owned()),
+        };
+        Some(sentences([Some(attempt.gain.clone()?), data]))
+    }
+
+    /// Returns a warning if a new guard rejects some client's write even without a fault.
+    fn lost_work(&self, attempt: &Attempt) -> Option<String> {
+        let sentence = match self.overruns() {
+            true => "A job that outlasts its lease can still lose its work.",
+            false => "A client whose write is rejected must redo its work.",
+        };
+        let is_lost = attempt.goal == Goal::Protect && self.writes(attempt) == Writes::SomeFail;
+        is_lost.then(|| sentence.to_owned())
+    }
+
+    /// Explains why a change does not improve the answer.
+    fn shortcoming(&self, attempt: &Attempt, safety: &Safety) -> String {
+        let reason = continuation(&safety.sentence);
+        match safety.rating {
+            _ if self.writes(attempt) == Writes::AllFail => "No write succeeds.".to_owned(),
+            _ if attempt.trial.starves() => "Some client never gets the lock.".to_owned(),
+            Rating::Broken if self.rating == Rating::Broken => {
+                "The design still breaks without any fault.".to_owned()
+            }
+            Rating::Broken => "The design then breaks without any fault.".to_owned(),
+            _ if attempt.goal == Goal::Repair && self.overruns() => {
+                "The holder still loses its lease without any fault.".to_owned()
+            }
+            Rating::Lucky => format!("Still Lucky: {reason}"),
+            Rating::NotKnown => safety.sentence.clone(),
+            Rating::Protected | Rating::NoData => "Some client's work is lost.".to_owned(),
+        }
+    }
+
+    /// Describes a safeguard, or returns `None` if the design is protected without it.
+    fn safeguard(&self, attempt: &Attempt, safety: &Safety) -> Option<Fix> {
+        let condition =
+            if attempt.proposal.id == READ_FIRST_ID { "If they read first" } else { "Without it" };
+        let consequence = match safety.rating {
+            Rating::Broken => "the design breaks without any fault",
+            Rating::Lucky => "the design is only Lucky",
+            Rating::NotKnown => "the guarantee no longer holds",
+            Rating::Protected | Rating::NoData => return None,
+        };
+        Some(self.fix(attempt, safety, format!("{condition}, {consequence}.")))
+    }
+
+    fn fix(&self, attempt: &Attempt, safety: &Safety, effect: String) -> Fix {
+        let Proposal { id, title, label, note, snippets, scenario } = attempt.proposal.clone();
+        let mut resources = self.scenario.resources.iter().zip(&scenario.resources);
+        let new_checks = resources.find(|(old, new)| old.check != new.check);
+        let settings = new_checks.filter(|_| snippets.is_empty()).and_then(|(_, resource)| {
+            let checks = resource.check.as_ref()?.as_slice().iter();
+            let keywords: Vec<_> = checks.map(|check| check.keyword()).collect();
+            Some(format!("`check: {}`", keywords.join(", ")))
+        });
+        let assumes = safety.assumes.iter().filter(|_| self.rating != Rating::Protected);
+        Fix {
+            id: id.to_owned(),
+            title,
+            label,
+            rating: safety.rating,
+            effect,
+            cost: None,
+            figures: Vec::new(),
+            note: Some(sentences([note, attempt.trial.store_caveat()]))
+                .filter(|note| !note.is_empty()),
+            assumes: assumes.map(|assumed| assumed.sentence.clone()).collect(),
+            snippets: snippets.into_iter().map(str::to_owned).collect(),
+            settings,
+            scenario,
+        }
+    }
+
+    /// Measures a fix that is going to be offered, and describes what it makes worse.
+    fn add_costs(&self, fix: &mut Fix) {
+        let old = Design::of(&self.scenario).ok();
+        let design = Design::of(&fix.scenario).ok().filter(|new| Some(new) != old.as_ref());
+        let availability = design.map(|design| design.measure());
+        let slower = availability.as_ref().and_then(|new| new.cost_since(&self.availability));
+        let costs = sentences([fix.cost.take(), slower, new_risk(&self.scenario, &fix.scenario)]);
+        fix.cost = Some(costs).filter(|costs| !costs.is_empty());
+        let figures = availability.into_iter().flat_map(|availability| availability.figures);
+        fix.figures = figures.map(|figure| Figure { schedule: None, ..figure }).collect();
+    }
+
+    /// Returns the library's rule that limits the TTL, as a sentence.
+    fn ttl_cap(&self) -> Option<String> {
+        let cap = format!("{} <", self.scenario.service.setting_name("ttl")?);
+        let rule = self.preset()?.rules.iter().find(|rule| rule.requires.starts_with(&cap))?;
+        Some(format!("The library requires `{}`.", rule.requires))
+    }
+
+    /// Explains each problem for which no change has reached its goal.
+    fn limits(&self, solved: &[Goal], insufficient: &[Fix]) -> Vec<String> {
+        let declared = |role| {
+            let entries = self.preset().into_iter().flat_map(|preset| &preset.remedies);
+            entries.filter(|entry| has_role(&entry.id, role)).find_map(|entry| entry.limit.clone())
+        };
+        let mut limits = Vec::new();
+        let mut explain = |role, general: &str| {
+            limits.push(sentences([Some(general.to_owned()), declared(role)]));
+        };
+        if self.overruns() && !solved.contains(&Goal::Repair) {
+            let general = "No setting lets the holder keep its lease for the whole job.";
+            explain(Role::Mitigation, &sentences([Some(general.to_owned()), self.ttl_cap()]));
+        }
+        if !self.rating.is_safe() && !self.attempts.iter().any(|attempt| attempt.trial.protects()) {
+            explain(Role::Guard, "No change that we tried protects the data.");
+        } else if !self.rating.is_safe() && solved.is_empty() && !insufficient.is_empty() {
+            explain(Role::Guard, "Every change that protects the data also rejects all writes.");
+        }
+        if self.can_stick() && !solved.contains(&Goal::Unstick) {
+            explain(Role::Progress, "No setting keeps the lock from getting stuck.");
+        }
+        limits
+    }
+}
+
+/// Returns the indexes of the fixes to offer: the best for each goal, then the runners-up. A problem
+/// that the user already has gets two fixes, because they usually involve a trade-off.
+fn choose(helpful: &[(Goal, Fix)]) -> Vec<usize> {
+    let place_within_goal = |index: &usize| {
+        let (goal, _) = helpful[*index];
+        let place = helpful[..*index].iter().filter(|(other, _)| *other == goal).count();
+        if goal <= Goal::Recover { place.saturating_sub(1) } else { place }
+    };
+    let mut indexes: Vec<_> = (0..helpful.len()).collect();
+    indexes.sort_by_key(place_within_goal);
+    indexes.truncate(MAX_FIXES);
+    indexes
+}
+
+fn measure(scenario: &Scenario, metric: Metric) -> Option<Figure> {
+    Some(Design::of(scenario).ok()?.figure(metric))
+}
+
+fn cannot_stick(scenario: &Scenario) -> bool {
+    measure(scenario, Metric::StuckLock).is_some_and(|figure| figure.value == Value::No)
+}
+
+/// Returns whether the holder keeps its lease as long as there is no fault.
+fn keeps_lease(scenario: &Scenario) -> bool {
+    measure(scenario, Metric::PauseTolerance).is_some_and(|figure| {
+        matches!(figure.value, Value::Unlimited) || figure.value.duration() > Some(Duration::ZERO)
+    })
+}
+
+/// Lowercases the article or conjunction that opens a sentence, so that it can follow a colon.
+fn continuation(sentence: &str) -> String {
+    for word in ["A ", "If ", "The "] {
+        if let Some(rest) = sentence.strip_prefix(word) {
+            return word.to_lowercase() + rest;
+        }
+    }
+    sentence.to_owned()
+}

@@ -1,0 +1,126 @@
+//! Design changes as a report presents them.
+
+use serde::{Deserialize, Serialize};
+
+use crate::analysis::availability::Figure;
+use crate::analysis::explore::Rating;
+
+use crate::scenario::{Library, PresetRemedy, Scenario};
+use crate::trace::describe;
+
+/// The number of fixes that a report offers at most.
+pub const MAX_FIXES: usize = 3;
+
+/// The design changes that were simulated.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Advice {
+    /// The best changes, most urgent first. There are at most [`MAX_FIXES`].
+    pub fixes: Vec<Fix>,
+    /// Whether the fixes only improve a design that has no problem.
+    pub is_optional: bool,
+    /// Other changes that help.
+    pub alternatives: Vec<Fix>,
+    /// Changes that do not improve the answer.
+    pub insufficient: Vec<Fix>,
+    /// An explanation for each problem that no change fixes.
+    pub limits: Vec<String>,
+    /// The safeguards that a protected design depends on. The title of each names the safeguard,
+    /// and the scenario is the design without it.
+    pub safeguards: Vec<Fix>,
+}
+
+impl Advice {
+    /// Returns every change that was simulated, best first, apart from the safeguards.
+    pub fn changes(&self) -> impl Iterator<Item = &Fix> {
+        self.fixes.iter().chain(&self.alternatives).chain(&self.insufficient)
+    }
+
+    /// Sums up the changes that are not offered in one line, if there are any.
+    pub fn others_line(&self) -> Option<String> {
+        let groups = [("Also helps", &self.alternatives), ("Not enough", &self.insufficient)];
+        let parts: Vec<_> = groups
+            .into_iter()
+            .filter(|(_, changes)| !changes.is_empty())
+            .map(|(heading, changes)| {
+                let mut labels: Vec<_> =
+                    changes.iter().map(|change| change.label.as_str()).collect();
+                labels.dedup();
+                format!("{heading}: {}.", labels.join(", "))
+            })
+            .collect();
+        (!parts.is_empty()).then(|| parts.join(" "))
+    }
+}
+
+/// A design change and its simulated effect. Its texts are in Markdown.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Fix {
+    /// A stable identifier, such as `token`. A combination has the identifier of its main change.
+    pub id: String,
+    /// The advice, such as "Raise `timeout` to 30 s".
+    pub title: String,
+    /// A lowercase phrase for a list of changes, such as "a longer `timeout`".
+    pub label: String,
+    /// The rating of the changed design.
+    pub rating: Rating,
+    /// What the change achieves, or why it is not enough, in full sentences.
+    pub effect: String,
+    /// What gets worse, in full sentences. Availability is measured only for the fixes that are
+    /// offered.
+    pub cost: Option<String>,
+    /// The figures of the changed design, without schedules. Empty unless the fix is offered and
+    /// can affect them.
+    pub figures: Vec<Figure>,
+    /// A sentence on how to make the change.
+    pub note: Option<String>,
+    /// The assumptions under which the change protects the data, as lowercase clauses.
+    pub assumes: Vec<String>,
+    /// The titles of the tested snippets on the lock service's card that show the change.
+    pub snippets: Vec<String>,
+    /// The checks that the change gives a resource, such as "`check: version`", unless a snippet
+    /// shows them. Other changes state their settings in their titles.
+    pub settings: Option<String>,
+    /// The changed scenario.
+    pub scenario: Scenario,
+}
+
+impl Fix {
+    /// Returns the effect and the cost, with the number of assumptions.
+    pub fn summary(&self) -> String {
+        let claim = self.effect.trim_end_matches('.');
+        let effect = match self.assumes.len() {
+            0 => self.effect.clone(),
+            1 => format!("{claim}, under 1 assumption."),
+            count => format!("{claim}, under {count} assumptions."),
+        };
+        sentences([Some(effect), self.cost.clone()])
+    }
+
+    /// Returns everything that there is to say below the title.
+    pub fn explanation(&self) -> String {
+        let assumptions = (!self.assumes.is_empty())
+            .then(|| format!("Assumes that {}.", describe::clauses(&self.assumes)));
+        sentences([Some(self.effect.clone()), self.note.clone(), assumptions, self.cost.clone()])
+    }
+}
+
+/// Returns the preset's warning about a setting that `changed` has but `original` does not.
+pub(super) fn new_risk(original: &Scenario, changed: &Scenario) -> Option<String> {
+    let old = original.service.preset.as_ref()?;
+    let new = changed.service.preset.as_ref()?;
+    let is_applied = |library: &Library, remedy: &PresetRemedy| {
+        let is_set = |(name, text): &(String, String)| {
+            library.get_or_default(name).is_some_and(|value| value.to_string() == *text)
+        };
+        remedy.sets.iter().all(is_set)
+    };
+    let remedies = new.preset.remedies.iter();
+    remedies
+        .filter(|remedy| is_applied(new, remedy) && !is_applied(old, remedy))
+        .find_map(|remedy| remedy.risk.clone())
+}
+
+/// Joins the sentences that are present.
+pub(super) fn sentences(parts: impl IntoIterator<Item = Option<String>>) -> String {
+    parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
+}

@@ -1,0 +1,120 @@
+//! The two answers at the top of a report.
+
+use crate::analysis::assessment::DesignReport;
+use crate::analysis::availability::{Figure, Metric, Value};
+use crate::analysis::explore::Rating;
+use crate::trace::describe;
+
+/// One of the two questions that a report answers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Question {
+    /// "Is the data safe?"
+    Safety,
+    /// "Does work continue?"
+    Availability,
+}
+
+impl Question {
+    /// Returns the question as a sentence.
+    pub const fn text(self) -> &'static str {
+        match self {
+            Self::Safety => "Is the data safe?",
+            Self::Availability => "Does work continue?",
+        }
+    }
+}
+
+/// The answer to one question.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Card {
+    /// The question.
+    pub question: Question,
+    /// The answer, in a few words.
+    pub title: String,
+    /// The reason for the answer, in one or two sentences.
+    pub sentence: String,
+    /// Whether the answer is a problem.
+    pub is_bad: bool,
+}
+
+impl DesignReport {
+    /// Returns both answers. A design without writes leads with availability.
+    pub fn cards(&self) -> [Card; 2] {
+        let rating = self.safety.rating;
+        let safety = Card {
+            question: Question::Safety,
+            title: rating.title().to_owned(),
+            sentence: self.safety.sentence.clone(),
+            is_bad: matches!(rating, Rating::Lucky | Rating::Broken),
+        };
+        let availability = self.problem().unwrap_or_else(|| self.failover_card());
+        if rating == Rating::NoData { [availability, safety] } else { [safety, availability] }
+    }
+
+    /// Returns the most urgent problem with availability: one that needs no fault, then an unmet
+    /// need, then a lock that can get stuck.
+    fn problem(&self) -> Option<Card> {
+        let card = |title: &str, sentence: &str| Card {
+            question: Question::Availability,
+            title: title.to_owned(),
+            sentence: sentence.to_owned(),
+            is_bad: true,
+        };
+        if let Some(sentence) = &self.starvation {
+            return Some(card("Work stops without any fault", sentence));
+        }
+        let pause = self.figure(Metric::PauseTolerance)?;
+        if pause.value == Value::Never {
+            return Some(card("The lease is lost without any fault", &pause.sentence));
+        }
+        let mut unmet =
+            self.figures.iter().filter(|figure| figure.meets(&self.needs) == Some(false));
+        if let Some((figure, need)) =
+            unmet.find_map(|figure| Some((figure, figure.metric.need(&self.needs)?)))
+        {
+            let sentence =
+                format!("{} You need {}.", figure.sentence, describe::short_duration(need));
+            return Some(card(&headline(figure), &sentence));
+        }
+        let stuck = self.figure(Metric::StuckLock).filter(|figure| figure.is_bad())?;
+        Some(card("The lock can get stuck", &stuck.consequence))
+    }
+
+    fn failover_card(&self) -> Card {
+        let failover = self.figure(Metric::Failover);
+        // The price of a quick failover is a holder that a short fault replaces.
+        let tolerances = [Metric::OutageTolerance, Metric::PauseTolerance].into_iter();
+        let limit = tolerances
+            .filter_map(|metric| self.figure(metric))
+            .find(|figure| figure.value.duration().is_some());
+        let sentence = match limit {
+            Some(limit) => &limit.consequence,
+            None => failover.map_or("", |figure| &figure.sentence),
+        };
+        Card {
+            question: Question::Availability,
+            title: failover.map(headline).unwrap_or_default(),
+            sentence: sentence.to_owned(),
+            is_bad: failover.is_some_and(Figure::is_bad),
+        }
+    }
+}
+
+/// States a figure in a few words.
+fn headline(figure: &Figure) -> String {
+    let text = figure.text();
+    match (figure.metric, figure.value) {
+        (_, Value::NotKnown) => "Not known".to_owned(),
+        (Metric::CleanFailover, Value::NotApplicable) => "A shutdown needs no failover".to_owned(),
+        (_, Value::NotApplicable) => "No lock to wait for".to_owned(),
+        (Metric::Failover, Value::Time(_)) => format!("Failover takes {text}"),
+        (Metric::CleanFailover, Value::Time(_)) => {
+            format!("Failover after a shutdown takes {text}")
+        }
+        (Metric::Failover, _) => "Nobody takes over after a crash".to_owned(),
+        (Metric::CleanFailover, _) => "Nobody takes over after a shutdown".to_owned(),
+        (Metric::OutageTolerance, _) if figure.is_bad() => "Survives no outage".to_owned(),
+        (Metric::PauseTolerance, _) if figure.is_bad() => "Survives no pause".to_owned(),
+        (metric, _) => format!("{} only {text}", metric.label()),
+    }
+}

@@ -1,0 +1,115 @@
+//! Renders a report as plain text for a terminal.
+
+use std::fmt::Write as _;
+
+use crate::analysis::assessment::{Advice, DesignReport, Detail, Fix, Question};
+use crate::analysis::availability::{Figure, Tuning};
+use crate::trace::describe;
+
+impl DesignReport {
+    /// Renders the two answers as plain text.
+    pub fn answers_text(&self) -> String {
+        let width = Question::Availability.text().len();
+        let mut text = String::new();
+        for card in self.cards() {
+            let _ = writeln!(text, "{:width$}  {}", card.question.text(), card.title);
+            let _ = writeln!(text, "  {}", card.sentence);
+        }
+        unmarked(&text)
+    }
+
+    /// Renders everything that follows [`DesignReport::answers_text`]. With [`Detail::Brief`], both
+    /// together take at most 25 lines.
+    pub fn details_text(&self, detail: Detail) -> String {
+        let mut lines = self.tuning_lines();
+        if let Some(advice) = self.relevant_advice() {
+            lines.extend(self.advice_lines(advice, detail));
+        }
+        lines.push(String::new());
+        let values: Vec<_> = self.figures.iter().map(Figure::short_text).collect();
+        let width = values.iter().map(|value| value.chars().count()).max().unwrap_or(0);
+        for (figure, value) in self.figures.iter().zip(values) {
+            let label = figure.metric.label();
+            lines.push(format!("{label:25}  {value:width$}  {}", figure.sentence));
+        }
+        if detail == Detail::Full {
+            lines.extend(self.evidence_lines());
+        }
+        unmarked(&(lines.join("\n") + "\n"))
+    }
+
+    fn tuning_lines(&self) -> Vec<String> {
+        let Some(tuning) = &self.tuning else { return Vec::new() };
+        let mut lines = vec![String::new()];
+        match tuning {
+            Tuning::Met => lines.push("Your settings meet your needs.".to_owned()),
+            Tuning::Found(proposal) => {
+                lines.push(format!("To meet your needs: {}", proposal.title));
+                lines.push(format!("  {}", proposal.effect));
+            }
+            Tuning::Conflict { sentence, closest } => {
+                lines.push(sentence.clone());
+                let options = closest.iter();
+                lines
+                    .extend(options.map(|option| format!("  {}. {}", option.title, option.effect)));
+            }
+        }
+        lines
+    }
+
+    fn advice_lines(&self, advice: &Advice, detail: Detail) -> Vec<String> {
+        let mut lines = Vec::new();
+        for (index, fix) in advice.fixes.iter().enumerate() {
+            lines.push(format!("  {}. {}", index + 1, fix.title));
+            lines.push(match detail {
+                Detail::Brief => format!("     {}", fix.summary()),
+                Detail::Full => format!("     {}", fix.explanation()),
+            });
+        }
+        if !advice.limits.is_empty() {
+            lines.push(format!("  {}", advice.limits.join(" ")));
+        }
+        if detail == Detail::Brief {
+            lines.extend(advice.others_line().map(|line| format!("  {line}")));
+        }
+        let mut lines = section(self.fixes_heading(), lines);
+        if detail == Detail::Full {
+            let entries = |changes: &[Fix]| {
+                let entry =
+                    |fix: &Fix| [format!("  {}", fix.title), format!("    {}", fix.explanation())];
+                changes.iter().flat_map(entry).collect()
+            };
+            lines.extend(section("Also helps", entries(&advice.alternatives)));
+            lines.extend(section("Not enough", entries(&advice.insufficient)));
+            lines.extend(section("What protects it", entries(&advice.safeguards)));
+        }
+        lines
+    }
+
+    fn evidence_lines(&self) -> Vec<String> {
+        let indented = |text: &String| format!("  {text}");
+        let facts = self.facts.iter().map(|fact| format!("  {}: {}", fact.topic, fact.text));
+        let assumptions = self.safety.assumes.iter().map(|assumed| match assumed.is_simulated {
+            true => format!("  {} (--why {})", assumed.sentence, assumed.id),
+            false => format!("  {} ({}, not simulated)", assumed.sentence, assumed.id),
+        });
+        [
+            section("How it breaks", self.safety.timing.iter().map(indented).collect()),
+            section("It assumes that", assumptions.collect()),
+            section("The design", facts.collect()),
+            section("How this was checked", self.coverage.iter().map(indented).collect()),
+            section("Not modeled", self.not_modeled.iter().map(indented).collect()),
+        ]
+        .concat()
+    }
+}
+
+/// Puts a blank line and a heading before `lines`, unless there are none.
+fn section(heading: &str, lines: Vec<String>) -> Vec<String> {
+    if lines.is_empty() { lines } else { [vec![String::new(), heading.to_owned()], lines].concat() }
+}
+
+/// Removes the backticks around settings, and the non-breaking spaces.
+fn unmarked(text: &str) -> String {
+    describe::plain(&text.replace('`', ""))
+}

@@ -1,0 +1,278 @@
+//! The results of measuring a design, and their wording.
+
+use serde::{Deserialize, Serialize};
+
+use crate::check::AvailabilityLimits;
+use crate::scenario::Scenario;
+use crate::sim::setting::keyword_enums;
+use crate::sim::time::Duration;
+use crate::trace::describe;
+
+keyword_enums! {
+    /// One aspect of availability.
+    #[derive(Serialize, Deserialize)]
+    pub enum Metric {
+        /// The longest time from the holder's crash until a successor has the lock.
+        Failover = "failover",
+        /// The longest time from the holder's clean shutdown until a successor has the lock.
+        CleanFailover = "clean_failover",
+        /// The longest outage of the lock service that the holder always survives.
+        OutageTolerance = "outage_tolerance",
+        /// The longest pause of the holder that never costs the lease.
+        PauseTolerance = "pause_tolerance",
+        /// Whether one crash or lost message can block everyone until an operator steps in.
+        StuckLock = "stuck_lock",
+    }
+}
+
+impl Metric {
+    /// Returns the label that precedes [`Figure::text`].
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Failover => "Failover after a crash",
+            Self::CleanFailover => "Failover after a shutdown",
+            Self::OutageTolerance => "Survives an outage of",
+            Self::PauseTolerance => "Survives a pause of",
+            Self::StuckLock => "Can the lock get stuck?",
+        }
+    }
+
+    /// Returns the name used in sentences and titles.
+    const fn title(self) -> &'static str {
+        match self {
+            Self::Failover | Self::CleanFailover | Self::StuckLock => self.label(),
+            Self::OutageTolerance => "Outage tolerance",
+            Self::PauseTolerance => "Pause tolerance",
+        }
+    }
+
+    /// Returns the limit that `needs` sets for this metric, if the metric is a time.
+    pub const fn need(self, needs: &AvailabilityLimits) -> Option<Duration> {
+        match self {
+            Self::Failover => needs.failover,
+            Self::CleanFailover => needs.clean_failover,
+            Self::OutageTolerance => needs.outage_tolerance,
+            Self::PauseTolerance => needs.pause_tolerance,
+            Self::StuckLock => None,
+        }
+    }
+
+    /// Sets or clears the limit for this metric. Does nothing if the metric is not a time.
+    pub const fn set_need(self, needs: &mut AvailabilityLimits, need: Option<Duration>) {
+        match self {
+            Self::Failover => needs.failover = need,
+            Self::CleanFailover => needs.clean_failover = need,
+            Self::OutageTolerance => needs.outage_tolerance = need,
+            Self::PauseTolerance => needs.pause_tolerance = need,
+            Self::StuckLock => {}
+        }
+    }
+
+    /// Returns whether `value` is at least as good as the time `need`.
+    pub(super) fn is_met(self, value: Value, need: Duration) -> bool {
+        match value {
+            Value::Time(time) if self.is_tolerance() => time >= need,
+            Value::Time(time) => time <= need,
+            _ => value == Value::Unlimited,
+        }
+    }
+
+    pub(super) const fn is_tolerance(self) -> bool {
+        matches!(self, Self::OutageTolerance | Self::PauseTolerance)
+    }
+
+    /// Rounds a time for display, so that it never promises more than was measured.
+    pub(super) const fn round(self, time: Duration) -> Duration {
+        let micros = time.micros();
+        let unit = match micros {
+            0..100_000 => 1000,
+            100_000..1_000_000 => 10_000,
+            1_000_000..120_000_000 => 100_000,
+            _ => 1_000_000,
+        };
+        let count = if self.is_tolerance() { micros / unit } else { micros.div_ceil(unit) };
+        Duration::from_micros(count * unit)
+    }
+
+    /// Formats a time as [`Self::round`] rounds it.
+    pub(super) fn format(self, time: Duration) -> String {
+        match time {
+            Duration::ZERO => "0\u{a0}s".to_owned(),
+            _ => describe::duration(self.round(time)),
+        }
+    }
+}
+
+/// The value of a [`Metric`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Value {
+    /// A failover time or a tolerance, in whole milliseconds.
+    Time(Duration),
+    /// The holder survives a fault that outlasts every timeout in the design.
+    Unlimited,
+    /// No successor takes over. For a tolerance, the holder loses its lease even without a fault.
+    Never,
+    /// The lock can get stuck.
+    Yes,
+    /// The lock cannot get stuck.
+    No,
+    /// The question does not arise in this design.
+    NotApplicable,
+    /// The design could not be measured.
+    NotKnown,
+}
+
+impl Value {
+    /// Returns the time, if the value is a time.
+    pub const fn duration(self) -> Option<Duration> {
+        match self {
+            Self::Time(time) => Some(time),
+            _ => None,
+        }
+    }
+
+    /// Returns the name of the variant in JSON output.
+    pub const fn keyword(self) -> &'static str {
+        match self {
+            Self::Time(_) => "time",
+            Self::Unlimited => "unlimited",
+            Self::Never => "never",
+            Self::Yes => "yes",
+            Self::No => "no",
+            Self::NotApplicable => "not-applicable",
+            Self::NotKnown => "not-known",
+        }
+    }
+}
+
+/// The worst case of one [`Metric`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Figure {
+    /// The question.
+    pub metric: Metric,
+    /// The answer.
+    pub value: Value,
+    /// The reason for the answer, in Markdown. It names the settings that determine the answer.
+    pub sentence: String,
+    /// A sentence in Markdown that states the answer and can stand alone.
+    pub consequence: String,
+    /// The worst schedule. For a finite tolerance, the schedule's fault is just too long.
+    pub schedule: Option<Scenario>,
+}
+
+/// The texts of a [`Figure`].
+pub(super) struct Wording {
+    pub(super) sentence: String,
+    pub(super) consequence: String,
+}
+
+/// Returns a sentence as plain text.
+fn without_markup(sentence: &str) -> String {
+    describe::plain(sentence).replace('`', "")
+}
+
+impl Figure {
+    pub(super) fn new(metric: Metric, value: Value, wording: Wording, schedule: Scenario) -> Self {
+        let Wording { sentence, consequence } = wording;
+        let title = metric.title().to_owned();
+        let summary = without_markup(&format!("{consequence} {sentence}"));
+        let schedule = Some(Scenario { title, summary, ..schedule });
+        Self { metric, value, sentence, consequence, schedule }
+    }
+
+    /// Returns the value for display after [`Metric::label`], such as "up to 23.9 s" or "No".
+    pub fn text(&self) -> String {
+        let is_tolerance = self.metric.is_tolerance();
+        match self.value {
+            Value::Time(time) if is_tolerance => return self.metric.format(time),
+            Value::Time(time) => return format!("up to {}", self.metric.format(time)),
+            Value::Unlimited => "any length",
+            Value::Never if is_tolerance => "none",
+            Value::Never => "never",
+            Value::Yes => "Yes",
+            Value::No => "No",
+            Value::NotApplicable => "not applicable",
+            Value::NotKnown => "not known",
+        }
+        .to_owned()
+    }
+
+    /// Returns the value for a table, such as "23.9 s" or "No".
+    pub fn short_text(&self) -> String {
+        self.value.duration().map_or_else(|| self.text(), |time| self.metric.format(time))
+    }
+
+    /// Returns whether work can stop for good, or stops at the slightest fault.
+    pub fn is_bad(&self) -> bool {
+        matches!(self.value, Value::Never | Value::Yes)
+            || self.metric.is_tolerance() && self.value == Value::Time(Duration::ZERO)
+    }
+
+    /// Ranks the figures of one metric. A better figure has a higher rank.
+    pub(super) const fn merit(&self) -> i64 {
+        match self.value {
+            Value::Never | Value::Yes | Value::NotKnown => i64::MIN,
+            Value::Time(time) if self.metric.is_tolerance() => time.micros() as i64,
+            Value::Time(time) => -(time.micros() as i64),
+            Value::Unlimited | Value::No | Value::NotApplicable => i64::MAX,
+        }
+    }
+
+    /// Returns whether the figure meets its limit, or `None` if `needs` has no limit for it.
+    pub fn meets(&self, needs: &AvailabilityLimits) -> Option<bool> {
+        if self.metric == Metric::StuckLock {
+            return Some(self.value == if needs.stuck_lock? { Value::Yes } else { Value::No });
+        }
+        Some(self.metric.is_met(self.value, self.metric.need(needs)?))
+    }
+
+    /// Describes how the figure breaks its limit, if there is a limit.
+    fn shortfall(&self, limits: &AvailabilityLimits) -> Option<String> {
+        let is_met = self.meets(limits)?;
+        let time = self.value.duration();
+        let expected = match self.metric.need(limits) {
+            Some(min) if self.metric.is_tolerance() => format!("at least {min}"),
+            Some(max) => format!("at most {max}"),
+            None if limits.stuck_lock? => Value::Yes.keyword().to_owned(),
+            None => Value::No.keyword().to_owned(),
+        };
+        let found = time.map_or_else(|| self.text().to_lowercase(), |time| time.to_string());
+        let key = self.metric.keyword();
+        let sentence = without_markup(&self.sentence);
+        (!is_met)
+            .then(|| format!("availability.{key}: expected {expected}, found {found}. {sentence}"))
+    }
+}
+
+/// The answer to "Does work continue?".
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Availability {
+    /// The figures, in the order of [`Metric::ALL`].
+    pub figures: Vec<Figure>,
+}
+
+impl Availability {
+    /// Returns the value of one metric.
+    pub fn value(&self, metric: Metric) -> Value {
+        let figure = self.figures.iter().find(|figure| figure.metric == metric);
+        figure.map_or(Value::NotKnown, |figure| figure.value)
+    }
+
+    /// Returns a message for each limit that is not met. An unmeasured figure meets no limit.
+    pub fn shortfalls(&self, limits: &AvailabilityLimits) -> Vec<String> {
+        self.figures.iter().filter_map(|figure| figure.shortfall(limits)).collect()
+    }
+}
+
+/// The trade-off between failover time and tolerance at one TTL.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TtlPoint {
+    /// The TTL, or the election timeout of a Raft group.
+    pub ttl: Duration,
+    /// The value of [`Metric::Failover`].
+    pub failover: Value,
+    /// The value of [`Metric::OutageTolerance`].
+    pub outage_tolerance: Value,
+    /// The value of [`Metric::PauseTolerance`].
+    pub pause_tolerance: Value,
+}

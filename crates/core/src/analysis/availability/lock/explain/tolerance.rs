@@ -1,0 +1,251 @@
+//! The sentences about outages and pauses.
+
+use crate::analysis::availability::Metric;
+use crate::analysis::availability::figure::Wording;
+use crate::analysis::availability::lock::pair::Pair;
+use crate::analysis::availability::lock::terms::{amount, aside};
+use crate::analysis::availability::lock::tolerance::{Disruption, Failure};
+use crate::analysis::availability::watch::Loss;
+use crate::sim::protocol::{CountedFrom, GrantEnd, LossSignal};
+use crate::sim::time::Duration;
+
+impl Pair<'_> {
+    /// Explains a finite tolerance. `partition` is the tolerance without restarts, if it is longer.
+    pub(in crate::analysis::availability::lock) fn explain_tolerance(
+        &self,
+        disruption: Disruption,
+        failure: Failure,
+        time: Duration,
+        partition: Option<Duration>,
+    ) -> Wording {
+        let Failure { loss, was_denied, .. } = failure;
+        let holder = self.holder_noun();
+        let server = self.server();
+        let format = |time| Metric::OutageTolerance.format(time);
+        let length = match time {
+            Duration::ZERO => "even briefly".to_owned(),
+            _ => format!("for more than {}", format(time)),
+        };
+        let condition = match disruption {
+            Disruption::Restart if time == Duration::ZERO => {
+                format!("{server} restarts, however briefly")
+            }
+            Disruption::Restart => format!("{server} is down {length}"),
+            Disruption::Partition => format!("{server} is unreachable {length}"),
+            Disruption::Pause | Disruption::None => format!("it pauses {length}"),
+        };
+        let is_restart = disruption == Disruption::Restart && time == Duration::ZERO;
+        let mut sentence = match loss {
+            Loss::StepDown(
+                LossSignal::Silence | LossSignal::WatchFailed | LossSignal::Disconnected,
+            ) if is_restart => {
+                format!(
+                    "The {holder} gives up when its connection closes{}.",
+                    aside(self.switch("on_doubt"))
+                )
+            }
+            Loss::Ended(GrantEnd::Disconnected | GrantEnd::StateLost) if is_restart => {
+                format!("A restart of {server} releases the lock.")
+            }
+            Loss::StepDown(LossSignal::RenewalDenied) | Loss::Takeover
+                if was_denied
+                    && self.has_client_side_expiry
+                    && disruption == Disruption::Partition =>
+            {
+                let timeout =
+                    aside(self.setting("request_timeout", self.lease.retry.request_timeout));
+                format!("If a renewal takes effect but times out{timeout}, the next one is denied.")
+            }
+            Loss::Ended(_) | Loss::Takeover if is_restart => {
+                format!("A refused renewal is retried too late for {}.", self.lifetime())
+            }
+            _ => self.explain_loss(disruption, loss),
+        };
+        if let Some(partition) = partition.filter(|_| is_restart) {
+            sentence += &format!(" If the server stays up, the limit is {}.", format(partition));
+        }
+        let verb =
+            if matches!(loss, Loss::StepDown(_)) { "steps down" } else { "can lose the lock" };
+        Wording { sentence, consequence: format!("The {holder} {verb} if {condition}.") }
+    }
+
+    /// Names the limit that a disruption runs into.
+    fn explain_loss(&self, disruption: Disruption, loss: Loss) -> String {
+        let holder = self.holder_noun();
+        let deadline = &self.lease.deadline;
+        let work = self.holder.usage.busy_for;
+        let fault = if disruption == Disruption::Pause { "pause" } else { "outage" };
+        let limit = deadline.renew_deadline.filter(|limit| self.ttl.is_none_or(|ttl| *limit < ttl));
+        let margin = match loss {
+            Loss::StepDown(LossSignal::Deadline) if deadline.safety_margin > Duration::ZERO => {
+                ", less `safety_margin`"
+            }
+            _ => "",
+        };
+        match (loss, limit, deadline.doubt_timeout) {
+            (Loss::StepDown(LossSignal::Deadline), Some(limit), _) => {
+                let name = self.setting_or_key("renew_deadline", limit);
+                if disruption == Disruption::Pause && deadline.counted_from == CountedFrom::Renewal
+                {
+                    return format!("A pause in the middle of a renewal uses up {name}.");
+                }
+                return format!("The {holder} gives up when no renewal succeeds within {name}.");
+            }
+            (Loss::StepDown(LossSignal::Silence), _, Some(timeout)) => {
+                return format!(
+                    "The {holder} gives up after {} without a response{}.",
+                    amount(timeout),
+                    aside(self.switch("on_doubt"))
+                );
+            }
+            _ if self.ttl.is_none() && self.idle_timeout().is_none() => {
+                return format!("The {holder}'s connection fails, which ends the lock.");
+            }
+            _ => {}
+        }
+        // A holder's own deadline does not follow a server that waits for longer than the TTL.
+        let lifetime = if matches!(loss, Loss::StepDown(LossSignal::Deadline)) {
+            self.ttl_phrase()
+        } else {
+            self.lifetime()
+        };
+        let Some(interval) = self.lease.renew_every else {
+            return format!(
+                "Nothing renews the lock, so the job ({}) and the {fault} \
+                 must fit into {lifetime}{margin}.",
+                amount(work)
+            );
+        };
+        let age = match self.setting("renew_every", Some(interval)) {
+            _ if work > interval => format!("one step ({})", amount(work)),
+            Some(name) => format!("{name} ({})", amount(interval)),
+            None => format!("the renewal interval ({})", amount(interval)),
+        };
+        match disruption {
+            Disruption::Pause => format!("The pause and {age} must fit into {lifetime}{margin}."),
+            _ => format!("The outage, {age} and retry delays must fit into {lifetime}{margin}."),
+        }
+    }
+
+    /// Explains why the holder loses the lock without any fault.
+    pub(in crate::analysis::availability::lock) fn explain_calm_loss(&self, loss: Loss) -> Wording {
+        let work = self.holder.usage.busy_for;
+        let lifetime = self.idle_timeout().or(self.ttl);
+        let exceeds = |time: Duration| {
+            lifetime.is_some_and(|lifetime| time + self.holder.one_way().times(4) >= lifetime)
+        };
+        let sentence = match self.lease.renew_every {
+            None if exceeds(work) => format!("The job takes longer than {}.", self.lifetime()),
+            Some(_) if exceeds(work) => {
+                format!("One step of the job takes longer than {}.", self.lifetime())
+            }
+            Some(interval) if exceeds(interval) => {
+                format!(
+                    "{} ({}) is too long for {}.",
+                    self.setting_or_key("renew_every", interval),
+                    amount(interval),
+                    self.lifetime()
+                )
+            }
+            _ if self.skew > Duration::ZERO && !matches!(loss, Loss::StepDown(_)) => {
+                format!("The clocks disagree, so {} seems to pass too soon.", self.ttl_phrase())
+            }
+            _ if matches!(loss, Loss::StepDown(_)) => format!(
+                "The {}'s own deadline passes before it renews or finishes.",
+                self.holder_noun()
+            ),
+            _ => format!("The lease ends before the {} renews it or finishes.", self.holder_noun()),
+        };
+        self.without_fault(sentence)
+    }
+
+    pub(in crate::analysis::availability::lock) fn explain_overwork(
+        &self,
+        limit: Duration,
+    ) -> Wording {
+        self.without_fault(format!("The job takes longer than {}.", self.work_limit(limit)))
+    }
+
+    pub(in crate::analysis::availability::lock) fn explain_used_up_deadline(&self) -> Wording {
+        self.without_fault(
+            "The deadline counts from the first request, so waiting for the lock uses it up."
+                .to_owned(),
+        )
+    }
+
+    fn without_fault(&self, sentence: String) -> Wording {
+        let consequence =
+            format!("The {} can lose the lock even without a fault.", self.holder_noun());
+        Wording { sentence, consequence }
+    }
+
+    fn work_limit(&self, limit: Duration) -> String {
+        format!("{} ({})", self.setting_or_key("work_limit", limit), amount(limit))
+    }
+
+    /// Explains a pause tolerance of `time`, which is what the job leaves of the work limit.
+    pub(in crate::analysis::availability::lock) fn explain_work_slack(
+        &self,
+        slack: Duration,
+        time: Duration,
+    ) -> Wording {
+        let work = self.holder.usage.unpolled_for;
+        Wording {
+            sentence: format!(
+                "The job ({}) and the pause must fit into {}.",
+                amount(work),
+                self.work_limit(work + slack)
+            ),
+            consequence: format!(
+                "The {} can lose the lock if it pauses for more than {}.",
+                self.holder_noun(),
+                Metric::PauseTolerance.format(time)
+            ),
+        }
+    }
+
+    /// Adds to `sentence` that an outage can also use up the `slack` of the work limit.
+    pub(in crate::analysis::availability::lock) fn explain_blocked_write(
+        &self,
+        sentence: &str,
+        slack: Duration,
+    ) -> String {
+        let name = self.setting_or_key("work_limit", self.holder.usage.unpolled_for + slack);
+        format!("{sentence} A write that waits for {} exceeds {name}.", amount(slack))
+    }
+
+    pub(in crate::analysis::availability::lock) fn explain_unlimited(
+        &self,
+        metric: Metric,
+    ) -> Wording {
+        let holder = self.holder_noun();
+        let server = self.server();
+        let is_pause = metric == Metric::PauseTolerance;
+        let sentence = match self.base.service.system.vocabulary.tolerance_limits {
+            Some(limits) => limits.to_owned(),
+            None if is_pause && self.base.service.system.releases_on_disconnect => {
+                "The lock lasts as long as its connection.".to_owned()
+            }
+            None if is_pause => format!("The lock does not expire while the {holder} is paused."),
+            None if self.ttl.and(self.lease.ttl.duration()).is_none() => format!(
+                "The lock never expires, so the {holder} does not need {server} while it works."
+            ),
+            None if self.lease.renew_every.is_none() => {
+                format!(
+                    "The {holder} never renews, so it does not notice an outage. \
+                     The job must still fit into {}.",
+                    self.ttl_phrase()
+                )
+            }
+            None => format!("The {holder} keeps the lock although its renewals fail."),
+        };
+        let consequence = if is_pause {
+            format!("A pause alone never costs the {holder} its lock.")
+        } else {
+            format!(
+                "While {server} is unreachable, a running job continues but no new job can start."
+            )
+        };
+        Wording { sentence, consequence }
+    }
+}

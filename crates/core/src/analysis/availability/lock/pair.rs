@@ -1,0 +1,232 @@
+//! Builds experiments for one holder and one successor.
+
+use crate::analysis::availability::lock::Contender;
+use crate::analysis::availability::search::{GRAIN, Result, Runner, Unknown};
+use crate::analysis::availability::watch::Watch;
+use crate::scenario::{Action, Client, Link, MAX_STEPS, Scenario, Step, compile, lease_settings};
+use crate::sim::protocol::LeaseSettings;
+use crate::sim::time::{Duration, HORIZON, Instant};
+
+pub(super) const HOLDER: &str = "holder";
+const SUCCESSOR: &str = "successor";
+
+/// The number of attempts or renewals that a schedule can show without becoming hard to read.
+pub(super) const MAX_ATTEMPTS: u64 = 100;
+
+/// A holder, a successor, and the time scales of their experiments.
+pub(super) struct Pair<'a> {
+    pub(super) base: &'a Scenario,
+    pub(super) holder: &'a Contender,
+    pub(super) successor: &'a Contender,
+    /// The holder's lease settings.
+    pub(super) lease: LeaseSettings,
+    /// The successor's lease settings.
+    pub(super) successor_lease: LeaseSettings,
+    /// The successor's maximum retry jitter.
+    pub(super) jitter: Duration,
+    /// The shorter of the two clients' granted TTLs, or `None` if the lock never expires.
+    pub(super) ttl: Option<Duration>,
+    /// Whether the successor, rather than the lock service, decides that the lease has expired.
+    pub(super) has_client_side_expiry: bool,
+    /// An upper bound on how much earlier the successor can take over because of clock skew.
+    pub(super) skew: Duration,
+    /// A duration that outlasts every timeout in the design.
+    pub(super) horizon: Duration,
+    /// An upper bound on the interval at which the lock service looks for expired leases.
+    pub(super) scan_interval: Duration,
+    /// A run in which the holder starts at time zero and works alone, without faults.
+    pub(super) baseline: Watch,
+    /// The time at which the holder gets the lock in the baseline.
+    pub(super) acquired_at: Instant,
+}
+
+impl<'a> Pair<'a> {
+    pub(super) fn new(
+        base: &'a Scenario,
+        holder: &'a Contender,
+        successor: &'a Contender,
+        runner: &mut Runner,
+    ) -> Result<Self> {
+        let leases =
+            [holder, successor].map(|contender| lease_settings(base, &contender.client.lease));
+        let service = base.service.resolved();
+        let features = base.service.features();
+        let granted = |lease: &LeaseSettings| {
+            base.service.granted_ttl(lease.ttl).duration().filter(|_| features.has_ttl)
+        };
+        let ttls = || leases.iter().filter_map(granted);
+        let expiry =
+            ttls().max().map(|ttl| (service.system.machine)().failover_time(&service, ttl));
+        let timeouts = service
+            .timeouts()
+            .chain(expiry)
+            .chain(leases.iter().map(client_timeouts).max())
+            .chain([
+                successor.usage.retry_every.times(2),
+                holder.one_way().max(successor.one_way()).times(8),
+            ])
+            .chain(leases[0].renew_every.map(|_| holder.usage.busy_for));
+        let offsets =
+            [&holder.client.clock, &successor.client.clock, &base.service.clock].map(|clock| {
+                Duration::from_micros(clock.offset.unwrap_or_default().micros().unsigned_abs())
+            });
+        let mut pair = Self {
+            base,
+            holder,
+            successor,
+            lease: leases[0],
+            successor_lease: leases[1],
+            jitter: leases[1].retry.retry_jitter,
+            ttl: ttls().min(),
+            has_client_side_expiry: features.has_client_side_expiry,
+            skew: match features.compares_client_clocks || features.stores_client_clocks {
+                true => offsets.into_iter().fold(Duration::ZERO, |sum, offset| sum + offset),
+                false => Duration::ZERO,
+            },
+            // A clock may run at half speed.
+            horizon: timeouts.chain(offsets).fold(Duration::ZERO, |sum, time| sum + time).times(2),
+            scan_interval: expiry
+                .unwrap_or_default()
+                .saturating_sub(ttls().max().unwrap_or_default()),
+            baseline: Watch::default(),
+            acquired_at: Instant::ZERO,
+        };
+        let alone = pair.working(Duration::ZERO, pair.horizon.times(2).min(HORIZON));
+        pair.baseline = runner.run(&alone, &|watch| watch.is_settled(Instant::ZERO))?;
+        let never_acquires = Unknown("A client cannot get the lock even when the lock is free.");
+        pair.acquired_at = pair.baseline.acquired_at.ok_or(never_acquires)?;
+        Ok(pair)
+    }
+
+    /// Returns an experiment in which the holder starts after `offset` and does its job. A holder
+    /// that renews its lease might hold the lock for any length of time, and works for `length`.
+    pub(super) fn working(&self, offset: Duration, length: Duration) -> Scenario {
+        if self.lease.renew_every.is_some() {
+            return Scenario {
+                until: Some(Instant::ZERO + length),
+                ..self.holding(offset, length, false)
+            };
+        }
+        self.holding(offset, self.holder.usage.busy_for.max(GRAIN.times(2)), true)
+    }
+
+    /// Returns an experiment in which the holder starts after `offset` and works for `length`.
+    pub(super) fn holding(&self, offset: Duration, length: Duration, releases: bool) -> Scenario {
+        let busy_for = self.holder.usage.busy_for;
+        let work = if self.lease.renew_every.is_some() && busy_for > Duration::ZERO {
+            // A worker that runs out of steps keeps renewing.
+            let times = length.micros().div_ceil(busy_for.micros()).clamp(1, MAX_STEPS / 4);
+            repeat(times, vec![Action::Work(busy_for)])
+        } else {
+            Action::Work(length)
+        };
+        let mut actions = vec![Action::Acquire { retry_every: None, give_up_after: None }, work];
+        actions.extend(releases.then_some(Action::Release));
+        let starts = Instant::ZERO + offset;
+        let mut scenario =
+            Scenario { until: Some(starts + length + self.horizon), ..self.base.clone() };
+        add_client(&mut scenario, HOLDER, self.holder, starts, actions);
+        scenario
+    }
+
+    /// Adds a successor that runs `prelude`, then asks for the lock at exact intervals.
+    pub(super) fn with_successor(
+        &self,
+        scenario: &Scenario,
+        starts: Instant,
+        mut prelude: Vec<Action>,
+        interval: Duration,
+    ) -> Scenario {
+        let mut scenario = scenario.clone();
+        let acquire = Action::Acquire { retry_every: Some(interval), give_up_after: None };
+        prelude.extend([acquire, Action::Work(self.margin()), Action::Release]);
+        add_client(&mut scenario, SUCCESSOR, self.successor, starts, prelude);
+        let client = &mut scenario.clients[1];
+        // Some systems keep a separate lock on each node.
+        client.connects_to.clone_from(&self.holder.client.connects_to);
+        if self.jitter > Duration::ZERO {
+            client.lease.retry_jitter = Some(Duration::ZERO);
+        }
+        scenario
+    }
+
+    /// Adds three successors that each run `acquire` once, starting `interval` apart.
+    pub(super) fn with_callers(
+        &self,
+        scenario: &Scenario,
+        acquire: &Action,
+        first: Instant,
+        interval: Duration,
+    ) -> Scenario {
+        const CALLERS: u64 = 3;
+        let mut scenario = scenario.clone();
+        for index in 0..CALLERS {
+            let name = format!("{SUCCESSOR}-{}", index + 1);
+            let actions = vec![acquire.clone(), Action::Work(self.margin()), Action::Release];
+            add_client(
+                &mut scenario,
+                &name,
+                self.successor,
+                first + interval.times(index),
+                actions,
+            );
+        }
+        scenario.until = Some(first + interval.times(CALLERS));
+        scenario
+    }
+
+    /// Returns the successor's longest interval between attempts.
+    pub(super) fn slowest_retry(&self) -> Duration {
+        self.successor.usage.retry_every + self.jitter
+    }
+
+    /// Returns a duration that is short, but visible on the timeline of an experiment.
+    pub(super) fn margin(&self) -> Duration {
+        let margin = self.ttl.map_or(Duration::from_seconds(1), |ttl| ttl.divided_by(5).max(GRAIN));
+        self.lease
+            .renew_every
+            .map_or(margin, |interval| margin.min(interval.times(MAX_ATTEMPTS / 5)))
+    }
+}
+
+/// Returns the sum of a client's intervals and timeouts, apart from the TTL.
+fn client_timeouts(lease: &LeaseSettings) -> Duration {
+    let retry = &lease.retry;
+    let deadline = &lease.deadline;
+    let optional =
+        [lease.renew_every, deadline.renew_deadline, deadline.grace_period, deadline.doubt_timeout];
+    let fixed = retry.timeout_with_backoff() + retry.retry_jitter.times(2) + deadline.poll_interval;
+    optional.into_iter().flatten().fold(fixed, |sum, time| sum + time)
+}
+
+fn add_client(
+    scenario: &mut Scenario,
+    name: &str,
+    contender: &Contender,
+    starts: Instant,
+    actions: Vec<Action>,
+) {
+    let starts = Some(starts);
+    let steps = steps(actions);
+    scenario.clients.push(Client { name: name.into(), starts, steps, ..contender.client.clone() });
+    for (node, one_way) in &contender.delays {
+        if *one_way != scenario.network.default_one_way() {
+            let link = Link { between: [name.into(), node.clone()], one_way: *one_way };
+            scenario.network.links.push(link);
+        }
+    }
+}
+
+fn steps(actions: Vec<Action>) -> Vec<Step> {
+    actions.into_iter().map(|action| Step { action, label: None }).collect()
+}
+
+pub(super) fn repeat(times: u64, actions: Vec<Action>) -> Action {
+    Action::Repeat { times: times as u32, every: None, steps: steps(actions) }
+}
+
+/// Lets an experiment end after its last program, so that the user can edit its schedule freely.
+pub(super) fn open_ended(scenario: Scenario) -> Scenario {
+    let open = Scenario { until: None, ..scenario.clone() };
+    if compile(&open).is_ok() { open } else { scenario }
+}

@@ -1,0 +1,109 @@
+//! The words in which a design is explained: the library's, or else the lock service's.
+
+use crate::analysis::availability::Metric;
+use crate::analysis::availability::lock::pair::Pair;
+use crate::analysis::availability::switch::Switch;
+use crate::sim::setting::Value;
+use crate::sim::time::Duration;
+use crate::trace::describe;
+
+/// Formats the value of a setting without needless digits: "15 s", "2 h 10 min 5 s".
+pub(super) fn amount(duration: Duration) -> String {
+    if duration < Duration::from_seconds(120) {
+        describe::short_duration(duration)
+    } else {
+        describe::duration(duration)
+    }
+}
+
+/// Returns whether [`amount`] shows `duration` without rounding it.
+pub(super) fn is_exact(duration: Duration) -> bool {
+    Metric::Failover.round(duration) == duration
+}
+
+impl Pair<'_> {
+    /// Returns the word for the holder, such as "leader".
+    pub(super) fn holder_noun(&self) -> &'static str {
+        let service = &self.base.service;
+        let own = service.preset.as_ref().and_then(|library| library.preset.holder.as_deref());
+        own.unwrap_or(service.system.vocabulary.holder)
+    }
+
+    pub(super) fn successor_noun(&self) -> &'static str {
+        self.base.service.system.vocabulary.successor
+    }
+
+    /// Returns the name of the server, with its article if it needs one.
+    pub(super) fn server(&self) -> &'static str {
+        let system = self.base.service.system;
+        system.vocabulary.endpoint.or(system.server).unwrap_or("the lock service")
+    }
+
+    /// Returns the library's name for the general setting `key` as code, if the library has that
+    /// setting and has given it `value`. `None` stands for "never".
+    pub(super) fn setting(&self, key: &str, value: Option<Duration>) -> Option<String> {
+        let service = &self.base.service;
+        let applies = service.preset_value(key)? == value.map_or(Value::Never, Value::Duration);
+        Some(format!("`{}`", service.setting_name(key).filter(|_| applies)?))
+    }
+
+    /// Returns the name of a setting as code: the library's name, or else the scenario's key.
+    pub(super) fn setting_or_key(&self, key: &str, value: Duration) -> String {
+        self.setting(key, Some(value)).unwrap_or_else(|| format!("`{key}`"))
+    }
+
+    /// Returns the name of the library's switch that would improve the general setting `key`.
+    pub(super) fn switch(&self, key: &str) -> Option<String> {
+        let switches = Switch::all(self.base.service.preset.as_ref()?);
+        let switch = switches.into_iter().find(|switch| switch.key == key)?;
+        Some(format!("`{}`", switch.name))
+    }
+
+    /// Returns the name of the TTL without an article: "`SessionTTL`" or "session timeout".
+    pub(super) fn ttl_name(&self) -> String {
+        let general = self.base.service.system.vocabulary.ttl.unwrap_or("TTL");
+        let is_identifier = general != "TTL" && !general.contains(' ');
+        let general = if is_identifier { format!("`{general}`") } else { general.to_owned() };
+        self.setting("ttl", self.lease.ttl.duration()).unwrap_or(general)
+    }
+
+    /// Returns the holder's granted TTL as a noun phrase: "`timeout` (5 s)" or "the TTL (5 s)".
+    pub(super) fn ttl_phrase(&self) -> String {
+        let name = self.ttl_name();
+        let article = if name.starts_with('`') { "" } else { "the " };
+        match self.base.service.granted_ttl(self.lease.ttl) {
+            granted if granted == self.lease.ttl => {
+                format!("{article}{name} ({})", amount(granted.duration().unwrap_or_default()))
+            }
+            granted => format!(
+                "{article}{name} ({} granted)",
+                amount(granted.duration().unwrap_or_default())
+            ),
+        }
+    }
+
+    /// Returns a noun phrase for the time that the lock service keeps a lease without renewals.
+    pub(super) fn lifetime(&self) -> String {
+        if let Some(timeout) = self.idle_timeout() {
+            return format!(
+                "{} ({})",
+                self.setting_or_key("idle_timeout", timeout),
+                amount(timeout)
+            );
+        }
+        match self.lease.ttl.duration().filter(|_| self.base.service.features().doubles_ttl) {
+            Some(ttl) => format!("twice the {} of {}", amount(ttl), self.ttl_name()),
+            None => self.ttl_phrase(),
+        }
+    }
+
+    /// Returns the time after which the server closes a silent holder's connection.
+    pub(super) fn idle_timeout(&self) -> Option<Duration> {
+        self.base.service.resolved().idle_timeout()
+    }
+}
+
+/// Returns the name of a setting in parentheses and with a leading space, or else nothing.
+pub(super) fn aside(name: Option<String>) -> String {
+    name.map(|name| format!(" ({name})")).unwrap_or_default()
+}

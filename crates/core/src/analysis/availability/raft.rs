@@ -1,0 +1,296 @@
+//! The availability of a Raft group, whose leader plays the part of the holder.
+
+use crate::analysis::availability::figure::Wording;
+use crate::analysis::availability::search::{
+    GRAIN, Result, Runner, Threshold, Unknown, around, peak, upper_bound,
+};
+use crate::analysis::availability::watch::Watch;
+use crate::analysis::availability::{Figure, Metric, Value, clear_faults, scaled};
+use crate::model::raft::Settings;
+use crate::scenario::{
+    Client, Cut, Fault, FollowerStart, Group, GroupStart, Network, Pause, PauseStart, ProcessName,
+    SERVICE, Scenario, Transfer, compile,
+};
+use crate::sim::time::{Duration, Instant};
+
+/// The replicas of a group and the links between them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct RaftDesign {
+    group: Group,
+    network: Network,
+    pub(super) election_timeout: Duration,
+    heartbeat: Duration,
+}
+
+/// The experiments in which one particular replica is the first leader.
+struct Leadership<'a> {
+    design: &'a RaftDesign,
+    leader: usize,
+}
+
+impl RaftDesign {
+    pub(super) fn new(group: &Group, network: &Network, settings: &Settings) -> Self {
+        let start = GroupStart::default();
+        let transfers = Vec::new();
+        let mut group = Group { start, transfers, value: None, writes_to: None, ..group.clone() };
+        clear_faults(&mut group.replicas);
+        let is_replica = |name: &ProcessName| {
+            *name == SERVICE || group.replicas.iter().any(|replica| replica.name == *name)
+        };
+        let mut network = network.clone();
+        network.links.retain(|link| link.between.iter().all(is_replica));
+        Self {
+            group,
+            network,
+            election_timeout: settings.election_timeout,
+            heartbeat: settings.heartbeat,
+        }
+    }
+
+    /// Scales the election timeout and the heartbeat. Returns `None` if the result is invalid.
+    pub(super) fn with_election_timeout(&self, election_timeout: Duration) -> Option<Self> {
+        let heartbeat = scaled(self.heartbeat, self.election_timeout, election_timeout);
+        let design = Self { election_timeout, heartbeat, ..self.clone() };
+        compile(&Leadership { design: &design, leader: 0 }.eager(0)).ok()?;
+        Some(design)
+    }
+
+    /// Measures `metric` with each replica as the leader, skipping interchangeable replicas.
+    pub(super) fn measure(&self, metric: Metric, runner: &mut Runner) -> Result<Vec<Figure>> {
+        let replicas = &self.group.replicas;
+        let is_distinct = |leader: &usize| {
+            !self.network.links.is_empty()
+                || replicas[..*leader].iter().all(|other| other.clock != replicas[*leader].clock)
+        };
+        let measure = |leader| {
+            let leadership = Leadership { design: self, leader };
+            match metric {
+                Metric::Failover | Metric::StuckLock => leadership.crash(metric, runner),
+                Metric::CleanFailover => leadership.transfer(runner),
+                Metric::OutageTolerance | Metric::PauseTolerance => {
+                    leadership.tolerance(metric, runner)
+                }
+            }
+        };
+        (0..replicas.len()).filter(is_distinct).map(measure).collect()
+    }
+}
+
+impl Leadership<'_> {
+    fn name(&self) -> ProcessName {
+        self.design.group.replicas[self.leader].name.clone()
+    }
+
+    fn followers(&self) -> impl Iterator<Item = &ProcessName> {
+        let replicas = self.design.group.replicas.iter().enumerate();
+        replicas.filter(|(index, _)| *index != self.leader).map(|(_, replica)| &replica.name)
+    }
+
+    /// Returns the indexes of the followers that are worth trying as the first candidate.
+    fn candidates(&self) -> std::ops::Range<usize> {
+        let replicas = &self.design.group.replicas;
+        let is_symmetric = self.design.network.links.is_empty()
+            && replicas.iter().all(|replica| replica.clock == replicas[0].clock);
+        0..if is_symmetric { 1 } else { replicas.len() - 1 }
+    }
+
+    /// Returns an experiment in which one follower draws the shortest election timeout.
+    fn eager(&self, candidate: usize) -> Scenario {
+        self.experiment(candidate, self.design.election_timeout)
+    }
+
+    /// Returns an experiment in which the follower `candidate` draws the election timeout
+    /// `timeout`, and the other followers draw the longest.
+    fn experiment(&self, candidate: usize, timeout: Duration) -> Scenario {
+        let &RaftDesign { ref group, ref network, election_timeout, heartbeat } = self.design;
+        let follower = |(index, name): (usize, &ProcessName)| FollowerStart {
+            name: name.clone(),
+            since_heartbeat: None,
+            first_timeout: Some(if index == candidate {
+                timeout
+            } else {
+                election_timeout.times(2)
+            }),
+        };
+        let followers = self.followers().enumerate().map(follower).collect();
+        let group = Group {
+            election_timeout: Some(election_timeout),
+            heartbeat: Some(heartbeat),
+            start: GroupStart { leader: Some(self.name()), term: None, followers },
+            ..group.clone()
+        };
+        Scenario {
+            until: Some(Instant::ZERO + election_timeout.times(12)),
+            group: Some(group),
+            network: network.clone(),
+            clients: vec![Client { name: "client".into(), ..Client::default() }],
+            ..Scenario::default()
+        }
+    }
+
+    /// Runs the group without faults, beyond the leader's first quorum check.
+    fn baseline(&self, runner: &mut Runner) -> Result<Watch> {
+        let end = Instant::ZERO + self.design.election_timeout + self.design.heartbeat;
+        runner.run(&self.eager(0), &|watch| watch.is_settled(end))
+    }
+
+    /// Ends an experiment shortly after `at`, for display.
+    fn ending(&self, scenario: Scenario, at: Instant) -> Scenario {
+        Scenario { until: Some(at + self.design.election_timeout.divided_by(2)), ..scenario }
+    }
+
+    /// Returns the time just after the leader's third heartbeat.
+    fn after_heartbeat(&self) -> Instant {
+        let rate_ppm = self.design.group.replicas[self.leader].clock.rate_ppm.unwrap_or(0);
+        let local_second =
+            Duration::from_micros(1_000_000_u64.saturating_add_signed(rate_ppm.into()));
+        Instant::ZERO
+            + scaled(self.design.heartbeat.times(2), local_second, Duration::from_seconds(1))
+            + GRAIN
+    }
+
+    /// Returns the experiment with the latest takeover, and the time of that takeover.
+    fn slowest(
+        &self,
+        experiments: Vec<Scenario>,
+        runner: &mut Runner,
+    ) -> Result<(Scenario, Instant)> {
+        let mut worst = (Scenario::default(), Instant::ZERO);
+        for scenario in experiments {
+            let takeover = runner.run(&scenario, &|watch| watch.takeover_at.is_some())?.takeover_at;
+            let at =
+                takeover.ok_or(Unknown("No new leader emerged within ten election timeouts."))?;
+            if at > worst.1 {
+                worst = (self.ending(scenario, at), at);
+            }
+        }
+        Ok(worst)
+    }
+
+    fn crash(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
+        let at = self.after_heartbeat();
+        let timeout = self.design.election_timeout;
+        let range = if metric == Metric::Failover { timeout } else { Duration::ZERO };
+        let mut experiments = Vec::new();
+        for candidate in self.candidates() {
+            let crashed = |extra| Scenario {
+                faults: vec![Fault::Crash { process: self.name(), restart_after: None, at }],
+                ..self.experiment(candidate, timeout + extra)
+            };
+            // Votes can split any number of times, so only elections that succeed have a bound.
+            let extra = peak(range, GRAIN, &mut |extra| {
+                let watch = runner.run(&crashed(extra), &|watch| watch.takeover_at.is_some())?;
+                Ok(watch.takeover_at.filter(|_| watch.term == 2).map_or(0, Instant::micros))
+            })?;
+            experiments.push(crashed(extra));
+        }
+        let (schedule, takeover) = self.slowest(experiments, runner)?;
+        if metric == Metric::StuckLock {
+            let wording = Wording {
+                sentence: "Any follower starts an election after `election_timeout`.".to_owned(),
+                consequence: "The other replicas elect a new leader after a crash.".to_owned(),
+            };
+            return Ok(Figure::new(metric, Value::No, wording, schedule));
+        }
+        let time = upper_bound(takeover.since(at));
+        let wording = Wording {
+            sentence: "A follower waits for up to twice `election_timeout`. Each \
+                split vote adds as much again."
+                .to_owned(),
+            consequence: format!(
+                "If the leader crashes, a new leader takes over within {}, \
+                 unless the vote splits.",
+                metric.format(time)
+            ),
+        };
+        Ok(Figure::new(metric, Value::Time(time), wording, schedule))
+    }
+
+    fn transfer(&self, runner: &mut Runner) -> Result<Figure> {
+        let metric = Metric::CleanFailover;
+        let at = self.after_heartbeat();
+        let transfer_to = |to: &ProcessName| {
+            let mut scenario = self.eager(0);
+            if let Some(group) = &mut scenario.group {
+                group.transfers.push(Transfer { at, from: self.name(), to: to.clone() });
+            }
+            scenario
+        };
+        let (schedule, takeover) =
+            self.slowest(self.followers().map(transfer_to).collect(), runner)?;
+        let time = upper_bound(takeover.since(at));
+        let wording = Wording {
+            sentence: "The leader transfers its leadership before it exits.".to_owned(),
+            consequence: format!(
+                "If the leader shuts down, a new leader takes over within {}.",
+                metric.format(time)
+            ),
+        };
+        Ok(Figure::new(metric, Value::Time(time), wording, schedule))
+    }
+
+    fn disrupted(
+        &self,
+        metric: Metric,
+        candidate: usize,
+        at: Instant,
+        duration: Duration,
+    ) -> Scenario {
+        let mut scenario = self.eager(candidate);
+        if metric == Metric::OutageTolerance {
+            scenario.faults.push(Fault::Partition {
+                cut: Cut::All(self.name()),
+                at,
+                duration: Some(duration),
+            });
+        } else if let Some(group) = &mut scenario.group {
+            let pause = Pause { start: PauseStart::At(at), duration, ..Pause::default() };
+            group.replicas[self.leader].pauses.push(pause);
+        }
+        scenario
+    }
+
+    fn tolerance(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
+        let &RaftDesign { election_timeout, heartbeat, .. } = self.design;
+        let baseline = self.baseline(runner)?;
+        if let Some((at, _)) = baseline.loss {
+            let wording = Wording {
+                sentence: "Heartbeats and their responses take longer than `election_timeout`."
+                    .to_owned(),
+                consequence: "The leader can lose its leadership even without a fault.".to_owned(),
+            };
+            return Ok(Figure::new(metric, Value::Never, wording, self.ending(self.eager(0), at)));
+        }
+        // Followers treat all heartbeats alike, but the leader is closest to failing a quorum
+        // check if it misses the first responses after the previous check.
+        let round = election_timeout.micros().div_ceil(heartbeat.micros()) as usize;
+        let mut threshold = Threshold::new(election_timeout.times(4));
+        let mut worst = None;
+        for candidate in self.candidates() {
+            for at in around(baseline.round_times(round)) {
+                threshold.lower(&mut |duration| {
+                    let scenario = self.disrupted(metric, candidate, at, duration);
+                    let loss =
+                        runner.run(&scenario, &|watch| watch.is_settled(at + duration))?.loss;
+                    if let Some((lost_at, _)) = loss {
+                        worst = Some(self.ending(scenario, lost_at + election_timeout));
+                    }
+                    Ok(loss.is_some())
+                })?;
+            }
+        }
+        let schedule =
+            worst.ok_or(Unknown("No new leader emerged within four election timeouts."))?;
+        let fault = if metric == Metric::OutageTolerance { "is cut off" } else { "pauses" };
+        let time = threshold.tolerance();
+        let wording = Wording {
+            sentence: "The silence and one `heartbeat` must fit into `election_timeout`."
+                .to_owned(),
+            consequence: format!(
+                "The leader can lose its leadership if it {fault} for more than {}.",
+                metric.format(time)
+            ),
+        };
+        Ok(Figure::new(metric, Value::Time(time), wording, schedule))
+    }
+}

@@ -1,0 +1,141 @@
+//! Runs experiments within a budget, and searches for their worst timing.
+
+use crate::analysis::availability::watch::Watch;
+use crate::scenario::{Scenario, Simulator, compile};
+use crate::sim::time::{Duration, Instant};
+
+/// The distance at which a fault is placed just before or just after an event.
+pub(super) const GRAIN: Duration = Duration::from_micros(100);
+
+/// The time that an experiment continues after its outcome, for the messages in flight.
+const AFTERMATH: Duration = Duration::from_millis(100);
+
+/// The work allowed for one figure, in simulated records.
+const BUDGET: u64 = 1_000_000;
+/// The work of compiling an experiment, in simulated records.
+const COMPILE_COST: u64 = 100;
+
+/// The reason that a figure could not be measured, as a sentence.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Unknown(pub(super) &'static str);
+
+pub(super) type Result<T> = std::result::Result<T, Unknown>;
+
+/// Runs the experiments for one figure.
+#[derive(Debug, Default)]
+pub(super) struct Runner {
+    simulator: Simulator,
+    work: u64,
+}
+
+impl Runner {
+    /// Runs an experiment to its end, or until shortly after `is_done` holds.
+    pub(super) fn run(
+        &mut self,
+        scenario: &Scenario,
+        is_done: &dyn Fn(&Watch) -> bool,
+    ) -> Result<Watch> {
+        let invalid = Unknown("Measuring this design would exceed the limits of a scenario.");
+        let plan = compile(scenario).map_err(|_| invalid)?.plan;
+        let mut watch = Watch::new(&plan);
+        self.simulator.reset(&plan, &mut watch);
+        let done_at = self.simulator.run_until_done(&plan, &mut watch, is_done);
+        watch.now = done_at.map_or(plan.until(), |at| (at + AFTERMATH).min(plan.until()));
+        let records = self.simulator.run_until(&plan, watch.now, None, &mut watch);
+        self.work += COMPILE_COST + u64::from(records);
+        if self.work > BUDGET || watch.is_truncated && !is_done(&watch) {
+            return Err(Unknown("Measuring this design would take too many simulated events."));
+        }
+        Ok(watch)
+    }
+}
+
+/// Finds the peak of a sawtooth: a `score` that rises with its argument, drops, and rises again.
+///
+/// Returns the best argument from zero to `range`, as a multiple of `grain`.
+pub(super) fn peak(
+    range: Duration,
+    grain: Duration,
+    score: &mut dyn FnMut(Duration) -> Result<u64>,
+) -> Result<Duration> {
+    let Some(bits) = (range.micros() / grain.micros()).checked_ilog2() else {
+        return Ok(Duration::ZERO);
+    };
+    let mut best = Duration::ZERO;
+    let mut best_score = score(Duration::ZERO)?;
+    for bit in (0..=bits).rev() {
+        let candidate = best + grain.times(1 << bit);
+        if candidate <= range {
+            let score = score(candidate)?;
+            if score > best_score {
+                best = candidate;
+                best_score = score;
+            }
+        }
+    }
+    Ok(best)
+}
+
+/// Returns the instants just before and just after each of `events`.
+pub(super) fn around(events: Vec<Instant>) -> impl Iterator<Item = Instant> {
+    events.into_iter().flat_map(|at| [at - GRAIN, at + GRAIN])
+}
+
+/// Rounds a failover time up to whole milliseconds, which covers the error due to [`GRAIN`].
+pub(super) const fn upper_bound(time: Duration) -> Duration {
+    Duration::from_millis(time.micros().div_ceil(1000))
+}
+
+/// The search for the shortest fault that costs the lease, over several start times.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Threshold {
+    /// The shortest fatal duration so far, or else the longest duration to try, in milliseconds.
+    millis: u64,
+}
+
+impl Threshold {
+    pub(super) const fn new(longest: Duration) -> Self {
+        Self { millis: longest.micros() / 1000 + 1 }
+    }
+
+    /// Adds half a millisecond, which covers the error due to [`GRAIN`].
+    const fn padded(millis: u64) -> Duration {
+        Duration::from_micros(millis * 1000 + 500)
+    }
+
+    /// Returns the duration that a holder must survive to have a tolerance of `tolerance`.
+    pub(super) const fn shortest_beyond(tolerance: Duration) -> Duration {
+        Self::padded(tolerance.micros().div_ceil(1000))
+    }
+
+    /// Returns the shortest fatal duration.
+    pub(super) const fn fatal(self) -> Duration {
+        Self::padded(self.millis)
+    }
+
+    /// Returns the longest duration that was always survived, or zero if there is none.
+    pub(super) const fn tolerance(self) -> Duration {
+        Duration::from_millis(self.millis.saturating_sub(1))
+    }
+
+    /// Lowers the threshold by bisection if a shorter fault is fatal. Returns whether it changed.
+    pub(super) fn lower(
+        &mut self,
+        is_fatal: &mut dyn FnMut(Duration) -> Result<bool>,
+    ) -> Result<bool> {
+        let before = self.millis;
+        let mut low = 0;
+        // Most start times are no worse than the worst so far, or worse by only a message delay.
+        let mut guesses = [1, 4].into_iter();
+        while low < self.millis {
+            let middle = low.midpoint(self.millis);
+            let guess = guesses.next().map_or(middle, |step| self.millis.saturating_sub(step));
+            if is_fatal(Self::padded(guess))? {
+                self.millis = guess;
+            } else {
+                low = guess + 1;
+            }
+        }
+        Ok(self.millis < before)
+    }
+}

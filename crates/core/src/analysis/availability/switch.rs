@@ -1,0 +1,76 @@
+//! The choices in a library that can improve a figure.
+
+use crate::analysis::availability::Metric;
+use crate::scenario::{Library, Scenario};
+use crate::sim::setting::Value;
+
+/// A value of a general setting that is good for some figures.
+struct Benefit {
+    key: &'static str,
+    is_on: fn(Option<Value>) -> bool,
+    helps: &'static [Metric],
+}
+
+const BENEFITS: [Benefit; 4] = [
+    Benefit {
+        key: "auto_release",
+        is_on: |value| value == Some(Value::Keyword("on-stop")),
+        helps: &[Metric::CleanFailover],
+    },
+    Benefit {
+        key: "on_doubt",
+        is_on: |value| value == Some(Value::Keyword("ignore")),
+        helps: &[Metric::OutageTolerance, Metric::PauseTolerance],
+    },
+    Benefit {
+        key: "acquire_attempts",
+        is_on: |value| value.is_none(),
+        helps: &[Metric::Failover, Metric::CleanFailover],
+    },
+    Benefit {
+        key: "renew_every",
+        is_on: |value| matches!(value, Some(Value::Duration(_))),
+        helps: &Metric::ALL,
+    },
+];
+
+/// A choice, or the removal of an optional duration, that can improve a figure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Switch {
+    pub(super) name: &'static str,
+    pub(super) value: Value,
+    /// The general setting that the switch changes.
+    pub(super) key: &'static str,
+    /// The figures that the switch can improve.
+    pub(super) helps: &'static [Metric],
+}
+
+impl Switch {
+    /// Returns the switches that the library has not turned on yet.
+    pub(super) fn all(library: &Library) -> Vec<Self> {
+        let mut switches = Vec::new();
+        for setting in &library.preset.settings {
+            let choices = setting.choices.iter().map(|choice| Value::Keyword(choice));
+            let removal = Some(setting.default_value()).filter(|value| *value == Value::Never);
+            for value in choices.chain(removal) {
+                let mut changed = library.clone();
+                changed.replace(&setting.name, Some(value));
+                let starts = |benefit: &&Benefit| {
+                    let is_on =
+                        |library: &Library| (benefit.is_on)(library.general_value(benefit.key));
+                    !is_on(library) && is_on(&changed)
+                };
+                if let Some(&Benefit { key, helps, .. }) = BENEFITS.iter().find(starts) {
+                    switches.push(Self { name: &setting.name, value, key, helps });
+                }
+            }
+        }
+        switches
+    }
+
+    pub(super) fn turn_on(self, scenario: &mut Scenario) {
+        if let Some(library) = &mut scenario.service.preset {
+            library.replace(self.name, Some(self.value).filter(|value| *value != Value::Never));
+        }
+    }
+}

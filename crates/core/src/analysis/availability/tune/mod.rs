@@ -1,0 +1,203 @@
+//! Answers "I need…": finds settings under which a design meets limits on its availability.
+
+mod ladder;
+mod limits;
+mod settings;
+mod solver;
+mod wording;
+
+use serde::{Deserialize, Serialize};
+
+use crate::analysis::availability::{Availability, Design, Figure, Metric, Value};
+use crate::check::AvailabilityLimits;
+use crate::scenario::{Errors, Scenario};
+
+use ladder::Ladder;
+use solver::{Need, Solver};
+
+/// The answer to a set of needs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[expect(clippy::large_enum_variant, reason = "a report has only one")]
+pub enum Tuning {
+    /// The design already meets every need.
+    Met,
+    /// A change of settings meets every need.
+    Found(Proposal),
+    /// No change was found that meets every need.
+    Conflict {
+        /// The needs that conflict, or the limit that stands in the way, in Markdown.
+        sentence: String,
+        /// Up to two changes that come closest: one for failover times and one for tolerances.
+        closest: Vec<Proposal>,
+    },
+}
+
+/// A change of settings, confirmed by measuring the changed scenario.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Proposal {
+    /// The change in Markdown, such as "Set `LeaseDuration=40s` and `RenewDeadline=35s`".
+    pub title: String,
+    /// Sentences about the figures that were needed, and about those that get worse.
+    pub effect: String,
+    /// The changed scenario.
+    pub scenario: Scenario,
+    /// The figures of the changed scenario, without their schedules.
+    pub figures: Availability,
+}
+
+impl Scenario {
+    /// Finds the smallest change of the library's own settings that meets `needs`.
+    ///
+    /// `figures` are the scenario's own figures. A limit on `stuck_lock` is ignored. Without a
+    /// preset, the change is to the TTL or the election timeout.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the scenario is invalid.
+    pub fn tune(
+        &self,
+        needs: &AvailabilityLimits,
+        figures: &Availability,
+    ) -> Result<Tuning, Errors> {
+        let design = Design::of(self)?;
+        // Tolerances come first, because testing them is cheaper.
+        let need = |metric: Metric| Some(Need { metric, time: metric.need(needs)? });
+        let needs: Vec<_> = Metric::ALL.into_iter().rev().filter_map(need).collect();
+        let mut tuner =
+            Tuner { original: self, figures, solver: Solver::new(self, design, &needs) };
+        for &need in &needs {
+            let is_met = need.is_met_by(figures);
+            tuner.solver.assume(need, is_met);
+        }
+        Ok(tuner.answer(&needs))
+    }
+}
+
+impl Need {
+    /// Returns a need that is easier by about the distance between two round values.
+    fn loosened(self) -> Self {
+        let slack = self.time.divided_by(4);
+        let time = if self.metric.is_tolerance() {
+            self.time.saturating_sub(slack)
+        } else {
+            self.time + slack
+        };
+        Self { time, ..self }
+    }
+
+    fn is_met_by(self, figures: &Availability) -> bool {
+        self.metric.is_met(figures.value(self.metric), self.time)
+    }
+}
+
+struct Tuner<'a> {
+    original: &'a Scenario,
+    figures: &'a Availability,
+    solver: Solver<'a>,
+}
+
+impl Tuner<'_> {
+    fn answer(&mut self, needs: &[Need]) -> Tuning {
+        if needs.iter().all(|need| need.is_met_by(self.figures)) {
+            return Tuning::Met;
+        }
+        let is_moot = |figure: &&Figure| {
+            matches!(figure.value, Value::NotApplicable)
+                && needs.iter().any(|need| need.metric == figure.metric)
+        };
+        if let Some(figure) = self.figures.figures.iter().find(is_moot) {
+            return Tuning::Conflict { sentence: figure.consequence.clone(), closest: Vec::new() };
+        }
+        if let Some(proposal) = self.propose(needs) {
+            return Tuning::Found(proposal);
+        }
+        let (tolerances, failovers): (Vec<Need>, Vec<Need>) =
+            needs.iter().partition(|need| need.metric.is_tolerance());
+        let mut closest = Vec::new();
+        let mut limit = None;
+        for side in [&failovers, &tolerances] {
+            if side.iter().all(|need| need.is_met_by(self.figures)) {
+                continue;
+            }
+            let alone = if side.len() < needs.len() { self.propose(side) } else { None };
+            if alone.is_some() {
+                closest.extend(alone);
+            } else {
+                let (sentence, nearest) = self.approach(side);
+                limit.get_or_insert(sentence);
+                closest.extend(nearest);
+            }
+        }
+        // Round values may be all that stands between the two sides.
+        let is_near_miss =
+            |figures: &Availability| needs.iter().all(|need| need.loosened().is_met_by(figures));
+        let has_near_miss = is_near_miss(self.figures)
+            || closest.iter().any(|proposal| is_near_miss(&proposal.figures));
+        if limit.is_none() && has_near_miss {
+            self.solver.ladder = Ladder::Fine;
+            if let Some(proposal) = self.propose(needs) {
+                return Tuning::Found(proposal);
+            }
+        }
+        let sentence =
+            limit.unwrap_or_else(|| wording::conflict(self.original, &failovers, &tolerances));
+        Tuning::Conflict { sentence, closest }
+    }
+
+    /// Searches for settings that meet `needs`, and confirms them by measuring every figure.
+    fn propose(&mut self, needs: &[Need]) -> Option<Proposal> {
+        let scenario = self.solver.solve(needs)?;
+        let mut figures = scenario.availability().ok()?;
+        figures.figures.iter_mut().for_each(|figure| figure.schedule = None);
+        let breaks = |figure: &Figure| {
+            matches!(figure.value, Value::Never | Value::Yes | Value::NotKnown)
+                && figure.value != self.figures.value(figure.metric)
+        };
+        let changes = settings::changes(self.original, &scenario);
+        if changes.is_empty()
+            || figures.figures.iter().any(breaks)
+            || !needs.iter().all(|need| need.is_met_by(&figures))
+        {
+            return None;
+        }
+        let effect = wording::effect(needs, self.figures, &figures);
+        let title = wording::title(&changes, scenario.clients != self.original.clients);
+        Some(Proposal { title, effect, scenario, figures })
+    }
+
+    /// Explains why no settings meet `needs`, which pull in one direction, and returns the change
+    /// that comes closest.
+    fn approach(&mut self, needs: &[Need]) -> (String, Option<Proposal>) {
+        let extreme = self.solver.extreme(needs);
+        let design = self
+            .solver
+            .limits
+            .check(&extreme.scenario)
+            .ok()
+            .filter(|_| extreme.scenario != *self.original);
+        let mut reachable = Vec::new();
+        let mut sentence = None;
+        for &need in needs.iter().rev() {
+            let before = self.figures.figures.iter().find(|figure| figure.metric == need.metric);
+            let Some(before) = before else { continue };
+            if self.solver.could_not_test(need) {
+                return (wording::not_measurable(need), None);
+            }
+            let best =
+                design.as_ref().map_or_else(|| before.clone(), |design| design.figure(need.metric));
+            let improves = best.merit() > before.merit() && best.text() != before.text();
+            if need.metric.is_met(best.value, need.time) {
+                reachable.push(need);
+                continue;
+            }
+            if let Some(time) = best.value.duration().filter(|_| improves) {
+                reachable.push(Need { time: need.metric.round(time), ..need });
+            }
+
+            sentence.get_or_insert_with(|| wording::out_of_reach(need, &extreme, &best));
+        }
+        let is_progress = reachable.iter().any(|need| !need.is_met_by(self.figures));
+        let nearest = if is_progress { self.propose(&reachable) } else { None };
+        (sentence.unwrap_or_else(|| wording::harmful(needs)), nearest)
+    }
+}

@@ -1,0 +1,140 @@
+//! The sentences of proposals and conflicts.
+
+use crate::analysis::availability::tune::limits::{Refusal, server_subject};
+use crate::analysis::availability::tune::settings::{Change, overridden};
+use crate::analysis::availability::tune::solver::{Extreme, Need};
+use crate::analysis::availability::{Availability, Figure, Metric, Value};
+use crate::scenario::Scenario;
+use crate::sim::time::Duration;
+use crate::trace::describe::{capitalized, list, short_duration};
+
+/// States a change. `scales_clients` says whether the clients' own settings have changed along with
+/// the TTL.
+pub(super) fn title(changes: &[Change], scales_clients: bool) -> String {
+    let dropped = changes.iter().filter(|change| change.text.is_none());
+    let mut clauses: Vec<_> = dropped.map(|change| format!("drop `{}`", change.name)).collect();
+    let assignment = |change: &Change| {
+        let place = if change.is_on_server { "the server's " } else { "" };
+        Some(format!("{place}`{}={}`", change.name, change.text.as_ref()?))
+    };
+    let assignments: Vec<_> = changes.iter().filter_map(assignment).collect();
+    if !assignments.is_empty() {
+        clauses.push(format!("set {}", list(&assignments)));
+    }
+    if scales_clients {
+        clauses.push("scale the clients' intervals and deadlines with it".to_owned());
+    }
+    capitalized(&list(&clauses))
+}
+
+/// States the figures that were needed, and then those that get visibly worse.
+pub(super) fn effect(needs: &[Need], before: &Availability, after: &Availability) -> String {
+    let is_needed = |figure: &Figure| needs.iter().any(|need| need.metric == figure.metric);
+    let needed: Vec<_> = after.figures.iter().filter(|figure| is_needed(figure)).collect();
+    let pairs = after.figures.iter().zip(&before.figures);
+    let worse = pairs.filter(|(new, old)| {
+        !is_needed(new) && new.merit() < old.merit() && new.text() != old.text()
+    });
+    // Without a release, the two failover times are one and the same.
+    let repeats = |figure: &&Figure| {
+        figure.metric == Metric::CleanFailover
+            && figure.value == after.value(Metric::Failover)
+            && needed.iter().any(|other| other.metric == Metric::Failover)
+    };
+    let worse: Vec<_> = worse.map(|(new, _)| new).filter(|figure| !repeats(figure)).collect();
+    let sentences = [
+        failovers(&needed, "takes"),
+        tolerances(&needed).map(|faults| format!("Survives {faults}.")),
+        failovers(&worse, "then takes"),
+        tolerances(&worse).map(|faults| format!("The holder then survives only {faults}.")),
+    ];
+    sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+}
+
+impl Availability {
+    /// Describes the figures that are visibly worse than `before`, if any.
+    pub(crate) fn cost_since(&self, before: &Self) -> Option<String> {
+        Some(effect(&[], before, self)).filter(|sentences| !sentences.is_empty())
+    }
+}
+
+fn failovers(figures: &[&Figure], verb: &str) -> Option<String> {
+    let text =
+        |metric| figures.iter().find(|figure| figure.metric == metric).map(|figure| figure.text());
+    Some(match (text(Metric::Failover), text(Metric::CleanFailover)) {
+        (Some(crash), Some(clean)) if crash != clean => {
+            format!("Failover {verb} {crash}, and {clean} after a shutdown.")
+        }
+        (Some(crash), _) => format!("Failover {verb} {crash}."),
+        (None, clean) => format!("Failover after a shutdown {verb} {}.", clean?),
+    })
+}
+
+fn tolerances(figures: &[&Figure]) -> Option<String> {
+    let tolerances = figures.iter().filter(|figure| figure.metric.is_tolerance());
+    let faults: Vec<_> =
+        tolerances.map(|figure| format!("{} of {}", fault(figure.metric), figure.text())).collect();
+    (!faults.is_empty()).then(|| list(&faults))
+}
+
+fn fault(metric: Metric) -> &'static str {
+    if metric == Metric::OutageTolerance { "an outage" } else { "a pause" }
+}
+
+/// Returns a verb phrase for needs, which follows "No settings".
+fn goal(needs: &[Need]) -> String {
+    let phrase = |need: &Need| {
+        let time = short_duration(need.time);
+        match need.metric {
+            Metric::Failover => format!("fail over within {time}"),
+            Metric::CleanFailover => format!("fail over within {time} of a shutdown"),
+            metric => format!("survive {} of {time}", fault(metric)),
+        }
+    };
+    list(&needs.iter().rev().map(phrase).collect::<Vec<_>>())
+}
+
+pub(super) fn conflict(scenario: &Scenario, failovers: &[Need], tolerances: &[Need]) -> String {
+    let general = if scenario.group.is_some() { "election_timeout" } else { "ttl" };
+    format!(
+        "No settings {} and also {}. A longer `{}` tolerates more, but slows failover.",
+        goal(failovers),
+        goal(tolerances),
+        scenario.service.setting_name("ttl").unwrap_or(general)
+    )
+}
+
+pub(super) fn not_measurable(need: Need) -> String {
+    format!("Settings that {} are beyond what Leaseline can simulate.", goal(&[need]))
+}
+
+pub(super) fn harmful(needs: &[Need]) -> String {
+    format!("No settings {} without breaking the lock in another way.", goal(needs))
+}
+
+/// Explains a need that is missed even by `best`, which is the figure of the `extreme` settings.
+pub(super) fn out_of_reach(need: Need, extreme: &Extreme, best: &Figure) -> String {
+    let service = &extreme.scenario.service;
+    let name = service.setting_name("ttl");
+    let reason = match (overridden(&extreme.scenario), &extreme.end) {
+        (Some(name), _) => format!("The scenario overrides `{name}`."),
+        _ if best.value == Value::Never && service.preset.is_some() && name.is_none() => {
+            "The library has no setting that makes the lock expire.".to_owned()
+        }
+        // No duration affects a tolerance of zero.
+        _ if best.value == Value::Time(Duration::ZERO) => best.consequence.clone(),
+        (_, Some(Refusal::Limit(sentence) | Refusal::Mismatch(sentence))) => sentence.clone(),
+        (_, Some(Refusal::Invalid)) if extreme.scenario.group.is_none() => format!(
+            "{} accepts no `{}` {} than {}.",
+            server_subject(service),
+            name.unwrap_or("ttl"),
+            if extreme.is_longer { "longer" } else { "shorter" },
+            short_duration(service.effective_ttl().duration().unwrap_or_default())
+        ),
+        _ if best.value.duration().is_some() => {
+            format!("The best that was found is {}.", best.text().trim_start_matches("up to "))
+        }
+        _ => best.sentence.clone(),
+    };
+    format!("No settings {}. {reason}", goal(&[need]))
+}

@@ -1,0 +1,190 @@
+//! Observes one experiment: when the holder gets, renews and loses its lease, and who is next.
+
+use crate::scenario::Plan;
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::Observer;
+use crate::sim::protocol::{
+    BeliefEnd, GrantEnd, LossSignal, Note, OnLoss, Payload, RaftNote, ReplicaRole,
+};
+use crate::sim::time::{Duration, Instant};
+use crate::trace::{Record, RecordKind};
+
+/// The way in which a holder lost its lease.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Loss {
+    /// The holder gave up, because of this signal.
+    StepDown(LossSignal),
+    /// The lock service ended the grant, for this reason.
+    Ended(GrantEnd),
+    /// A successor took over.
+    Takeover,
+}
+
+/// A message to or from the holder.
+#[derive(Clone, Copy, Debug)]
+struct Message {
+    /// The number of renewals that had been confirmed when the message was sent.
+    round: usize,
+    sent_at: Instant,
+    arrives_at: Instant,
+}
+
+/// The events of an experiment. The holder is the first client, or a Raft group's first leader.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Watch {
+    holder: usize,
+    ignores_loss: bool,
+    messages: Vec<Message>,
+    /// The times at which the holder received the confirmation of a renewal.
+    confirmations: Vec<Instant>,
+    /// The times at which the lock service granted or extended the holder's lease.
+    extensions: Vec<Instant>,
+    /// The time at which the holder last heard from the lock service before any loss.
+    responded_at: Option<Instant>,
+    /// The time at which the holder learned that it had the lock.
+    pub(super) acquired_at: Option<Instant>,
+    /// The time at which the holder crashed or sent its release.
+    pub(super) stopped_at: Option<Instant>,
+    /// The first loss of the lease before the holder stopped.
+    pub(super) loss: Option<(Instant, Loss)>,
+    /// The time at which the holder first concluded that it had lost its lease.
+    pub(super) loss_detected_at: Option<Instant>,
+    /// The end of the latest grant, or `None` while the lock is held.
+    pub(super) freed: Option<(Instant, GrantEnd)>,
+    /// The time from which a successor could work.
+    pub(super) takeover_at: Option<Instant>,
+    /// The highest Raft term.
+    pub(super) term: u32,
+    /// The time up to which the experiment has run.
+    pub(super) now: Instant,
+    pub(super) is_truncated: bool,
+}
+
+impl Watch {
+    pub(super) fn new(plan: &Plan) -> Self {
+        let leader = plan.coordinator.raft().and_then(|group| group.leader);
+        Self {
+            holder: leader.map_or(0, ProcessId::index),
+            ignores_loss: plan.clients[0].lease.loss.on_loss == OnLoss::Ignore,
+            acquired_at: leader.map(|_| Instant::ZERO),
+            ..Self::default()
+        }
+    }
+
+    /// Returns whether the holder has lost its lease, finished, or recovered since `fault_end`.
+    pub(super) fn is_settled(&self, fault_end: Instant) -> bool {
+        // The first confirmation after a pause may have been sent before the pause.
+        let has_recovered = self.confirmations.iter().nth_back(1).is_some_and(|at| *at > fault_end);
+        self.loss.is_some() || self.stopped_at.is_some() || has_recovered
+    }
+
+    /// Returns whether the lock service responded after `fault_end` without confirming a renewal.
+    pub(super) fn was_denied_after(&self, fault_end: Instant) -> bool {
+        self.responded_at > Some(fault_end)
+            && self.responded_at > self.confirmations.last().copied()
+    }
+
+    /// Returns the times at which the messages of one renewal leave and arrive, in order.
+    pub(super) fn round_times(&self, round: usize) -> Vec<Instant> {
+        /// A renewal that is never confirmed includes all of its retries.
+        const MAX_MESSAGES: usize = 18;
+        let messages = self.messages.iter().filter(|message| message.round == round);
+        let mut times: Vec<_> =
+            messages.take(MAX_MESSAGES).flat_map(|sent| [sent.sent_at, sent.arrives_at]).collect();
+        times.sort_unstable();
+        times.dedup();
+        times
+    }
+
+    /// Returns the start and length of the longest period in which the lease was not extended.
+    pub(super) fn longest_silence(&self) -> Option<(Instant, Duration)> {
+        let ends =
+            self.extensions.iter().skip(1).copied().chain([self.stopped_at.unwrap_or(self.now)]);
+        let periods = self.extensions.iter().zip(ends).map(|(from, to)| (*from, to.since(*from)));
+        periods.max_by_key(|(_, length)| *length)
+    }
+
+    fn lose(&mut self, at: Instant, loss: Loss) {
+        if self.stopped_at.is_none() && self.acquired_at.is_some() {
+            self.loss.get_or_insert((at, loss));
+        }
+    }
+
+    fn note(&mut self, at: Instant, is_holder: bool, note: Note) {
+        match note {
+            Note::BeliefStarted { .. } if is_holder && self.acquired_at.is_none() => {
+                self.acquired_at = Some(at);
+                if let Some((_, by)) = self.freed {
+                    self.lose(at, Loss::Ended(by));
+                }
+            }
+            Note::BeliefStarted { .. } | Note::Raft(RaftNote::RoundAcked { .. }) if !is_holder => {
+                self.takeover_at.get_or_insert(at);
+            }
+            Note::BeliefStarted { .. }
+            | Note::RenewalConfirmed { .. }
+            | Note::Raft(RaftNote::RoundAcked { .. })
+                if is_holder =>
+            {
+                self.confirmations.push(at);
+            }
+            Note::BeliefEnded { reason: BeliefEnd::Released, .. } if is_holder => {
+                self.stopped_at.get_or_insert(at);
+            }
+            Note::LossDetected { signal, .. } if is_holder && !self.ignores_loss => {
+                self.loss_detected_at.get_or_insert(at);
+                self.lose(at, Loss::StepDown(signal));
+            }
+            Note::AutoReleaseStarted { .. } if is_holder => {
+                self.loss_detected_at.get_or_insert(at);
+                self.lose(at, Loss::StepDown(LossSignal::Deadline));
+            }
+            Note::Granted { client, .. } if client.index() != self.holder => {
+                self.lose(at, Loss::Takeover);
+            }
+            Note::Granted { .. } | Note::Renewed { .. } | Note::GrantRevived { .. } => {
+                self.extensions.push(at);
+                self.freed = None;
+            }
+            Note::GrantEnded { by: GrantEnd::Reacquired | GrantEnd::Takeover, .. } => {}
+            Note::GrantEnded { by, .. } => {
+                self.freed = Some((at, by));
+                self.lose(at, Loss::Ended(by));
+            }
+            Note::Raft(RaftNote::RoleChanged { role, term }) => {
+                self.term = self.term.max(term);
+                match (is_holder, role == ReplicaRole::Leader) {
+                    (true, false) if at > Instant::ZERO => {
+                        self.lose(at, Loss::StepDown(LossSignal::Silence))
+                    }
+                    (false, true) => self.lose(at, Loss::Takeover),
+                    _ => {}
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Observer<Payload, Note> for Watch {
+    fn observe(&mut self, record: &Record) {
+        let is_holder = record.process.index() == self.holder;
+        match record.kind {
+            RecordKind::Note { note, .. } => self.note(record.at, is_holder, note),
+            RecordKind::Sent { to, arrives_at: Some(arrives_at), .. }
+                if self.acquired_at.is_some() && (is_holder || to.index() == self.holder) =>
+            {
+                if !is_holder && self.loss.is_none() {
+                    self.responded_at = Some(arrives_at);
+                }
+                let round = self.confirmations.len();
+                self.messages.push(Message { round, sent_at: record.at, arrives_at });
+            }
+            RecordKind::Crashed if is_holder => {
+                self.stopped_at.get_or_insert(record.at);
+            }
+            RecordKind::Truncated => self.is_truncated = true,
+            _ => {}
+        }
+    }
+}

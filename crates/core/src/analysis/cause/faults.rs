@@ -1,0 +1,234 @@
+//! A scenario's faults, pauses and clock errors as possible causes.
+
+use crate::analysis::cause::Suspect;
+use crate::check::{Cause, CauseKind, Topic};
+use crate::model::service::FaultEffect;
+use crate::scenario::{Clock, Cut, Fault, Names, Run, SERVICE, Scenario};
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::Thread;
+use crate::sim::sort::SortCompact as _;
+use crate::sim::time::{Duration, Instant, Offset};
+use crate::trace::describe::{self, short_duration as duration};
+use crate::trace::history::Message;
+
+/// Returns the faults that took effect. The items of each list in the scenario keep their order.
+pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
+    let mut suspects = Vec::new();
+    let service = describe::service(&run.plan.run_info);
+    suspects.extend(clock_suspects(&scenario.service.clock, "service", service, |scenario| {
+        &mut scenario.service.clock
+    }));
+    for (index, client) in scenario.clients.iter().enumerate() {
+        let path = format!("clients[{index}]");
+        suspects.extend(pause_suspects(run, index, &path));
+        suspects.extend(clock_suspects(&client.clock, &path, &client.name, move |scenario| {
+            &mut scenario.clients[index].clock
+        }));
+    }
+    for (index, node) in scenario.nodes().iter().enumerate() {
+        let list = if scenario.group.is_some() { "group.replicas" } else { "service.nodes" };
+        let path = format!("{list}[{index}]");
+        suspects.extend(pause_suspects(run, scenario.clients.len() + index, &path));
+        suspects.extend(clock_suspects(&node.clock, &path, &node.name, move |scenario| {
+            let replicas = scenario.group.as_mut().map(|group| &mut group.replicas);
+            &mut replicas.unwrap_or(&mut scenario.service.nodes)[index].clock
+        }));
+    }
+    for (index, resource) in scenario.resources.iter().enumerate() {
+        let path = format!("resources[{index}]");
+        suspects.extend(clock_suspects(&resource.clock, &path, &resource.name, move |scenario| {
+            &mut scenario.resources[index].clock
+        }));
+    }
+    for (index, fault) in scenario.faults.iter().enumerate() {
+        let Some((at, subject, predicate)) = describe_fault(scenario, run, fault) else { continue };
+        let path = format!("faults[{index}]");
+        let cause = Cause::new(CauseKind::Fault, topic(fault), path, subject, predicate);
+        suspects.push(Suspect::new(cause, at, move |scenario| {
+            scenario.faults.remove(index);
+        }));
+    }
+    for (index, transfer) in scenario.group.iter().flat_map(|group| &group.transfers).enumerate() {
+        let path = format!("group.transfers[{index}]");
+        let predicate = format!("transferred leadership to {}", transfer.to);
+        let cause = Cause::new(
+            CauseKind::Fault,
+            Topic::Surprise,
+            path,
+            transfer.from.to_string(),
+            predicate,
+        );
+        suspects.push(Suspect::new(cause, transfer.at, move |scenario| {
+            if let Some(group) = &mut scenario.group {
+                group.transfers.remove(index);
+            }
+        }));
+    }
+    suspects
+}
+
+const fn topic(fault: &Fault) -> Topic {
+    match fault {
+        Fault::Partition { .. } => Topic::Partition,
+        Fault::Delay { .. }
+        | Fault::Drop { .. }
+        | Fault::Duplicate { .. }
+        | Fault::Slow { .. }
+        | Fault::Crash { .. }
+        | Fault::Shutdown { .. } => Topic::Disruption,
+        // Only a clock step has a size.
+        Fault::Service { by: Some(_), .. } => Topic::Clock,
+        Fault::ForgetFence { .. } | Fault::Service { .. } => Topic::Surprise,
+    }
+}
+
+fn pause_suspects(run: &Run, process: usize, path: &str) -> Vec<Suspect> {
+    let run_info = &run.plan.run_info;
+    let id = ProcessId(process as u8);
+    let spans = run.report.history.pauses_of(id);
+    let mut pauses: Vec<_> = spans
+        .filter_map(|span| Some((run_info.pauses.get(usize::from(span.pause))?, span)))
+        .collect();
+    pauses.sort_compact_by_key(|(info, _)| info.index);
+    pauses.dedup_by_key(|(info, _)| info.index);
+    let suspects = pauses.into_iter().map(|(info, span)| {
+        let index = info.index;
+        let at = span.range.from;
+        let verb = if info.slices.is_some() { "throttled" } else { "paused" };
+        let clock = if info.stops_clock { " with its clock stopped" } else { "" };
+        let predicate = format!("was {verb} for {}{clock}", duration(span.ends_at.since(at)));
+        let subject = describe::pause_subject(info, describe::process(run_info, id));
+        let path = format!("{path}.pauses[{index}]");
+        let is_ordinary = !info.stops_clock && info.scope != Thread::Renewer;
+        let topic = if is_ordinary { Topic::Pause } else { Topic::Surprise };
+        let cause = Cause::new(CauseKind::Fault, topic, path, subject, predicate);
+        Suspect::new(cause, at, move |scenario| {
+            if let Some(pauses) = scenario.pauses_mut(process) {
+                pauses.remove(index);
+            }
+        })
+    });
+    suspects.collect()
+}
+
+/// Returns a suspect for a clock's drift, its offset and each of its steps. `clock_mut` locates
+/// the clock in a copy of the scenario.
+fn clock_suspects(
+    clock: &Clock,
+    path: &str,
+    owner: &str,
+    clock_mut: impl Fn(&mut Scenario) -> &mut Clock + Copy + 'static,
+) -> Vec<Suspect> {
+    let cause = |key: &str, predicate: String| {
+        let path = format!("{path}.clock.{key}");
+        let subject = format!("{owner}'s clock");
+        Cause::new(CauseKind::Fault, Topic::Clock, path, subject, predicate)
+    };
+    let mut suspects = Vec::new();
+    if let Some(rate) = clock.rate_ppm.filter(|rate| *rate != 0) {
+        let direction = if rate > 0 { "fast" } else { "slow" };
+        // Beyond 1%, a tenth of a percent is precise enough.
+        let ppm = rate.unsigned_abs();
+        let ppm = if ppm > 10_000 { (ppm + 500) / 1000 * 1000 } else { ppm };
+        let predicate = format!("ran {}% {direction}", describe::percent(ppm));
+        suspects.push(Suspect::new(cause("rate_ppm", predicate), Instant::ZERO, move |scenario| {
+            clock_mut(scenario).rate_ppm = Some(0);
+        }));
+    }
+    if let Some(offset) = clock.offset.map(Offset::micros).filter(|offset| *offset != 0) {
+        let direction = if offset > 0 { "ahead" } else { "behind" };
+        let size = duration(Duration::from_micros(offset.unsigned_abs()));
+        let cause = cause("offset", format!("was {size} {direction}"));
+        suspects.push(Suspect::new(cause, Instant::ZERO, move |scenario| {
+            clock_mut(scenario).offset = Some(Offset::default());
+        }));
+    }
+    for (index, step) in clock.steps.iter().enumerate() {
+        let cause = cause(&format!("steps[{index}]"), clock_step_predicate(step.by));
+        suspects.push(Suspect::new(cause, step.at, move |scenario| {
+            clock_mut(scenario).steps.remove(index);
+        }));
+    }
+    suspects
+}
+
+fn clock_step_predicate(by: Offset) -> String {
+    format!("was set {}", describe::clock_step(by))
+}
+
+/// Returns the name that sentences use for a process named in the scenario.
+pub(super) fn process_name(run: &Run, name: &str) -> String {
+    let name = if name == SERVICE { describe::service(&run.plan.run_info) } else { name };
+    name.to_owned()
+}
+
+/// Returns a fault's start, subject and predicate, or `None` if its message was never sent.
+fn describe_fault(
+    scenario: &Scenario,
+    run: &Run,
+    fault: &Fault,
+) -> Option<(Instant, String, String)> {
+    let name = |name: &str| process_name(run, name);
+    let duration_suffix = |span: &Option<Duration>| {
+        span.map_or(String::new(), |span| format!(" for {}", duration(span)))
+    };
+    let message_fault = |text: &str, predicate: String| {
+        let name = Names::new(scenario).message(text).ok()?;
+        let message = run.report.history.messages.iter().find(|message| message.name == name)?;
+        Some((message.sent_at, describe_message(run, message), predicate))
+    };
+    Some(match fault {
+        Fault::Delay { message, by } => {
+            message_fault(message, format!("was delayed by {}", duration(*by)))?
+        }
+        Fault::Drop { message } => message_fault(message, "was lost".to_owned())?,
+        Fault::Duplicate { message, .. } => {
+            message_fault(message, "was delivered twice".to_owned())?
+        }
+        Fault::Partition { cut: Cut::All(process), at, duration } => {
+            (*at, name(process), format!("was cut off by a partition{}", duration_suffix(duration)))
+        }
+        Fault::Partition {
+            cut: Cut::Between([from, to]) | Cut::OneWay { from, to },
+            at,
+            duration,
+        } => {
+            (*at, name(from), format!("was cut off from {}{}", name(to), duration_suffix(duration)))
+        }
+        Fault::Slow { between: [a, b], one_way, at, .. } => {
+            let subject = format!("messages between {} and {}", name(a), name(b));
+            (*at, subject, format!("took {}", duration(*one_way)))
+        }
+        Fault::Crash { process, restart_after: None, at } => {
+            (*at, name(process), "crashed".to_owned())
+        }
+        Fault::Crash { process, restart_after, at } => {
+            (*at, name(process), format!("was down{}", duration_suffix(restart_after)))
+        }
+        Fault::Shutdown { process, at, .. } => (*at, name(process), "was shut down".to_owned()),
+        Fault::ForgetFence { resource, at } => {
+            (*at, name(resource), "forgot its fence in a restart".to_owned())
+        }
+        Fault::Service { fault, node, at, duration, by } => {
+            let fault = scenario.service.system.fault(fault)?;
+            let node = name(node.as_deref().unwrap_or(SERVICE));
+            match fault.effect {
+                FaultEffect::StepClock => {
+                    (*at, format!("{node}'s clock"), clock_step_predicate((*by)?))
+                }
+                FaultEffect::Stall => {
+                    (*at, node, format!("{}{}", fault.predicate, duration_suffix(duration)))
+                }
+                FaultEffect::Restart | FaultEffect::Notify => {
+                    (*at, node, fault.predicate.to_owned())
+                }
+            }
+        }
+    })
+}
+
+/// Names a message: "A's renewal", "the response to A's write".
+fn describe_message(run: &Run, Message { name, .. }: &Message) -> String {
+    let prefix = if name.reply { "the response to " } else { "" };
+    format!("{prefix}{}'s {}", run.plan.run_info.name(name.client), describe::request(name.kind))
+}

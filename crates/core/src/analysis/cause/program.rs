@@ -1,0 +1,72 @@
+//! Flaws in a client's program. They are read from the trace, without a rerun.
+
+use crate::analysis::cause::settings::NEVER_NOTICED;
+use crate::check::{Cause, CauseKind, FindingId, RawFinding, Report, Topic};
+use crate::scenario::Plan;
+use crate::sim::protocol::{BeliefEnd, LossDetection, Note};
+use crate::trace::history::Operation;
+
+/// Returns the flaw behind a harmful write, if there is one. `confirmed_causes` lists the faults
+/// and settings that the reruns confirmed.
+pub(super) fn flaw(
+    plan: &Plan,
+    report: &Report,
+    finding: &RawFinding,
+    confirmed_causes: &[Cause],
+) -> Option<Cause> {
+    use FindingId::{DuplicateEffect, LostUpdate, StaleWriteAccepted};
+    let run_info = &plan.run_info;
+    let history = &report.history;
+    if run_info.group.is_some()
+        || !matches!(finding.id, StaleWriteAccepted | LostUpdate | DuplicateEffect)
+    {
+        return None;
+    }
+    let [earlier, write] = finding.records.map(|record| history.operation(record?));
+    let write = write?;
+    let rival = earlier.filter(|earlier| earlier.client != write.client);
+    let cause = |operation: &Operation, predicate: &str| {
+        let path = format!("clients[{}].steps", operation.client.index());
+        let name = run_info.name(operation.client);
+        Some(Cause::new(CauseKind::Program, Topic::Flaw, path, name, predicate))
+    };
+    let Some(grant) = write.grant else {
+        return cause(write, &format!("raced {} without a lock", run_info.name(rival?.client)));
+    };
+    if let Some(rival) = rival.filter(|rival| rival.grant.is_none()) {
+        return cause(rival, "wrote without the lock");
+    }
+    let release = Note::BeliefEnded { grant, reason: BeliefEnd::Released };
+    let mut notes = history.clients[write.client.index()].notes.iter();
+    if notes.any(|entry| entry.note == release && Some(entry.record) < write.sent_record) {
+        return cause(write, "released the lock before it wrote");
+    }
+    let last_read = history.reads.iter().rfind(|read| {
+        (read.client, read.resource) == (write.client, write.resource)
+            && Some(read.record) < write.sent_record
+    });
+    let missed_lease_loss = write.late
+        && history.pauses_of(write.client).next().is_none()
+        && plan.clients[write.client.index()].lease.loss.loss_detection == LossDetection::Never;
+    match finding.id {
+        LostUpdate if last_read?.record < history.grant(grant)?.record => {
+            cause(write, "did not reread after acquiring the lock")
+        }
+        DuplicateEffect
+            if confirmed_causes.iter().all(|cause| cause.kind == CauseKind::Aggravating) =>
+        {
+            let rival = rival?;
+            let (first, second) =
+                if rival.grant < write.grant { (rival, write) } else { (write, rival) };
+            let first = run_info.name(first.client);
+            cause(second, &format!("did the same work as {first}"))
+        }
+        StaleWriteAccepted
+            if missed_lease_loss
+                && confirmed_causes.iter().all(|cause| cause.predicate != NEVER_NOTICED) =>
+        {
+            cause(write, NEVER_NOTICED).map(|cause| Cause { topic: Topic::LeaseSetting, ..cause })
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,568 @@
+//! Risky settings as possible causes, each with a safer value to try instead.
+//!
+//! Settings that only shift the timing, such as retry intervals, are left out. Changing them can
+//! avoid the harm by luck, which explains nothing.
+
+use crate::analysis::cause::Suspect;
+use crate::analysis::cause::faults::process_name;
+use crate::check::{Cause, CauseKind, FindingId, RawFinding, Topic};
+use crate::model::service::Tokens;
+use crate::scenario::{FenceOn, Plan, Run, Scenario, compile};
+use crate::sim::id::ProcessId;
+use crate::sim::protocol::{
+    AfterRestart, AutoRelease, ClockKind, CountedFrom, GrantEnd, InFlight, LeaseSettings,
+    LocalCheck, LossDetection, Note, OnDeniedRenewal, OnDoubt, OnLoss, ReadMode, ReleaseChecks,
+    RenewalMode, RenewedBy, RenewsUntil, SafetyRule, TakeoverTtl, Ttl,
+};
+use crate::sim::setting::SettingType;
+use crate::sim::time::{Duration, Instant};
+use crate::trace::describe::{self, short_duration as duration};
+use crate::trace::history::ClientStatus;
+
+/// The predicate for a client that has no way to detect a lost lease.
+pub(super) const NEVER_NOTICED: &str = "never noticed losing its lease";
+
+/// Returns the settings that may have caused `finding`. If it happens without any fault, then
+/// ordinary choices, such as not renewing the lease, are suspects too.
+pub(super) fn suspects(
+    scenario: &Scenario,
+    run: &Run,
+    finding: &RawFinding,
+    is_fault_free: bool,
+) -> Vec<Suspect> {
+    let mut suspects = Suspects { scenario, run, topic: Topic::Flaw, list: Vec::new() };
+    let has_held_lock =
+        |client: &ProcessId| run.report.history.grants.iter().any(|grant| grant.client == *client);
+    let held_lock_by_then = |client: ProcessId| {
+        let mut grants = run.report.history.grants.iter();
+        grants.any(|grant| grant.client == client && finding.grant.is_none_or(|id| grant.id <= id))
+    };
+    for client in run.plan.run_info.clients() {
+        suspects.topic = if finding.duration.is_some() { Topic::Flaw } else { Topic::LeaseSetting };
+        match finding.duration {
+            _ if !has_held_lock(&client) => {}
+            _ if matches!(finding.id, FindingId::NeedlessStepDown | FindingId::WorkStopped) => {
+                if finding.clients.contains(client) {
+                    suspects.add_step_down_settings(client);
+                }
+            }
+            Some(wait) => suspects.add_blocking_settings(client, finding, wait),
+            // Stopping a later holder would also hide a stale write.
+            None if finding.id == FindingId::StaleWriteAccepted && !held_lock_by_then(client) => {}
+            None => suspects.add_lease_loss_settings(client, is_fault_free),
+        }
+        suspects.topic = Topic::Flaw;
+        suspects.add_ownership_settings(client);
+    }
+    suspects.topic = Topic::ServiceSetting;
+    suspects.add_service_settings();
+    suspects.topic = Topic::Flaw;
+    suspects.add_group_settings(finding);
+    suspects.add_resource_settings(finding);
+    if is_fault_free {
+        suspects.topic = Topic::Disruption;
+        suspects.add_slow_links();
+    }
+    suspects.list
+}
+
+/// A limit on the time that a job may take.
+struct Limit {
+    /// The general setting.
+    key: &'static str,
+    value: Duration,
+    /// What to call the limit if no library has a name for it.
+    noun: String,
+}
+
+struct Suspects<'a> {
+    scenario: &'a Scenario,
+    run: &'a Run,
+    /// The topic of the settings that are being added.
+    topic: Topic,
+    list: Vec<Suspect>,
+}
+
+impl Suspects<'_> {
+    fn add(
+        &mut self,
+        path: String,
+        subject: &str,
+        predicate: &str,
+        fix: impl Fn(&mut Scenario) + 'static,
+    ) {
+        let cause = Cause::new(CauseKind::Setting, self.topic, path, subject, predicate);
+        self.list.push(Suspect::new(cause, Instant::ZERO, fix));
+    }
+
+    /// Adds a client's lease setting, with the value to try instead.
+    fn add_lease_setting(
+        &mut self,
+        client: ProcessId,
+        key: &'static str,
+        safer_value: impl SettingType,
+        predicate: &str,
+    ) {
+        let index = client.index();
+        let value = safer_value.to_value();
+        let path = format!("clients[{index}].lease.{key}");
+        let name = self.run.plan.run_info.name(client);
+        self.add(path, name, predicate, move |scenario| {
+            scenario.clients[index].lease.set(key, value)
+        });
+    }
+
+    /// Adds the settings that let a client lose its lease, or keep working after the loss.
+    fn add_lease_loss_settings(&mut self, client: ProcessId, is_fault_free: bool) {
+        let history = &self.run.report.history;
+        let grants = history.grants.iter().filter(|grant| grant.client == client);
+        let ends: Vec<_> = grants.filter_map(|grant| grant.first_period().ended).collect();
+        if ends.is_empty() {
+            return;
+        }
+        // Renewals matter only if the lease ran out while the client was running its program.
+        let expired_while_running = ends.iter().any(|(at, cause)| {
+            let activity = history.activity_at(client, *at);
+            matches!(cause, GrantEnd::Expiry | GrantEnd::Takeover | GrantEnd::IdleTimeout)
+                && activity.pause.is_none()
+                && matches!(
+                    activity.status,
+                    ClientStatus::Step(_) | ClientStatus::AwaitingResponse(_)
+                )
+        });
+        let lease = self.run.plan.clients[client.index()].lease;
+        let deadline = lease.deadline;
+        let loss = lease.loss;
+        let notes = || history.clients[client.index()].notes.iter().map(|entry| entry.note);
+        if expired_while_running {
+            self.add_renewal_interval(client, is_fault_free);
+        }
+        self.add_worker_renewal(client);
+        self.add_work_limit(client);
+        if loss.loss_detection == LossDetection::Never {
+            let default_detection =
+                self.scenario.service.default_client(lease.ttl).loss.loss_detection;
+            let safer_value = default_detection.max(LossDetection::Reply);
+            self.add_lease_setting(client, "loss_detection", safer_value, NEVER_NOTICED);
+        }
+        if loss.loss_detection != LossDetection::Never
+            && loss.on_denied_renewal == OnDeniedRenewal::Ignore
+        {
+            let predicate = "ignored a denied renewal";
+            self.add_lease_setting(client, "on_denied_renewal", OnDeniedRenewal::Loss, predicate);
+        }
+        if notes().any(|note| matches!(note, Note::LossDetected { .. })) {
+            self.add_stopping_settings(client);
+        }
+        if loss.after_restart == AfterRestart::Believe {
+            self.add_lease_setting(
+                client,
+                "after_restart",
+                AfterRestart::Forget,
+                "restored its old lease",
+            );
+        }
+        if loss.loss_detection >= LossDetection::Deadline {
+            self.add_deadline_settings(client);
+        } else if loss.loss_detection == LossDetection::Reply
+            && expired_while_running
+            && !is_fault_free
+        {
+            self.add_lease_setting(
+                client,
+                "loss_detection",
+                LossDetection::Deadline,
+                "had no deadline of its own",
+            );
+        }
+        if !deadline.local_check.reads_clock()
+            && notes().any(|note| matches!(note, Note::Checked { at_service: false, holds: true }))
+        {
+            let predicate = "checked its lease without reading a clock";
+            self.add_lease_setting(client, "local_check", LocalCheck::Deadline, predicate);
+        }
+        if deadline.on_doubt == OnDoubt::Ignore
+            && notes().any(|note| matches!(note, Note::InDoubt { .. }))
+        {
+            self.add_lease_setting(
+                client,
+                "on_doubt",
+                OnDoubt::Loss,
+                "kept working while in doubt",
+            );
+        }
+    }
+
+    /// Adds the renewal interval, if the client renews too rarely or not at all.
+    fn add_renewal_interval(&mut self, client: ProcessId, is_fault_free: bool) {
+        let lease = self.run.plan.clients[client.index()].lease;
+        let idle_timeout = self.run.plan.coordinator.lock().and_then(|lock| lock.idle_timeout());
+        let Some(ttl) = idle_timeout.or(lease.ttl.duration()) else { return };
+        let third_of_ttl = ttl.divided_by(3);
+        match lease.renew_every {
+            None if is_fault_free => {
+                let key = if idle_timeout.is_some() { "idle_timeout" } else { "ttl" };
+                let is_alike =
+                    |other: &LeaseSettings| other.renew_every.is_none() && other.ttl == lease.ttl;
+                let limit = Limit { key, value: ttl, noun: self.ttl_noun() };
+                // Renewing removes the limit, however long the job takes.
+                self.add_long_job(client, &limit, is_alike, "renew_every", third_of_ttl);
+            }
+            Some(interval) if interval.times(2) > ttl => {
+                let predicate = format!("renewed only every {}", duration(interval));
+                self.add_lease_setting(client, "renew_every", third_of_ttl, &predicate);
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns the lock service's own term for the TTL, with an article unless it is an identifier.
+    fn ttl_noun(&self) -> String {
+        match self.scenario.service.system.vocabulary.ttl {
+            None | Some("TTL") => "the lease".to_owned(),
+            Some(term) if term.contains(' ') => format!("the {term}"),
+            Some(identifier) => identifier.to_owned(),
+        }
+    }
+
+    /// Adds the work limit, if the client exceeded it.
+    fn add_work_limit(&mut self, client: ProcessId) {
+        let mut notes = self.run.report.history.clients[client.index()].notes.iter();
+        if let Some(value) = self.run.plan.clients[client.index()].lease.renewal.work_limit
+            && notes.any(|entry| matches!(entry.note, Note::WorkLimitExceeded { .. }))
+        {
+            let limit = Limit { key: "work_limit", value, noun: "the work limit".to_owned() };
+            let is_alike = |other: &LeaseSettings| other.renewal.work_limit == Some(value);
+            self.add_long_job(client, &limit, is_alike, "work_limit", None::<Duration>);
+        }
+    }
+
+    /// Adds a limit that the job exceeded, and the lease setting that lifts it. The setting changes
+    /// for all clients that are alike, because each of them can do the same harm.
+    fn add_long_job(
+        &mut self,
+        client: ProcessId,
+        limit: &Limit,
+        is_alike: impl Fn(&LeaseSettings) -> bool,
+        key: &'static str,
+        safer_value: impl SettingType,
+    ) {
+        let name = self.scenario.service.setting_name(limit.key).unwrap_or(&limit.noun);
+        let predicate = format!("took longer than {name} ({})", duration(limit.value));
+        if self.list.iter().any(|suspect| suspect.cause.predicate == predicate) {
+            return;
+        }
+        let clients = self.run.plan.clients.iter().enumerate();
+        let alike = clients.filter(|(_, other)| is_alike(&other.lease));
+        let indexes: Vec<usize> = alike.map(|(index, _)| index).collect();
+        let value = safer_value.to_value();
+        self.add(self.path_of(client, limit.key), "the job", &predicate, move |scenario| {
+            for index in &indexes {
+                scenario.clients[*index].lease.set(key, value);
+            }
+        });
+    }
+
+    /// Returns the place in the scenario that determines a client's setting.
+    fn path_of(&self, client: ProcessId, key: &str) -> String {
+        let service = &self.scenario.service;
+        let client_path = format!("clients[{}].lease.{key}", client.index());
+        let is_set_by_service = key == "ttl" && service.ttl.is_some()
+            || service.settings.iter().any(|(other, _)| *other == key);
+        match service.setting_name(key) {
+            _ if self.scenario.clients[client.index()].lease.get(key).is_some() => client_path,
+            Some(name) if !is_set_by_service => format!("service.preset.{name}"),
+            _ if key == "work_limit" => client_path,
+            _ => format!("service.{key}"),
+        }
+    }
+
+    /// Adds the setting that keeps a client working after it has detected the loss of its lease.
+    fn add_stopping_settings(&mut self, client: ProcessId) {
+        let loss = self.run.plan.clients[client.index()].lease.loss;
+        if loss.on_loss == OnLoss::Ignore {
+            self.add_lease_setting(
+                client,
+                "on_loss",
+                OnLoss::Stop,
+                "ignored the loss of its lease",
+            );
+        } else if loss.stop_delay > Duration::ZERO {
+            let predicate = format!("took {} to stop", duration(loss.stop_delay));
+            self.add_lease_setting(client, "stop_delay", Duration::ZERO, &predicate);
+        } else if loss.in_flight == InFlight::Finish {
+            self.add_lease_setting(
+                client,
+                "in_flight",
+                InFlight::Cancel,
+                "did not cancel its work in progress",
+            );
+        }
+    }
+
+    /// Adds the settings that make a client's own deadline too late.
+    fn add_deadline_settings(&mut self, client: ProcessId) {
+        let lease = self.run.plan.clients[client.index()].lease;
+        let deadline = lease.deadline;
+        if lease.ownership.auto_release == AutoRelease::OnStop {
+            let predicate = "kept working while it tried to release its lease";
+            self.add_lease_setting(client, "auto_release", AutoRelease::Off, predicate);
+        }
+        if deadline.grace_period != Some(Duration::ZERO) {
+            let extra = deadline.grace_period.map_or(String::new(), |extra| duration(extra) + " ");
+            let predicate = format!("trusted its lease {extra}past the TTL");
+            self.add_lease_setting(client, "grace_period", Duration::ZERO, &predicate);
+        }
+        let start = match deadline.counted_from {
+            CountedFrom::Reply => Some("the response"),
+            // Counted from the request, this deadline would end before the first renewal.
+            CountedFrom::Renewal
+                if deadline.renew_deadline.is_some()
+                    && deadline.renew_deadline <= lease.renew_every =>
+            {
+                None
+            }
+            CountedFrom::Renewal => Some("its next renewal"),
+            CountedFrom::Timestamp => Some("the lease's timestamp"),
+            CountedFrom::Request | CountedFrom::FirstRequest => None,
+        };
+        if let Some(start) = start {
+            let predicate = format!("counted its deadline from {start}");
+            self.add_lease_setting(client, "counted_from", CountedFrom::Request, &predicate);
+        }
+        if deadline.deadline_clock == ClockKind::Wall {
+            self.add_lease_setting(
+                client,
+                "deadline_clock",
+                ClockKind::Monotonic,
+                "relied on its wall clock",
+            );
+        }
+        if deadline.poll_interval > Duration::ZERO {
+            let predicate =
+                format!("checked its deadline only every {}", duration(deadline.poll_interval));
+            self.add_lease_setting(client, "poll_interval", Duration::ZERO, &predicate);
+        }
+    }
+
+    /// Adds the settings that leave a running holder too little time to renew its lease.
+    fn add_step_down_settings(&mut self, client: ProcessId) {
+        let lease = self.run.plan.clients[client.index()].lease;
+        if let Some(limit) = lease.deadline.renew_deadline.or(lease.ttl.duration()) {
+            if let Some(every) = lease.renew_every.filter(|every| every.times(2) > limit) {
+                let predicate = format!("renewed only every {}", duration(every));
+                self.add_lease_setting(client, "renew_every", limit.divided_by(3), &predicate);
+            }
+            if lease.retry.request_timeout.is_none_or(|timeout| timeout.times(2) > limit) {
+                let predicate = match lease.retry.request_timeout {
+                    Some(timeout) => format!("had a request timeout of {}", duration(timeout)),
+                    None => "had no request timeout".to_owned(),
+                };
+                self.add_lease_setting(client, "request_timeout", limit.divided_by(3), &predicate);
+            }
+        }
+        if let Some((limit, ttl)) = lease.deadline.renew_deadline.zip(lease.ttl.duration())
+            && limit.times(3) < ttl.times(2)
+        {
+            let predicate = match self.scenario.service.setting_name("renew_deadline") {
+                Some(name) => format!("could not renew within {name} ({})", duration(limit)),
+                None => format!("had a renewal deadline of only {}", duration(limit)),
+            };
+            self.add_lease_setting(
+                client,
+                "renew_deadline",
+                ttl.times(9).divided_by(10),
+                &predicate,
+            );
+        }
+        if lease.deadline.on_doubt == OnDoubt::Loss {
+            let predicate = "treated a suspended session as lost";
+            self.add_lease_setting(client, "on_doubt", OnDoubt::Ignore, predicate);
+        }
+        self.add_worker_renewal(client);
+        self.add_early_deadline(client);
+    }
+
+    fn add_worker_renewal(&mut self, client: ProcessId) {
+        if self.run.plan.clients[client.index()].lease.renewal.renewed_by == RenewedBy::Worker {
+            let predicate = "renewed only between steps";
+            self.add_lease_setting(client, "renewed_by", RenewedBy::Thread, predicate);
+        }
+    }
+
+    /// Adds the settings that keep an unused lease alive.
+    fn add_blocking_settings(&mut self, client: ProcessId, finding: &RawFinding, wait: Duration) {
+        let lease = self.run.plan.clients[client.index()].lease;
+        if lease.ttl == Ttl::Never {
+            let ttl = Duration::from_micros(wait.micros() / 2);
+            self.add_lease_setting(client, "ttl", ttl, "held a lock with no TTL");
+        }
+        if lease.renewal.renews_until == RenewsUntil::Forever {
+            self.add_lease_setting(
+                client,
+                "renews_until",
+                RenewsUntil::Exit,
+                "never stopped renewing",
+            );
+        }
+        // A pause of the whole process stops the thread too, so its renewals explain nothing.
+        let grants = self.run.report.history.grants.iter().filter(|grant| grant.client == client);
+        let mut renewals = grants.flat_map(|grant| &grant.renewals);
+        if finding.id == FindingId::StuckHolder
+            && lease.renewal.renewed_by == RenewedBy::Thread
+            && renewals.any(|(at, _)| finding.range().contains(*at))
+        {
+            self.add_lease_setting(
+                client,
+                "renewed_by",
+                RenewedBy::Worker,
+                "kept renewing on another thread",
+            );
+        }
+        self.add_early_deadline(client);
+    }
+
+    fn add_early_deadline(&mut self, client: ProcessId) {
+        let lease = self.run.plan.clients[client.index()].lease;
+        if lease.deadline.counted_from == CountedFrom::FirstRequest {
+            let predicate = "counted its deadline from its first attempt";
+            self.add_lease_setting(client, "counted_from", CountedFrom::Request, predicate);
+        }
+    }
+
+    /// Adds the settings that let a client take or free a lock that another client holds.
+    fn add_ownership_settings(&mut self, client: ProcessId) {
+        let Run { plan, trace, report, .. } = self.run;
+        let index = client.index();
+        let lease = plan.clients[index].lease;
+        let name = plan.run_info.name(client);
+        let victim = report.history.grants.iter().find(|grant| {
+            grant.foreign_release(trace).is_some_and(|release| release.process == client)
+        });
+        if let Some(victim) = victim {
+            let predicate =
+                format!("freed {}'s lock with a late release", plan.run_info.name(victim.client));
+            self.add_lease_setting(client, "release_checks", ReleaseChecks::Grant, &predicate);
+        }
+        if lease.renewal.renewal_mode == RenewalMode::Overwrite {
+            self.add_lease_setting(
+                client,
+                "renewal_mode",
+                RenewalMode::Grant,
+                "overwrote the lock when it renewed",
+            );
+        }
+        if lease.ownership.takeover_ttl == TakeoverTtl::Own {
+            let predicate = "judged the holder's lease by its own TTL";
+            self.add_lease_setting(client, "takeover_ttl", TakeoverTtl::Record, predicate);
+        }
+        let settings = &plan.clients[index];
+        if let Some(twin) =
+            plan.clients[..index].iter().position(|other| other.identity == settings.identity)
+        {
+            let predicate = format!("had the same identity as {}", plan.run_info.names[twin]);
+            self.add(format!("clients[{index}].identity"), name, &predicate, move |scenario| {
+                scenario.clients[index].identity = None;
+                scenario.clients[twin].identity = None;
+            });
+        }
+        if self.scenario.group.is_none() && settings.node != plan.clients[0].node {
+            let predicate =
+                format!("took the lock on a different node than {}", plan.run_info.names[0]);
+            self.add(format!("clients[{index}].connects_to"), name, &predicate, move |scenario| {
+                scenario.clients[index].connects_to = scenario.clients[0].connects_to.clone();
+            });
+        }
+    }
+
+    /// Adds the lock service's settings that differ from their defaults.
+    fn add_service_settings(&mut self) {
+        let service = &self.scenario.service;
+        for (index, (key, value)) in service.settings.iter().enumerate() {
+            let mut defaults = service.system.settings.iter();
+            if !defaults.any(|(setting, default)| setting.key == *key && default == value)
+                && !self.enables_tokens(index)
+            {
+                let name = describe::service(&self.run.plan.run_info);
+                let predicate = format!("ran with “{key}: {value}”");
+                self.add(format!("service.{key}"), name, &predicate, move |scenario| {
+                    scenario.service.settings.remove(index);
+                });
+            }
+        }
+    }
+
+    /// Returns whether the lock service issues tokens only because of the setting at `index`.
+    /// Removing that setting hides the harm, because a fence then rejects every write.
+    fn enables_tokens(&self, index: usize) -> bool {
+        let has_tokens = |plan: &Plan| {
+            plan.coordinator.lock().is_some_and(|lock| lock.promises().tokens != Tokens::Absent)
+        };
+        let mut scenario = self.scenario.clone();
+        scenario.service.settings.remove(index);
+        has_tokens(&self.run.plan) && compile(&scenario).is_ok_and(|new| !has_tokens(&new.plan))
+    }
+
+    fn add_group_settings(&mut self, finding: &RawFinding) {
+        let Some(group) = self.scenario.group.as_ref().filter(|_| finding.duration.is_none())
+        else {
+            return;
+        };
+        for (index, rule) in group.disabled_rules.iter().enumerate() {
+            let (subject, predicate) = match rule {
+                SafetyRule::VoteRefusal => ("followers", "voted during the leader's lease"),
+                SafetyRule::QuietRestart => ("a replica", "voted right after restarting"),
+                SafetyRule::LeaseEndsAtTransfer => ("the old leader", "kept its lease"),
+                SafetyRule::CheckForEachRead => ("the leader", "reused an old lease check"),
+                SafetyRule::MonotonicClock => ("leases", "relied on the wall clock"),
+            };
+            self.add(format!("group.without[{index}]"), subject, predicate, move |scenario| {
+                if let Some(group) = &mut scenario.group {
+                    group.disabled_rules.remove(index);
+                }
+            });
+        }
+        if matches!(group.reads, Some(ReadMode::LeaseWithoutClock | ReadMode::Local)) {
+            let predicate = "were not confirmed by a majority";
+            self.add("group.reads".to_owned(), "reads", predicate, |scenario| {
+                if let Some(group) = &mut scenario.group {
+                    group.reads = Some(ReadMode::ReadIndex);
+                }
+            });
+        }
+    }
+
+    fn add_resource_settings(&mut self, finding: &RawFinding) {
+        let run_info = &self.run.plan.run_info;
+        for (resource, id) in self.scenario.resources.iter().zip(run_info.resources()) {
+            let index = run_info.resource_index(id);
+            if let Some(retention) = resource.retention {
+                let path = format!("resources[{index}].retention");
+                let predicate = format!("forgot idempotency keys after {}", duration(retention));
+                self.add(path, &resource.name, &predicate, move |scenario| {
+                    scenario.resources[index].retention = None;
+                });
+            }
+            if finding.id == FindingId::LostUpdate && run_info.compares_tokens(id) {
+                let path = format!("resources[{index}].fence_on");
+                self.add(path, &resource.name, "did not fence reads", move |scenario| {
+                    scenario.resources[index].fence_on = Some(FenceOn::ReadsAndWrites);
+                });
+            }
+        }
+    }
+
+    /// Adds the links that are slower than the rest of the network.
+    fn add_slow_links(&mut self) {
+        let network = &self.scenario.network;
+        let links = network.links.iter().enumerate();
+        for (index, link) in links.filter(|(_, link)| Some(link.one_way) > network.one_way) {
+            let [a, b] = link.between.each_ref().map(|name| process_name(self.run, name));
+            let subject = format!("messages between {a} and {b}");
+            let predicate = format!("took {}", duration(link.one_way));
+            self.add(format!("network.links[{index}]"), &subject, &predicate, move |scenario| {
+                scenario.network.links.remove(index);
+            });
+        }
+    }
+}

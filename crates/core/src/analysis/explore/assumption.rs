@@ -1,0 +1,73 @@
+//! Shows why a protected design needs each of its assumptions.
+
+use serde::{Deserialize, Serialize};
+
+use crate::analysis::explore::describe::Describer;
+use crate::analysis::explore::race::Races;
+use crate::analysis::explore::search::Search;
+use crate::analysis::explore::{Bounds, Budget, Clocks};
+use crate::analysis::guarantee::{Assumption, Breach};
+use crate::scenario::Scenario;
+use crate::sim::time::HORIZON;
+
+/// An assumption of a protected design, and what happens if the assumption is false.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct TestedAssumption {
+    /// A stable identifier, such as `durable-fence`.
+    pub id: String,
+    /// A lowercase clause that can follow "Assumes that".
+    pub sentence: String,
+    /// Whether the simulator can break the assumption. If not, there is no counterexample.
+    pub is_simulated: bool,
+    /// A schedule that breaks the assumption and damages the data, if the search found any.
+    pub counterexample: Option<Scenario>,
+    /// The counterexample in words.
+    pub consequence: Option<String>,
+}
+
+impl Bounds {
+    /// Returns whether the bounds include the faults that break an assumption.
+    pub(super) fn allows(&self, breach: Breach) -> bool {
+        match breach {
+            Breach::ServiceFault(_) => self.resets_tokens,
+            Breach::ClockDrift { allowance_ppm } => self.clocks.drift_ppm > allowance_ppm,
+            Breach::ClockStops => self.clocks.may_stop,
+            _ => false,
+        }
+    }
+}
+
+impl Search {
+    /// Returns the races that look for harm when only `assumption` is broken.
+    pub(super) fn races_breaking(&self, assumption: &Assumption, budget: Budget) -> Races {
+        let mut bounds = Bounds { max_race_duration: HORIZON, ..self.bounds };
+        match assumption.breach {
+            Breach::ClockDrift { allowance_ppm } => {
+                bounds.clocks.drift_ppm = allowance_ppm + Clocks::BAD.drift_ppm;
+            }
+            Breach::ClockStops => bounds.clocks.may_stop = true,
+            _ => {}
+        }
+        let records = if assumption.breach.is_simulated() { budget.race_records() } else { 0 };
+        Races::new(self.original(), &self.guarantee, bounds, vec![assumption.breach], records)
+    }
+
+    /// Describes an assumption, including any counterexample that its `races` have found so far.
+    pub(super) fn describe_assumption(
+        &self,
+        assumption: &Assumption,
+        races: Option<&Races>,
+    ) -> TestedAssumption {
+        let example = races.and_then(|races| races.counterexample.as_ref());
+        let original = &self.original().scenario;
+        TestedAssumption {
+            id: assumption.id.to_owned(),
+            sentence: assumption.sentence.clone(),
+            is_simulated: assumption.breach.is_simulated(),
+            counterexample: example.map(|example| example.scenario(self.harness_of(example))),
+            consequence: example.map(|example| {
+                Describer::new(original, self.harness_of(example)).counterexample(example)
+            }),
+        }
+    }
+}

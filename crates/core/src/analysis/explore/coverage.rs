@@ -1,0 +1,119 @@
+//! Describes the extent of a search.
+
+use crate::analysis::explore::sampler::MAX_MOVES;
+use crate::analysis::explore::{Bounds, Clocks};
+use crate::trace::describe;
+
+/// The extent of a search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Coverage {
+    /// The number of schedules checked.
+    pub schedules: u64,
+    /// The number of schedules that do harm.
+    pub harmful: u64,
+    /// The depth that the search finished: 1 for all single moves, or 2 for the sampled pairs too.
+    pub moves: u8,
+    /// The number of schedules that hit the simulator's record limit.
+    pub truncated: u64,
+    /// The limits on the injected faults.
+    pub bounds: Bounds,
+    /// The number of schedules that were races.
+    pub(super) races: u64,
+    /// Whether the budget ran out before every race was tried.
+    pub(super) races_cut_short: bool,
+    /// The number of schedules with two moves, not counting races.
+    pub(super) pairs: u64,
+    /// The number of random schedules with several moves.
+    pub(super) samples: u64,
+    pub(super) is_raft: bool,
+}
+
+impl Coverage {
+    /// Describes what the search did and did not cover, one item per line.
+    pub fn lines(&self) -> Vec<String> {
+        let max_duration = describe::duration(self.bounds.max_duration);
+        let harmful = match self.harmful {
+            0 => "none does harm".to_owned(),
+            1 => "1 does harm".to_owned(),
+            n => format!("{} do harm", format_count(n)),
+        };
+        let mut lines = vec![format!("{} schedules: {harmful}", format_count(self.schedules))];
+        lines.extend(if self.is_raft {
+            self.raft_lines(&max_duration)
+        } else {
+            lock_lines(&max_duration)
+        });
+        lines.push(match self.moves {
+            0 => "A sample of these, one at a time".to_owned(),
+            _ if self.is_raft => "Each of these, one at a time, at sampled durations".to_owned(),
+            _ => "Each of these, one at a time".to_owned(),
+        });
+        if self.pairs > 0 {
+            lines.push(format!("Sampled pairs of these: {}", format_count(self.pairs)));
+        }
+        if self.races > 0 {
+            let limit = if self.races_cut_short { " (stopped at the search limit)" } else { "" };
+            lines.push(format!(
+                "Races between a late request and a rival, which may change start times, add an \
+                 instance and combine faults: {}{limit}",
+                format_count(self.races)
+            ));
+        }
+        if self.samples > 0 {
+            lines.push(format!(
+                "Random combinations of up to {MAX_MOVES} of these and partitions: {}",
+                format_count(self.samples)
+            ));
+        }
+        if self.truncated > 0 {
+            lines.push(format!("Schedules too long to finish: {}", format_count(self.truncated)));
+        }
+        let excluded = match self.is_raft {
+            true if !self.bounds.clocks.may_stop => Some("pauses in which a clock stops"),
+            false if !self.bounds.resets_tokens => {
+                Some("token counter resets outside normal operation")
+            }
+            _ => None,
+        };
+        lines.extend(excluded.map(|faults| format!("Not tried: {faults}")));
+        lines
+    }
+
+    fn raft_lines(&self, max_duration: &str) -> Vec<String> {
+        let Clocks { drift_ppm, may_stop } = self.bounds.clocks;
+        let mut lines = vec![
+            format!("Replica or client pauses at any event, for up to {max_duration}"),
+            format!("Partitions between two replicas or around one, for up to {max_duration}"),
+            format!("Replica crashes, permanent or for up to {max_duration}"),
+            format!("Each client message lost, duplicated, or delayed by up to {max_duration}"),
+            "Leader transfers".to_owned(),
+            format!("Clock drift of up to {}% between replicas", describe::percent(drift_ppm)),
+        ];
+        if may_stop {
+            lines.push("Pauses in which the replica's clock stops".to_owned());
+        }
+        lines
+    }
+}
+
+fn lock_lines(max_duration: &str) -> Vec<String> {
+    vec![
+        format!("Client pauses at any event or between steps, for up to {max_duration}"),
+        format!("Each message lost, duplicated, or delayed by up to {max_duration}"),
+        format!("Client crashes, permanent or for up to {max_duration}"),
+        "Lock service faults".to_owned(),
+    ]
+}
+
+/// Formats a number with thousands separators: "2,844".
+pub fn format_count(n: u64) -> String {
+    let digits = n.to_string();
+    let mut text = String::new();
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
+            text.push(',');
+        }
+        text.push(digit);
+    }
+    text
+}

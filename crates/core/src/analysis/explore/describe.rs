@@ -1,0 +1,406 @@
+//! Formats the results of a search as English sentences.
+
+use crate::analysis::explore::answer::HarmSource;
+use crate::analysis::explore::counterexample::Counterexample;
+use crate::analysis::explore::harness::Harness;
+use crate::analysis::explore::moves::{Move, Start};
+use crate::analysis::explore::progress::Blocked;
+use crate::analysis::explore::staging::{has_change, without_faults};
+use crate::check::{FindingId, RawFinding};
+use crate::model::service::Precondition;
+use crate::scenario::{Plan, Scenario};
+use crate::sim::id::{ProcessId, StepId};
+use crate::sim::protocol::{MessageName, RequestKind};
+use crate::sim::time::Duration;
+use crate::trace::describe;
+
+/// The context needed to explain an answer.
+pub(super) struct Describer<'a> {
+    /// The scenario as written.
+    scenario: &'a Scenario,
+    /// The version of the scenario that a schedule starts from.
+    staged: &'a Scenario,
+    /// The plan of `staged`.
+    plan: &'a Plan,
+}
+
+impl<'a> Describer<'a> {
+    pub(super) fn new(scenario: &'a Scenario, harness: &'a Harness) -> Self {
+        Self { scenario, staged: &harness.scenario, plan: &harness.plan }
+    }
+
+    fn name(&self, process: ProcessId) -> &str {
+        self.plan.run_info.name(process)
+    }
+
+    pub(super) fn harm_source(&self, source: &HarmSource) -> String {
+        let (faults, verb, pronoun) = self.fault_phrase().unwrap_or_default();
+        let faults = describe::capitalized(faults);
+        match source {
+            HarmSource::Design(summary) if faults.is_empty() && self.has_wrong_clock() => {
+                format!("This happens without any pause or lost message. {summary}")
+            }
+            HarmSource::Design(summary) if faults.is_empty() => {
+                format!("This happens without any pause or fault. {summary}")
+            }
+            HarmSource::Design(summary) => {
+                format!(
+                    "{faults} {verb} not the cause. It happens without {pronoun}, too. {summary}"
+                )
+            }
+            HarmSource::OtherHarm(summary) => format!("Even a fault-free run does harm. {summary}"),
+            HarmSource::Faults(Some(clause)) => format!("This run does harm because {clause}."),
+            HarmSource::Faults(None) => {
+                format!("{faults} {verb} the cause: without {pronoun}, this run does no harm.")
+            }
+        }
+    }
+
+    fn has_wrong_clock(&self) -> bool {
+        let mut processes = self.plan.kernel.processes.iter();
+        processes.any(|process| {
+            process.rate_ppm != 0 || process.offset.micros() != 0 || !process.clock_steps.is_empty()
+        })
+    }
+
+    /// Returns the noun, verb and pronoun for the scenario's own pauses and faults, if it has any.
+    fn fault_phrase(&self) -> Option<(&'static str, &'static str, &'static str)> {
+        let scenario = self.scenario;
+        let client_pauses = scenario.clients.iter().map(|client| client.pauses.len());
+        let node_pauses = scenario.nodes().iter().map(|node| node.pauses.len());
+        let pause_count: usize = client_pauses.chain(node_pauses).sum();
+        let transfer_count =
+            scenario.group.iter().map(|group| group.transfers.len()).sum::<usize>();
+        match (pause_count, scenario.faults.len() + transfer_count) {
+            (0, 0) => None,
+            (1, 0) => Some(("the pause", "is", "it")),
+            (0, 1) => Some(("the fault", "is", "it")),
+            (_, 0) => Some(("the pauses", "are", "them")),
+            (0, _) => Some(("the faults", "are", "them")),
+            _ => Some(("the pauses and faults", "are", "them")),
+        }
+    }
+
+    /// Describes the changes that lead to harm.
+    pub(super) fn counterexample(&self, example: &Counterexample) -> String {
+        let mut changes = self.staging_changes();
+        changes.extend(example.moves.iter().map(|mv| self.move_clause(mv)));
+        let harm = self.harm(&example.harm, example.moves.last());
+        match changes.as_slice() {
+            [] => format!(
+                "If the run continues until {}, {harm}.",
+                self.plan.run_info.time.instant(example.harm.at)
+            ),
+            changes => format!("If {}, {harm}.", describe::list(changes)),
+        }
+    }
+
+    /// Describes how the staged scenario differs from the original, as clauses that can follow
+    /// "if".
+    fn staging_changes(&self) -> Vec<String> {
+        let Self { scenario, staged, .. } = *self;
+        let mut changes = Vec::new();
+        if let Some((faults, verb, _)) = self.fault_phrase()
+            && *staged == without_faults(staged)
+        {
+            changes.push(format!("{faults} in this run {verb} removed"));
+        }
+        for client in staged.clients.iter().filter(|client| !client.steps.is_empty()) {
+            let name = &client.name;
+            let starts = client.starts.unwrap_or_default();
+            let at = self.plan.run_info.time.instant(starts);
+            match scenario.clients.iter().find(|original| original.name == *name) {
+                None => changes.push(format!("another instance ({name}) starts at {at}")),
+                Some(original) if original.starts.unwrap_or_default() == starts => {}
+                Some(_) => changes.push(format!("{name} starts at {at}")),
+            }
+        }
+        changes.extend(self.design_changes());
+        changes
+    }
+
+    /// Returns the staging changes that go beyond the clients' start times and number.
+    fn design_changes(&self) -> Vec<String> {
+        let Self { scenario, staged, .. } = *self;
+        let mut changes = Vec::new();
+        let has_ids =
+            |scenario: &Scenario| scenario.clients.iter().any(|client| client.identity.is_some());
+        if has_ids(staged) && !has_ids(scenario) {
+            changes.push("clients reuse their owner IDs".to_owned());
+        }
+        for violation in Precondition::ALL.iter().filter_map(|precondition| precondition.violation)
+        {
+            if has_change(staged, scenario, violation.change) {
+                changes.push(violation.clause.to_owned());
+            }
+        }
+        for (resource, original) in staged.resources.iter().zip(&scenario.resources) {
+            if let (Some(retention), None) = (resource.retention, original.retention) {
+                let retention = describe::duration(retention);
+                changes.push(format!("keys at {} expire after {retention}", resource.name));
+            }
+        }
+        for (node, original) in staged.nodes().iter().zip(scenario.nodes()) {
+            if node.clock.steps != original.clock.steps {
+                changes.push(format!("{}'s clock is set back", node.name));
+            }
+        }
+        changes
+    }
+
+    /// Describes a move as a clause that can follow "if".
+    fn move_clause(&self, mv: &Move) -> String {
+        let duration = describe::duration(mv.duration().unwrap_or_default());
+        let at = |at| self.plan.run_info.time.instant(at);
+        match *mv {
+            Move::Resize { process, original, duration, .. } => {
+                let direction = if duration > original { "longer" } else { "shorter" };
+                format!(
+                    "{}'s pause is {} {direction}",
+                    self.name(process),
+                    describe::duration(mv.magnitude())
+                )
+            }
+            Move::Pause { process, start: Start::At(start), .. } => {
+                format!("{} pauses for {duration} at {}", self.name(process), at(start))
+            }
+            Move::Pause { process: client, start: Start::After(step), .. } => {
+                let step = self.step(client, step);
+                format!("{} pauses for {duration} right after its {step}", self.name(client))
+            }
+            Move::Delay { message, .. } => {
+                format!("{} is delayed by {duration}", self.message(message))
+            }
+            Move::Drop { message } => format!("{} is lost", self.message(message)),
+            Move::Duplicate { message, .. } => {
+                format!("{} is delivered again after {duration}", self.message(message))
+            }
+            Move::Crash { process, at: start, restart_after } => {
+                let restart = restart_after
+                    .map_or(String::new(), |_| format!(" and restarts after {duration}"));
+                format!("{} crashes at {}{restart}", self.name(process), at(start))
+            }
+            Move::Cut { between, at: start, .. } => {
+                let [a, b] = between.map(|process| self.name(process));
+                format!("the link between {a} and {b} is cut for {duration} at {}", at(start))
+            }
+            Move::SlowLink { between, .. } => {
+                let [a, b] = between.map(|process| self.name(process));
+                format!("messages from {a} to {b} take {duration}")
+            }
+            Move::ForgetFence { resource, at: start } => {
+                format!("a restart of {} erases its fence at {}", self.name(resource), at(start))
+            }
+            Move::Isolate { replica, at: start, .. } => {
+                let name = self.name(replica);
+                format!("{name} is cut off from the other replicas for {duration} at {}", at(start))
+            }
+            Move::Suspend { replica, at: start, .. } => {
+                let name = self.name(replica);
+                format!("{name} and its clock are suspended for {duration} at {}", at(start))
+            }
+            Move::Drift { replica, rate_ppm, .. } => {
+                let percent = describe::percent(rate_ppm.unsigned_abs().next_multiple_of(1000));
+                let direction = if rate_ppm < 0 { "slow" } else { "fast" };
+                format!("{}'s clock runs {percent}% {direction}", self.name(replica))
+            }
+            Move::Transfer { at: start, from, to } => {
+                format!(
+                    "{} transfers leadership to {} at {}",
+                    self.name(from),
+                    self.name(to),
+                    at(start)
+                )
+            }
+            Move::Service { node, at: start, by: Some(by), .. } => {
+                let direction = if by.micros() < 0 { "back" } else { "forward" };
+                let by = describe::duration(Duration::from_micros(by.micros().unsigned_abs()));
+                format!("{}'s clock jumps {direction} by {by} at {}", self.name(node), at(start))
+            }
+            Move::Service { fault, at: start, duration: downtime, .. } => {
+                let suffix = downtime.map_or(String::new(), |_| format!(" for {duration}"));
+                format!("there is {} at {}{suffix}", self.service_fault(fault), at(start))
+            }
+        }
+    }
+
+    /// Names a fault of the lock service, with an indefinite article.
+    fn service_fault(&self, keyword: &str) -> String {
+        let system = self.scenario.service.system;
+        let title = system.fault(keyword).map_or(keyword, |fault| fault.title);
+        let article = if title.starts_with(['a', 'e', 'i', 'o']) { "an" } else { "a" };
+        format!("{article} {title}")
+    }
+
+    fn step(&self, client: ProcessId, step: StepId) -> String {
+        let steps = &self.plan.run_info.steps[client.index()];
+        let kind = steps.get(step.index()).map_or("step", |step| step.kind);
+        let n = steps.iter().take(step.index() + 1).filter(|step| step.kind == kind).count();
+        let count = steps.iter().filter(|step| step.kind == kind).count();
+        let nth = match (n, count) {
+            (_, 1) => String::new(),
+            (n, count) if n == count => "last ".to_owned(),
+            (1, _) => "first ".to_owned(),
+            (n, _) => format!("{} ", ordinal(n)),
+        };
+        format!("{nth}{}", kind.replace('_', " "))
+    }
+
+    fn message(&self, name: MessageName) -> String {
+        let prefix = if name.reply { "the response to " } else { "" };
+        let kind = request_noun(name.kind);
+        let nth = match name.n {
+            1 => String::new(),
+            n => format!("{} ", ordinal(n.into())),
+        };
+        let attempt = match name.attempt {
+            1 => String::new(),
+            attempt => format!(" (attempt {attempt})"),
+        };
+        format!("{prefix}{}'s {nth}{kind}{attempt}", self.name(name.client))
+    }
+
+    /// Describes the harm, using a pronoun if the `last` move already named the client.
+    fn harm(&self, harm: &RawFinding, last: Option<&Move>) -> String {
+        let client = harm.clients.iter().next().unwrap_or_default();
+        let is_named = matches!(last, Some(
+            Move::Pause { process, .. } | Move::Resize { process, .. } | Move::Crash { process, .. }
+        ) if *process == client);
+        let owner = if is_named { "its".to_owned() } else { format!("{}'s", self.name(client)) };
+        match harm.id {
+            FindingId::StaleWriteAccepted => format!("{owner} stale write is accepted"),
+            FindingId::LostUpdate => format!("{owner} write causes a lost update"),
+            FindingId::DuplicateEffect if self.is_addition(harm) => {
+                format!("{owner} addition is applied twice")
+            }
+            FindingId::DuplicateEffect => format!("{owner} write repeats an earlier effect"),
+            FindingId::OwnWritesReordered => format!("{owner} older write lands after a newer one"),
+            FindingId::StaleRead => format!("{owner} read is stale"),
+            FindingId::WrittenWithoutLock => {
+                format!("{owner} write is accepted while another client holds the lock")
+            }
+            _ => format!("{owner} write does harm"),
+        }
+    }
+
+    /// Describes the kind and size of the faults that lead to harm, without their timing.
+    pub(super) fn weakness(&self, example: &Counterexample) -> String {
+        let faults: Option<Vec<_>> = example.moves.iter().map(|mv| self.fault_noun(mv)).collect();
+        let changes_design = !self.design_changes().is_empty();
+        match faults {
+            Some(faults) if (1..=2).contains(&faults.len()) && !changes_design => {
+                let cause = describe::capitalized(&faults.join(" together with "));
+                format!("{cause} can {}.", self.harm_verb(example))
+            }
+            _ => self.counterexample(example),
+        }
+    }
+
+    /// Describes a move as a noun phrase, unless it takes a whole clause.
+    fn fault_noun(&self, mv: &Move) -> Option<String> {
+        let duration = describe::short_duration(mv.duration().unwrap_or_default());
+        Some(match *mv {
+            Move::Pause { .. } | Move::Resize { .. } => format!("a pause of {duration}"),
+            Move::Delay { message, .. } => {
+                format!("a {} that is delayed by {duration}", message_noun(message))
+            }
+            Move::Drop { message } => format!("a lost {}", message_noun(message)),
+            Move::Duplicate { message, .. } => {
+                format!("a duplicated {}", message_noun(message))
+            }
+            Move::Crash { restart_after: None, .. } => "a crash".to_owned(),
+            Move::Crash { .. } => "a crash and restart".to_owned(),
+            Move::Cut { .. } | Move::Isolate { .. } => format!("a partition of {duration}"),
+            Move::SlowLink { .. } => format!("a network delay of {duration}"),
+            Move::Suspend { .. } => format!("a machine that is suspended for {duration}"),
+            Move::Transfer { .. } => "a leadership transfer".to_owned(),
+            Move::Service { fault, by: None, .. } => self.service_fault(fault),
+            Move::Service { .. } | Move::Drift { .. } | Move::ForgetFence { .. } => return None,
+        })
+    }
+
+    /// Describes the harm as a verb phrase that can follow "can".
+    fn harm_verb(&self, example: &Counterexample) -> &'static str {
+        let harm = &example.harm;
+        let is_about_write = matches!(
+            example.moves[..],
+            [Move::Delay { message, .. } | Move::Duplicate { message, .. }]
+                if message.kind == RequestKind::Write && !message.reply
+        );
+        match harm.id {
+            FindingId::StaleWriteAccepted if is_about_write => "overwrite newer data",
+            FindingId::DuplicateEffect if is_about_write => "take effect twice",
+            FindingId::StaleWriteAccepted => "let a stale write overwrite newer data",
+            FindingId::LostUpdate => "lose an update",
+            FindingId::DuplicateEffect if self.is_addition(harm) => "apply an addition twice",
+            FindingId::DuplicateEffect => "make the effect happen twice",
+            FindingId::OwnWritesReordered => "let an older write land after a newer one",
+            FindingId::StaleRead => "make a read stale",
+            FindingId::WrittenWithoutLock => {
+                "let a write through while another client holds the lock"
+            }
+            _ => "do harm",
+        }
+    }
+
+    fn is_addition(&self, harm: &RawFinding) -> bool {
+        harm.request
+            .is_some_and(|write| self.plan.run_info.addition(write.client, write.n).is_some())
+    }
+
+    /// Describes the clients that make no progress, as a clause.
+    pub(super) fn blockage(&self, blocked: &Blocked) -> String {
+        if let Some(client) = blocked.starved.swallowed.iter().next() {
+            return format!(
+                "a write by {} never takes effect, because a different write has the same \
+                 idempotency key",
+                self.name(client)
+            );
+        }
+        let (clients, goal) = if blocked.starved.lock.is_empty() {
+            (blocked.starved.write, "a write accepted")
+        } else {
+            (blocked.starved.lock, "the lock")
+        };
+        if let Some(holder) = blocked.after_crash_of.filter(|holder| clients.contains(*holder)) {
+            return format!("nobody ever gets the lock after {} crashes", self.name(holder));
+        }
+        let names: Vec<_> = clients.iter().map(|client| self.name(client)).collect();
+        if let Some(name) = names.first().filter(|_| blocked.is_second_instance) {
+            return format!("a second instance of {name} never gets {goal}");
+        }
+        let verb = if names.len() == 1 { "gets" } else { "get" };
+        let condition = blocked
+            .after_crash_of
+            .map_or(String::new(), |client| format!(" after {} crashes", self.name(client)));
+        format!("{} never {verb} {goal}{condition}", describe::list(&names))
+    }
+
+    pub(super) fn blocked(&self, blocked: &Blocked) -> String {
+        format!("No harm found, but {}.", self.blockage(blocked))
+    }
+}
+
+fn request_noun(kind: RequestKind) -> &'static str {
+    match kind {
+        RequestKind::Acquire => "lock request",
+        RequestKind::Renew => "renewal",
+        kind => kind.keyword(),
+    }
+}
+
+fn message_noun(name: MessageName) -> String {
+    let request = request_noun(name.kind);
+    if name.reply { format!("response to a {request}") } else { request.to_owned() }
+}
+
+fn ordinal(n: usize) -> String {
+    let suffix = match (n % 10, n % 100) {
+        (_, 11..=13) => "th",
+        (1, _) => "st",
+        (2, _) => "nd",
+        (3, _) => "rd",
+        _ => "th",
+    };
+    format!("{n}{suffix}")
+}

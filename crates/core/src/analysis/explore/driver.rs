@@ -1,0 +1,209 @@
+//! Drives an exploration through its phases.
+
+use crate::analysis::explore::race::Races;
+
+use crate::analysis::explore::remedy::design_of;
+use crate::analysis::explore::sampler::Sampler;
+use crate::analysis::explore::search::Search;
+use crate::analysis::explore::{
+    Answer, Conclusion, Coverage, Options, Rating, Safety, TestedAssumption,
+};
+use crate::scenario::{Errors, Scenario};
+
+impl Scenario {
+    /// Decides whether the scenario is protected or only lucky. [`Scenario::assess`] adds the
+    /// availability figures and the fixes.
+    ///
+    /// The result is deterministic.
+    ///
+    /// # Errors
+    ///
+    /// Returns the validation errors of an invalid scenario.
+    pub fn explore(&self, options: Options) -> Result<Conclusion, Errors> {
+        let mut explorer = Explorer::new(self, options)?;
+        while explorer.step(1_000_000) {}
+        Ok(explorer.conclusion())
+    }
+}
+
+/// A resumable exploration. Its result does not depend on how the work is sliced or distributed.
+#[derive(Debug)]
+pub struct Explorer {
+    options: Options,
+    phase: Phase,
+    pub(super) search: Search,
+    shards: Vec<Search>,
+    /// The random search, which runs if the other searches leave the answer open.
+    sampler: Option<Sampler>,
+    /// The search for a counterexample to each assumption of a protected design.
+    assumption_races: Vec<Races>,
+}
+
+/// The phases of an exploration, in order. Phases that do not apply are skipped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Phase {
+    /// Searching for harm. The answer is final once this phase has ended.
+    Search,
+    /// Breaking each assumption of a protected design to find a counterexample.
+    Assumptions,
+
+    /// Finished, or out of budget.
+    Done,
+}
+
+/// A unit of work that is independent of the other tasks in its phase.
+pub trait Task: Send {
+    /// Simulates about `records` more records. The time taken is roughly proportional.
+    fn step(&mut self, records: u64);
+
+    /// Returns whether the task has finished or used up its budget.
+    fn is_done(&self) -> bool;
+
+    /// Returns the number of schedules checked so far.
+    fn schedules(&self) -> u64;
+}
+
+impl Explorer {
+    /// Starts exploring a scenario.
+    ///
+    /// # Errors
+    ///
+    /// Returns the validation errors of an invalid scenario.
+    pub fn new(scenario: &Scenario, options: Options) -> Result<Self, Errors> {
+        let search = Search::new(scenario, options.bounds(scenario)?, options.budget)?;
+        Ok(Self {
+            options,
+            phase: Phase::Search,
+            search,
+            shards: Vec::new(),
+            sampler: None,
+            assumption_races: Vec::new(),
+        })
+    }
+
+    /// Starts rating a scenario's design. A protected design leaves part of its budget to the rest
+    /// of the report.
+    pub(crate) fn for_design(scenario: &Scenario, options: Options) -> Result<Self, Errors> {
+        let mut explorer = Self::new(&design_of(scenario), options)?;
+        explorer.search.shorten_cross_check();
+        Ok(explorer)
+    }
+
+    /// Simulates about `records` more records on this thread. Returns whether work remains.
+    pub fn step(&mut self, records: u64) -> bool {
+        self.step_with(|tasks| tasks[0].step(records))
+    }
+
+    /// Passes the current phase's unfinished tasks, if any, to `execute`, which may advance them in
+    /// any order or in parallel. Returns whether work remains.
+    pub fn step_with(&mut self, execute: impl FnOnce(&mut [&mut dyn Task])) -> bool {
+        let mut tasks = self.unfinished_tasks();
+        if !tasks.is_empty() {
+            execute(&mut tasks);
+        }
+        while self.phase != Phase::Done && self.unfinished_tasks().is_empty() {
+            self.next_phase();
+        }
+        self.phase != Phase::Done
+    }
+
+    /// Returns the current phase.
+    pub fn phase(&self) -> Phase {
+        self.phase
+    }
+
+    /// Returns the number of the scenario's schedules checked so far.
+    pub fn schedules(&self) -> u64 {
+        let pairs: u64 = self.shards.iter().map(Task::schedules).sum();
+        self.search.schedules() + pairs + self.sampler.as_ref().map_or(0, Task::schedules)
+    }
+
+    /// Returns the answer so far, without the cost of explaining it.
+    pub(crate) fn answer(&self) -> Answer {
+        self.search.answer()
+    }
+
+    /// Returns the results so far. Two-move schedules count only after the search has ended.
+    pub fn conclusion(&self) -> Conclusion {
+        let mut conclusion = self.search.conclusion();
+        self.add_counterexamples(&mut conclusion.assumes);
+        conclusion
+    }
+
+    /// Returns whether some client's writes never take effect, even without a fault.
+    pub(crate) fn drops_writes(&self) -> bool {
+        self.search.dropped_writes().is_some()
+    }
+
+    /// Returns the rating of the design so far.
+    pub(crate) fn rating(&self) -> Rating {
+        self.search.rating()
+    }
+
+    /// Returns the results so far as a judgment of the design.
+    pub(crate) fn safety(&self) -> Safety {
+        let mut safety =
+            Safety { illustration: self.search.illustration(), ..self.search.safety() };
+        self.add_counterexamples(&mut safety.assumes);
+        safety
+    }
+
+    /// Returns a sentence about clients that never get the lock, although nobody crashes.
+    pub(crate) fn starvation(&self) -> Option<String> {
+        self.search.starvation()
+    }
+
+    /// Returns the extent of the search so far.
+    pub fn coverage(&self) -> Coverage {
+        self.search.coverage()
+    }
+
+    fn add_counterexamples(&self, assumes: &mut [TestedAssumption]) {
+        let assumption_races = self.search.guarantee.assumptions.iter().zip(&self.assumption_races);
+        for (assumed, (assumption, races)) in assumes.iter_mut().zip(assumption_races) {
+            *assumed = self.search.describe_assumption(assumption, Some(races));
+        }
+    }
+
+    fn unfinished_tasks(&mut self) -> Vec<&mut dyn Task> {
+        let searches = [&mut self.search].into_iter().chain(&mut self.shards);
+
+        searches
+            .map(|search| search as &mut dyn Task)
+            .chain(self.sampler.iter_mut().map(|sampler| sampler as &mut dyn Task))
+            .chain(self.assumption_races.iter_mut().map(|races| races as &mut dyn Task))
+            .filter(|task| !task.is_done())
+            .collect()
+    }
+
+    fn next_phase(&mut self) {
+        let Options { moves, budget, .. } = self.options;
+        let search = &mut self.search;
+        let wants_pairs = moves > 1 && search.stats.depth == 1 && search.stats.harmful == 0;
+        match self.phase {
+            Phase::Search if wants_pairs && self.shards.is_empty() && self.sampler.is_none() => {
+                self.shards = search.shards(budget);
+            }
+            Phase::Search => {
+                if !self.shards.is_empty() {
+                    search.merge(std::mem::take(&mut self.shards));
+                }
+                match self.sampler.take() {
+                    Some(sampler) => search.merge_samples(sampler),
+                    None => self.sampler = search.sampler(budget),
+                }
+                if self.sampler.is_some() {
+                    return;
+                }
+                if search.rating() == Rating::Protected {
+                    let assumptions = search.guarantee.assumptions.iter();
+                    self.assumption_races = assumptions
+                        .map(|assumption| search.races_breaking(assumption, budget))
+                        .collect();
+                }
+                self.phase = Phase::Assumptions;
+            }
+            Phase::Assumptions | Phase::Done => self.phase = Phase::Done,
+        }
+    }
+}

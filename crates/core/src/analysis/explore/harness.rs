@@ -1,0 +1,386 @@
+//! Applies moves directly to a compiled plan, which is much faster than recompiling the scenario
+//! for every schedule.
+
+use crate::analysis::explore::moves::{Move, Start, cut_links};
+use crate::analysis::explore::runner::PendingGoals;
+use crate::analysis::explore::strategy::Strategy;
+use crate::check::Report;
+use crate::model::client::OpKind;
+use crate::model::raft::ReplicaSettings;
+use crate::scenario::{Coordinator, Errors, Plan, Quiescence, Scenario, compile, service_fault};
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thread};
+use crate::sim::time::{Duration, HORIZON, Instant};
+use crate::trace::PauseInfo;
+
+/// A scenario with a plan that moves can be applied to.
+#[derive(Clone, Debug)]
+pub(super) struct Harness {
+    pub(super) scenario: Scenario,
+    /// The plan, including the most recently applied moves.
+    pub(super) plan: Plan,
+    /// The condition for ending a run early.
+    pub(super) quiescence: Quiescence,
+    /// The scenario's own end time. The search runs past it.
+    pub(super) end: Instant,
+    pub(super) strategy: Strategy,
+    /// The progress that clients are expected to make.
+    pub(super) goals: PendingGoals,
+    snapshot: Snapshot,
+}
+
+/// The original values of everything that moves change.
+#[derive(Clone, Debug)]
+struct Snapshot {
+    until: Instant,
+    last_fault: Instant,
+    pauses: Vec<PauseSetup>,
+    pause_infos: Vec<PauseInfo>,
+    message_faults: Vec<(Label, MessageFault)>,
+    pinned_pauses: Vec<Vec<(u16, u16)>>,
+    fault_count: usize,
+    service_fault_count: usize,
+    rates_ppm: Vec<i32>,
+    replicas: Vec<ReplicaSettings>,
+}
+
+impl Harness {
+    /// Compiles the scenario and postpones its end so that every client has time to finish.
+    pub(super) fn new(scenario: Scenario) -> Result<Self, Errors> {
+        let mut plan = compile(&scenario)?.plan;
+        let end = plan.until();
+        let strategy = Strategy::from_plan(&plan);
+        let (goals, last_fault) = if strategy.checks_progress {
+            (goals(&plan), plan.kernel.faults.iter().map(fault_end).max().unwrap_or_default())
+        } else {
+            Default::default()
+        };
+        plan.kernel.until = completion_time(&plan).max(plan.kernel.until).max(last_fault);
+        let snapshot = Snapshot {
+            until: plan.kernel.until,
+            last_fault,
+            pauses: plan.kernel.pauses.clone(),
+            pause_infos: plan.run_info.pauses.clone(),
+            message_faults: plan.kernel.message_faults.clone(),
+            pinned_pauses: plan.clients.iter().map(|client| client.pinned_pauses.clone()).collect(),
+            fault_count: plan.kernel.faults.len(),
+            service_fault_count: plan.coordinator.lock().map_or(0, |service| service.faults.len()),
+            rates_ppm: plan.kernel.processes.iter().map(|process| process.rate_ppm).collect(),
+            replicas: plan.coordinator.raft().map_or_else(Vec::new, |group| group.replicas.clone()),
+        };
+        let quiescence = Quiescence { last_fault, timeout: idle_timeout(&plan) };
+        Ok(Self { scenario, plan, quiescence, end, strategy, goals, snapshot })
+    }
+
+    /// Resets the plan and applies `moves` to it.
+    pub(super) fn apply(&mut self, moves: &[Move]) {
+        let Self { plan, snapshot, .. } = self;
+        plan.kernel.until = snapshot.until;
+        plan.kernel.pauses.clone_from(&snapshot.pauses);
+        plan.run_info.pauses.clone_from(&snapshot.pause_infos);
+        plan.kernel.message_faults.clone_from(&snapshot.message_faults);
+        plan.kernel.faults.truncate(snapshot.fault_count);
+        for (client, pinned_pauses) in plan.clients.iter_mut().zip(&snapshot.pinned_pauses) {
+            client.pinned_pauses.clone_from(pinned_pauses);
+        }
+        for (process, rate) in plan.kernel.processes.iter_mut().zip(&snapshot.rates_ppm) {
+            process.rate_ppm = *rate;
+        }
+        match &mut plan.coordinator {
+            Coordinator::Lock(service) => service.faults.truncate(snapshot.service_fault_count),
+            Coordinator::Raft(group) => group.replicas.clone_from(&snapshot.replicas),
+        }
+        self.quiescence.last_fault = snapshot.last_fault;
+        for mv in moves {
+            self.add(mv);
+        }
+        self.plan.kernel.until = self.plan.until().min(Instant::ZERO + HORIZON);
+    }
+
+    /// Returns the scenario that is equivalent to the plan with `moves` applied.
+    pub(super) fn to_scenario(&self, moves: &[Move]) -> Scenario {
+        let mut scenario = self.scenario.clone();
+        for mv in moves {
+            mv.apply_to(&mut scenario, &self.plan.run_info);
+        }
+        let end = moves.iter().fold(self.snapshot.until, |end, mv| end + self.extra_time(mv));
+        scenario.until = Some(end.min(Instant::ZERO + HORIZON));
+        scenario
+    }
+
+    /// Runs a variation of the scenario long enough for every client to finish.
+    pub(super) fn report(&self, variation: &Scenario) -> Option<Report> {
+        let mut plan = compile(variation).ok()?.plan;
+        plan.kernel.until = self.snapshot.until;
+        Some(plan.run().with_causes(variation).report)
+    }
+
+    /// Returns the normal latency from one process to another.
+    pub(super) fn one_way(&self, from: ProcessId, to: ProcessId) -> Duration {
+        self.plan.kernel.one_way[from.index() * self.plan.kernel.processes.len() + to.index()]
+    }
+
+    /// Returns the extra time that clients may need to finish after a move.
+    fn extra_time(&self, mv: &Move) -> Duration {
+        match *mv {
+            // A restarted client runs its program again.
+            Move::Crash { process, restart_after: Some(_), .. } => {
+                mv.magnitude() + turn_time(&self.plan, process)
+            }
+            _ => mv.magnitude(),
+        }
+    }
+
+    fn add(&mut self, mv: &Move) {
+        self.plan.kernel.until += self.extra_time(mv);
+        match *mv {
+            Move::Resize { process, index, duration, .. } => {
+                let first =
+                    self.plan.kernel.pauses.partition_point(|pause| pause.process < process);
+                self.plan.kernel.pauses[first + usize::from(index)].duration = duration;
+            }
+            Move::Pause { process, start, duration } => {
+                self.add_pause(process, start, duration, false)
+            }
+            Move::Delay { message, by } => {
+                self.add_message_fault(message.label(), MessageFault::Delay(by));
+            }
+            Move::Drop { message } => self.add_message_fault(message.label(), MessageFault::Drop),
+            Move::Duplicate { message, after } => {
+                self.add_message_fault(message.label(), MessageFault::Duplicate(after));
+            }
+            Move::Crash { process, at, restart_after } => {
+                let kind = FaultKind::Crash(process, restart_after);
+                self.add_fault(FaultSetup { at, duration: None, kind });
+            }
+            Move::Service { fault, node, at, duration, by } => {
+                let Some(fault) = self.scenario.service.system.fault(fault) else { return };
+                for setup in service_fault(fault, node, at, duration, by.unwrap_or_default()) {
+                    if let FaultKind::Custom(_) = setup.kind
+                        && let Coordinator::Lock(service) = &mut self.plan.coordinator
+                    {
+                        let fault_id = self.plan.kernel.faults.len() as u16;
+                        service.faults.push((fault_id, fault.keyword));
+                    }
+                    self.add_fault(setup);
+                }
+            }
+            Move::Cut { at, duration, .. } | Move::Isolate { at, duration, .. } => {
+                for [a, b] in cut_links(mv, &self.plan.run_info) {
+                    let kind = FaultKind::Partition(vec![(a, b), (b, a)]);
+                    self.add_fault(FaultSetup { at, duration: Some(duration), kind });
+                }
+            }
+            Move::SlowLink { between: [a, b], at, one_way } => {
+                let kind = FaultKind::Slow(vec![(a, b), (b, a)], one_way);
+                self.add_fault(FaultSetup { at, duration: None, kind });
+            }
+            Move::ForgetFence { resource, at } => {
+                self.add_fault(FaultSetup {
+                    at,
+                    duration: None,
+                    kind: FaultKind::Custom(resource),
+                });
+            }
+            Move::Suspend { replica, at, duration } => {
+                self.add_pause(replica, Start::At(at), duration, true)
+            }
+            Move::Drift { replica, rate_ppm, .. } => {
+                self.plan.kernel.processes[replica.index()].rate_ppm = rate_ppm;
+            }
+            Move::Transfer { at, from, to } => {
+                if let Coordinator::Raft(group) = &mut self.plan.coordinator {
+                    group.replicas[from.index() - self.plan.run_info.client_count].transfer =
+                        Some((at, to));
+                }
+            }
+        }
+    }
+
+    /// Inserts a pause where the compiler would: after the process's other pauses. This renumbers
+    /// the pauses of later processes.
+    fn add_pause(
+        &mut self,
+        process: ProcessId,
+        start: Start,
+        duration: Duration,
+        stops_clock: bool,
+    ) {
+        let plan = &mut self.plan;
+        let index = plan.kernel.pauses.partition_point(|pause| pause.process <= process);
+        let pause_id = index as u16;
+        for (_, pause) in plan.clients.iter_mut().flat_map(|client| &mut client.pinned_pauses) {
+            *pause += u16::from(*pause >= pause_id);
+        }
+        let at = match start {
+            Start::At(at) => Some(at),
+            Start::After(step) => {
+                let pinned_pauses = &mut plan.clients[process.index()].pinned_pauses;
+                let pin = (step.0, pause_id);
+                pinned_pauses.insert(pinned_pauses.partition_point(|other| *other < pin), pin);
+                None
+            }
+        };
+        let scope = Thread::Any;
+        let slices = None;
+        let setup = PauseSetup { process, at, duration, scope, stops_clock, slices };
+        plan.kernel.pauses.insert(index, setup);
+        let info = PauseInfo {
+            process,
+            index: plan.run_info.pauses.iter().filter(|pause| pause.process == process).count(),
+            cause: "gc",
+            scope,
+            pinned: at.is_none(),
+            stops_clock,
+            slices,
+        };
+        plan.run_info.pauses.insert(index, info);
+    }
+
+    fn add_message_fault(&mut self, label: Label, fault: MessageFault) {
+        let faults = &mut self.plan.kernel.message_faults;
+        faults.insert(faults.partition_point(|(other, _)| *other <= label), (label, fault));
+    }
+
+    fn add_fault(&mut self, setup: FaultSetup) {
+        if self.strategy.checks_progress {
+            self.quiescence.last_fault = self.quiescence.last_fault.max(fault_end(&setup));
+        }
+        self.plan.kernel.faults.push(setup);
+    }
+}
+
+fn fault_end(fault: &FaultSetup) -> Instant {
+    let duration = match fault.kind {
+        FaultKind::Crash(_, restart_after) => restart_after.or(fault.duration),
+        _ => fault.duration,
+    };
+    fault.at + duration.unwrap_or_default()
+}
+
+/// Returns the clients whose programs acquire the lock or write.
+fn goals(plan: &Plan) -> PendingGoals {
+    let mut goals = PendingGoals::default();
+    for (client, settings) in plan.run_info.clients().zip(&plan.clients) {
+        for op in &settings.program {
+            match op.kind {
+                OpKind::Acquire { .. } | OpKind::TryAcquire { .. } => goals.lock.insert(client),
+                OpKind::Write(_) => goals.write.insert(client),
+                _ => {}
+            }
+        }
+    }
+    goals
+}
+
+/// Returns the time by which the clients can finish in turn, even if every lease has to expire.
+fn completion_time(plan: &Plan) -> Instant {
+    let start = plan.clients.iter().map(|client| {
+        let wake_times = client.program.iter().filter_map(|op| match op.kind {
+            OpKind::WaitUntil(at) => Some(at),
+            _ => None,
+        });
+        wake_times.max().unwrap_or_default().max(client.starts_at)
+    });
+    let start = start.max().unwrap_or_default();
+    let pauses = plan.kernel.pauses.iter().map(|pause| pause.duration);
+    let turns = plan.run_info.clients().map(|client| turn_time(plan, client));
+    turns.chain(pauses).fold(start, |end, duration| end + duration)
+}
+
+/// Returns the longest wait for a lease to expire, plus one attempt to acquire it.
+pub(super) fn idle_timeout(plan: &Plan) -> Duration {
+    let attempts = plan.clients.iter().map(|client| {
+        let intervals = client.program.iter().filter_map(|op| match op.kind {
+            OpKind::Acquire { retry_every, .. } => retry_every,
+            _ => None,
+        });
+        intervals.max().unwrap_or_default().max(client.lease.retry.retry_every)
+            + client.lease.retry.timeout_with_backoff()
+    });
+    plan.coordinator.failover_time(plan.ttl) + attempts.max().unwrap_or_default()
+}
+
+/// Returns the longest time a client takes without contention, including its lease's expiry.
+fn turn_time(plan: &Plan, client: ProcessId) -> Duration {
+    let ttl = plan.clients.get(client.index()).and_then(|settings| settings.lease.ttl.duration());
+    plan.coordinator.failover_time(ttl) + program_time(plan, client)
+}
+
+/// Returns the longest time from pausing the holder until its successor finishes.
+pub(super) fn takeover_time(plan: &Plan) -> Duration {
+    let longest = plan.run_info.clients().map(|client| program_time(plan, client)).max();
+    plan.coordinator.failover_time(plan.ttl) + longest.unwrap_or_default()
+}
+
+/// Returns the longest time a client's steps take without contention.
+fn program_time(plan: &Plan, client: ProcessId) -> Duration {
+    let Some(settings) = plan.clients.get(client.index()) else { return Duration::ZERO };
+    let round_trip = plan.kernel.one_way.iter().max().copied().unwrap_or_default().times(2);
+    let mut last_round = Duration::ZERO;
+    let steps = settings.program.iter().map(|op| match op.kind {
+        OpKind::Work(duration) | OpKind::Wait(duration) => duration,
+        OpKind::RepeatStart { .. } => {
+            last_round = Duration::ZERO;
+            Duration::ZERO
+        }
+        OpKind::AwaitIteration { after, .. } => {
+            after.saturating_sub(std::mem::replace(&mut last_round, after))
+        }
+        OpKind::Acquire { retry_every, .. } => {
+            retry_every.unwrap_or(settings.lease.retry.retry_every) + round_trip
+        }
+        _ => round_trip,
+    });
+    steps.fold(Duration::ZERO, |sum, duration| sum + duration)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::analysis::explore::families::{Family, families};
+    use crate::analysis::explore::runner::Runner;
+    use crate::analysis::explore::{Clocks, Options};
+    use crate::scenario::{Document, gallery, simulate};
+
+    #[test]
+    fn applying_moves_to_the_plan_matches_editing_the_scenario() {
+        let options =
+            Options { resets_tokens: true, clocks: Some(Clocks::BAD), ..Options::default() };
+        let mut kinds = std::collections::BTreeSet::new();
+        for entry in gallery() {
+            let document = Document::parse(entry.json).unwrap();
+            let variants = document.variants.iter().map(|variant| &variant.scenario);
+            for scenario in variants.chain([&document.scenario]) {
+                let mut harness = Harness::new(scenario.clone()).unwrap();
+                let bounds = options.bounds(scenario).unwrap();
+                let all =
+                    families(&mut Runner::default(), &mut harness, &[], Instant::ZERO, &bounds);
+                // Pairs exercise two insertions into the same list.
+                for pair in all.chunks(2).step_by(all.len() / 16 + 1).chain(all.rchunks(2).take(1))
+                {
+                    let resize = |(family, micros): (&Family, u64)| match family.max_duration {
+                        Some(_) => family.shortest_move.with_duration(micros),
+                        None => family.shortest_move,
+                    };
+                    let mut moves: Vec<_> =
+                        pair.iter().zip([1_700_000, 2_100_000]).map(resize).collect();
+                    // A leader can transfer leadership only once.
+                    moves.dedup_by(|a, b| {
+                        matches!((a, b), (Move::Transfer { .. }, Move::Transfer { .. }))
+                    });
+                    kinds
+                        .extend(moves.iter().map(|mv| format!("{:?}", std::mem::discriminant(mv))));
+                    let edited = compile(&harness.to_scenario(&moves)).unwrap().plan;
+                    harness.apply(&moves);
+                    assert!(
+                        simulate(&harness.plan) == simulate(&edited),
+                        "{}: {moves:?}",
+                        entry.name
+                    );
+                }
+            }
+        }
+        assert_eq!(kinds.len(), 12, "the sample must cover every kind of move that has a family");
+    }
+}

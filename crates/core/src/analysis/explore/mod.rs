@@ -1,0 +1,46 @@
+//! Distinguishes a safe design from a lucky run.
+//!
+//! Only the [guarantee analysis](crate::analysis::guarantee) can call a design protected. The search supplies
+//! counterexamples for the other designs, and cross-checks the analysis.
+//!
+//! A *schedule* is the scenario plus a few *moves*. A move injects a single fault: it pauses
+//! or crashes a process, delays, drops or duplicates a message, or cuts a link. Start times and
+//! extra instances of a client are not part of a design, so a schedule may change them freely.
+//!
+//! [`Scenario::explore`](crate::Scenario::explore) runs the whole search in one call. Use an
+//! [`Explorer`] to run it in slices or on several threads.
+
+mod answer;
+mod assumption;
+mod counterexample;
+mod coverage;
+mod describe;
+mod driver;
+mod families;
+mod harness;
+mod map;
+mod moves;
+mod options;
+mod order;
+mod points;
+mod progress;
+mod race;
+mod raft;
+mod rating;
+pub(crate) mod remedy;
+mod runner;
+mod sampler;
+mod search;
+mod staging;
+mod strategy;
+mod sweep;
+
+pub use crate::check::Answer;
+pub use answer::Conclusion;
+pub use assumption::TestedAssumption;
+pub use coverage::{Coverage, format_count};
+pub use driver::{Explorer, Phase, Task};
+pub use map::{Cell, MapTarget, safety_map};
+pub use options::{Bounds, Budget, Clocks, Options};
+pub use rating::{Rating, Safety};
+pub(crate) use staging::without_faults;

@@ -1,0 +1,385 @@
+//! Tracks the order of events at each process.
+//!
+//! A run's outcome can change only if this order changes, so the search checks one schedule per
+//! order. Read-only events, such as reads and denied requests, commute.
+
+use std::hash::{Hash as _, Hasher};
+
+use crate::analysis::explore::raft::is_peer_traffic;
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::{ProcessId, ResourceId};
+use crate::sim::kernel::{Label, Observer, TIMER_SLOTS};
+use crate::sim::protocol::{
+    Decision, GrantEnd, MessageName, Note, Outcome, Payload, RaftNote, RequestKind,
+};
+use crate::sim::time::Instant;
+use crate::trace::{Record, RecordKind, Role, RunInfo};
+
+/// An observer that records the order of events at each process.
+#[derive(Debug, Default)]
+pub(super) struct EventOrder {
+    lanes: Vec<Lane>,
+    /// Reads of clients' cached copies, and responses to writes, across all clients. Their order
+    /// decides whether a read is stale.
+    cache_lane: Lane,
+    client_count: usize,
+    node_count: usize,
+    is_raft: bool,
+    /// A hash of a Raft group's role changes and crashes, interleaved with client requests.
+    leadership: u64,
+    /// Pending timers, indexed by process and slot.
+    timers: Vec<Option<Instant>>,
+    /// Timers that never fired, as (cancellation time, deadline).
+    canceled_timers: Vec<(Instant, Instant)>,
+    now: Instant,
+}
+
+clone_in_place!(EventOrder {
+    lanes,
+    cache_lane,
+    client_count,
+    node_count,
+    is_raft,
+    leadership,
+    timers,
+    canceled_timers,
+    now
+});
+
+/// Timer slots per process, including its alarm.
+const SLOTS: usize = TIMER_SLOTS + 1;
+
+/// A sequence of events, usually at one process, with hashes of their order.
+#[derive(Debug, Default)]
+struct Lane {
+    events: Vec<Event>,
+    /// A hash of all events up to the last state change.
+    change_hash: u64,
+    /// A hash of the events since then. They are ignored unless another change follows.
+    pending_hash: u64,
+    /// A hash of the lock service's grants and the resources' decisions.
+    outcome: u64,
+    pending_outcome: u64,
+    /// The hash of the replica's latest role change.
+    last_role: Option<u64>,
+}
+
+clone_in_place!(Lane { events, change_hash, pending_hash, outcome, pending_outcome, last_role });
+
+#[derive(Clone, Copy, Debug)]
+struct Event {
+    at: Instant,
+    hash: u64,
+    effect: Effect,
+}
+
+/// The effect of an event on its process.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Effect {
+    /// Changes the process's state.
+    Mutating,
+    /// Matters only if a state change follows. This keeps endless retries from counting as new
+    /// orders.
+    Deferred,
+    /// Has no effect, and commutes with other read-only events.
+    ReadOnly,
+}
+
+impl EventOrder {
+    /// Prepares for a new run, reusing allocations.
+    pub(super) fn reset(&mut self, run_info: &RunInfo) {
+        self.client_count = run_info.client_count;
+        self.node_count = run_info.node_count;
+        self.is_raft = run_info.group.is_some();
+        self.leadership = 0;
+        self.lanes.resize_with(run_info.names.len(), Lane::default);
+        for lane in self.lanes.iter_mut().chain([&mut self.cache_lane]) {
+            lane.events.clear();
+            *lane = Lane { events: std::mem::take(&mut lane.events), ..Lane::default() };
+        }
+        self.timers.clear();
+        self.timers.resize(run_info.names.len() * SLOTS, None);
+        self.canceled_timers.clear();
+        self.now = Instant::ZERO;
+    }
+
+    /// Returns a hash of the event order.
+    pub(super) fn signature(&self) -> u64 {
+        self.lanes.iter().fold(self.cache_lane.change_hash, |sum, lane| mix(sum, lane.change_hash))
+    }
+
+    /// Returns a coarser hash that covers only the decisions of the lock service and the resources,
+    /// or, for Raft, the leader at the time of each request.
+    pub(super) fn outcome(&self) -> u64 {
+        self.lanes.iter().fold(self.leadership, |sum, lane| mix(sum, lane.outcome))
+    }
+
+    /// Estimates how many microseconds a move can grow before the order changes. Returns `None` if
+    /// the order is not expected to change at all.
+    ///
+    /// `longer` is the same run with the move extended by a microsecond. Comparing the two runs
+    /// shows which events shift with the move and which are fixed. The order changes when a
+    /// shifting event reaches a fixed event.
+    pub(super) fn slack(&self, longer: &Self) -> Option<u64> {
+        let lane_slack = |(this, other): (&Lane, &Lane)| this.slack(other);
+        let cache_lane = [(&self.cache_lane, &longer.cache_lane)];
+        let events =
+            self.lanes.iter().zip(&longer.lanes).chain(cache_lane).filter_map(lane_slack).min();
+        let canceled_timers = self.canceled_timers.iter().zip(&longer.canceled_timers).filter(
+            |((at, deadline), (longer_at, longer_deadline))| {
+                longer_at.since(*at) > longer_deadline.since(*deadline)
+            },
+        );
+        let timers = canceled_timers.map(|((at, deadline), _)| deadline.since(*at).micros()).min();
+        events.into_iter().chain(timers).min()
+    }
+
+    /// Treats the timers still pending at the end of the run as canceled.
+    pub(super) fn finish(&mut self) {
+        let pending = self.timers.iter().flatten().filter(|deadline| **deadline >= self.now);
+        self.canceled_timers.extend(pending.map(|deadline| (self.now, *deadline)));
+    }
+
+    fn role(&self, record: &Record) -> Role {
+        match record.process.index() {
+            index if index < self.client_count => Role::Client,
+            index if index < self.client_count + self.node_count => Role::Service,
+            index => {
+                Role::Resource(ResourceId((index - self.client_count - self.node_count) as u8))
+            }
+        }
+    }
+}
+
+impl Lane {
+    fn add(&mut self, at: Instant, hash: u64, effect: Effect) {
+        self.events.push(Event { at, hash, effect });
+        match effect {
+            Effect::Mutating => {
+                self.change_hash =
+                    mix(mix(self.change_hash, std::mem::take(&mut self.pending_hash)), hash);
+            }
+            Effect::Deferred => self.pending_hash = mix(self.pending_hash, hash),
+            // Addition commutes, so the order does not affect the hash.
+            Effect::ReadOnly => self.pending_hash = self.pending_hash.wrapping_add(mix(1, hash)),
+        }
+    }
+
+    fn add_outcome(&mut self, hash: u64, effect: Effect) {
+        if effect == Effect::Mutating {
+            self.outcome = mix(mix(self.outcome, std::mem::take(&mut self.pending_outcome)), hash);
+        } else {
+            self.pending_outcome = mix(self.pending_outcome, hash);
+        }
+    }
+
+    fn slack(&self, longer: &Self) -> Option<u64> {
+        // Scan backward. `next` is the time of the next fixed event, and `next_change` is the time
+        // of the next fixed event that is not read-only.
+        let mut next = None;
+        let mut next_change = None;
+        let mut slack = None;
+        let is_same_event = |(event, later): &(&Event, &Event)| event.hash == later.hash;
+        for (event, later) in self.events.iter().zip(&longer.events).rev().filter(is_same_event) {
+            let is_read_only = event.effect == Effect::ReadOnly;
+            if later.at <= event.at {
+                next = Some(event.at);
+                next_change = if is_read_only { next_change } else { next };
+            } else if let Some(fixed) = if is_read_only { next_change } else { next } {
+                let gap = fixed.since(event.at).micros();
+                slack = Some(slack.map_or(gap, |slack: u64| slack.min(gap)));
+            }
+        }
+        slack
+    }
+}
+
+impl Observer<Payload, Note> for EventOrder {
+    fn timer_changed(&mut self, process: ProcessId, slot: u8, deadline: Option<Instant>) {
+        let timer = &mut self.timers[process.index() * SLOTS + usize::from(slot)];
+        if let Some(canceled_timers) =
+            std::mem::replace(timer, deadline).filter(|deadline| *deadline >= self.now)
+        {
+            self.canceled_timers.push((self.now, canceled_timers));
+        }
+    }
+
+    fn observe(&mut self, record: &Record) {
+        self.now = record.at;
+        let role = self.role(record);
+        if self.is_raft && is_peer_traffic(&record.kind) {
+            return;
+        }
+        let Some((hash, effect)) = classify(role, &record.kind) else { return };
+        let lane = &mut self.lanes[record.process.index()];
+        lane.add(record.at, hash, effect);
+        let is_renewal = matches!(record.kind, RecordKind::Note { note: Note::Renewed { .. }, .. });
+        if self.is_raft {
+            // Repeated campaigns count only once.
+            let mut is_new = || lane.last_role.replace(hash) != Some(hash);
+            if changes_roles(&record.kind) && is_new() || is_first_request(role, &record.kind) {
+                self.leadership = mix(mix(self.leadership, record.process.0.into()), hash);
+            }
+        } else if role != Role::Client && (is_renewal || effect != Effect::ReadOnly) {
+            lane.add_outcome(hash, effect);
+        }
+        match record.kind {
+            // Whether a write is stale depends on who holds the lease at that instant, so the
+            // decision must also be ordered against the coordinator's events.
+            RecordKind::Note { note: Note::Decided(_), .. } => {
+                // Any node may have recorded the grant.
+                let lane_count = if self.is_raft { 1 } else { self.node_count };
+                for lane in &mut self.lanes[self.client_count..][..lane_count] {
+                    lane.add(record.at, hash, Effect::ReadOnly);
+                }
+            }
+            RecordKind::Note { note: Note::CacheRead { .. }, .. } => {
+                self.cache_lane.add(record.at, hash, Effect::Mutating);
+            }
+            RecordKind::Delivered { label, .. }
+                if role == Role::Client
+                    && MessageName::from_label(label).kind == RequestKind::Write =>
+            {
+                self.cache_lane.add(record.at, hash, Effect::Deferred);
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Returns whether a record is a role change, a leader transfer, a crash, a restart or a resource's
+/// decision.
+fn changes_roles(kind: &RecordKind) -> bool {
+    match kind {
+        RecordKind::Note { note: Note::Raft(note), .. } => {
+            matches!(note, RaftNote::RoleChanged { .. } | RaftNote::TransferStarted { .. })
+        }
+        RecordKind::Crashed
+        | RecordKind::Restarted
+        | RecordKind::Note { note: Note::Decided(_), .. } => true,
+        _ => false,
+    }
+}
+
+/// Returns whether a record is a client request other than a retry.
+fn is_first_request(role: Role, kind: &RecordKind) -> bool {
+    match kind {
+        RecordKind::Sent { label, .. } if role == Role::Client => {
+            MessageName::from_label(*label).attempt == 1
+        }
+        _ => false,
+    }
+}
+
+/// Returns a record's time-independent hash and its effect, or `None` if the record is redundant.
+fn classify(role: Role, kind: &RecordKind) -> Option<(u64, Effect)> {
+    let mut hasher = Mixer(0);
+    let effect = match *kind {
+        // A server sends a message only in reaction to an event that has its own record.
+        RecordKind::Sent { .. } if role != Role::Client => return None,
+        RecordKind::Sent { label, arrives_at, .. } => {
+            (1_u8, label, arrives_at.is_none()).hash(&mut hasher);
+            message_effect(role, label)
+        }
+        RecordKind::Delivered { label, .. } => {
+            (2_u8, label).hash(&mut hasher);
+            message_effect(role, label)
+        }
+        RecordKind::Note { note: Note::StepStarted { step, .. }, .. } => {
+            (3_u8, step).hash(&mut hasher);
+            Effect::Mutating
+        }
+        RecordKind::Note { ref note, .. } => {
+            (4_u8, note).hash(&mut hasher);
+            note_effect(note)
+        }
+        RecordKind::Lost { label, .. } => {
+            (5_u8, label).hash(&mut hasher);
+            Effect::ReadOnly
+        }
+        // The lock service records any effect on the lease separately.
+        RecordKind::FaultStarted { fault } => {
+            (6_u8, fault).hash(&mut hasher);
+            Effect::ReadOnly
+        }
+        RecordKind::PauseStarted { pause, .. } => {
+            (7_u8, pause).hash(&mut hasher);
+            Effect::Mutating
+        }
+        RecordKind::PauseEnded { pause } => {
+            (8_u8, pause).hash(&mut hasher);
+            Effect::Deferred
+        }
+        ref other => {
+            other.hash(&mut hasher);
+            Effect::Mutating
+        }
+    };
+    Some((hasher.finish(), effect))
+}
+
+fn message_effect(role: Role, label: Label) -> Effect {
+    match (role, MessageName::from_label(label).kind) {
+        // If the message changes the client's state, a separate record shows the change.
+        (Role::Client, _) => Effect::Deferred,
+        (_, RequestKind::Peer | RequestKind::FenceOut) => Effect::Mutating,
+        // Likewise, a separate record shows any change to the server's state.
+        _ => Effect::ReadOnly,
+    }
+}
+
+fn note_effect(note: &Note) -> Effect {
+    match note {
+        Note::Denied { .. } | Note::Renewed { .. } | Note::CheckServed { .. } => Effect::ReadOnly,
+        Note::RenewalConfirmed { .. } | Note::GrantEnded { by: GrantEnd::Expiry, .. } => {
+            Effect::Deferred
+        }
+        Note::Decided(Decision { is_write, outcome, highest_before, highest_after, .. })
+            if highest_before == highest_after && !(*is_write && *outcome == Outcome::Accepted) =>
+        {
+            Effect::ReadOnly
+        }
+        _ => Effect::Mutating,
+    }
+}
+
+const fn mix(this: u64, other: u64) -> u64 {
+    let mixed = (this.rotate_left(5) ^ other).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    mixed ^ mixed >> 32
+}
+
+/// A fast hasher. Its hashes are never persisted, so the algorithm is free to change.
+///
+/// Every event of every run is hashed, so speed matters. `Mixer` multiplies once per integer,
+/// whereas FNV-1a, which trace fingerprints use, multiplies once per byte.
+struct Mixer(u64);
+
+impl Hasher for Mixer {
+    fn finish(&self) -> u64 {
+        self.0
+    }
+
+    fn write(&mut self, bytes: &[u8]) {
+        bytes.iter().for_each(|byte| self.write_u64(u64::from(*byte)));
+    }
+
+    fn write_u8(&mut self, value: u8) {
+        self.write_u64(value.into());
+    }
+
+    fn write_u16(&mut self, value: u16) {
+        self.write_u64(value.into());
+    }
+
+    fn write_u32(&mut self, value: u32) {
+        self.write_u64(value.into());
+    }
+
+    fn write_u64(&mut self, value: u64) {
+        self.0 = mix(self.0, value);
+    }
+
+    fn write_usize(&mut self, value: usize) {
+        self.write_u64(value as u64);
+    }
+}

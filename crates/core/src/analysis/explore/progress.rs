@@ -1,0 +1,144 @@
+//! Decides whether a design blocks a client forever.
+//!
+//! The answer comes from a few fixed runs that give each client the best possible chance, so it
+//! depends on neither the scenario's timing nor the search budget.
+
+use crate::analysis::explore::harness::{Harness, idle_timeout, takeover_time};
+use crate::analysis::explore::moves::Move;
+use crate::analysis::explore::runner::{PendingGoals, Runner};
+use crate::analysis::explore::staging::with_lineup;
+use crate::check::ClientSet;
+use crate::model::client::OpKind;
+use crate::scenario::{Action, Scenario, Step};
+use crate::sim::id::ProcessId;
+use crate::sim::protocol::Note;
+use crate::sim::time::{Duration, Instant};
+use crate::trace::RecordKind;
+
+const MIN_WORK: Duration = Duration::from_millis(1);
+
+/// Clients that can never make progress.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Blocked {
+    pub(super) starved: PendingGoals,
+    /// The client whose crash blocks them, or `None` if they are blocked regardless.
+    pub(super) after_crash_of: Option<ProcessId>,
+    /// Whether only a second instance of each of these clients is blocked.
+    pub(super) is_second_instance: bool,
+}
+
+/// Returns the clients that the design blocks, if there are any.
+pub(super) fn find_blocked(original: &Harness) -> Option<Blocked> {
+    if !original.strategy.checks_progress {
+        return None;
+    }
+    let everyone: Vec<_> =
+        (0..original.plan.clients.len()).map(|client| (client, Instant::ZERO)).collect();
+    let mut scenario = with_lineup(&original.scenario, &everyone);
+    scenario.service.clock.steps.clear();
+    scenario.service.nodes.iter_mut().for_each(|node| node.clock.steps.clear());
+    for client in &mut scenario.clients {
+        client.clock.steps.clear();
+        shorten_program(&mut client.steps);
+    }
+    let design = Harness::new(scenario).ok()?;
+    let by_crash = design.goals.lock.iter().find_map(|holder| blocked_by_crash(&design, holder));
+    by_crash.or_else(|| {
+        let first_instances = starved_in_turns(&design);
+        let starved = first_instances.or_else(|| starved_second_instances(&design))?;
+        Some(Blocked {
+            starved,
+            after_crash_of: None,
+            is_second_instance: first_instances.is_none(),
+        })
+    })
+}
+
+/// Removes nearly all work and waiting from a program. Also removes `fence_out`, which stops one
+/// instance on purpose.
+fn shorten_program(steps: &mut [Step]) {
+    for step in steps {
+        match &mut step.action {
+            Action::Work(_) | Action::Wait(_) | Action::WaitUntil(_) | Action::FenceOut { .. } => {
+                step.action = Action::Work(MIN_WORK);
+            }
+            Action::Repeat { every, steps, .. } => {
+                *every = None;
+                shorten_program(steps);
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Crashes `holder` as soon as it has the lock, and checks whether a waiting client takes over.
+fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
+    let waits_for_lock = |client: &ProcessId| {
+        let settings = &design.plan.clients[client.index()];
+        let mut program = settings.program.iter();
+        settings.lease.retry.acquire_timeout.is_none()
+            && settings.lease.retry.acquire_attempts == 0
+            && program.any(|op| matches!(op.kind, OpKind::Acquire { give_up_after: None, .. }))
+    };
+    let others = design.plan.run_info.clients().filter(|client| *client != holder);
+    let successor = others.chain([holder]).find(waits_for_lock)?;
+    let successor_start = Instant::ZERO + takeover_time(&design.plan);
+    let lineup = [(holder.index(), Instant::ZERO), (successor.index(), successor_start)];
+    let mut harness =
+        extended_harness(design, with_lineup(&design.scenario, &lineup), successor_start)?;
+    let mut runner = Runner::default();
+    let process = ProcessId(0);
+    let granted = runner.trace(&mut harness, &[]).into_iter().find(|record| {
+        record.process == process
+            && matches!(record.kind, RecordKind::Note { note: Note::BeliefStarted { .. }, .. })
+    })?;
+    let crash = Move::Crash { process, at: granted.at, restart_after: None };
+    let summary = runner.run(&mut harness, &[crash]);
+    let starved = PendingGoals { lock: ClientSet::only(successor), ..PendingGoals::default() };
+    (summary.starved.lock.contains(ProcessId(1)) && !summary.is_truncated).then_some(Blocked {
+        starved,
+        after_crash_of: Some(holder),
+        is_second_instance: false,
+    })
+}
+
+/// Runs the clients one at a time, and returns those that still make no progress. Each client is
+/// stopped after its turn, because a leader would otherwise renew its lease forever.
+fn starved_in_turns(design: &Harness) -> Option<PendingGoals> {
+    let turn = takeover_time(&design.plan) + idle_timeout(&design.plan);
+    let mut scenario = design.scenario.clone();
+    let mut crashes = Vec::new();
+    let mut now = Instant::ZERO;
+    for process in design.plan.run_info.clients() {
+        scenario.clients[process.index()].starts = Some(now);
+        crashes.push(Move::Crash { process, at: now + turn, restart_after: None });
+        now += turn.times(2);
+    }
+    let summary = Runner::default().run(&mut extended_harness(design, scenario, now)?, &crashes);
+    (!summary.starved.clients().is_empty() && !summary.is_truncated).then_some(summary.starved)
+}
+
+/// Returns the clients whose second instance makes no progress after everyone has had a turn.
+fn starved_second_instances(design: &Harness) -> Option<PendingGoals> {
+    let count = design.plan.clients.len();
+    let lineup: Vec<_> = (0..2 * count).map(|index| (index % count, Instant::ZERO)).collect();
+    let starved = starved_in_turns(&Harness::new(with_lineup(&design.scenario, &lineup)).ok()?)?;
+    let originals = |instances: ClientSet| {
+        let clients = instances.iter().map(|instance| ProcessId((instance.index() % count) as u8));
+        clients.map(ClientSet::only).fold(ClientSet::EMPTY, ClientSet::union)
+    };
+    Some(PendingGoals {
+        lock: originals(starved.lock),
+        write: originals(starved.write),
+        swallowed: originals(starved.swallowed),
+    })
+}
+
+/// Returns a harness that keeps running well past `last_start`.
+fn extended_harness(design: &Harness, scenario: Scenario, last_start: Instant) -> Option<Harness> {
+    let timeout = idle_timeout(&design.plan).times(3);
+    let mut harness =
+        Harness::new(Scenario { until: Some(last_start + timeout), ..scenario }).ok()?;
+    harness.quiescence.timeout = timeout;
+    Some(harness)
+}

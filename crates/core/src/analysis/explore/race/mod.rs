@@ -1,0 +1,174 @@
+//! The guided search, which stages a race around each access that the analysis reports.
+//!
+//! A race holds one access back and runs a rival in the gap. A first run shows when the rival acts,
+//! and the following runs aim the access at those instants. A race therefore takes dozens of runs,
+//! where an unguided search for the same combination of faults would take millions.
+
+mod lock;
+mod raft;
+mod retries;
+
+use crate::analysis::explore::counterexample::Counterexample;
+use crate::analysis::explore::harness::Harness;
+use crate::analysis::explore::moves::Move;
+use crate::analysis::explore::runner::Runner;
+use crate::analysis::explore::search::Baseline;
+use crate::analysis::explore::staging::without_faults;
+use crate::analysis::explore::{Bounds, Task};
+use crate::analysis::guarantee::{Access, Breach, Guarantee};
+use crate::model::client::OpKind;
+use crate::scenario::Scenario;
+use crate::sim::id::{ProcessId, ResourceId};
+use crate::sim::time::Duration;
+
+/// The maximum number of accesses that races are staged around.
+const MAX_TARGETS: usize = 32;
+/// The maximum number of other clients that race against one access.
+const MAX_RIVALS: usize = 2;
+/// The time between an event and a fault that must come just before or after that event.
+const FAULT_OFFSET: Duration = Duration::from_millis(1);
+
+/// A resumable series of races, which ends at the first harm.
+#[derive(Debug)]
+pub(super) struct Races {
+    original: Harness,
+    bounds: Bounds,
+    /// The assumptions that the races may break.
+    breaches: Vec<Breach>,
+    /// The remaining races, in reverse order.
+    pending: Vec<Race>,
+    runner: Runner,
+    max_records: u64,
+    schedules: u64,
+    pub(super) counterexample: Option<Counterexample>,
+}
+
+#[derive(Clone, Debug)]
+struct Race {
+    access: Access,
+    /// The index of the only other client that runs, or `None` to keep the scenario's clients and
+    /// start times. If this is the access's own client, the rival is a second instance of it.
+    rival: Option<usize>,
+}
+
+impl Races {
+    pub(super) fn new(
+        original: &Harness,
+        guarantee: &Guarantee,
+        bounds: Bounds,
+        breaches: Vec<Breach>,
+        max_records: u64,
+    ) -> Self {
+        let mut pending = Vec::new();
+        for access in targets(guarantee) {
+            let own_index = access.client.index();
+            let writes_to_resource = |client: &usize| {
+                original.plan.clients[*client].program.iter().any(
+                    |op| matches!(&op.kind, OpKind::Write(write) if write.store == access.resource),
+                )
+            };
+            let others = (0..original.plan.clients.len()).filter(|client| *client != own_index);
+            let rivals = others
+                .filter(writes_to_resource)
+                .take(MAX_RIVALS)
+                .chain(Some(own_index).filter(writes_to_resource));
+            let rivals = [None].into_iter().chain(rivals.map(Some));
+            pending.extend(rivals.map(|rival| Race { access: *access, rival }));
+        }
+        pending.reverse();
+        let runner = Runner::new(guarantee, &breaches);
+        let original = original.clone();
+        Self {
+            original,
+            bounds,
+            breaches,
+            pending,
+            runner,
+            max_records,
+            schedules: 0,
+            counterexample: None,
+        }
+    }
+
+    /// Returns whether the budget ran out before every race was tried.
+    pub(super) fn is_cut_short(&self) -> bool {
+        self.counterexample.is_none() && self.should_stop()
+    }
+
+    fn should_stop(&self) -> bool {
+        self.counterexample.is_some() || self.runner.record_count >= self.max_records
+    }
+
+    /// Compiles a staged scenario, unless the search is over or the scenario exceeds a limit.
+    fn stage(&self, scenario: Scenario) -> Option<Harness> {
+        if self.should_stop() { None } else { Harness::new(scenario).ok() }
+    }
+
+    /// Shortens a pause or delay to the limit that the user set, if any.
+    fn cap_duration(&self, duration: Duration) -> Duration {
+        self.bounds.max_race_duration.min(duration)
+    }
+
+    /// Returns whether the races may make `resource` forget its fence.
+    fn may_erase_fence(&self, harness: &Harness, resource: ProcessId) -> bool {
+        let index = harness.plan.run_info.resource_index(resource);
+        self.breaches.contains(&Breach::ResourceRestart(ResourceId(index as u8)))
+    }
+
+    /// Runs a schedule, and keeps a simplified copy if the schedule does harm.
+    fn try_schedule(&mut self, harness: &mut Harness, moves: &[Move]) {
+        let is_too_long = |mv: &Move| mv.duration() > Some(self.bounds.max_race_duration);
+        if self.should_stop() || moves.iter().any(is_too_long) {
+            return;
+        }
+        self.schedules += 1;
+        let Some(harm) = self.runner.run(harness, moves).harm else { return };
+        let is_staged = harness.scenario != without_faults(&self.original.scenario);
+        let mut example = Counterexample::new(Baseline::FaultFree, moves, harm);
+        example.remove_unneeded_moves(&mut self.runner, harness);
+        // The shortest pause would crowd the broken assumption and the harm into one instant.
+        if self.breaches.is_empty() {
+            example.shrink(&mut self.runner, harness);
+        }
+        example.staged = is_staged.then(|| Box::new(harness.clone()));
+        self.counterexample = Some(example);
+    }
+}
+
+impl Task for Races {
+    fn step(&mut self, records: u64) {
+        let end = self.runner.record_count.saturating_add(records);
+        while !self.should_stop()
+            && self.runner.record_count < end
+            && let Some(race) = self.pending.pop()
+        {
+            self.race_replicas(&race);
+            self.race_holders(&race);
+        }
+    }
+
+    fn is_done(&self) -> bool {
+        self.pending.is_empty() || self.should_stop()
+    }
+
+    fn schedules(&self) -> u64 {
+        self.schedules
+    }
+}
+
+/// Returns the accesses to race against, with the uncovered accesses first. Of a client's similar
+/// accesses, only the first and the last are used.
+fn targets(guarantee: &Guarantee) -> Vec<&Access> {
+    let class = |access: &Access| (access.client, access.resource, access.pattern, access.cover);
+    let gaps = guarantee.accesses.iter().filter(|access| access.cover.is_err());
+    let mut targets: Vec<&Access> = Vec::new();
+    for first in gaps.chain(&guarantee.accesses) {
+        if targets.len() < MAX_TARGETS && targets.iter().all(|target| class(target) != class(first))
+        {
+            let last = guarantee.accesses.iter().rfind(|other| class(other) == class(first));
+            targets.push(first);
+            targets.extend(last.filter(|last| last.step != first.step));
+        }
+    }
+    targets
+}

@@ -1,0 +1,240 @@
+//! Combines design changes until the guarantee analysis covers every access.
+//!
+//! Trying every subset would take exponential time. Instead, the planner applies all changes that
+//! could help, and then drops each change that the analysis does not need.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::analysis::explore::remedy::catalog::{self, Candidate, Role};
+use crate::analysis::explore::remedy::editor::{Editor, preserve_kinds, uses_lock};
+use crate::analysis::explore::remedy::library;
+use crate::scenario::{Scenario, compile};
+use crate::sim::time::{Duration, HORIZON, Instant};
+
+/// A changed design that has yet to be simulated. Its texts are in Markdown.
+#[derive(Clone, Debug)]
+pub(crate) struct Proposal {
+    /// The identifier of the main change.
+    pub(crate) id: &'static str,
+    pub(crate) title: String,
+    /// A lowercase phrase for a list of changes.
+    pub(crate) label: String,
+    /// A sentence on how to make the main change, if the title does not suffice.
+    pub(crate) note: Option<String>,
+    /// The titles of the tested snippets on the lock service's card that show the change.
+    pub(crate) snippets: Vec<&'static str>,
+    pub(crate) scenario: Scenario,
+}
+
+impl Proposal {
+    /// Creates a proposal whose title says everything.
+    pub(crate) fn new(id: &'static str, title: String, scenario: Scenario) -> Self {
+        let label = format!("“{title}”");
+        Self { id, title, label, note: None, snippets: Vec::new(), scenario }
+    }
+}
+
+/// The wording of a change that was applied.
+struct Wording {
+    title: String,
+    note: Option<String>,
+    snippets: Vec<&'static str>,
+}
+
+/// The result of applying a set of changes.
+struct Applied {
+    scenario: Scenario,
+    /// The changes that had an effect.
+    wordings: BTreeMap<Change, Wording>,
+}
+
+/// One candidate applied to one resource. Both fields are indexes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Change {
+    candidate: usize,
+    resource: usize,
+}
+
+/// A set of changes, which are applied in the order of the catalog.
+type Changes = BTreeSet<Change>;
+
+/// Proposes changes to one design.
+pub(crate) struct Planner<'a> {
+    pub(super) scenario: &'a Scenario,
+    /// The indexes of the resources to protect, most urgent first.
+    pub(super) resources: Vec<usize>,
+    /// The longest TTL, or `None` if leases never expire.
+    pub(super) ttl: Option<Duration>,
+    /// Whether a client makes no progress even without faults.
+    pub(super) is_blocked: bool,
+}
+
+impl Planner<'_> {
+    /// Returns a proposal for each applicable change that has one of the roles, least invasive
+    /// first. A proposal includes the other changes that its main change needs to protect the data.
+    pub(crate) fn combinations(&self, roles: &[Role]) -> Vec<Proposal> {
+        let mut proposals: Vec<(_, Proposal)> = Vec::new();
+        for main_change in self.changes(roles) {
+            let id = self.catalog()[main_change.candidate].id;
+            let is_proposed = proposals.iter().any(|(_, other)| other.id == id);
+            if is_proposed || self.apply(&[main_change].into()).wordings.is_empty() {
+                continue;
+            }
+            let main_change_only = (self.is_blocked || main_change.resource == self.resources[0])
+                .then(|| [main_change].into());
+            for changes in
+                self.minimal_covering_set(main_change).into_iter().chain(main_change_only)
+            {
+                let is_new = |new: &Proposal| {
+                    proposals.iter().all(|(_, other)| other.scenario != new.scenario)
+                };
+                if let Some(proposal) = self.propose(main_change, &changes).filter(is_new) {
+                    proposals.push(((self.rank(&changes), changes.len()), proposal));
+                    break;
+                }
+            }
+        }
+        proposals.sort_by_key(|(rank, _)| *rank);
+        proposals.into_iter().map(|(_, proposal)| proposal).collect()
+    }
+
+    /// Returns a proposal for each applicable change that has one of the roles, by itself. Changes
+    /// that the library has a switch for come first, and the others are in catalog order.
+    pub(crate) fn single_changes(&self, roles: &[Role]) -> Vec<Proposal> {
+        let changes = self.changes(roles).into_iter();
+        let mut proposals: Vec<_> = changes
+            .filter(|change| change.resource == self.resources[0])
+            .filter_map(|change| self.propose(change, &[change].into()))
+            .collect();
+        let preset = self.scenario.service.preset.as_ref().map(|library| library.preset);
+        proposals.sort_by_key(|proposal| {
+            let entry = preset.and_then(|preset| preset.remedy(proposal.id));
+            entry.is_none_or(|entry| entry.sets.is_empty())
+        });
+        proposals
+    }
+
+    /// Applies `changes`. Returns `None` if they have no effect, or give an invalid scenario or one
+    /// in which the lock service ignores part of the change.
+    fn propose(&self, main_change: Change, changes: &Changes) -> Option<Proposal> {
+        let Applied { scenario, wordings } = self.apply(changes);
+        if wordings.is_empty() || warning_count(&scenario)? > warning_count(self.scenario)? {
+            return None;
+        }
+        let mut titles: Vec<_> = wordings.values().map(|wording| wording.title.as_str()).collect();
+        titles.dedup();
+        let candidate = &self.catalog()[main_change.candidate];
+        let mut proposal = Proposal::new(candidate.id, titles.join(". "), scenario);
+        if let Some(label) = candidate.label {
+            proposal.label = label.replace("{ttl}", &self.ttl_name());
+        }
+        proposal.note = wordings.values().find_map(|wording| wording.note.clone());
+        proposal.snippets =
+            wordings.values().flat_map(|wording| &wording.snippets).copied().collect();
+        Some(proposal)
+    }
+
+    fn ttl_name(&self) -> String {
+        let service = &self.scenario.service;
+        match service.setting_name("ttl") {
+            Some(name) => format!("`{name}`"),
+            None => service.system.vocabulary.ttl.unwrap_or("lease").to_owned(),
+        }
+    }
+
+    /// Returns the catalog index of the least desirable change. Repairs to the existing design do
+    /// not count, so they come before new guards.
+    fn rank(&self, changes: &Changes) -> usize {
+        let affects_rank =
+            |change: &&Change| matches!(self.role(**change), Role::Guard | Role::Mitigation);
+        changes.iter().rfind(affects_rank).map_or(0, |change| change.candidate)
+    }
+
+    /// Returns a minimal set of changes that covers the design and depends on `main_change`.
+    fn minimal_covering_set(&self, main_change: Change) -> Option<Changes> {
+        if self.role(main_change) == Role::Mitigation {
+            return None;
+        }
+        let applied = [&[][..], &[Role::Support], &[Role::Support, Role::Guard]]
+            .into_iter()
+            .map(|roles| {
+                self.apply(&self.changes(roles).into_iter().chain([main_change]).collect())
+            })
+            .find(|applied| is_covered(&applied.scenario))?;
+        let mut changes: Changes = applied.wordings.into_keys().chain([main_change]).collect();
+        let mut extras: Vec<_> =
+            changes.iter().rev().copied().filter(|extra| *extra != main_change).collect();
+        extras.sort_by_key(|extra| self.role(*extra) != Role::Guard);
+        for extra in extras {
+            changes.remove(&extra);
+            if !self.covers(&changes) {
+                changes.insert(extra);
+            }
+        }
+        let others = &changes - &[main_change].into();
+        (self.role(main_change) == Role::Progress || !self.covers(&others)).then_some(changes)
+    }
+
+    fn covers(&self, changes: &Changes) -> bool {
+        is_covered(&self.apply(changes).scenario)
+    }
+
+    fn apply(&self, changes: &Changes) -> Applied {
+        let Self { scenario: original, is_blocked, .. } = *self;
+        let ttl = self.ttl.filter(|_| uses_lock(original));
+        let mut applied = Applied { scenario: original.clone(), wordings: BTreeMap::new() };
+        for &change in changes {
+            let mut edited = applied.scenario.clone();
+            let mut editor = Editor {
+                original,
+                scenario: &mut edited,
+                resource: change.resource,
+                ttl,
+                is_blocked,
+                stated_setting: None,
+                note: None,
+                snippets: Vec::new(),
+            };
+            if let Some(title) = library::apply(&self.catalog()[change.candidate], &mut editor) {
+                let Editor { note, snippets, .. } = editor;
+                applied.wordings.insert(change, Wording { title, note, snippets });
+                applied.scenario = edited;
+            }
+        }
+        preserve_kinds(original, &mut applied.scenario);
+        applied
+    }
+
+    fn changes(&self, roles: &[Role]) -> Vec<Change> {
+        let all = self.resources.iter().flat_map(|&resource| {
+            (0..self.catalog().len()).map(move |candidate| Change { candidate, resource })
+        });
+        all.filter(|change| roles.contains(&self.role(*change))).collect()
+    }
+
+    fn role(&self, change: Change) -> Role {
+        self.catalog()[change.candidate].role
+    }
+
+    fn catalog(&self) -> &'static [Candidate] {
+        if self.scenario.group.is_some() { catalog::RAFT } else { catalog::LOCK }
+    }
+}
+
+/// Returns whether the scenario is valid and the guarantee analysis covers it.
+pub(super) fn is_covered(scenario: &Scenario) -> bool {
+    // The analysis ignores the end of the run, and finding the default end takes a simulation.
+    let scenario = Scenario { until: Some(Instant::ZERO + HORIZON), ..scenario.clone() };
+    scenario.guarantee().is_ok_and(|guarantee| guarantee.is_covered())
+}
+
+/// Returns the number of settings that have no effect, or `None` if the scenario is invalid.
+fn warning_count(scenario: &Scenario) -> Option<usize> {
+    // A change that makes a wrong clock irrelevant has worked.
+    let mut scenario = scenario.clone();
+    for clock in scenario.clocks_mut() {
+        clock.offset = None;
+        clock.steps.clear();
+    }
+    Some(compile(&scenario).ok()?.warnings.len())
+}

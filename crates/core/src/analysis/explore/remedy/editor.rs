@@ -1,0 +1,268 @@
+//! The scenario under repair, and helpers for editing its programs.
+
+use std::collections::BTreeMap;
+
+use crate::analysis::guarantee::Gap;
+use crate::model::resource::{Check, Checks, Kind};
+use crate::model::service::{IDLE_TIMEOUT, Vocabulary};
+use crate::scenario::{Action, Client, ProcessName, Resource, Scenario, Step, Write};
+use crate::sim::time::Duration;
+
+/// A scenario to edit and the resource to protect.
+pub(super) struct Editor<'a> {
+    /// The scenario before any change.
+    pub(super) original: &'a Scenario,
+    pub(super) scenario: &'a mut Scenario,
+    /// The index of the resource. A Raft group's register comes after the last resource.
+    pub(super) resource: usize,
+    /// The longest TTL, or `None` if leases never expire or no client takes the lock.
+    pub(super) ttl: Option<Duration>,
+    /// Whether a client makes no progress even without faults.
+    pub(super) is_blocked: bool,
+    /// The setting whose new value the remedy's title already states, if any.
+    pub(super) stated_setting: Option<&'static str>,
+    /// A sentence on how to make the change, if the title does not suffice.
+    pub(super) note: Option<String>,
+    /// The titles of the tested snippets on the lock service's card that show the change.
+    pub(super) snippets: Vec<&'static str>,
+}
+
+/// Recognizes the steps that access one resource.
+pub(super) struct Target {
+    name: ProcessName,
+    /// Whether steps that name no resource go to this resource.
+    is_default: bool,
+}
+
+impl Editor<'_> {
+    pub(super) fn resource(&mut self) -> Option<&mut Resource> {
+        self.scenario.resources.get_mut(self.resource)
+    }
+
+    pub(super) fn target(&self) -> Option<Target> {
+        Target::new(self.scenario, self.resource)
+    }
+
+    pub(super) fn vocabulary(&self) -> Vocabulary {
+        let service = &self.scenario.service;
+        let vocabulary = service.system.vocabulary;
+        Vocabulary { ttl: service.setting_name("ttl").or(vocabulary.ttl), ..vocabulary }
+    }
+
+    /// Returns the library's name for a general setting as Markdown code, if the library has it.
+    pub(super) fn setting_code(&self, key: &str) -> Option<String> {
+        self.scenario.service.setting_name(key).map(|name| format!("`{name}`"))
+    }
+
+    /// Returns the name of the TTL for a title that states its new value. `general` is the lock
+    /// service's name for it.
+    pub(super) fn state_ttl_name(&mut self, general: &str) -> String {
+        let service = &self.scenario.service;
+        self.stated_setting = service.setting_name("ttl").or(service.setting_name(IDLE_TIMEOUT));
+        self.stated_setting.map_or_else(|| format!("the {general}"), |name| format!("`{name}`"))
+    }
+
+    /// Returns " to NAME" if the scenario has several resources, and otherwise nothing.
+    pub(super) fn destination(&self) -> String {
+        match &self.scenario.resources[..] {
+            [_] => String::new(),
+            resources => format!(" to {}", resources[self.resource].name),
+        }
+    }
+
+    pub(super) fn kind(&self) -> Option<Kind> {
+        let exists = self.resource < self.original.resources.len();
+        exists.then(|| self.original.resource_kind(self.resource))
+    }
+
+    /// Returns whether the resource is storage to which the user can add checks.
+    pub(super) fn can_add_checks(&self) -> bool {
+        self.kind().is_some_and(|kind| kind != Kind::Effects)
+            && !checks(&self.original.resources[self.resource]).contains(&Check::External)
+    }
+
+    pub(super) fn checks_tokens(&self) -> bool {
+        self.scenario.resources.get(self.resource).is_some_and(checks_tokens)
+    }
+
+    /// Returns whether an access to the resource has this gap.
+    pub(super) fn has_gap(&self, gap: Gap) -> bool {
+        self.scenario.guarantee().is_ok_and(|guarantee| {
+            guarantee
+                .gaps()
+                .any(|(access, other)| access.resource.index() == self.resource && other == gap)
+        })
+    }
+
+    /// Returns whether one client sends the resource different values under the same key.
+    pub(super) fn has_coarse_key(&mut self) -> bool {
+        let Some(target) = self.target() else { return false };
+        self.scenario.clients.iter_mut().any(|client| {
+            let steps = flatten(&mut client.steps).into_iter();
+            let mut values = BTreeMap::new();
+            steps.filter(|step| target.is_written_by(step)).filter_map(as_write).any(|write| {
+                let Some(key) = &write.idempotency_key else { return false };
+                *values.entry(key.clone()).or_insert_with(|| write.value.clone()) != write.value
+            })
+        })
+    }
+
+    /// Returns every client's writes to the resource.
+    pub(super) fn writes(&mut self) -> Vec<&mut Write> {
+        let Some(target) = self.target() else { return Vec::new() };
+        let steps = all_steps(self.scenario).filter(|step| target.is_written_by(step));
+        steps.filter_map(as_write).collect()
+    }
+}
+
+impl Target {
+    pub(super) fn new(scenario: &Scenario, index: usize) -> Option<Self> {
+        let name = scenario.resources.get(index)?.name.clone();
+        let group = scenario.group.as_ref();
+        let is_default = group.map_or(index == 0, |group| group.writes_to.as_ref() == Some(&name));
+        Some(Self { name, is_default })
+    }
+
+    fn matches(&self, name: Option<&ProcessName>) -> bool {
+        name.map_or(self.is_default, |name| *name == self.name)
+    }
+
+    pub(super) fn is_written_by(&self, step: &Step) -> bool {
+        matches!(&step.action, Action::Write(write) if self.matches(write.to.as_ref()))
+    }
+
+    pub(super) fn is_read_by(&self, step: &Step) -> bool {
+        matches!(&step.action, Action::Read { from, .. } if self.matches(from.as_ref()))
+    }
+
+    /// Adds a read after each acquire that leads to a write without a read, or at the start of a
+    /// program that has neither an acquire nor a read. Returns whether a read was added.
+    pub(super) fn insert_reads(&self, steps: &mut Vec<Step>) -> bool {
+        let changed = self.insert_reads_after_acquires(steps);
+        let is_blind = self.writes_first(steps);
+        if is_blind {
+            steps.insert(0, self.read_step());
+        }
+        changed || is_blind
+    }
+
+    fn insert_reads_after_acquires(&self, steps: &mut Vec<Step>) -> bool {
+        let mut changed = false;
+        for index in (0..steps.len()).rev() {
+            if let Action::Repeat { steps: inner, .. } = &mut steps[index].action {
+                changed |= self.insert_reads_after_acquires(inner);
+            } else if is_acquire(&steps[index]) && self.writes_first(&mut steps[index..]) {
+                steps.insert(index + 1, self.read_step());
+                changed = true;
+            }
+        }
+        changed
+    }
+
+    /// Returns whether the first access to the resource is a write.
+    fn writes_first(&self, steps: &mut [Step]) -> bool {
+        let mut steps = flatten(steps).into_iter();
+        let first = steps.find(|step| self.is_read_by(step) || self.is_written_by(step));
+        first.is_some_and(|step| self.is_written_by(step))
+    }
+
+    fn read_step(&self) -> Step {
+        let from = (!self.is_default).then(|| self.name.clone());
+        Step { label: None, action: Action::Read { from, served_by: None } }
+    }
+
+    /// Turns every write into a read-modify-write. Returns whether any write was blind.
+    pub(super) fn base_writes_on_reads(&self, scenario: &mut Scenario) -> bool {
+        let mut changed = false;
+        let steps = all_steps(scenario).filter(|step| self.is_written_by(step));
+        for write in steps.filter_map(as_write).filter(|write| is_blind(write)) {
+            write.depends_on_read = Some(true);
+            changed = true;
+        }
+        for client in &mut scenario.clients {
+            self.insert_reads(&mut client.steps);
+        }
+        changed
+    }
+}
+
+/// Explicitly sets the kind of each resource whose implied kind an edit would otherwise change.
+pub(super) fn preserve_kinds(original: &Scenario, changed: &mut Scenario) {
+    for index in 0..original.resources.len() {
+        let kind = original.resource_kind(index);
+        if changed.resource_kind(index) != kind {
+            changed.resources[index].kind = Some(kind);
+        }
+    }
+}
+
+pub(super) fn checks(resource: &Resource) -> &[Check] {
+    resource.check.as_ref().map_or(&[], Checks::as_slice)
+}
+
+pub(super) fn checks_tokens(resource: &Resource) -> bool {
+    checks(resource).iter().any(|check| check.compares_tokens())
+}
+
+/// Removes the matching checks, and the settings that only those checks use.
+pub(super) fn remove_checks(resource: &mut Resource, matches: impl Fn(Check) -> bool) {
+    let (removed, kept): (Vec<_>, Vec<_>) =
+        checks(resource).iter().copied().partition(|check| matches(*check));
+    if removed.iter().any(|check| check.compares_tokens()) {
+        resource.fence_on = None;
+        resource.highest_token = None;
+    }
+    if removed.contains(&Check::IdempotencyKey) {
+        resource.retention = None;
+    }
+    resource.check = Some(if kept.is_empty() { Check::None.into() } else { kept.into() });
+}
+
+/// Returns whether the written value is independent of what the client read.
+pub(super) fn is_blind(write: &Write) -> bool {
+    write.depends_on_read != Some(true) && write.add.is_none()
+}
+
+pub(super) fn as_write(step: &mut Step) -> Option<&mut Write> {
+    match &mut step.action {
+        Action::Write(write) => Some(write),
+        _ => None,
+    }
+}
+
+/// Returns the steps in program order, with each repeat replaced by its body.
+pub(super) fn flatten(steps: &mut [Step]) -> Vec<&mut Step> {
+    let mut flat = Vec::new();
+    for step in steps {
+        match step {
+            Step { action: Action::Repeat { steps, .. }, .. } => flat.extend(flatten(steps)),
+            step => flat.push(step),
+        }
+    }
+    flat
+}
+
+pub(super) fn all_steps(scenario: &mut Scenario) -> impl Iterator<Item = &mut Step> {
+    scenario.clients.iter_mut().flat_map(|client| flatten(&mut client.steps))
+}
+
+pub(super) fn uses_lock(scenario: &Scenario) -> bool {
+    scenario.clients.iter().any(|client| any_step(&client.steps, &is_acquire))
+}
+
+/// Returns the clients that acquire the lock.
+pub(super) fn holders(scenario: &mut Scenario) -> impl Iterator<Item = &mut Client> {
+    scenario.clients.iter_mut().filter(|client| any_step(&client.steps, &is_acquire))
+}
+
+pub(super) fn is_acquire(step: &Step) -> bool {
+    matches!(step.action, Action::Acquire { .. } | Action::TryAcquire { .. })
+}
+
+/// Returns whether any step matches, including steps inside repeats.
+pub(super) fn any_step(steps: &[Step], predicate: &dyn Fn(&Step) -> bool) -> bool {
+    steps.iter().any(|step| match &step.action {
+        Action::Repeat { steps, .. } => any_step(steps, predicate),
+        _ => predicate(step),
+    })
+}

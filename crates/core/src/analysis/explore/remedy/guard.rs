@@ -1,0 +1,285 @@
+//! Remedies that add a check to a resource, or supply something that a check relies on.
+
+use std::collections::BTreeSet;
+use std::iter;
+
+use crate::analysis::explore::remedy::editor::{
+    Editor, all_steps, any_step, as_write, checks, flatten, holders, is_acquire, is_blind,
+    remove_checks, uses_lock,
+};
+use crate::analysis::guarantee::Gap;
+use crate::model::client::{Else, TokenChoice};
+use crate::model::resource::{Check, Kind};
+use crate::model::service::Vocabulary;
+use crate::scenario::{Action, FenceOn, Resource, ServedBy, Step};
+use crate::trace::describe::leading_name;
+
+/// Describes what a check makes a resource do, or returns `None` if it offers no protection.
+pub(super) fn check_title(
+    resource: &Resource,
+    check: Check,
+    vocabulary: Vocabulary,
+) -> Option<String> {
+    let phrase = match check {
+        Check::Token | Check::TokenOneWriter => "checks the token",
+        Check::Version => &format!("compares the {} that the writer read", vocabulary.version),
+        Check::IdempotencyKey => "detects duplicates by idempotency key",
+        Check::LockKey => "accepts writes only from the lock holder",
+        Check::None | Check::External | Check::TokenEqual => return None,
+    };
+    Some(format!("{} {phrase}", leading_name(&resource.name)))
+}
+
+/// Adds a check to the resource and returns `title`, or `None` if it already has that check.
+pub(super) fn add_check(editor: &mut Editor<'_>, check: Check, title: String) -> Option<String> {
+    // A token check that blocks clients would still block them after the new check is added.
+    let replaces_token =
+        editor.is_blocked && editor.checks_tokens() && check != Check::IdempotencyKey;
+    let resource = editor.resource().filter(|resource| !checks(resource).contains(&check))?;
+    if replaces_token {
+        remove_checks(resource, Check::compares_tokens);
+    }
+    let kept = checks(resource).iter().copied().filter(|check| !check.is_noop());
+    resource.check = Some(kept.chain([check]).collect::<Vec<_>>().into());
+    Some(if replaces_token { format!("{title}, instead of checking the token") } else { title })
+}
+
+pub(super) fn check_token(editor: &mut Editor<'_>) -> Option<String> {
+    let token = editor.vocabulary().token?;
+    if !editor.can_add_checks() || !uses_lock(editor.scenario) || editor.checks_tokens() {
+        return None;
+    }
+    let reads_first = editor.writes().iter().any(|write| !is_blind(write));
+    let requests = if reads_first { "read and write" } else { "write" };
+    let title = format!("Send a fencing token with every {requests}{}", editor.destination());
+    let title = add_check(editor, Check::Token, title)?;
+    // A token on writes alone does not reveal that the read before the write is stale.
+    fence_reads(editor);
+    editor.scenario.service.configure(token.settings);
+    editor.note = token.name.map(|name| format!("Use {name}."));
+    editor.snippets = editor
+        .vocabulary()
+        .token_snippet
+        .into_iter()
+        .chain([Vocabulary::TOKEN_CHECK_SNIPPET])
+        .collect();
+    Some(title)
+}
+
+pub(super) fn use_best_token(editor: &mut Editor<'_>) -> Option<String> {
+    let token = editor.vocabulary().token.filter(|_| editor.checks_tokens())?;
+    let name = token.name?;
+    editor.scenario.service.configure(token.settings).then(|| format!("Use {name} as the token"))
+}
+
+pub(super) fn fence_reads(editor: &mut Editor<'_>) -> Option<String> {
+    if !editor.checks_tokens() || editor.writes().iter().all(|write| is_blind(write)) {
+        return None;
+    }
+    let old = editor.resource()?.fence_on.replace(FenceOn::ReadsAndWrites);
+    (old != Some(FenceOn::ReadsAndWrites)).then(|| "Check the token on reads too".to_owned())
+}
+
+pub(super) fn accept_newer_tokens(editor: &mut Editor<'_>) -> Option<String> {
+    let resource =
+        editor.resource().filter(|resource| checks(resource).contains(&Check::TokenEqual))?;
+    let relax = |check| if check == Check::TokenEqual { Check::Token } else { check };
+    resource.check = Some(checks(resource).iter().copied().map(relax).collect::<Vec<_>>().into());
+    Some(format!("Have {} accept newer tokens too", resource.name))
+}
+
+pub(super) fn compare_and_set(editor: &mut Editor<'_>) -> Option<String> {
+    if !editor.can_add_checks() || editor.writes().iter().any(|write| is_blind(write)) {
+        return None;
+    }
+    add_version_check(editor)
+}
+
+fn add_version_check(editor: &mut Editor<'_>) -> Option<String> {
+    let version = editor.vocabulary().version;
+    let title = format!("Write{} with the {version} that you read", editor.destination());
+    editor.note = Some("The target rejects the write if anyone wrote in between.".to_owned());
+    add_check(editor, Check::Version, title)
+}
+
+/// Applies compare-and-set to blind writes. The check alone would not protect them, because a
+/// former holder can read the current version and then write its old value.
+pub(super) fn rewrite_for_compare_and_set(editor: &mut Editor<'_>) -> Option<String> {
+    const REWRITE: &str = "Compute every write from a read";
+    if !editor.can_add_checks() || !editor.target()?.base_writes_on_reads(editor.scenario) {
+        return None;
+    }
+    let check = add_version_check(editor);
+    Some(check.map_or_else(|| REWRITE.to_owned(), |check| format!("{REWRITE}. {check}")))
+}
+
+pub(super) fn keep_in_lock_store(editor: &mut Editor<'_>) -> Option<String> {
+    let has_store = editor.scenario.service.system.supports_lock_key;
+    if !has_store || !editor.can_add_checks() || !uses_lock(editor.scenario) {
+        return None;
+    }
+    let vocabulary = editor.vocabulary();
+    let is_reconfigured = editor.scenario.service.configure(vocabulary.own_store_settings);
+    let title = vocabulary.own_store_advice.to_owned();
+    editor.snippets.extend(vocabulary.own_store_snippet);
+    add_check(editor, Check::LockKey, title.clone()).or(is_reconfigured.then_some(title))
+}
+
+pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
+    let kind = editor.kind()?;
+    let checks_keys = checks(editor.resource()?).contains(&Check::IdempotencyKey);
+    editor.snippets.push(Vocabulary::KEY_SNIPPET);
+    if kind == Kind::Register && editor.has_gap(Gap::CountedTwice) {
+        return key_additions(editor);
+    }
+    let name = editor.resource()?.name.clone();
+    let has_coarse_key = editor.has_coarse_key();
+    let mut writes = editor.writes();
+    let pairs: BTreeSet<_> =
+        writes.iter().map(|write| (&write.value, write.idempotency_key.as_ref())).collect();
+    let values: BTreeSet<_> = pairs.iter().map(|(value, _)| value).collect();
+    let keys: BTreeSet<_> = pairs.iter().filter_map(|(_, key)| *key).collect();
+    if !(checks_keys || kind == Kind::Effects || kind == Kind::Log && !keys.is_empty()) {
+        return None;
+    }
+    // On effects and logs, clients may send different values for the work that a key names.
+    let names_work = match kind {
+        Kind::Register => keys.len() == pairs.len(),
+        Kind::Effects | Kind::Log => !has_coarse_key && pairs.iter().all(|(_, key)| key.is_some()),
+    };
+    if names_work && values.len() == pairs.len() {
+        let title = format!("Have {name} detect duplicates by their idempotency key");
+        return add_check(editor, Check::IdempotencyKey, title);
+    }
+    // An addition has no value that could name the work.
+    if values.iter().any(|value| value.is_empty()) {
+        return None;
+    }
+    for write in &mut writes {
+        write.idempotency_key = Some(write.value.clone());
+    }
+    let title = format!("Send an idempotency key that names the work{}", editor.destination());
+    add_check(editor, Check::IdempotencyKey, title.clone());
+    editor.note = Some("Every retry and every successor must send the same key.".to_owned());
+    Some(title)
+}
+
+/// Gives each addition a key of its own. A step in a loop would need a new key in every round,
+/// which a scenario cannot express.
+fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
+    let target = editor.target().filter(|_| editor.can_add_checks())?;
+    for client in &mut editor.scenario.clients {
+        let is_loop_with_write = |step: &Step| match &step.action {
+            Action::Repeat { steps, .. } => any_step(steps, &|step| target.is_written_by(step)),
+            _ => false,
+        };
+        if client.steps.iter().any(is_loop_with_write) {
+            return None;
+        }
+        let steps = client.steps.iter_mut().filter(|step| target.is_written_by(step));
+        let additions = steps.filter_map(as_write).filter(|write| write.add.is_some());
+        for (index, write) in additions.enumerate() {
+            write.idempotency_key = Some(format!("{} {}", client.name, index + 1));
+        }
+    }
+    // The key goes first, so that a retry gets the original result instead of a rejection.
+    let resource = editor.resource()?;
+    let others = checks(resource)
+        .iter()
+        .copied()
+        .filter(|check| !check.is_noop() && *check != Check::IdempotencyKey);
+    resource.check =
+        Some(iter::once(Check::IdempotencyKey).chain(others).collect::<Vec<_>>().into());
+    Some(format!("Send {} an idempotency key with each addition", resource.name))
+}
+
+pub(super) fn keep_keys(editor: &mut Editor<'_>) -> Option<String> {
+    let resource =
+        editor.resource().filter(|resource| checks(resource).contains(&Check::IdempotencyKey))?;
+    resource.retention.take()?;
+    Some(format!("Have {} keep its idempotency keys forever", resource.name))
+}
+
+pub(super) fn send_own_token(editor: &mut Editor<'_>) -> Option<String> {
+    let mut changed = false;
+    for write in editor.writes() {
+        changed |= write.token.take_if(|token| *token != TokenChoice::Own).is_some();
+    }
+    (changed && editor.can_add_checks())
+        .then(|| "Send the token that came with the lock".to_owned())
+}
+
+pub(super) fn use_own_identities(editor: &mut Editor<'_>) -> Option<String> {
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        changed |= client.identity.take().is_some();
+    }
+    changed.then(|| "Give each process its own identity".to_owned())
+}
+
+pub(super) fn use_one_node(editor: &mut Editor<'_>) -> Option<String> {
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        changed |= client.connects_to.take().is_some();
+    }
+    changed.then(|| "Take every lock on the same server".to_owned())
+}
+
+pub(super) fn exit_if_denied(editor: &mut Editor<'_>) -> Option<String> {
+    let mut changed = false;
+    for step in all_steps(editor.scenario) {
+        if let Action::TryAcquire { on_failure } = &mut step.action {
+            changed |= on_failure.take_if(|on_failure| *on_failure == Else::Continue).is_some();
+        }
+    }
+    changed.then(|| "Skip the work if the lock is not granted".to_owned())
+}
+
+/// Makes each writer acquire the lock before its first write and release it after its last.
+pub(super) fn write_under_lock(editor: &mut Editor<'_>) -> Option<String> {
+    let target = editor.target().filter(|_| uses_lock(editor.scenario))?;
+    let writes =
+        |step: &Step| any_step(std::slice::from_ref(step), &|step| target.is_written_by(step));
+    let mut changed = false;
+    for steps in editor.scenario.clients.iter_mut().map(|client| &mut client.steps) {
+        let Some(last) = steps.iter().rposition(writes) else { continue };
+        if !any_step(steps, &is_acquire) {
+            let acquire = Action::Acquire { retry_every: None, give_up_after: None };
+            steps.insert(last + 1, Step { label: None, action: Action::Release });
+            steps.insert(0, Step { label: None, action: acquire });
+            changed = true;
+        } else if let Some(release) =
+            steps[..last].iter().rposition(|step| step.action == Action::Release)
+            && !any_step(&steps[release..=last], &is_acquire)
+        {
+            steps[release..=last].rotate_left(1);
+            changed = true;
+        }
+    }
+    changed.then(|| "Hold the lock for every write".to_owned())
+}
+
+pub(super) fn read_under_lock(editor: &mut Editor<'_>) -> Option<String> {
+    let target = editor.target()?;
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        let steps = flatten(&mut client.steps).into_iter();
+        let mut writes = steps.filter(|step| target.is_written_by(step)).filter_map(as_write);
+        if writes.any(|write| !is_blind(write)) {
+            changed |= target.insert_reads(&mut client.steps);
+        }
+    }
+    changed.then(|| "Read after acquiring the lock".to_owned())
+}
+
+pub(super) fn bypass_cache(editor: &mut Editor<'_>) -> Option<String> {
+    let target = editor.target()?;
+    let mut changed = false;
+    for step in all_steps(editor.scenario).filter(|step| target.is_read_by(step)) {
+        if let Action::Read { served_by, .. } = &mut step.action {
+            changed |= served_by.take_if(|source| *source == ServedBy::OwnCopy).is_some();
+        }
+    }
+    let name = &editor.resource()?.name;
+    changed.then(|| format!("Read from {name}, not from a local copy"))
+}

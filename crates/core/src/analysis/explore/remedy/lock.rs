@@ -1,0 +1,300 @@
+//! Remedies that change how clients hold the lock.
+
+use crate::analysis::explore::remedy::editor::{Editor, all_steps, any_step, holders, uses_lock};
+use crate::scenario::{Action, CheckMethod, CheckStep, Clock, Service, Step, lease_settings};
+use crate::sim::protocol::{
+    AfterRestart, AutoRelease, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection,
+    OnDeniedRenewal, OnLoss, ReleaseChecks, RenewalMode, Ttl,
+};
+use crate::sim::time::Duration;
+use crate::trace::describe::short_duration;
+
+/// Common TTLs, in seconds.
+const TTLS: [u64; 13] =
+    [5, 10, 30, 60, 120, 300, 600, 1800, 3600, 2 * 3600, 6 * 3600, 12 * 3600, 24 * 3600];
+
+/// Returns the shortest common TTL of at least `min` that the lock service neither rejects nor
+/// clamps, or else the longest such TTL.
+fn choose_ttl(service: &Service, min: Duration) -> Option<Duration> {
+    let is_allowed = |duration: &Duration| {
+        let ttl = Ttl::After(*duration);
+        service.granted_ttl(ttl) == ttl
+            && (service.system.validate)(&service.default_client(ttl)).is_none()
+    };
+    let allowed: Vec<_> = TTLS.into_iter().map(Duration::from_seconds).filter(is_allowed).collect();
+    let common = allowed.iter().copied().find(|ttl| *ttl >= min);
+    common.or(Some(min).filter(is_allowed)).or(allowed.last().copied())
+}
+
+pub(super) fn add_ttl(editor: &mut Editor<'_>) -> Option<String> {
+    const USUAL_TTL: Duration = Duration::from_seconds(30);
+    if editor.ttl.is_some() || !uses_lock(editor.scenario) {
+        return None;
+    }
+    let name = editor.vocabulary().ttl?;
+    let job = editor.scenario.longest_job();
+    let system_ttl = editor.scenario.service.system.ttl.duration();
+    let ttl = match system_ttl {
+        Some(ttl) => choose_ttl(&editor.scenario.service, ttl.max(job.times(2)))?,
+        None => USUAL_TTL,
+    };
+    editor.scenario.set_ttl(Ttl::After(ttl));
+    editor.ttl = Some(ttl);
+    let name = editor.state_ttl_name(name);
+    let mut title = format!("Let the lock expire: set {name} to {}", short_duration(ttl));
+    // The clients of a lock that normally has no TTL must learn to renew it.
+    if (system_ttl.is_none() || ttl < job.times(2))
+        && let Some(renewal) = renew(editor)
+    {
+        title = format!("{title}. {renewal}");
+    }
+    Some(title)
+}
+
+/// Makes clients that ask for the lock only once wait for it instead.
+pub(super) fn wait_for_lock(editor: &mut Editor<'_>) -> Option<String> {
+    let mut changed = false;
+    for step in all_steps(editor.scenario) {
+        if step.action == (Action::TryAcquire { on_failure: None }) {
+            step.action = Action::Acquire { retry_every: None, give_up_after: None };
+            changed = true;
+        }
+    }
+    changed.then(|| "Wait for the lock with a blocking acquire, instead of trying once".to_owned())
+}
+
+/// Lifts the limit on the number of attempts to acquire the lock.
+pub(super) fn keep_trying(editor: &mut Editor<'_>) -> Option<String> {
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        if lease_settings(editor.original, &client.lease).retry.acquire_attempts > 0 {
+            client.lease.acquire_attempts = Some(0);
+            changed = true;
+        }
+    }
+    changed.then(|| "Keep trying until the lock is granted".to_owned())
+}
+
+pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
+    let name = editor.vocabulary().ttl?;
+    let old = editor.ttl?;
+    let job = editor.scenario.longest_job();
+    let renews = holders(editor.scenario)
+        .all(|client| lease_settings(editor.original, &client.lease).renew_every.is_some());
+    // A lease that is not renewed must cover the job, with room to spare.
+    let min = if job >= old && !renews { job.times(2) } else { old.times(4) };
+    let ttl = choose_ttl(&editor.scenario.service, min).filter(|ttl| *ttl > old)?;
+    set_ttl(editor, ttl);
+    let name = editor.state_ttl_name(name);
+    Some(format!("Raise {name} to {}", short_duration(ttl)))
+}
+
+pub(super) fn use_server_clock(editor: &mut Editor<'_>) -> Option<String> {
+    // Correct clocks agree with the server's, so the change would have no effect.
+    editor.scenario.clocks_mut().find(|clock| **clock != Clock::default())?;
+    let settings = editor.vocabulary().server_clock_settings;
+    let changes_service = editor.scenario.service.configure(settings);
+    let mut changes_clients = false;
+    for client in holders(editor.scenario) {
+        if client.lease.counted_from == Some(CountedFrom::Timestamp) {
+            client.lease.counted_from = Some(CountedFrom::Request);
+            changes_clients = true;
+        }
+    }
+    let title = match (changes_service, changes_clients) {
+        (true, true) => "Use only the server's clock for the expiry, and count from the request",
+        (true, false) => "Set and check the expiry with the server's clock",
+        (false, true) => "Count the deadline from the request, not from the lease's timestamp",
+        (false, false) => return None,
+    };
+    Some(title.to_owned())
+}
+
+pub(super) fn longer_work_limit(editor: &mut Editor<'_>) -> Option<String> {
+    let longest = editor.scenario.longest_job();
+    let limit = longest.times(2);
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        let old = lease_settings(editor.original, &client.lease).renewal.work_limit;
+        if old.is_some_and(|old| old <= longest) {
+            client.lease.work_limit = Some(Some(limit));
+            changed = true;
+        }
+    }
+    editor.stated_setting = editor.original.service.setting_name("work_limit");
+    let name = editor.setting_code("work_limit").unwrap_or_else(|| "the work limit".to_owned());
+    changed.then(|| format!("Raise {name} to {}", short_duration(limit)))
+}
+
+/// Changes the TTL without turning off any client's renewals.
+pub(super) fn set_ttl(editor: &mut Editor<'_>, ttl: Duration) {
+    editor.scenario.set_ttl(Ttl::After(ttl));
+    // Some client libraries renew automatically only with their default TTL.
+    if editor.scenario.service.default_client(Ttl::After(ttl)).renew_every.is_none() {
+        for (client, old) in editor.scenario.clients.iter_mut().zip(&editor.original.clients) {
+            if let Some(every) = lease_settings(editor.original, &old.lease).renew_every {
+                client.lease.renew_every = Some(Some(every));
+            }
+        }
+    }
+}
+
+/// Makes every holder release the lock. Returns a title suffix, which is empty if nothing changed.
+pub(super) fn add_releases(editor: &mut Editor<'_>) -> &'static str {
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        if !any_step(&client.steps, &|step| step.action == Action::Release) {
+            let end = client.steps.iter().take_while(|step| step.action != Action::Exit).count();
+            client.steps.insert(end, Step { label: None, action: Action::Release });
+            changed = true;
+        }
+    }
+    if changed { " and release after the last step" } else { "" }
+}
+
+pub(super) fn renew(editor: &mut Editor<'_>) -> Option<String> {
+    let every = renewal_interval(editor.ttl?);
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        let renews = lease_settings(editor.original, &client.lease)
+            .renew_every
+            .is_some_and(|old| old <= every);
+        if !renews {
+            client.lease.renew_every = Some(Some(every));
+        }
+        changed |= !renews;
+    }
+    let title_suffix = add_releases(editor);
+    let advice = editor.vocabulary().renew;
+    changed.then(|| format!("{advice} every {}{title_suffix}", short_duration(every)))
+}
+
+pub(super) fn check_before_write(editor: &mut Editor<'_>) -> Option<String> {
+    let target = editor.target().filter(|_| editor.vocabulary().can_check)?;
+    let writes = |step: &Step| target.is_written_by(step);
+    let check = Action::Check(CheckStep { method: CheckMethod::Service, on_failure: None });
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        changed |= insert_before(&mut client.steps, &writes, &check);
+    }
+    changed.then(|| "Check the lease right before writing".to_owned())
+}
+
+pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
+    let ttl = editor.ttl.filter(|_| editor.scenario.service.features().has_ttl)?;
+    let margin = Duration::from_micros(ttl.micros() / 5);
+    let target = editor.target()?;
+    let writes = |step: &Step| target.is_written_by(step);
+    let check = Action::Check(CheckStep { method: CheckMethod::Local, on_failure: None });
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        let old = client.lease;
+        client.lease.safety_margin = old.safety_margin.max(Some(margin));
+        client.lease.counted_from = Some(CountedFrom::Request);
+        let settings = lease_settings(editor.original, &old);
+        cancel_work(&mut client.lease, &settings, LossDetection::Deadline);
+        if settings.ownership.auto_release == AutoRelease::OnStop {
+            client.lease.auto_release = Some(AutoRelease::Off);
+        }
+        if settings.deadline.grace_period != Some(Duration::ZERO) {
+            client.lease.grace_period = Some(Some(Duration::ZERO));
+        }
+        // Without renewals, the client would stop before its work is done.
+        client.lease.renew_every = Some(settings.renew_every.or(Some(renewal_interval(ttl))));
+        changed |= client.lease != old;
+        changed |= insert_before(&mut client.steps, &writes, &check);
+    }
+    let title_suffix = add_releases(editor);
+    changed
+        .then(|| format!("Renew{title_suffix}, and stop {} before expiry", short_duration(margin)))
+}
+
+pub(super) fn cancel_on_loss(editor: &mut Editor<'_>) -> Option<String> {
+    let has_events = editor.scenario.service.features().has_events;
+    let detection = if has_events { LossDetection::Event } else { LossDetection::Reply };
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        let old = lease_settings(editor.original, &client.lease);
+        cancel_work(&mut client.lease, &old, detection);
+        if old.loss.on_denied_renewal == OnDeniedRenewal::Ignore {
+            client.lease.on_denied_renewal = Some(OnDeniedRenewal::Loss);
+        }
+        changed |= lease_settings(editor.original, &client.lease) != old;
+    }
+    changed.then(|| "Cancel the work on learning that the lease is lost".to_owned())
+}
+
+/// Makes a client with the settings `old` detect a loss and interrupt its work immediately.
+fn cancel_work(lease: &mut LeaseOverrides, old: &LeaseSettings, detection: LossDetection) {
+    lease.loss_detection = Some(old.loss.loss_detection.max(detection));
+    lease.in_flight = Some(InFlight::Cancel);
+    lease.stop_delay = None;
+    if old.loss.on_loss == OnLoss::Ignore {
+        lease.on_loss = Some(OnLoss::Stop);
+    }
+}
+
+pub(super) fn stop_without_release(editor: &mut Editor<'_>) -> Option<String> {
+    // Without a fault, the release is too quick to be worth skipping.
+    editor.original.faults.first()?;
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        if lease_settings(editor.original, &client.lease).ownership.auto_release != AutoRelease::Off
+        {
+            client.lease.auto_release = Some(AutoRelease::Off);
+            changed = true;
+        }
+    }
+    changed.then(|| "Stop at the deadline, without trying to release the lease first".to_owned())
+}
+
+pub(super) fn release_only_if_held(editor: &mut Editor<'_>) -> Option<String> {
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        let checks = &mut client.lease.release_checks;
+        changed |= checks.take_if(|checks| *checks == ReleaseChecks::Nothing).is_some();
+    }
+    changed.then(|| "Release the lease only if the client still holds it".to_owned())
+}
+
+pub(super) fn renew_only_if_held(editor: &mut Editor<'_>) -> Option<String> {
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        changed |= client.lease.renewal_mode.take_if(|mode| *mode != RenewalMode::Grant).is_some();
+    }
+    changed.then(|| "Renew the lease only if the client still holds it".to_owned())
+}
+
+pub(super) fn forget_on_restart(editor: &mut Editor<'_>) -> Option<String> {
+    let mut changed = false;
+    for client in holders(editor.scenario) {
+        let mode = &mut client.lease.after_restart;
+        changed |= mode.take_if(|mode| *mode == AfterRestart::Believe).is_some();
+    }
+    changed.then(|| "Forget the lease after a restart".to_owned())
+}
+
+/// Returns a third of the TTL, so that the lease survives a lost renewal. Intervals longer than a
+/// second are rounded down to whole seconds.
+fn renewal_interval(ttl: Duration) -> Duration {
+    let millis = ttl.micros() / 3000;
+    Duration::from_millis(if millis > 1000 { millis / 1000 * 1000 } else { millis.max(1) })
+}
+
+/// Inserts `new` before each matching step, unless it is already there. Returns whether anything
+/// changed.
+fn insert_before(steps: &mut Vec<Step>, predicate: &dyn Fn(&Step) -> bool, new: &Action) -> bool {
+    let mut changed = false;
+    let mut index = 0;
+    while index < steps.len() {
+        if let Action::Repeat { steps: inner, .. } = &mut steps[index].action {
+            changed |= insert_before(inner, predicate, new);
+        } else if predicate(&steps[index]) && (index == 0 || steps[index - 1].action != *new) {
+            steps.insert(index, Step { label: None, action: new.clone() });
+            index += 1;
+            changed = true;
+        }
+        index += 1;
+    }
+    changed
+}

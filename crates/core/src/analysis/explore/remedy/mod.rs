@@ -1,0 +1,155 @@
+//! Proposes design changes, and tests each by analyzing and searching the changed scenario.
+//!
+//! [`crate::analysis::assessment`] decides which changes to ask for, and which of them to offer.
+
+mod catalog;
+mod combine;
+mod editor;
+mod guard;
+mod library;
+mod lock;
+mod outage;
+mod patch;
+mod raft;
+mod safeguard;
+
+use crate::analysis::explore::progress::find_blocked;
+use crate::analysis::explore::search::{Baseline, Search};
+use crate::analysis::explore::{Explorer, Options, Rating, Safety, Task, without_faults};
+use crate::analysis::guarantee::store_caveat;
+use crate::scenario::Scenario;
+use crate::trace::describe::capitalized;
+
+pub(crate) use catalog::{Role, has_role};
+pub(crate) use combine::{Planner, Proposal};
+pub(crate) use outage::Outage;
+
+pub use safeguard::READ_FIRST_ID;
+pub(crate) use safeguard::weakenings;
+
+/// Returns the scenario to search in order to rate its design.
+///
+/// That is the scenario without its own faults, unless those contradict an assumption that would
+/// otherwise protect it. A user who enters such a fault says that it can happen.
+pub(crate) fn design_of(scenario: &Scenario) -> Scenario {
+    let mut design = without_faults(scenario);
+    design.clocks_mut().for_each(|clock| clock.steps.clear());
+    let depends_on_faults =
+        design != *scenario && combine::is_covered(&design) && !combine::is_covered(scenario);
+    if depends_on_faults { scenario.clone() } else { design }
+}
+
+impl Explorer {
+    /// Returns a planner for `scenario`, whose design this explorer has searched.
+    pub(crate) fn planner<'a>(&self, scenario: &'a Scenario) -> Planner<'a> {
+        let search = &self.search;
+        Planner {
+            scenario,
+            resources: search.resources_by_urgency(),
+            ttl: search.original().plan.ttl,
+            is_blocked: search.is_blocked_without_faults(),
+        }
+    }
+}
+
+impl Search {
+    fn is_blocked_without_faults(&self) -> bool {
+        // The search does not look for blocked clients if the scenario does harm. Check for them
+        // here, because a token check that blocks them would still block them after a remedy.
+        let checks_tokens = self.original().scenario.resources.iter().any(editor::checks_tokens);
+        let blocked =
+            self.blocked.or_else(|| checks_tokens.then(|| find_blocked(self.original()))?);
+        blocked.is_some_and(|blocked| blocked.after_crash_of.is_none())
+    }
+
+    /// Returns the index of each resource: the harmed one, the uncovered ones, then the others.
+    fn resources_by_urgency(&self) -> Vec<usize> {
+        let harmed = self.harmed_resource();
+        let has_gap =
+            |index| self.guarantee.gaps().any(|(access, _)| access.resource.index() == index);
+        // The extra index stands for a Raft group's register, or for a design without resources.
+        let mut resources: Vec<_> = (0..=self.original().scenario.resources.len()).collect();
+        resources.sort_by_key(|&index| (harmed != Some(index), !has_gap(index)));
+        resources
+    }
+}
+
+/// The search for harm in a changed design. It stops at the first counterexample.
+#[derive(Debug)]
+pub(crate) struct Trial {
+    search: Search,
+}
+
+/// The fate of the writes in a run without faults.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Writes {
+    /// Every client that gets its turn has a write accepted, or no client writes.
+    Succeed,
+    /// Some client gets its turn, but has no write accepted.
+    SomeFail,
+    /// No client has a write accepted.
+    AllFail,
+}
+
+impl Trial {
+    /// Starts a trial, or returns `None` if the changed scenario is invalid.
+    pub(crate) fn new(changed: &Scenario, options: Options) -> Option<Self> {
+        let design = design_of(changed);
+        let bounds = options.bounds(&design).ok()?;
+        // The search only cross-checks a design that the analysis covers.
+        let divisor = if combine::is_covered(&design) { 10 } else { 1 };
+        let search = Search::new(&design, bounds, options.budget.divided_by(divisor)).ok()?;
+        Some(Self { search: search.until_first_harm() })
+    }
+
+    /// Returns the rating of the changed design.
+    pub(crate) fn safety(&self) -> Safety {
+        self.search.safety()
+    }
+
+    /// Names the harmful fault that the trial has found, if any.
+    pub(crate) fn weakness(&self) -> Option<String> {
+        self.search.weakness()
+    }
+
+    pub(crate) fn protects(&self) -> bool {
+        self.search.rating() == Rating::Protected
+    }
+
+    /// Returns a warning if the data would live in a store that can lose it.
+    pub(crate) fn store_caveat(&self) -> Option<String> {
+        let clause = store_caveat(&self.search.original().plan, &self.search.guarantee.accesses)?;
+        Some(format!("{}.", capitalized(clause)))
+    }
+
+    /// Returns whether some client never gets the lock, although nobody crashes.
+    pub(crate) fn starves(&self) -> bool {
+        self.search.starvation().is_some()
+    }
+
+    pub(crate) fn writes(&self) -> Writes {
+        let run = self.search.baseline_run(Baseline::FaultFree);
+        let is_lock = self.search.original().scenario.group.is_none();
+        if is_lock && self.search.guarantee.has_writes() && !run.has_accepted_write {
+            Writes::AllFail
+        } else if run.starved.write.difference(run.starved.lock).is_empty() {
+            Writes::Succeed
+        } else {
+            Writes::SomeFail
+        }
+    }
+}
+
+impl Task for Trial {
+    fn step(&mut self, records: u64) {
+        self.search.step(records);
+    }
+
+    fn is_done(&self) -> bool {
+        self.search.is_done()
+    }
+
+    fn schedules(&self) -> u64 {
+        self.search.schedules()
+    }
+}

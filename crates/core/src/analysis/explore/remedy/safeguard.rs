@@ -1,0 +1,65 @@
+//! Weakens a design, to find out which safeguards it depends on.
+
+use crate::analysis::explore::remedy::combine::{Proposal, is_covered};
+use crate::analysis::explore::remedy::editor::{
+    Target, checks, checks_tokens, preserve_kinds, remove_checks,
+};
+use crate::analysis::explore::remedy::guard::check_title;
+use crate::analysis::explore::remedy::raft;
+use crate::model::resource::{Check, Kind};
+use crate::scenario::{FenceOn, Scenario};
+
+/// The identifier of the change that makes clients read before they write.
+pub const READ_FIRST_ID: &str = "reads";
+
+/// Returns the ways to weaken a protected design. Each title names what the design has now.
+pub(crate) fn weakenings(scenario: &Scenario) -> Vec<Proposal> {
+    let title = "Clients write without reading first";
+    let reads = with_unfenced_reads(scenario)
+        .map(|changed| Proposal::new(READ_FIRST_ID, title.to_owned(), changed));
+    removals(scenario).into_iter().chain(reads).collect()
+}
+
+/// Returns the design with read-modify-writes in place of blind writes, if a token check does not
+/// cover those. Most real programs read first, and a token does not reveal that a read is stale.
+fn with_unfenced_reads(scenario: &Scenario) -> Option<Scenario> {
+    let index = scenario.resources.iter().position(checks_tokens)?;
+    let mut changed = scenario.clone();
+    let was_blind = Target::new(scenario, index)?.base_writes_on_reads(&mut changed);
+    (scenario.group.is_none() && was_blind && !is_covered(&changed)).then_some(changed)
+}
+
+/// Returns the design without each safeguard that the guarantee analysis relies on.
+fn removals(scenario: &Scenario) -> Vec<Proposal> {
+    raft::removals(scenario)
+        .into_iter()
+        .chain(Check::ALL.into_iter().filter_map(|check| without_check(scenario, check)))
+        .chain(without_read_fences(scenario))
+        .filter(|proposal| !is_covered(&proposal.scenario))
+        .collect()
+}
+
+fn without_check(original: &Scenario, check: Check) -> Option<Proposal> {
+    let mut scenario = original.clone();
+    let mut titles = Vec::new();
+    for (index, resource) in scenario.resources.iter_mut().enumerate() {
+        if checks(resource).contains(&check) {
+            titles.push(check_title(resource, check, original.service.system.vocabulary)?);
+            remove_checks(resource, |other| other == check);
+            if original.resource_kind(index) == Kind::Effects && checks(resource) == [Check::None] {
+                resource.check = Some(Check::External.into());
+            }
+        }
+    }
+    preserve_kinds(original, &mut scenario);
+    (!titles.is_empty()).then(|| Proposal::new(check.keyword(), titles.join(". "), scenario))
+}
+
+fn without_read_fences(original: &Scenario) -> Option<Proposal> {
+    let mut scenario = original.clone();
+    for resource in &mut scenario.resources {
+        resource.fence_on.take_if(|fence_on| *fence_on == FenceOn::ReadsAndWrites);
+    }
+    let title = "Reads are fenced too".to_owned();
+    (scenario != *original).then(|| Proposal::new("fence-reads", title, scenario))
+}

@@ -1,0 +1,305 @@
+//! Runs schedules without storing their traces.
+
+use crate::analysis::explore::harness::Harness;
+use crate::analysis::explore::moves::Move;
+use crate::analysis::explore::order::EventOrder;
+use crate::analysis::guarantee::{Breach, Guarantee, duplicates_request};
+use crate::check::{ClientSet, FindingId, Monitors, RawFinding};
+use crate::scenario::Simulator;
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::Observer;
+use crate::sim::protocol::{ExitCause, Note, Outcome, Payload, RequestKind};
+use crate::sim::time::Instant;
+use crate::trace::{Record, RecordKind, Trace};
+
+/// The result of running one schedule.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct RunSummary {
+    /// See [`EventOrder::signature`].
+    pub(super) signature: u64,
+    /// See [`EventOrder::outcome`].
+    pub(super) outcome: u64,
+    /// The first harm done.
+    pub(super) harm: Option<RawFinding>,
+    pub(super) starved: PendingGoals,
+    /// Whether a resource accepted any write.
+    pub(super) has_accepted_write: bool,
+    /// Whether the run hit the record limit.
+    pub(super) is_truncated: bool,
+}
+
+/// Clients that have yet to make progress.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct PendingGoals {
+    /// Clients that have not acquired the lock.
+    pub(super) lock: ClientSet,
+    /// Clients that have not had a write accepted.
+    pub(super) write: ClientSet,
+    /// Clients that had a write skipped because a different write used the same idempotency key.
+    pub(super) swallowed: ClientSet,
+}
+
+/// Runs schedules, reusing its allocations.
+#[derive(Debug, Default)]
+pub(super) struct Runner {
+    simulator: Simulator,
+    observers: Observers,
+    /// The common prefix of schedules that differ only in the duration of their last move.
+    checkpoint: Checkpoint,
+    has_checkpoint: bool,
+    /// A finding that counts as harm although its severity is lower.
+    extra_harm: Option<FindingId>,
+    /// The requests that the design assumes to arrive only once. Harm does not count in a run that
+    /// delivers one of them twice.
+    single_deliveries: Vec<RequestKind>,
+    /// The total number of records simulated.
+    pub(super) record_count: u64,
+}
+
+/// A run stopped just before a move takes effect.
+#[derive(Debug, Default)]
+struct Checkpoint {
+    simulator: Simulator,
+    observers: Observers,
+    record_count: u32,
+}
+
+#[derive(Debug, Default)]
+struct Observers {
+    monitors: Monitors,
+    order: EventOrder,
+    progress: Progress,
+}
+
+clone_in_place!(Observers { monitors, order, progress });
+
+/// The progress that clients made in a run.
+#[derive(Clone, Copy, Debug, Default)]
+struct Progress {
+    /// Clients that acquired the lock.
+    holders: ClientSet,
+    /// Clients that had a write accepted or deduplicated.
+    writers: ClientSet,
+    /// Clients that chose not to wait for the lock.
+    gave_up: ClientSet,
+}
+
+impl Runner {
+    /// Returns a runner that reports harm within the design's assumptions, except for `breaches`.
+    pub(super) fn new(guarantee: &Guarantee, breaches: &[Breach]) -> Self {
+        let tests_write_order = matches!(breaches, [Breach::OwnWritesReordered(_)]);
+        let assumed = guarantee.assumptions.iter().map(|assumption| assumption.breach);
+        let assumed = assumed.filter(|breach| guarantee.is_covered() && !breaches.contains(breach));
+        Self {
+            extra_harm: tests_write_order.then_some(FindingId::OwnWritesReordered),
+            single_deliveries: assumed.filter_map(Breach::duplicated_request).collect(),
+            ..Self::default()
+        }
+    }
+
+    /// Runs a schedule and returns its records.
+    pub(super) fn trace(&mut self, harness: &mut Harness, moves: &[Move]) -> Vec<Record> {
+        let mut trace = Trace::default();
+        self.run_with(harness, moves, &mut trace);
+        trace.records
+    }
+
+    /// Runs a schedule from the start.
+    pub(super) fn run(&mut self, harness: &mut Harness, moves: &[Move]) -> RunSummary {
+        harness.apply(moves);
+        self.observers.reset(harness);
+        self.simulator.reset(&harness.plan, &mut self.observers);
+        self.finish(harness, 0)
+    }
+
+    /// Runs a schedule whose last move has no effect before `from`, resuming from a checkpoint
+    /// there. Only that move's duration may change until [`Runner::clear_checkpoint`] is called.
+    pub(super) fn run_from(
+        &mut self,
+        harness: &mut Harness,
+        moves: &[Move],
+        from: Instant,
+    ) -> RunSummary {
+        let Some(before) = from.micros().checked_sub(1) else { return self.run(harness, moves) };
+        harness.apply(moves);
+        let Checkpoint { simulator, observers, record_count } = &mut self.checkpoint;
+        if std::mem::replace(&mut self.has_checkpoint, true) {
+            self.simulator.clone_from(simulator);
+            self.observers.clone_from(observers);
+            self.observers.monitors.set_end(harness.plan.until());
+            let prefix_len = *record_count;
+            return self.finish(harness, prefix_len);
+        }
+        self.observers.reset(harness);
+        self.simulator.reset(&harness.plan, &mut self.observers);
+        let until = Instant::from_micros(before);
+        let quiescence = Some(harness.quiescence);
+        *record_count =
+            self.simulator.run_until(&harness.plan, until, quiescence, &mut self.observers);
+        simulator.clone_from(&self.simulator);
+        observers.clone_from(&self.observers);
+        self.finish(harness, 0)
+    }
+
+    pub(super) fn clear_checkpoint(&mut self) {
+        self.has_checkpoint = false;
+    }
+
+    /// Completes a run whose first `prefix_len` records came from the checkpoint.
+    fn finish(&mut self, harness: &Harness, prefix_len: u32) -> RunSummary {
+        let plan = &harness.plan;
+        let quiescence = Some(harness.quiescence);
+        let record_total =
+            self.simulator.run_until(plan, plan.until(), quiescence, &mut self.observers);
+        self.record_count += u64::from(record_total - prefix_len);
+        self.observers.monitors.finish();
+        self.observers.order.finish();
+        let Observers { monitors, order, progress } = &self.observers;
+        RunSummary {
+            signature: order.signature(),
+            outcome: order.outcome(),
+            harm: first_harm(monitors, self.extra_harm).filter(|_| {
+                !self.single_deliveries.iter().any(|kind| duplicates_request(plan, *kind))
+            }),
+            starved: progress.starved(harness, monitors),
+            has_accepted_write: !progress.writers.is_empty(),
+            is_truncated: monitors
+                .findings()
+                .iter()
+                .any(|finding| finding.id == FindingId::RunTruncated),
+        }
+    }
+
+    /// Takes the last run's event order. The next run reuses the allocations of `other`.
+    pub(super) fn swap_order(&mut self, other: &mut EventOrder) {
+        std::mem::swap(&mut self.observers.order, other);
+    }
+
+    /// Returns the last run's event order.
+    pub(super) fn order(&self) -> &EventOrder {
+        &self.observers.order
+    }
+
+    /// Runs a schedule with a custom observer.
+    pub(super) fn run_with<O: Observer<Payload, Note>>(
+        &mut self,
+        harness: &mut Harness,
+        moves: &[Move],
+        observer: &mut O,
+    ) {
+        harness.apply(moves);
+        self.simulator.reset(&harness.plan, observer);
+        let record_total = self.simulator.run_until(
+            &harness.plan,
+            harness.plan.until(),
+            Some(harness.quiescence),
+            observer,
+        );
+        self.record_count += u64::from(record_total);
+    }
+}
+
+impl Observers {
+    fn reset(&mut self, harness: &Harness) {
+        self.monitors.reset(&harness.plan.run_info, &harness.plan.config());
+        self.order.reset(&harness.plan.run_info);
+        self.progress = Progress::default();
+    }
+}
+
+impl Observer<Payload, Note> for Observers {
+    fn timer_changed(&mut self, process: ProcessId, slot: u8, due: Option<Instant>) {
+        self.order.timer_changed(process, slot, due);
+    }
+
+    fn observe(&mut self, record: &Record) {
+        self.monitors.observe(record);
+        self.order.observe(record);
+        let RecordKind::Note { note, .. } = &record.kind else { return };
+        match note {
+            Note::BeliefStarted { .. } => self.progress.holders.insert(record.process),
+            Note::Decided(decision)
+                if decision.is_write && decision.outcome != Outcome::Rejected =>
+            {
+                self.progress.writers.insert(decision.client);
+            }
+            Note::Exited {
+                reason:
+                    ExitCause::NotGranted | ExitCause::GaveUp | ExitCause::NoWork | ExitCause::Step,
+            } => {
+                self.progress.gave_up.insert(record.process);
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Progress {
+    fn starved(&self, harness: &Harness, monitors: &Monitors) -> PendingGoals {
+        let goals = harness.goals;
+        let swallowed =
+            monitors.findings().iter().filter(|finding| finding.id == FindingId::KeyCollision);
+        PendingGoals {
+            swallowed: swallowed
+                .fold(ClientSet::default(), |all, finding| all.union(finding.clients)),
+            lock: goals.lock.difference(self.holders).difference(self.gave_up),
+            write: goals.write.difference(self.writers).difference(self.gave_up),
+        }
+    }
+}
+
+impl PendingGoals {
+    /// Returns the clients in any of the sets.
+    pub(super) fn clients(&self) -> ClientSet {
+        self.lock.union(self.write).union(self.swallowed)
+    }
+}
+
+/// Returns a run's first harm. If one write does several kinds of harm, returns the most specific:
+/// for example, a lost update rather than a stale write.
+pub(super) fn first_harm(monitors: &Monitors, extra_harm: Option<FindingId>) -> Option<RawFinding> {
+    let harms = || {
+        monitors
+            .harms()
+            .chain(monitors.findings().iter().filter(|finding| Some(finding.id) == extra_harm))
+    };
+    // Monitors do not report findings in time order.
+    let first = harms().min_by_key(|finding| finding.at)?;
+    let is_same_write =
+        |other: &&RawFinding| other.request == first.request && other.at == first.at;
+    harms().filter(is_same_write).max_by_key(|finding| finding.id).copied()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::analysis::explore::Options;
+    use crate::analysis::explore::families::families;
+    use crate::scenario::{Document, gallery};
+
+    #[test]
+    fn resuming_from_a_checkpoint_matches_a_full_run() {
+        for entry in gallery() {
+            let scenario = Document::parse(entry.json).expect("the gallery is valid").scenario;
+            let mut harness = Harness::new(scenario.clone()).unwrap();
+            let options = Options { resets_tokens: true, ..Options::default() };
+            let bounds = options.bounds(&scenario).unwrap();
+            let mut full = Runner::default();
+            let mut runner = Runner::default();
+            let all = families(&mut full, &mut harness, &[], Instant::ZERO, &bounds);
+            let setup_records = full.record_count;
+            for family in all.iter().filter(|family| family.max_duration.is_some()).step_by(3) {
+                runner.clear_checkpoint();
+                for duration in [70_000, 1, 9_000_000, 2_500_000] {
+                    let moves = [family.shortest_move.with_duration(duration)];
+                    full.run(&mut harness, &moves);
+                    runner.run_from(&mut harness, &moves, family.from);
+                    let state = |runner: &Runner| format!("{:?}", runner.observers);
+                    assert!(state(&full) == state(&runner), "{}: {moves:?}", entry.name);
+                }
+            }
+            assert!(runner.record_count < full.record_count - setup_records, "{}", entry.name);
+        }
+    }
+}

@@ -1,0 +1,407 @@
+//! Searches the schedules of one scenario: races first, then single moves, then pairs.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use crate::analysis::explore::counterexample::Counterexample;
+use crate::analysis::explore::families::{Family, families};
+use crate::analysis::explore::harness::Harness;
+use crate::analysis::explore::moves::Move;
+use crate::analysis::explore::progress::{self, Blocked};
+use crate::analysis::explore::race::Races;
+use crate::analysis::explore::runner::{RunSummary, Runner};
+use crate::analysis::explore::sampler::Sampler;
+use crate::analysis::explore::staging::without_faults;
+use crate::analysis::explore::sweep::Sweep;
+use crate::analysis::explore::{Bounds, Budget, Rating, Task};
+use crate::analysis::guarantee::Guarantee;
+use crate::model::client::OpKind;
+use crate::scenario::{Errors, Scenario};
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::splitmix64;
+use crate::sim::time::Instant;
+
+/// The version of the scenario that moves are added to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Baseline {
+    /// The scenario as written.
+    Original = 0,
+    /// The scenario without its own pauses and faults, since they can mask a weakness.
+    FaultFree = 1,
+}
+
+/// A resumable search of one scenario's schedules.
+#[derive(Debug)]
+pub(super) struct Search {
+    pub(super) bounds: Bounds,
+    pub(super) stats: SearchStats,
+    pub(super) guarantee: Guarantee,
+    pub(super) blocked: Option<Blocked>,
+    /// The races, until they have ended.
+    races: Option<Races>,
+    stops_at_harm: bool,
+    max_records: u64,
+    runner: Runner,
+    /// Each [`Baseline`] with the result of running it without moves.
+    baselines: [(Harness, RunSummary); 2],
+    stage: Stage,
+    /// The families left in this stage. The last one is in progress.
+    pending: Vec<Family>,
+    sweep: Option<Sweep>,
+    seeds: Vec<Seed>,
+    seed_indices: BTreeMap<(Baseline, SeedClass), usize>,
+}
+
+/// The results of a search so far.
+#[derive(Debug, Default)]
+pub(super) struct SearchStats {
+    pub(super) schedules: u64,
+    pub(super) harmful: u64,
+    /// The number of schedules that hit the record limit.
+    pub(super) truncated: u64,
+    pub(super) nearest: Option<Counterexample>,
+    /// The search is complete for schedules with up to this many moves.
+    pub(super) depth: u8,
+    /// The number of schedules that were races.
+    pub(super) races: u64,
+    /// Whether the budget ran out before every race was tried.
+    pub(super) races_cut_short: bool,
+    /// The number of schedules with two moves, not counting races.
+    pub(super) pairs: u64,
+    /// The number of random schedules with several moves.
+    pub(super) samples: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Stage {
+    Singles(Baseline),
+    /// Adding a second move to the seed at this index.
+    Pairs(usize),
+    Done,
+}
+
+/// The first move of a pair.
+#[derive(Clone, Copy, Debug)]
+struct Seed {
+    baseline: Baseline,
+    first_move: Move,
+    /// The start of the first move. The second move need not start earlier, because that would
+    /// give the same pair in the opposite order.
+    from: Instant,
+}
+
+/// An equivalence class of single moves. One seed represents each class.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum SeedClass {
+    /// Moves that lead to the same outcome.
+    Outcome(u64),
+    /// Cuts of one link that have no effect alone. A second cut may cost the leader its quorum.
+    Cut([ProcessId; 2]),
+    /// Clock drift, which matters only together with another move.
+    Drift(Move),
+}
+
+impl Search {
+    pub(super) fn new(scenario: &Scenario, bounds: Bounds, budget: Budget) -> Result<Self, Errors> {
+        let harnesses = [Harness::new(scenario.clone())?, Harness::new(without_faults(scenario))?];
+        let guarantee = Guarantee::new(scenario, &harnesses[0].plan);
+        let baselines = harnesses.map(|mut harness| {
+            let summary = Runner::default().run(&mut harness, &[]);
+            (harness, summary)
+        });
+        let mut search = Self::idle(baselines, guarantee, bounds, budget.singles);
+        search.record_result(Baseline::Original, &[], search.baseline_run(Baseline::Original));
+        if search.has_faults() {
+            search.record_result(
+                Baseline::FaultFree,
+                &[],
+                search.baseline_run(Baseline::FaultFree),
+            );
+        }
+        if search.stats.nearest.is_none() {
+            search.blocked = progress::find_blocked(search.original());
+            search.races = Some(search.new_races(budget));
+        }
+        let baseline = if search.has_faults() { Baseline::Original } else { Baseline::FaultFree };
+        search.enter_stage(Stage::Singles(baseline));
+        Ok(search)
+    }
+
+    /// Makes the search stop at its first counterexample instead of looking for the nearest.
+    pub(super) fn until_first_harm(self) -> Self {
+        Self { stops_at_harm: true, ..self }
+    }
+
+    /// Spends only a third of the budget on single moves if the analysis has ruled out harm.
+    pub(super) fn shorten_cross_check(&mut self) {
+        if self.is_proven() {
+            self.max_records /= 3;
+        }
+    }
+
+    fn new_races(&self, budget: Budget) -> Races {
+        let Guarantee { assumptions, broken, .. } = &self.guarantee;
+        let disallowed = assumptions.iter().filter(|assumed| self.bounds.allows(assumed.breach));
+        let breaches = disallowed.chain(broken).map(|assumption| assumption.breach).collect();
+        let records = if self.is_proven() { budget.singles / 4 } else { budget.race_records() };
+        Races::new(self.original(), &self.guarantee, self.bounds, breaches, records)
+    }
+
+    /// Returns the harness that a counterexample's moves and harm refer to.
+    pub(super) fn harness_of<'a>(&'a self, example: &'a Counterexample) -> &'a Harness {
+        example.staged.as_deref().unwrap_or(self.harness(example.baseline))
+    }
+
+    /// Returns the index of the resource that the nearest counterexample's write harms.
+    pub(super) fn harmed_resource(&self) -> Option<usize> {
+        let example = self.stats.nearest.as_ref()?;
+        let plan = &self.harness_of(example).plan;
+        let request = example.harm.request?;
+        let mut program = plan.clients.get(request.client.index())?.program.iter();
+        let resource = program.find_map(|op| match &op.kind {
+            OpKind::Write(write) if op.n == request.n => Some(write.store.index()),
+            _ => None,
+        });
+        resource.filter(|index| *index < plan.resources.len())
+    }
+
+    fn idle(
+        baselines: [(Harness, RunSummary); 2],
+        guarantee: Guarantee,
+        bounds: Bounds,
+        max_records: u64,
+    ) -> Self {
+        Self {
+            bounds,
+            stats: SearchStats::default(),
+            runner: Runner::new(&guarantee, &[]),
+            guarantee,
+            blocked: None,
+            races: None,
+            stops_at_harm: false,
+            max_records,
+            baselines,
+            stage: Stage::Done,
+            pending: Vec::new(),
+            sweep: None,
+            seeds: Vec::new(),
+            seed_indices: BTreeMap::new(),
+        }
+    }
+
+    pub(super) fn harness(&self, baseline: Baseline) -> &Harness {
+        &self.baselines[baseline as usize].0
+    }
+
+    pub(super) fn original(&self) -> &Harness {
+        self.harness(Baseline::Original)
+    }
+
+    pub(super) fn baseline_run(&self, baseline: Baseline) -> RunSummary {
+        self.baselines[baseline as usize].1
+    }
+
+    /// Returns whether the scenario has pauses or faults of its own.
+    pub(super) fn has_faults(&self) -> bool {
+        self.original().scenario != self.harness(Baseline::FaultFree).scenario
+    }
+
+    /// Returns independent searches that together extend a finished single-move search to pairs.
+    pub(super) fn shards(&self, budget: Budget) -> Vec<Self> {
+        let count = budget.shards.max(1);
+        let shard = |index| {
+            let mut shard = Self::idle(
+                self.baselines.clone(),
+                self.guarantee.clone(),
+                self.bounds,
+                budget.pairs / count as u64,
+            );
+            shard.stats.depth = 1;
+            shard.seeds = self.seeds.iter().skip(index).step_by(count).copied().collect();
+            shard.enter_stage(Stage::Pairs(0));
+            shard
+        };
+        (0..count).map(shard).collect()
+    }
+
+    /// Merges the results of [`Search::shards`].
+    pub(super) fn merge(&mut self, shards: Vec<Self>) {
+        let total = &mut self.stats;
+        total.depth = 2;
+        for Self { stats, .. } in shards {
+            total.depth = total.depth.min(stats.depth);
+            total.schedules += stats.schedules;
+            total.pairs += stats.schedules;
+            total.harmful += stats.harmful;
+            total.truncated += stats.truncated;
+            if let Some(nearest) = stats.nearest.filter(|new| total.is_nearer(new)) {
+                total.nearest = Some(nearest);
+            }
+        }
+    }
+
+    /// Returns a random search, if the design has a lock service and its answer is still open.
+    pub(super) fn sampler(&self, budget: Budget) -> Option<Sampler> {
+        let fault_free = self.harness(Baseline::FaultFree);
+        let (access, _) = self.guarantee.gaps().next()?;
+        let is_open =
+            self.rating() == Rating::NotKnown && fault_free.plan.coordinator.lock().is_some();
+        is_open.then(|| Sampler::new(fault_free, access.client, self.bounds, budget.race_records()))
+    }
+
+    /// Merges the results of [`Search::sampler`].
+    pub(super) fn merge_samples(&mut self, sampler: Sampler) {
+        self.stats.samples = sampler.schedules();
+        self.stats.schedules += sampler.schedules();
+        self.stats.harmful += u64::from(sampler.counterexample.is_some());
+        self.stats.nearest = sampler.counterexample;
+    }
+
+    /// Returns the current stage's baseline, first move and earliest time for another move.
+    fn prefix(&self) -> Option<(Baseline, Option<Move>, Instant)> {
+        match self.stage {
+            Stage::Singles(baseline) => Some((baseline, None, Instant::ZERO)),
+            Stage::Pairs(index) => {
+                self.seeds.get(index).map(|seed| (seed.baseline, Some(seed.first_move), seed.from))
+            }
+            Stage::Done => None,
+        }
+    }
+
+    /// Runs the next schedule, or advances to the next family or stage.
+    fn advance(&mut self) {
+        let (Some((baseline, first_move, _)), Some(&family)) = (self.prefix(), self.pending.last())
+        else {
+            return self.finish_stage();
+        };
+        let (harness, _) = &mut self.baselines[baseline as usize];
+        let schedule = |last| first_move.into_iter().chain([last]).collect::<Vec<_>>();
+        let next = if family.max_duration.is_some() {
+            let sweep = self.sweep.get_or_insert_with(|| Sweep::new(family));
+            sweep.next(&mut self.runner, harness, first_move.as_slice())
+        } else {
+            self.pending.pop();
+            Some((family.shortest_move, self.runner.run(harness, &schedule(family.shortest_move))))
+        };
+        let Some((last, summary)) = next else {
+            self.sweep = None;
+            self.runner.clear_checkpoint();
+            self.pending.pop();
+            return;
+        };
+        self.record_result(baseline, &schedule(last), summary);
+        if first_move.is_none() {
+            self.keep_seed(Seed { baseline, first_move: last, from: family.from }, summary.outcome);
+        }
+    }
+
+    /// Keeps `seed` if it is the best of its class so far.
+    fn keep_seed(&mut self, seed: Seed, outcome: u64) {
+        let class = match seed.first_move {
+            Move::Drift { .. } => SeedClass::Drift(seed.first_move),
+            _ if outcome != self.baseline_run(seed.baseline).outcome => SeedClass::Outcome(outcome),
+            Move::Cut { between, .. } => SeedClass::Cut(between),
+            _ => return,
+        };
+        let index = *self.seed_indices.entry((seed.baseline, class)).or_insert(self.seeds.len());
+        let Some(old) = self.seeds.get(index) else { return self.seeds.push(seed) };
+        let extent = |seed: &Seed| (Reverse(seed.from), seed.first_move.duration());
+        let is_better = match class {
+            SeedClass::Cut(_) => extent(&seed) > extent(old),
+            _ if self.original().strategy.prefers_late_seeds => seed.from > old.from,
+            _ => seed.from < old.from,
+        };
+        if is_better {
+            self.seeds[index] = seed;
+        }
+    }
+
+    fn finish_stage(&mut self) {
+        let is_harmless = self.stats.nearest.is_none();
+        let next = match self.stage {
+            Stage::Singles(Baseline::Original) => Stage::Singles(Baseline::FaultFree),
+            Stage::Singles(Baseline::FaultFree) => {
+                self.stats.depth = 1;
+                Stage::Done
+            }
+            Stage::Pairs(index) if index == self.seeds.len() => {
+                self.stats.depth = 2;
+                Stage::Done
+            }
+            Stage::Pairs(index) if is_harmless => Stage::Pairs(index + 1),
+            Stage::Pairs(_) | Stage::Done => Stage::Done,
+        };
+        self.enter_stage(next);
+    }
+
+    fn enter_stage(&mut self, stage: Stage) {
+        self.stage = stage;
+        if let Some((baseline, first_move, from)) = self.prefix() {
+            let (harness, _) = &mut self.baselines[baseline as usize];
+            self.pending =
+                families(&mut self.runner, harness, first_move.as_slice(), from, &self.bounds);
+            // The budget may end the stage early, so shuffle the families to get a fair sample. The
+            // scenario's own pauses are tried first, because they give the nearest counterexamples.
+            let mut draws = (0..).map(|index| splitmix64(0, index));
+            self.pending.sort_by_cached_key(|family| {
+                (matches!(family.shortest_move, Move::Resize { .. }), draws.next())
+            });
+        }
+    }
+
+    /// Adds the result of one schedule to the statistics.
+    fn record_result(&mut self, baseline: Baseline, moves: &[Move], summary: RunSummary) {
+        let (harness, _) = &mut self.baselines[baseline as usize];
+        let stats = &mut self.stats;
+        stats.schedules += 1;
+        stats.truncated += u64::from(summary.is_truncated);
+        let Some(harm) = summary.harm else { return };
+        stats.harmful += 1;
+        let mut example = Counterexample::new(baseline, moves, harm);
+        if example.shortens_pause() {
+            example.shrink(&mut self.runner, harness);
+        }
+        if stats.is_nearer(&example) {
+            example.shrink(&mut self.runner, harness);
+            stats.nearest = Some(example);
+        }
+    }
+}
+
+impl Task for Search {
+    fn step(&mut self, records: u64) {
+        if let Some(races) = &mut self.races {
+            let before = races.schedules();
+            races.step(records);
+            self.stats.schedules += races.schedules() - before;
+            self.stats.races = races.schedules();
+            self.stats.races_cut_short = races.is_cut_short();
+            if let Some(races) = self.races.take_if(|races| races.is_done()) {
+                self.stats.harmful += u64::from(races.counterexample.is_some());
+                self.stats.nearest = races.counterexample;
+            }
+            return;
+        }
+        let end = self.runner.record_count.saturating_add(records);
+        while !self.is_done() && self.runner.record_count < end {
+            self.advance();
+        }
+    }
+
+    fn is_done(&self) -> bool {
+        let is_settled = self.stops_at_harm && self.stats.nearest.is_some();
+        let is_exhausted =
+            self.stage == Stage::Done || self.runner.record_count >= self.max_records;
+        self.races.is_none() && (is_settled || is_exhausted)
+    }
+
+    fn schedules(&self) -> u64 {
+        self.stats.schedules
+    }
+}
+
+impl SearchStats {
+    fn is_nearer(&self, new: &Counterexample) -> bool {
+        self.nearest.as_ref().is_none_or(|old| new.distance() < old.distance())
+    }
+}

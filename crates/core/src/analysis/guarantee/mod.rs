@@ -1,0 +1,244 @@
+//! Decides from a design alone whether a guard covers every read and write.
+//!
+//! The analysis runs no simulation. It assumes that any number of instances of each client start
+//! at any time, that processes pause, crash and restart, that a lease can end at any moment, and
+//! that messages are lost, delayed or delivered twice. An access is covered only if
+//! the argument in `rules` applies to it on every path through its program (`program`), given
+//! everything that the client's library may do (`settings`). The scenario's own faults matter only
+//! if they contradict an [`Assumption`].
+
+mod assumption;
+mod group;
+mod program;
+mod reason;
+mod rules;
+mod settings;
+
+pub(crate) use assumption::duplicates_request;
+pub use assumption::{Assumption, Breach, assumption_ids};
+
+pub(crate) use reason::store_caveat;
+
+use crate::scenario::{Errors, Plan, Scenario, compile};
+use crate::sim::id::{ProcessId, ResourceId, StepId};
+use crate::sim::protocol::{MessageName, SafetyRule};
+use crate::sim::time::{HORIZON, Instant};
+
+use rules::Analysis;
+
+/// The result of analyzing a design.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Guarantee {
+    /// All reads and writes, ordered by client and step.
+    pub accesses: Vec<Access>,
+    /// A sentence that explains why the design is covered, or that describes the first gap.
+    pub reason: String,
+    /// A sentence that only says how the guards work. `None` unless guards cover the design.
+    pub mechanism: Option<String>,
+    /// The assumptions on which the covered accesses rest.
+    pub assumptions: Vec<Assumption>,
+    /// The assumptions that an access would need, but that the scenario itself contradicts.
+    pub broken: Vec<Assumption>,
+    /// Whether an assumption is about timing, so that the guarantee does not hold for every pause
+    /// and delay.
+    pub depends_on_timing: bool,
+}
+
+/// One read or write in a client's program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Access {
+    /// The client.
+    pub client: ProcessId,
+    /// The index in the client's unrolled program.
+    pub step: StepId,
+    /// The name of the first attempt, or `None` for a read of a local copy.
+    pub message: Option<MessageName>,
+    /// The resource. A Raft group's register follows the declared resources.
+    pub resource: ResourceId,
+    /// The way the client uses the resource.
+    pub pattern: Pattern,
+    /// The guard that covers the access, or the reason that none does. A guard holds only if the
+    /// other accesses to the resource are covered too.
+    pub cover: Result<Guard, Gap>,
+}
+
+/// A way to use a resource, which determines the harm to prevent.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Pattern {
+    /// A read, which must not miss a confirmed write.
+    Read,
+    /// A read of the client's own copy, which must not miss a confirmed write either.
+    CachedRead,
+    /// A write to a register or log, which must not follow a later holder's write.
+    Overwrite,
+    /// A write computed from a read, which must not lose an update.
+    ReadModifyWrite,
+    /// A write that must be applied at most once.
+    Effect,
+}
+
+/// A mechanism that makes an access safe under any timing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Guard {
+    /// The resource rejects writes with an old token.
+    Token,
+    /// The resource rejects reads and writes with an old token.
+    TokenOnReads,
+    /// The write is a compare-and-set on the version that was read.
+    Version,
+    /// The write checks the lock in the same transaction.
+    Transaction,
+    /// The resource applies each idempotency key once.
+    IdempotencyKey,
+    /// The access goes through the Raft log.
+    Consensus,
+    /// The leader confirms with a quorum that it still leads.
+    ReadIndex,
+    /// The leader's lease ends before another leader can be elected.
+    LeaderLease,
+    /// The read cannot be stale, because the data has one copy or never changes.
+    NotNeeded,
+}
+
+/// The reason that an access is not covered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Gap {
+    /// The resource has no check that rejects a late write.
+    Unchecked,
+    /// The client can write without having been granted the lock.
+    NoLock,
+    /// The write carries no token.
+    NoToken,
+    /// The write carries the latest token instead of the client's own.
+    TokenReread,
+    /// A renewal can replace the token between the read and the write.
+    TokenChanges,
+    /// Two grants can have the same token.
+    TokensRepeat,
+    /// The service fault with this keyword resets the token counter.
+    TokensReset(&'static str),
+    /// Clients with the same identity share one session, and therefore one grant.
+    SharedSession,
+    /// The resource accepts only the first token, which locks out every later holder.
+    LocksOut,
+    /// The read does not raise the fence.
+    ReadNotFenced,
+    /// The read and the write are not made under the same grant.
+    ReadOutsideLock,
+    /// A compare-and-set guards a value that was not computed from the read.
+    BlindVersion,
+    /// The transaction compares an owner ID that several grants can share.
+    ComparesIdentity,
+    /// The transaction checks only that the writer is a member of the group.
+    ComparesMembership,
+    /// A renewal can restore a grant after a later holder has written.
+    GrantRevived,
+    /// The resource does not check idempotency keys.
+    NotDeduplicated,
+    /// The effect has no idempotency key.
+    NoKey,
+    /// The same effect is also sent under another key, or without a key.
+    KeysDiffer,
+    /// The same key is also used for another value.
+    KeyReused,
+    /// The resource forgets its idempotency keys.
+    KeysExpire,
+    /// The resource forgets its fence.
+    FenceForgotten,
+    /// A late or repeated write can undo another write made under the same grant.
+    OwnWritesUnordered,
+    /// `else: again` can repeat an addition that has already been applied.
+    CountedTwice,
+    /// The client reads its own copy.
+    CachedRead,
+    /// A replica serves the read without knowing that it is the leader.
+    UnconfirmedRead,
+    /// A rule on which leader leases depend is turned off.
+    RuleOff(SafetyRule),
+    /// The replicas' clocks drift apart faster than the lease allows.
+    ClockDrift,
+    /// A replica's clock stops.
+    ClockStops,
+}
+
+impl Scenario {
+    /// Analyzes the design without simulating it.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the scenario is invalid.
+    pub fn guarantee(&self) -> Result<Guarantee, Errors> {
+        // The end of the run does not matter, so spare the compiler the work of finding it.
+        let until = self.until.or(Some(Instant::ZERO + HORIZON));
+        Ok(Guarantee::new(self, &compile(&Self { until, ..self.clone() })?.plan))
+    }
+}
+
+impl Guarantee {
+    /// Analyzes `scenario`, from which `plan` must have been compiled.
+    pub fn new(scenario: &Scenario, plan: &Plan) -> Self {
+        let analysis = Analysis::new(scenario, plan);
+        let mut accesses = Vec::new();
+        let mut assumed = Vec::new();
+        let mut broken = Vec::new();
+        for (site, claim) in analysis.sites().zip(analysis.claims()) {
+            let cover = claim.and_then(|claim| {
+                if let Some(breach) = analysis.contradiction(&claim) {
+                    add_distinct(&mut broken, [breach]);
+                    return Err(breach.gap());
+                }
+                add_distinct(&mut assumed, claim.unless);
+                Ok(claim.guard)
+            });
+            accesses.push(Access {
+                client: site.client,
+                step: site.step,
+                message: site.message,
+                resource: site.resource,
+                pattern: analysis.pattern(site),
+                cover,
+            });
+        }
+        let describe = |breach| Assumption::new(scenario, breach);
+        let reason = reason::describe(scenario, plan, &accesses, &assumed);
+        Self {
+            reason: reason.sentence,
+            mechanism: reason.mechanism,
+            depends_on_timing: assumed.iter().any(|breach| breach.timing_condition(plan).is_some()),
+            assumptions: assumed.into_iter().map(describe).collect(),
+            broken: broken.into_iter().map(describe).collect(),
+            accesses,
+        }
+    }
+
+    /// Returns whether no access has a gap. A design without accesses is covered.
+    pub fn is_covered(&self) -> bool {
+        self.gaps().next().is_none()
+    }
+
+    /// Returns whether any client reads or writes.
+    pub fn has_accesses(&self) -> bool {
+        !self.accesses.is_empty()
+    }
+
+    /// Returns whether any client writes.
+    pub fn has_writes(&self) -> bool {
+        let is_read =
+            |access: &Access| matches!(access.pattern, Pattern::Read | Pattern::CachedRead);
+        !self.accesses.iter().all(is_read)
+    }
+
+    /// Returns the accesses that are not covered, each with its gap.
+    pub fn gaps(&self) -> impl Iterator<Item = (&Access, Gap)> {
+        self.accesses.iter().filter_map(|access| Some((access, access.cover.err()?)))
+    }
+}
+
+/// Appends the items that `list` does not contain yet.
+fn add_distinct<T: PartialEq>(list: &mut Vec<T>, items: impl IntoIterator<Item = T>) {
+    for item in items {
+        if !list.contains(&item) {
+            list.push(item);
+        }
+    }
+}

@@ -1,0 +1,272 @@
+//! Follows every path through each program, and finds what may be true at its reads and writes.
+//!
+//! This is a forward data-flow analysis. A step leads to the next step, a rejected write with
+//! `else: again` leads back to its read, and a restart leads from any step to the first.
+
+use crate::analysis::guarantee::settings::Library;
+use crate::model::client::{Else, Op, OpKind, WriteElse, WriteOp};
+use crate::scenario::Plan;
+use crate::sim::id::{ProcessId, ResourceId, StepId};
+use crate::sim::protocol::{MessageName, RequestKind};
+
+/// What the analysis knows about one client.
+pub(super) struct ClientSummary<'a> {
+    pub(super) library: Library,
+    /// The reachable reads and writes.
+    pub(super) sites: Vec<AccessSite<'a>>,
+    pub(super) requests_lock: bool,
+    /// Whether a step can request the lock after the client has had a grant.
+    pub(super) acquires_again: bool,
+    /// Whether two attempts of one lock request can be in flight, so that both may be granted.
+    pub(super) retries_lock_request: bool,
+    pub(super) fences_out: bool,
+    /// The resources that the client can write to more than once under one grant.
+    pub(super) rewrites: ResourceSet,
+}
+
+/// A read or write.
+pub(super) struct AccessSite<'a> {
+    pub(super) client: ProcessId,
+    pub(super) step: StepId,
+    pub(super) message: Option<MessageName>,
+    pub(super) resource: ResourceId,
+    /// The write, or `None` for a read.
+    pub(super) write: Option<&'a WriteOp>,
+    /// The state in which the client may reach this step.
+    pub(super) may: MayBe,
+    /// Whether a later, rejected write can make this step run again.
+    pub(super) is_in_loop: bool,
+}
+
+/// The facts that hold on at least one of the paths to a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct MayBe {
+    /// The program has not requested the lock.
+    pub(super) unrequested: bool,
+    /// The client has a grant to present, although it may have ended.
+    granted: bool,
+    /// The latest lock request failed.
+    pub(super) denied: bool,
+    /// The latest lock request failed, and the client still presents an earlier grant.
+    pub(super) denied_with_old_grant: bool,
+    pub(super) released: bool,
+    /// The client has polled its library since its latest grant.
+    pub(super) polled: bool,
+    /// The resources that were not read since the last acquire or release step.
+    pub(super) unread: ResourceSet,
+    /// The resources that were written to under the current grant.
+    written: ResourceSet,
+}
+
+/// A set of resources, which may include the Raft register.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct ResourceSet(u32);
+
+impl ResourceSet {
+    const EMPTY: Self = Self(0);
+    const ALL: Self = Self(u32::MAX);
+
+    pub(super) const fn contains(self, resource: ResourceId) -> bool {
+        self.0 & 1 << resource.0 != 0
+    }
+
+    const fn with(self, resource: ResourceId) -> Self {
+        Self(self.0 | 1 << resource.0)
+    }
+
+    const fn without(self, resource: ResourceId) -> Self {
+        Self(self.0 & !(1 << resource.0))
+    }
+
+    const fn union(self, other: Self) -> Self {
+        Self(self.0 | other.0)
+    }
+}
+
+impl<'a> ClientSummary<'a> {
+    pub(super) fn new(plan: &'a Plan, client: ProcessId) -> Self {
+        let settings = &plan.clients[client.index()];
+        let library = Library::new(settings, &plan.coordinator);
+        let states = reachable_states(&settings.program, library);
+        let program = &settings.program[..states.len()];
+        let in_loop = steps_in_loops(program);
+        let mut summary = Self {
+            library,
+            sites: Vec::new(),
+            requests_lock: false,
+            acquires_again: false,
+            retries_lock_request: false,
+            fences_out: false,
+            rewrites: ResourceSet::EMPTY,
+        };
+        for (index, (op, may)) in program.iter().zip(states).enumerate() {
+            let site = |resource, request: Option<RequestKind>, write| AccessSite {
+                client,
+                step: StepId(index as u16),
+                message: request.map(|kind| MessageName::new(client, kind, op.n)),
+                resource,
+                write,
+                may,
+                is_in_loop: in_loop[index],
+            };
+            match &op.kind {
+                OpKind::Read { from, cached } => {
+                    summary.sites.push(site(*from, (!cached).then_some(RequestKind::Read), None));
+                }
+                OpKind::Write(write) => {
+                    if may.written.contains(write.store) {
+                        summary.rewrites = summary.rewrites.with(write.store);
+                    }
+                    summary.sites.push(site(write.store, Some(RequestKind::Write), Some(write)));
+                }
+                OpKind::Acquire { .. } => {
+                    summary.requests_lock = true;
+                    summary.acquires_again |= may.granted;
+                    summary.retries_lock_request |= library.retries_acquire;
+                }
+                OpKind::TryAcquire { .. } => {
+                    summary.requests_lock = true;
+                    summary.acquires_again |= may.granted;
+                    summary.retries_lock_request |= library.retries_try_acquire;
+                }
+                OpKind::FenceOut { .. } => summary.fences_out = true,
+                // `MayBe::after` accounts for the remaining steps.
+                _ => {}
+            }
+        }
+        summary
+    }
+}
+
+impl MayBe {
+    /// The state of a new process.
+    const START: Self = Self {
+        unrequested: true,
+        granted: false,
+        denied: false,
+        denied_with_old_grant: false,
+        released: false,
+        polled: false,
+        unread: ResourceSet::ALL,
+        written: ResourceSet::EMPTY,
+    };
+
+    /// Returns the facts that hold in either state.
+    const fn or(self, other: Self) -> Self {
+        Self {
+            unrequested: self.unrequested || other.unrequested,
+            granted: self.granted || other.granted,
+            denied: self.denied || other.denied,
+            denied_with_old_grant: self.denied_with_old_grant || other.denied_with_old_grant,
+            released: self.released || other.released,
+            polled: self.polled || other.polled,
+            unread: self.unread.union(other.unread),
+            written: self.written.union(other.written),
+        }
+    }
+
+    /// Returns the state in which the next step starts, or `None` if the program ends with `op`.
+    ///
+    /// The patterns name every step and every field, so that a new one needs a decision here.
+    fn after(self, op: &OpKind, library: Library) -> Option<Self> {
+        Some(match *op {
+            OpKind::Acquire { retry_every: _, give_up_after: _ }
+            | OpKind::TryAcquire { on_failure: Else::Exit } => self.after_grant(library),
+            OpKind::TryAcquire { on_failure: Else::Continue } => {
+                self.after_grant(library).or(self.after_denial())
+            }
+            OpKind::Release => Self { released: true, unread: ResourceSet::ALL, ..self },
+            OpKind::Read { from, cached: false } => {
+                Self { unread: self.unread.without(from), ..self }
+            }
+            OpKind::Write(WriteOp { store, .. }) => {
+                Self { written: self.written.with(store), ..self }
+            }
+            OpKind::Exit => return None,
+            // A check proves nothing, because the client can pause right after it. A client that is
+            // fenced out only has more requests rejected.
+            OpKind::CheckLocal { on_failure: Else::Exit | Else::Continue }
+            | OpKind::CheckService { on_failure: Else::Exit | Else::Continue }
+            | OpKind::FenceOut { client: _, from: _ }
+            | OpKind::Read { from: _, cached: true }
+            | OpKind::Work(_)
+            | OpKind::Wait(_)
+            | OpKind::WaitUntil(_)
+            | OpKind::RepeatStart { slot: _ }
+            | OpKind::AwaitIteration { slot: _, after: _ } => {
+                Self { polled: self.polled || op.polls(), ..self }
+            }
+        })
+    }
+
+    const fn after_grant(self, library: Library) -> Self {
+        let written = if library.keeps_grant { self.written } else { ResourceSet::EMPTY };
+        Self { unrequested: false, granted: true, written, ..Self::START }
+    }
+
+    const fn after_denial(self) -> Self {
+        Self {
+            unrequested: false,
+            denied: true,
+            denied_with_old_grant: self.granted,
+            polled: true,
+            unread: ResourceSet::ALL,
+            ..self
+        }
+    }
+}
+
+/// Returns the state before each step. The list ends at the last step that can be reached.
+fn reachable_states(program: &[Op], library: Library) -> Vec<MayBe> {
+    let mut states = vec![MayBe::START];
+    // Facts are only ever added, so a few passes reach the fixed point.
+    loop {
+        let previous_pass = states.clone();
+        for (index, op) in program.iter().enumerate() {
+            let before = states[index];
+            // The jump does not count its own write. `Analysis::counted_once` covers that case.
+            if let Some(target) = jump_target(op) {
+                states[target] = states[target].or(before);
+            }
+            let Some(after) = before.after(&op.kind, library) else { break };
+            if library.restarts_with_grant {
+                let written = if library.restarts_with_live_grant {
+                    after.written
+                } else {
+                    ResourceSet::EMPTY
+                };
+                states[0] = states[0].or(MayBe { written, ..after });
+            }
+            match states.get_mut(index + 1) {
+                Some(next) => *next = next.or(after),
+                None => states.push(after),
+            }
+        }
+        if states == previous_pass {
+            states.truncate(program.len());
+            return states;
+        }
+    }
+}
+
+/// Returns the step, at or before `op`, at which the program continues if `op` fails.
+fn jump_target(op: &Op) -> Option<usize> {
+    let OpKind::Write(write) = &op.kind else { return None };
+    match write.on_failure {
+        WriteElse::Again => Some(write.retry_from.into()),
+        WriteElse::Continue | WriteElse::Exit => None,
+    }
+}
+
+/// Returns for each step whether a later, rejected write can make it run again.
+fn steps_in_loops(program: &[Op]) -> Vec<bool> {
+    let mut in_loop = vec![false; program.len()];
+    let mut earliest_target = program.len();
+    for (index, op) in program.iter().enumerate().rev() {
+        in_loop[index] = index >= earliest_target;
+        if let Some(target) = jump_target(op) {
+            earliest_target = earliest_target.min(target);
+        }
+    }
+    in_loop
+}

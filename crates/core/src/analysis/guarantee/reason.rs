@@ -1,0 +1,177 @@
+//! Puts the result of the analysis into words.
+
+use crate::analysis::guarantee::{Access, Breach, Gap, Guard, Pattern, add_distinct};
+use crate::scenario::{Keyword as _, Plan, Scenario};
+use crate::sim::id::ResourceId;
+use crate::trace::describe::{capitalized, duration, list, percent};
+
+/// The result of the analysis in words.
+pub(super) struct Reason {
+    /// See [`Guarantee::reason`](super::Guarantee::reason).
+    pub(super) sentence: String,
+    /// See [`Guarantee::mechanism`](super::Guarantee::mechanism).
+    pub(super) mechanism: Option<String>,
+}
+
+impl From<String> for Reason {
+    fn from(sentence: String) -> Self {
+        Self { sentence, mechanism: None }
+    }
+}
+
+/// Describes the first gap, or all guards if there is no gap. `assumed` lists the breaches that the
+/// guards depend on not happening.
+pub(super) fn describe(
+    scenario: &Scenario,
+    plan: &Plan,
+    accesses: &[Access],
+    assumed: &[Breach],
+) -> Reason {
+    if accesses.is_empty() {
+        return "No client reads or writes, so there is nothing to protect.".to_owned().into();
+    }
+    let mut guarded = Vec::new();
+    for access in accesses {
+        match access.cover {
+            Err(gap) => return describe_gap(scenario, plan, access, gap).into(),
+            Ok(guard) => add_distinct(&mut guarded, [(guard, access.resource)]),
+        }
+    }
+    let mut mechanisms = Vec::new();
+    let mut harms = Vec::new();
+    for &(guard, _) in &guarded {
+        let resources = guarded.iter().filter(|(other, _)| *other == guard);
+        let names: Vec<_> = resources.map(|(_, resource)| name(scenario, *resource)).collect();
+        let (mechanism, harm) = describe_guard(guard, &list(&names)).unzip();
+        add_distinct(&mut mechanisms, mechanism);
+        add_distinct(&mut harms, harm);
+    }
+    let harm = match harms[..] {
+        [] => return "No client writes, so no read can be stale.".to_owned().into(),
+        [harm] => harm,
+        _ => "do harm",
+    };
+    let limit =
+        store_caveat(plan, accesses).map(|clause| format!("; {clause}")).unwrap_or_default();
+    let mechanism = capitalized(&mechanisms.join(", and "));
+    let mut conditions = Vec::new();
+    add_distinct(
+        &mut conditions,
+        assumed.iter().filter_map(|breach| breach.timing_condition(plan)),
+    );
+    let sentence = if conditions.is_empty() {
+        format!("{mechanism}, so no pause or delay can {harm}{limit}.")
+    } else {
+        format!("{mechanism}{limit}. The data is safe as long as {}.", conditions.join(" and "))
+    };
+    Reason { sentence, mechanism: Some(format!("{mechanism}{limit}.")) }
+}
+
+/// Returns a warning as a clause, if the data lives in a lock service's own store that has one.
+pub(crate) fn store_caveat(plan: &Plan, accesses: &[Access]) -> Option<&'static str> {
+    let uses_store = accesses.iter().any(|access| access.cover == Ok(Guard::Transaction));
+    plan.coordinator.lock().filter(|_| uses_store)?.promises().caveat
+}
+
+fn name(scenario: &Scenario, resource: ResourceId) -> &str {
+    scenario.resources.get(resource.index()).map_or("the register", |resource| &resource.name)
+}
+
+/// Returns a clause that describes the guard, and the harm that the guard prevents.
+fn describe_guard(guard: Guard, resources: &str) -> Option<(String, &'static str)> {
+    const STALE_WRITE: &str = "let a stale write through";
+    const LOST_UPDATE: &str = "lose an update";
+    const STALE_READ: &str = "make a read stale";
+    Some(match guard {
+        Guard::Token => {
+            (format!("the fence at {resources} rejects writes with an old token"), STALE_WRITE)
+        }
+        Guard::TokenOnReads => (
+            format!("the fence at {resources} rejects reads and writes with an old token"),
+            LOST_UPDATE,
+        ),
+        Guard::Version => (
+            format!("a write to {resources} succeeds only if nothing changed since its read"),
+            LOST_UPDATE,
+        ),
+        Guard::Transaction => (
+            format!("each write to {resources} checks the lock in the same transaction"),
+            STALE_WRITE,
+        ),
+        Guard::IdempotencyKey => (
+            format!("each effect at {resources} always has the same idempotency key"),
+            "repeat an effect",
+        ),
+        Guard::Consensus => ("a majority agrees on the order of the log".to_owned(), STALE_READ),
+        Guard::ReadIndex => {
+            ("the leader confirms each read with a majority".to_owned(), STALE_READ)
+        }
+        Guard::LeaderLease => {
+            ("a leader's lease ends before the next election".to_owned(), STALE_READ)
+        }
+        Guard::NotNeeded => return None,
+    })
+}
+
+fn describe_gap(scenario: &Scenario, plan: &Plan, access: &Access, gap: Gap) -> String {
+    let client = plan.run_info.name(access.client);
+    let resource = name(scenario, access.resource);
+    let write = format!("{client}'s write to {resource}");
+    let check = format!("The check at {resource}");
+    match gap {
+        Gap::Unchecked if access.pattern == Pattern::ReadModifyWrite => {
+            format!("Nothing guards {write} against changes made since its read.")
+        }
+        Gap::Unchecked => format!("Nothing guards {write}."),
+        Gap::NoLock => format!("{write} can be sent without the lock."),
+        Gap::NoToken => format!("{write} carries no token."),
+        Gap::TokenReread => format!("{write} carries the latest token instead of its own."),
+        Gap::TokenChanges => format!("{write} can carry a newer token than its read."),
+        Gap::TokensRepeat => format!("{check} needs increasing tokens, but these can repeat."),
+        Gap::TokensReset(keyword) => {
+            let title = scenario.service.system.fault(keyword).map_or(keyword, |fault| fault.title);
+            format!("{check} needs increasing tokens, but they can repeat after any {title}.")
+        }
+        Gap::SharedSession => format!("{check} cannot tell apart clients that share an identity."),
+        Gap::LocksOut => format!("{check} locks out every holder but the first."),
+        Gap::ReadNotFenced => format!("{write} depends on a read that does not raise the fence."),
+        Gap::ReadOutsideLock => format!("{write} depends on data not read under the same lease."),
+        Gap::BlindVersion => {
+            format!("{check} compares versions, which do not show who holds the lock.")
+        }
+        Gap::ComparesIdentity => format!("{check} compares an owner ID that two leases can share."),
+        Gap::ComparesMembership => format!("{check} accepts any member, not only the holder."),
+        Gap::GrantRevived => format!("{check} trusts a lock that a late renewal can overwrite."),
+        Gap::NotDeduplicated => format!("Nothing keeps {write} from taking effect twice."),
+        Gap::NoKey => format!("{write} has no idempotency key."),
+        Gap::KeysDiffer => format!("{write} and a repeat of it have different idempotency keys."),
+        Gap::KeyReused => format!("{write} shares its idempotency key with a different write."),
+        Gap::KeysExpire => {
+            let retention = plan.resources[access.resource.index()].retention.unwrap_or_default();
+            format!(
+                "{write} is safe unless a repeat comes more than {} later.",
+                duration(retention)
+            )
+        }
+        Gap::FenceForgotten => format!("{check} works only until a restart erases the fence."),
+        Gap::OwnWritesUnordered => format!(
+            "{check} cannot tell {client}'s older write from its newer one under the same lease."
+        ),
+        Gap::CountedTwice => format!("{write} can run again after it has succeeded."),
+        Gap::CachedRead => format!("{client}'s own copy of {resource} can be out of date."),
+        Gap::UnconfirmedRead => {
+            format!("{client}'s read can be served by a replica that is not the current leader.")
+        }
+        Gap::RuleOff(rule) => {
+            format!("Lease reads depend on the rule \"{}\", which is off.", rule.as_keyword())
+        }
+        Gap::ClockDrift => {
+            let allowance = plan.coordinator.raft().map_or(0, |group| group.drift_allowance_ppm);
+            format!(
+                "The clocks drift by more than the {}% that the lease allows.",
+                percent(allowance)
+            )
+        }
+        Gap::ClockStops => "Lease reads are safe only if no replica's clock stops.".to_owned(),
+    }
+}

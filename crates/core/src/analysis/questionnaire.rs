@@ -1,0 +1,434 @@
+//! Builds a scenario from three answers: the lock, the holder's work, and the target's check.
+
+use crate::analysis::explore::{Explorer, Options, without_faults};
+use crate::check::{Answer, AvailabilityLimits, Verdict};
+use crate::model::resource::{Check, Kind};
+use crate::model::service::System;
+use crate::scenario::{
+    Action, Client, Errors, Fault, FenceOn, Pause, PauseStart, Preset, Resource, Run, Scenario,
+    Service, Step, Write, print,
+};
+use crate::sim::id::ProcessId;
+use crate::sim::setting::keyword_enums;
+use crate::sim::time::{Duration, Instant};
+
+const HOLDER: ProcessId = ProcessId(0);
+const RIVAL: ProcessId = ProcessId(1);
+const SECOND: Duration = Duration::from_seconds(1);
+
+/// The answers of "Check my design".
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Questionnaire {
+    /// The lock service, usually with a preset.
+    pub service: Service,
+    /// The kind of work that the lock protects.
+    pub work: Work,
+    /// The time that the work takes.
+    pub duration: Duration,
+    /// The check that the target of the work applies.
+    pub guard: Guard,
+}
+
+keyword_enums! {
+    /// The kind of work that a lock protects.
+    pub enum Work {
+        /// Replaces a value.
+        Overwrite = "overwrite",
+        /// Reads a value, modifies it and writes it back.
+        Update = "read-modify-write",
+        /// Does something that must happen at most once.
+        Effect = "effect",
+        /// Anything. Only the availability of the lock matters.
+        Failover = "failover",
+    }
+
+    /// The check that the target of the work applies.
+    pub enum Guard {
+        /// No check.
+        None = "none",
+        /// The lock service's best fencing token, on writes.
+        Token = "token",
+        /// The same token, on reads and writes.
+        TokenOnReads = "token-on-reads",
+        /// Compare-and-set.
+        Version = "version",
+        /// A transaction in the lock service's own store.
+        LockKey = "lock-key",
+        /// An idempotency key.
+        IdempotencyKey = "idempotency-key",
+    }
+}
+
+impl Work {
+    /// Returns the answer to "What does the holder do?".
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Overwrite => "overwrites data",
+            Self::Update => "reads, modifies and writes data",
+            Self::Effect => "sends or charges something",
+            Self::Failover => "I only care about failover",
+        }
+    }
+}
+
+impl Guard {
+    /// Returns the checks that are possible with a lock service and a kind of work, whether or not
+    /// they help.
+    pub fn choices(system: System, work: Work) -> Vec<Self> {
+        let has_tokens = system.vocabulary.token.is_some();
+        let is_possible = |guard: &Self| match guard {
+            Self::None => true,
+            _ if work == Work::Failover => false,
+            Self::IdempotencyKey => true,
+            Self::Token => has_tokens,
+            Self::TokenOnReads => has_tokens && work == Work::Update,
+            Self::Version => work != Work::Effect,
+            Self::LockKey => system.supports_lock_key && work != Work::Effect,
+        };
+        Self::ALL.into_iter().filter(is_possible).collect()
+    }
+
+    /// Returns the answer to "What does the target check?".
+    pub fn label(self, system: System) -> String {
+        match self {
+            Self::None => "nothing".to_owned(),
+            Self::Token => "a fencing token on writes".to_owned(),
+            Self::TokenOnReads => "a fencing token on reads and writes".to_owned(),
+            Self::Version => format!("the {} (compare-and-set)", system.vocabulary.version),
+            Self::LockKey => "the lock, in the same transaction".to_owned(),
+            Self::IdempotencyKey => "an idempotency key".to_owned(),
+        }
+    }
+
+    const fn check(self) -> Check {
+        match self {
+            Self::None => Check::None,
+            Self::Token | Self::TokenOnReads => Check::Token,
+            Self::Version => Check::Version,
+            Self::LockKey => Check::LockKey,
+            Self::IdempotencyKey => Check::IdempotencyKey,
+        }
+    }
+}
+
+impl Questionnaire {
+    /// The duration of the work until the user enters another.
+    pub const DEFAULT_DURATION: Duration = Duration::from_seconds(4);
+
+    /// Returns the design as a scenario with two clients and no faults.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the library or the lock service rejects the settings.
+    pub fn design(&self) -> Result<Scenario, Errors> {
+        self.fit_rival(self.draft())
+    }
+
+    /// Returns the answers that produce a scenario's design, if there are any. Pauses, faults, needs
+    /// and titles are not part of the design.
+    pub fn describing(scenario: &Scenario) -> Option<Self> {
+        let [holder, _rival] = &scenario.clients[..] else { return None };
+        let duration = work_duration(holder)?;
+        let work = match scenario.resources.first() {
+            None => Work::Failover,
+            Some(resource) if resource.initial.is_some() => Work::Update,
+            Some(resource) if resource.kind == Some(Kind::Effects) => Work::Effect,
+            Some(_) => Work::Overwrite,
+        };
+        let Service { system, ttl, .. } = scenario.service;
+        let service = match scenario.service.preset.clone() {
+            Some(library) => library.into(),
+            None => Service { system, ttl, ..Service::default() },
+        };
+        // A fix can make the lock service's own check stricter than it is by default.
+        let mut strict = Self { service: service.clone(), work, duration, guard: Guard::LockKey };
+        let has_strict_check = strict.service.configure(system.vocabulary.own_store_settings);
+        let wanted = bare_design(scenario);
+        Guard::choices(system, work)
+            .into_iter()
+            .map(|guard| Self { service: service.clone(), work, duration, guard })
+            .chain(has_strict_check.then_some(strict))
+            .find(|answers| answers.design().is_ok_and(|design| bare_design(&design) == wanted))
+    }
+
+    /// Brings a modified copy of [`Questionnaire::design`] into the form that other answers would
+    /// give it, as far as possible.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the modified design is invalid.
+    pub(crate) fn refit(&self, mut design: Scenario) -> Result<Scenario, Errors> {
+        let is_computed = |step: &Step| matches!(&step.action, Action::Write(write) if write.depends_on_read == Some(true));
+        let update = Self { work: Work::Update, guard: Guard::Version, ..self.clone() };
+        let has_version_check = design
+            .resources
+            .first()
+            .is_some_and(|resource| resource.check == Some(Check::Version.into()));
+        // An overwrite that is computed from a read has become another kind of work.
+        if has_version_check && design.clients[HOLDER.index()].steps.iter().any(is_computed) {
+            let draft = update.draft();
+            design.resources = draft.resources;
+            for (client, model) in design.clients.iter_mut().zip(draft.clients) {
+                client.steps = model.steps;
+            }
+            return update.fit_rival(design);
+        }
+        self.fit_rival(design)
+    }
+
+    /// Sets the rival's start time and job. They are not answers, but follow from the lock's
+    /// settings.
+    fn fit_rival(&self, mut design: Scenario) -> Result<Scenario, Errors> {
+        design.clients[RIVAL.index()].starts = Some(self.rival_start(&design.service));
+        if self.work == Work::Effect {
+            // The rival repeats the holder's job only if a takeover means that the job is
+            // unfinished. Otherwise every run would have a duplicate, whatever the lock does.
+            assign_orders(&mut design, 1);
+            let mut unguarded = without_faults(&design);
+            unguarded.resources[0].check = Some(Check::None.into());
+            let metrics = unguarded.run()?.report.metrics;
+            if metrics.duplicate_effects > 0 && metrics.late_writes_accepted == 0 {
+                assign_orders(&mut design, 2);
+            }
+        }
+        crate::scenario::compile(&design)?;
+        if let Some(answers) = self.with_check_of(&design) {
+            design.summary = answers.summary();
+        }
+        Ok(design)
+    }
+
+    /// Returns the design at its [most instructive](most_instructive) schedule.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the library or the lock service rejects the settings.
+    pub fn scenario(&self) -> Result<Scenario, Errors> {
+        self.design().map(|design| most_instructive(&design))
+    }
+
+    fn preset(&self) -> Option<&'static Preset> {
+        self.service.preset.as_ref().map(|library| library.preset)
+    }
+
+    /// Returns these answers with the check that a design's target has, if that is one of the
+    /// choices.
+    fn with_check_of(&self, design: &Scenario) -> Option<Self> {
+        Guard::choices(self.service.system, self.work)
+            .into_iter()
+            .map(|guard| Self { guard, ..self.clone() })
+            .find(|answers| answers.resources() == design.resources)
+    }
+
+    /// Returns the design before its rival has been fitted.
+    fn draft(&self) -> Scenario {
+        let mut service = self.service.clone();
+        let system = service.system;
+        if let (Check::Token, Some(token)) = (self.guard.check(), system.vocabulary.token) {
+            service.configure(token.settings);
+        }
+        let lock = self.preset().map_or(system.name, |preset| preset.title.as_str());
+        Scenario {
+            title: format!("My design ({lock})"),
+            summary: self.summary(),
+            service,
+            resources: self.resources(),
+            clients: vec![self.client("A", 1), self.client("B", 2)],
+            ..Scenario::default()
+        }
+    }
+
+    fn summary(&self) -> String {
+        if self.work == Work::Failover {
+            return "Two clients compete for the lock. Only failover matters.".to_owned();
+        }
+        let guard = self.guard.label(self.service.system);
+        format!("The holder {}. The target checks {guard}.", self.work.label())
+    }
+
+    fn rival_start(&self, service: &Service) -> Instant {
+        let ttl = service.effective_ttl();
+        let gives_up = service.default_client(ttl).retry.acquire_attempts > 0;
+        let delay = if gives_up || self.preset().is_some_and(|preset| preset.tries_once) {
+            // A rival that does not keep waiting must arrive when the lock is free.
+            ttl.duration().unwrap_or(self.duration) + SECOND
+        } else {
+            SECOND.min(self.duration.divided_by(4))
+        };
+        Instant::ZERO + delay
+    }
+
+    fn resources(&self) -> Vec<Resource> {
+        if self.work == Work::Failover {
+            return Vec::new();
+        }
+        let is_effect = self.work == Work::Effect;
+        vec![Resource {
+            name: if is_effect { "api" } else { "storage" }.into(),
+            check: Some(self.guard.check().into()),
+            kind: Some(if is_effect { Kind::Effects } else { Kind::Register }),
+            initial: (self.work == Work::Update).then_some(100),
+            fence_on: (self.guard == Guard::TokenOnReads).then_some(FenceOn::ReadsAndWrites),
+            ..Resource::default()
+        }]
+    }
+
+    fn client(&self, name: &str, job: u8) -> Client {
+        let mut write = Write::default();
+        match self.work {
+            Work::Overwrite => write.value = format!("from {name}"),
+            Work::Update => write.add = Some(10 * i64::from(job)),
+            Work::Effect => write.value = format!("order {job}"),
+            Work::Failover => {}
+        }
+        write.idempotency_key = (self.guard == Guard::IdempotencyKey).then(|| format!("job {job}"));
+        let mut actions = vec![if self.preset().is_some_and(|preset| preset.tries_once) {
+            Action::TryAcquire { on_failure: None }
+        } else {
+            Action::Acquire { retry_every: None, give_up_after: None }
+        }];
+        if self.work == Work::Update || self.guard == Guard::Version {
+            actions.push(Action::Read { from: None, served_by: None });
+        }
+        actions.push(Action::Work(self.duration));
+        if self.work != Work::Failover {
+            actions.push(Action::Write(write));
+        }
+        if !self.preset().is_some_and(|preset| preset.keeps_lock) {
+            actions.push(Action::Release);
+        }
+        let steps = actions.into_iter().map(|action| Step { action, label: None }).collect();
+        Client { name: name.into(), steps, ..Client::default() }
+    }
+}
+
+/// Lets the holder send order 1, and the rival the order with the given number.
+fn assign_orders(design: &mut Scenario, rival_order: u8) {
+    for (client, order) in design.clients.iter_mut().zip([1, rival_order]) {
+        for step in &mut client.steps {
+            if let Action::Write(write) = &mut step.action {
+                write.value = format!("order {order}");
+                if let Some(key) = &mut write.idempotency_key {
+                    *key = format!("job {order}");
+                }
+            }
+        }
+    }
+}
+
+fn work_duration(client: &Client) -> Option<Duration> {
+    client.steps.iter().find_map(|step| match step.action {
+        Action::Work(duration) => Some(duration),
+        _ => None,
+    })
+}
+
+/// Serializes a scenario without its schedule, its needs and its texts.
+fn bare_design(scenario: &Scenario) -> serde_json::Value {
+    print(&Scenario {
+        title: String::new(),
+        summary: String::new(),
+        until: None,
+        needs: AvailabilityLimits::default(),
+        ..without_faults(scenario)
+    })
+}
+
+/// Adds a schedule to the result of [`Questionnaire::design`]: the simplest schedule that does harm,
+/// or else a schedule in which the target's check prevents harm. If a crash leaves the lock stuck,
+/// or there is no target, the holder crashes instead. A design that does harm without faults is
+/// returned unchanged.
+pub fn most_instructive(design: &Scenario) -> Scenario {
+    find_schedule(design).unwrap_or_else(|| design.clone())
+}
+
+fn find_schedule(design: &Scenario) -> Option<Scenario> {
+    let run = design.run().ok().filter(|run| run.report.verdict != Verdict::Violated)?;
+    let granted = grant_time(&run, HOLDER)?;
+    let work = work_duration(&design.clients[HOLDER.index()])?;
+    // Rounding gives the reader a time such as 2 s instead of 2.001 s.
+    let midway = granted + work.divided_by(2);
+    let rounded = Instant::from_micros(midway.micros() / 100_000 * 100_000);
+    let midway = if rounded > granted { rounded } else { midway };
+    if design.resources.is_empty() {
+        return Some(with_crash(design, midway, None));
+    }
+    let mut schedules: Vec<_> =
+        [(PauseStart::At(midway), midway), (PauseStart::After("work".into()), granted + work)]
+            .into_iter()
+            .filter_map(|(start, earliest)| with_pause(design, work, start, earliest))
+            .collect();
+    if schedules.is_empty() {
+        let crash = with_crash(design, midway, None);
+        let blocks_rival = grant_time(&crash.run().ok()?, RIVAL).is_none();
+        return if blocks_rival { Some(crash) } else { counterexample(design).or(Some(crash)) };
+    }
+    if design.resources.first()?.kind == Some(Kind::Effects) {
+        // The holder crashes before it learns that its request took effect.
+        let applied = run.report.history.writes.first().map(|write| write.decided_at);
+        schedules.extend(applied.map(|at| with_crash(design, at, Some(SECOND))));
+    }
+    let first_that = |matches: fn(&Scenario) -> bool| {
+        schedules.iter().find(|schedule| matches(schedule)).cloned()
+    };
+    first_that(does_harm)
+        .or_else(|| counterexample(design))
+        .or_else(|| first_that(needs_its_check))
+        .or_else(|| schedules.first().cloned())
+}
+
+/// Pauses the holder until the rival has taken over and finished. The pause starts no earlier
+/// than `earliest`. Returns `None` if the rival does not take over.
+fn with_pause(
+    design: &Scenario,
+    work: Duration,
+    start: PauseStart,
+    earliest: Instant,
+) -> Option<Scenario> {
+    let mut scenario = design.clone();
+    let ttl =
+        design.service.granted_ttl(design.service.effective_ttl()).duration().unwrap_or_default();
+    // Some services wait for two TTLs and a lock delay.
+    let duration = ttl.times(3) + work + SECOND.times(90);
+    scenario.clients[HOLDER.index()].pauses = vec![Pause { start, duration, ..Pause::default() }];
+    let takeover = grant_time(&scenario.run().ok()?, RIVAL)?.since(earliest);
+    let needed = takeover + work;
+    // The extra tenth keeps the two writes apart in the drawing.
+    let seconds = (needed + needed.divided_by(10)).micros().div_ceil(SECOND.micros());
+    scenario.clients[HOLDER.index()].pauses[0].duration = SECOND.times(seconds.max(1));
+    (takeover < duration).then_some(scenario)
+}
+
+fn with_crash(design: &Scenario, at: Instant, restart_after: Option<Duration>) -> Scenario {
+    let process = design.clients[HOLDER.index()].name.clone();
+    Scenario { faults: vec![Fault::Crash { process, restart_after, at }], ..design.clone() }
+}
+
+fn grant_time(run: &Run, client: ProcessId) -> Option<Instant> {
+    run.report.history.grants.iter().find(|grant| grant.client == client).map(|grant| grant.at)
+}
+
+fn does_harm(schedule: &Scenario) -> bool {
+    schedule.run().is_ok_and(|run| run.report.verdict == Verdict::Violated)
+}
+
+/// Returns whether the schedule would do harm if the target checked nothing.
+fn needs_its_check(schedule: &Scenario) -> bool {
+    let mut unguarded = schedule.clone();
+    unguarded.resources[0].check = None;
+    unguarded.resources[0].fence_on = None;
+    does_harm(&unguarded)
+}
+
+/// Returns the first harmful schedule that the search finds, unless the design is protected.
+fn counterexample(design: &Scenario) -> Option<Scenario> {
+    if design.guarantee().ok()?.is_covered() {
+        return None;
+    }
+    let options = Options { moves: 1, ..Options::default() };
+    let mut explorer = Explorer::new(design, options).ok()?;
+    while explorer.answer() != Answer::Lucky && explorer.step(10_000) {}
+    let title = design.title.clone();
+    let summary = design.summary.clone();
+    Some(Scenario { title, summary, ..explorer.conclusion().counterexample? })
+}

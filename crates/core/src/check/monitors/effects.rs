@@ -1,0 +1,149 @@
+//! Detects duplicate effects, and writes that were dropped because they reused an idempotency key.
+
+use crate::check::{ClientSet, FindingId};
+use crate::model::resource::{Check, Kind};
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::{KeyId, RecordId, ResourceId, ValueId};
+use crate::sim::protocol::{Decision, Outcome};
+use crate::trace::{Aliases, RunInfo};
+
+#[derive(Debug, Default)]
+pub(crate) struct Effects {
+    key_count: usize,
+    value_count: usize,
+    client_count: usize,
+    resources: Vec<Target>,
+    aliases: Aliases,
+    /// The last accepted write, indexed by resource and idempotency key.
+    by_key: Vec<Option<KeyedWrite>>,
+    /// The last accepted write and all writers, indexed by resource and value.
+    by_value: Vec<(Option<RecordId>, ClientSet)>,
+    /// The last accepted write, indexed by write step and client.
+    by_step: Vec<Option<RecordId>>,
+    /// The id of the empty string. Two writes are not the same effect just because both are empty.
+    empty_value: Option<ValueId>,
+}
+
+clone_in_place!(Effects {
+    key_count,
+    value_count,
+    client_count,
+    resources,
+    aliases,
+    by_key,
+    by_value,
+    by_step,
+    empty_value
+});
+
+#[derive(Clone, Copy, Debug)]
+struct Target {
+    kind: Kind,
+    is_external: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct KeyedWrite {
+    record: RecordId,
+    /// The canonical value.
+    value: ValueId,
+}
+
+impl Effects {
+    pub(crate) fn reset(&mut self, run_info: &RunInfo) {
+        self.key_count = run_info.keys.len();
+        self.value_count = run_info.values.len();
+        let empty = run_info.values.iter().position(String::is_empty);
+        self.empty_value = empty.map(|index| ValueId(index as u16));
+        self.resources.clear();
+        let kinds = run_info.resources().zip(&run_info.kinds);
+        self.resources.extend(kinds.map(|(resource, kind)| Target {
+            kind: *kind,
+            is_external: run_info.has_check(resource, Check::External),
+        }));
+        self.aliases.clone_from(&run_info.aliases);
+        self.by_key.clear();
+        self.by_key.resize(self.resources.len() * self.key_count, None);
+        self.by_value.clear();
+        self.by_value.resize(self.resources.len() * self.value_count, (None, ClientSet::EMPTY));
+        self.client_count = run_info.client_count;
+        self.by_step.clear();
+    }
+
+    /// Records a write. Returns the finding that it causes, if any, and the earlier write involved.
+    pub(crate) fn on_decision(
+        &mut self,
+        record: RecordId,
+        resource: ResourceId,
+        decision: &Decision,
+    ) -> Option<(FindingId, RecordId)> {
+        let same_key = decision.key.and_then(|key| self.by_key[self.key_index(resource, key)]);
+        let canonical = self.aliases.canonical(resource, decision.value);
+        if decision.outcome == Outcome::Deduplicated {
+            let other = same_key.filter(|first| first.value != canonical)?;
+            return Some((FindingId::KeyCollision, other.record));
+        }
+        if decision.outcome != Outcome::Accepted {
+            return None;
+        }
+        let Target { kind, is_external } = self.resources[resource.index()];
+        let earlier = match kind {
+            // Writing the same value to a register again changes nothing.
+            Kind::Register => None,
+            Kind::Effects => self.by_value[self.value_index(resource, decision.value)].0,
+            Kind::Log => {
+                let same_entry = same_key.filter(|first| first.value == canonical);
+                same_entry.map(|first| first.record).or(self.same_effect(resource, decision))
+            }
+        };
+        self.record_write(record, resource, decision);
+        // A log entry is also an effect if it has an idempotency key or goes to an external system.
+        let is_harm = kind == Kind::Effects || decision.key.is_some() || is_external;
+        let id = if is_harm { FindingId::DuplicateEffect } else { FindingId::RepeatedWrite };
+        earlier.map(|earlier| (id, earlier))
+    }
+
+    /// Returns the earlier write that a log entry duplicates: one from the same step (a retry,
+    /// redelivery or restart), or one with the same value from another client. If a client repeats
+    /// its own value in a different step, that is assumed to be intentional.
+    fn same_effect(&self, resource: ResourceId, decision: &Decision) -> Option<RecordId> {
+        let same_step = self.by_step.get(self.step_index(decision)).copied().flatten();
+        let (last, writers) = self.by_value[self.value_index(resource, decision.value)];
+        let has_value = self.empty_value != Some(decision.value);
+        let by_other_client = last.filter(|_| has_value && !writers.contains(decision.client));
+        same_step.or(by_other_client)
+    }
+
+    fn record_write(&mut self, record: RecordId, resource: ResourceId, decision: &Decision) {
+        if let Some(key) = decision.key {
+            let index = self.key_index(resource, key);
+            let value = self.aliases.canonical(resource, decision.value);
+            self.by_key[index] = Some(KeyedWrite { record, value });
+        }
+        let index = self.value_index(resource, decision.value);
+        let (last, writers) = &mut self.by_value[index];
+        *last = Some(record);
+        writers.insert(decision.client);
+        let index = self.step_index(decision);
+        self.by_step.resize(self.by_step.len().max(index + 1), None);
+        self.by_step[index] = Some(record);
+    }
+
+    fn step_index(&self, decision: &Decision) -> usize {
+        usize::from(decision.request.n) * self.client_count + decision.client.index()
+    }
+
+    fn key_index(&self, resource: ResourceId, key: KeyId) -> usize {
+        resource.index() * self.key_count + usize::from(key.0)
+    }
+
+    /// Returns the index in `by_value`. The aliases of an effect share an entry. Those of a log
+    /// entry do not, because a log may hold one value under several keys.
+    fn value_index(&self, resource: ResourceId, value: ValueId) -> usize {
+        let value = match self.resources[resource.index()].kind {
+            Kind::Effects => self.aliases.canonical(resource, value),
+            Kind::Log | Kind::Register => value,
+        };
+        resource.index() * self.value_count + usize::from(value.0)
+    }
+}

@@ -1,0 +1,108 @@
+//! Detects problems in passing the lock on: late expiry, lock-delay and thundering herds.
+
+use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::sim::id::{GrantId, ProcessId, RecordId};
+use crate::sim::time::{Instant, TimeRange};
+use crate::trace::Record;
+
+/// The number of simultaneously notified clients that counts as a thundering herd.
+const MIN_HERD_SIZE: u32 = 3;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Handover {
+    /// The current grant, its validity period, and the record that created or last renewed it.
+    lease: Option<(GrantId, TimeRange, RecordId)>,
+    /// The current lock-delay and the clients that waited during it.
+    delay: Option<RawFinding>,
+    /// The clients notified at the most recent instant.
+    herd: Option<RawFinding>,
+    herd_size: u32,
+}
+
+impl Handover {
+    /// Records the expiry of a new or renewed grant.
+    pub(crate) fn set_expiry(&mut self, record: &Record, grant: GrantId, until: Option<Instant>) {
+        let range = until.map(|until| TimeRange::new(record.at, until));
+        self.lease = range.map(|range| (grant, range, record.number));
+    }
+
+    /// Ends the grant. Reports it if it overran by more than half a TTL and clients are waiting.
+    pub(crate) fn on_grant_ended(
+        &mut self,
+        at: Instant,
+        record: Option<RecordId>,
+        waiting: ClientSet,
+        findings: &mut Vec<RawFinding>,
+    ) {
+        let Some((grant, lease, renewal_record)) = self.lease.take() else { return };
+        let overrun = at.since(lease.to);
+        if overrun.times(2) > lease.duration() && !waiting.is_empty() {
+            findings.push(RawFinding {
+                duration: Some(overrun),
+                grant: Some(grant),
+                records: [Some(renewal_record), record],
+                ..RawFinding::new(FindingId::ExpiredLate, lease.to, waiting)
+            });
+        }
+    }
+
+    /// Starts a lock-delay.
+    pub(crate) fn start_delay(&mut self, record: &Record, until: Instant, waiting: ClientSet) {
+        self.delay = Some(RawFinding {
+            duration: Some(until.since(record.at)),
+            records: [Some(record.number), None],
+            ..RawFinding::new(FindingId::LockDelay, record.at, waiting)
+        });
+    }
+
+    pub(crate) fn on_wait_started(&mut self, record: &Record) {
+        if let Some(delay) = self.delay.as_mut().filter(|delay| delay.range().contains(record.at)) {
+            delay.clients.insert(record.process);
+        }
+    }
+
+    /// Records that a client was notified of a free lock.
+    pub(crate) fn on_notified(
+        &mut self,
+        record: &Record,
+        client: ProcessId,
+        findings: &mut Vec<RawFinding>,
+    ) {
+        if self.herd.is_none_or(|herd| herd.at != record.at) {
+            self.close_herd(findings);
+            self.herd = Some(RawFinding {
+                records: [Some(record.number), None],
+                ..RawFinding::new(FindingId::ThunderingHerd, record.at, ClientSet::EMPTY)
+            });
+        }
+        if let Some(herd) = &mut self.herd {
+            herd.clients.insert(client);
+            herd.records[1] = Some(record.number);
+            self.herd_size += 1;
+        }
+    }
+
+    fn close_herd(&mut self, findings: &mut Vec<RawFinding>) {
+        let herd_size = std::mem::take(&mut self.herd_size);
+        findings.extend(self.herd.take().filter(|_| herd_size >= MIN_HERD_SIZE));
+    }
+
+    /// Ends the lock-delay, either at the next grant or at the end of the run.
+    pub(crate) fn close_delay(&mut self, at: Instant, findings: &mut Vec<RawFinding>) {
+        if let Some(mut delay) = self.delay.take().filter(|delay| !delay.clients.is_empty()) {
+            delay.duration = delay.duration.map(|duration| duration.min(at.since(delay.at)));
+            findings.push(delay);
+        }
+    }
+
+    pub(crate) fn finish(
+        &mut self,
+        end: Instant,
+        waiting: ClientSet,
+        findings: &mut Vec<RawFinding>,
+    ) {
+        self.on_grant_ended(end, None, waiting, findings);
+        self.close_delay(end, findings);
+        self.close_herd(findings);
+    }
+}

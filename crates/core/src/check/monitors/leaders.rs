@@ -1,0 +1,175 @@
+//! Detects periods in which a Raft group has no leader with a quorum, or two leaders that would
+//! both act without contacting a quorum.
+
+use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::protocol::{Note, Payload, RaftNote, ReadMode, ReplicaRole};
+use crate::sim::time::{Duration, Instant, TimeRange};
+use crate::trace::{GroupInfo, Record, RecordKind};
+
+#[derive(Debug, Default)]
+pub(super) struct Leaders {
+    settings: Settings,
+    /// Every term that had a leader, in order of election.
+    pub(super) terms: Vec<Term>,
+    pauses: Vec<(ProcessId, TimeRange)>,
+    last_quorum: Instant,
+    pub(super) longest_gap: Duration,
+}
+
+clone_in_place!(Leaders { settings, terms, pauses, last_quorum, longest_gap });
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Settings {
+    heartbeat: Duration,
+    election_timeout: Duration,
+    reads: ReadMode,
+    leases_by_wall_clock: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Term {
+    pub(super) number: u32,
+    pub(super) election_record: RecordId,
+    leader: ProcessId,
+    range: TimeRange,
+    lease: Lease,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Lease {
+    expires_at: Option<Instant>,
+    released_at: Option<Instant>,
+    passed_check: bool,
+    last_used: Instant,
+}
+
+impl Leaders {
+    pub(super) fn reset(&mut self, group: &GroupInfo) {
+        let GroupInfo { heartbeat, election_timeout, reads, leases_by_wall_clock, .. } = *group;
+        self.settings = Settings { heartbeat, election_timeout, reads, leases_by_wall_clock };
+        self.terms.clear();
+        self.pauses.clear();
+        self.last_quorum = Instant::ZERO;
+        self.longest_gap = Duration::ZERO;
+    }
+
+    pub(super) fn observe(&mut self, record: &Record, findings: &mut Vec<RawFinding>) {
+        let Record { process: leader, at, number: election_record, .. } = *record;
+        if let Some(term) = self.terms.iter_mut().rfind(|term| term.leader == leader) {
+            term.update(record, self.settings.leases_by_wall_clock);
+        }
+        match record.kind {
+            RecordKind::PauseStarted { until, .. } => {
+                self.pauses.push((leader, TimeRange::new(at, until)))
+            }
+            RecordKind::Note { note: Note::Raft(note), .. } => match note {
+                RaftNote::RoleChanged { role: ReplicaRole::Leader, term: number } => {
+                    let range = TimeRange::new(at, Instant::MAX);
+                    let lease = Lease::default();
+                    self.terms.push(Term { number, election_record, leader, range, lease });
+                }
+                RaftNote::RoundAcked { .. } => self.close_gap(at, findings),
+                _ => {}
+            },
+            _ => {}
+        }
+    }
+
+    pub(super) fn finish(&mut self, end: Instant, findings: &mut Vec<RawFinding>) {
+        self.close_gap(end, findings);
+        self.terms.iter_mut().for_each(|term| term.range.to = term.range.to.min(end));
+        for (index, new) in self.terms.iter().enumerate() {
+            for old in self.terms[..index].iter().filter(|old| old.leader != new.leader) {
+                let until = self.lease_reliance_end(old).min(self.lease_reliance_end(new));
+                if let Some(until) = until.filter(|until| *until > new.range.from) {
+                    let range = TimeRange::new(new.range.from, until);
+                    let records = [Some(old.election_record), Some(new.election_record)];
+                    findings.push(RawFinding::during(
+                        FindingId::TwoLeaders,
+                        range,
+                        ClientSet::EMPTY,
+                        records,
+                    ));
+                }
+            }
+        }
+    }
+
+    /// Reports the time since the last quorum if it is longer than a few heartbeats.
+    fn close_gap(&mut self, at: Instant, findings: &mut Vec<RawFinding>) {
+        let since = std::mem::replace(&mut self.last_quorum, at);
+        let is_initial = |term: &Term| since == Instant::ZERO && term.range.from == since;
+        if at.since(since) <= self.settings.heartbeat.times(3) || self.terms.iter().any(is_initial)
+        {
+            return;
+        }
+        let next = self.terms.last().filter(|term| term.range.from >= since);
+        let gap = TimeRange::new(since, next.map_or(at, |term| term.range.from));
+        // A normal election takes up to two timeouts.
+        let is_long = gap.duration() > self.settings.election_timeout.times(2);
+        let id = if is_long { FindingId::Unavailability } else { FindingId::NoLeader };
+        findings.push(RawFinding::during(
+            id,
+            gap,
+            ClientSet::EMPTY,
+            [None, next.map(|term| term.election_record)],
+        ));
+        self.longest_gap = self.longest_gap.max(gap.duration());
+    }
+
+    /// Returns the time until which a leader would have acted without contacting a quorum, or
+    /// `None` if it always needed a quorum.
+    pub(super) fn lease_reliance_end(&self, term: &Term) -> Option<Instant> {
+        let Term { range, lease, .. } = term;
+        match self.settings.reads {
+            ReadMode::ReadIndex | ReadMode::Log | ReadMode::Local => None,
+            // A newly elected leader serves no reads until its first quorum, which tells it the
+            // commit index. The initial leader already knows that index.
+            ReadMode::LeaseWithoutClock => {
+                (range.from == Instant::ZERO || lease.expires_at.is_some()).then_some(range.to)
+            }
+            ReadMode::Lease => {
+                // A lease that expires during a pause is unusable from the start of the pause,
+                // unless the leader acts on a check that it made earlier.
+                let pauses = self.pauses.iter().filter(|(process, _)| *process == term.leader);
+                let end = pauses.fold(lease.expires_at?.min(range.to), |end, (_, pause)| {
+                    if pause.contains(end) { pause.from } else { end }
+                });
+                Some(end.min(lease.released_at.unwrap_or(end)).max(lease.last_used))
+            }
+        }
+    }
+}
+
+impl Term {
+    /// Applies a record of this term's leader.
+    fn update(&mut self, record: &Record, uses_wall_clock: bool) {
+        let at = record.at;
+        let lease = &mut self.lease;
+        match record.kind {
+            RecordKind::Crashed => self.range.to = self.range.to.min(at),
+            RecordKind::ClockStepped { by } if uses_wall_clock => {
+                if let Some(end) = lease.expires_at.as_mut().filter(|end| **end > at) {
+                    let moved = end.micros().saturating_add_signed(-by.micros());
+                    *end = Instant::from_micros(moved).max(at);
+                }
+            }
+            RecordKind::Sent { payload: Payload::Write(_), .. } if lease.passed_check => {
+                lease.last_used = at
+            }
+            RecordKind::Note { note: Note::Raft(note), refers_to } => match note {
+                RaftNote::RoleChanged { .. } => self.range.to = self.range.to.min(at),
+                RaftNote::RoundAcked { .. } => lease.expires_at = refers_to.or(lease.expires_at),
+                RaftNote::LeaseChecked { valid } => lease.passed_check = valid,
+                RaftNote::ReadServed { quorum_confirmed: false, .. } => lease.last_used = at,
+                RaftNote::TransferStarted { keeps_lease: false, .. } => {
+                    lease.released_at = Some(at)
+                }
+                _ => {}
+            },
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,134 @@
+//! The monitors of a lock service and its clients.
+
+use crate::check::monitors::availability::{Availability, MAX_WAIT_WITHOUT_TTL};
+use crate::check::monitors::beliefs::Beliefs;
+use crate::check::monitors::grants::GrantTable;
+use crate::check::monitors::handover::Handover;
+use crate::check::monitors::step_downs::StepDowns;
+use crate::check::monitors::succession::Succession;
+use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::GrantId;
+use crate::sim::protocol::{Note, Payload};
+use crate::sim::time::{Duration, Instant};
+use crate::trace::{Record, RecordKind, RunInfo};
+
+#[derive(Debug, Default)]
+pub(super) struct LockMonitor {
+    ttl: Option<Duration>,
+    pub(super) grants: GrantTable,
+    pub(super) beliefs: Beliefs,
+    pub(super) availability: Availability,
+    handover: Handover,
+    step_downs: StepDowns,
+    succession: Succession,
+}
+
+clone_in_place!(LockMonitor {
+    ttl,
+    grants,
+    beliefs,
+    availability,
+    handover,
+    step_downs,
+    succession
+});
+
+impl LockMonitor {
+    pub(super) fn reset(&mut self, run_info: &RunInfo, ttl: Option<Duration>) {
+        self.ttl = ttl;
+        self.grants.reset(run_info.client_count);
+        self.beliefs.reset(run_info.client_count);
+        self.availability.reset(run_info);
+        self.step_downs.reset(run_info);
+        self.handover = Handover::default();
+        self.succession = Succession::new(ttl.unwrap_or(MAX_WAIT_WITHOUT_TTL));
+    }
+
+    #[inline]
+    pub(super) fn observe(&mut self, record: &Record, findings: &mut Vec<RawFinding>) {
+        self.availability.observe(record);
+        match &record.kind {
+            RecordKind::Note { note, refers_to } => {
+                self.on_note(record, note, *refers_to, findings);
+                self.step_downs.on_note(record, note, *refers_to, &self.grants, findings);
+                self.succession.on_note(record, note, &self.step_downs, findings);
+            }
+            RecordKind::PauseStarted { until, .. } => {
+                self.step_downs.on_paused(record.process, *until)
+            }
+            RecordKind::Sent { to, payload: Payload::LockAvailable, .. } => {
+                self.handover.on_notified(record, *to, findings)
+            }
+            RecordKind::Restarted => self.beliefs.on_restarted(record),
+            RecordKind::Crashed => self.beliefs.on_belief_ended(record),
+            _ => {}
+        }
+    }
+
+    pub(super) fn finish(&mut self, end: Instant, findings: &mut Vec<RawFinding>) {
+        self.beliefs.finish(end, &self.grants, findings);
+        self.handover.finish(end, self.availability.clients.waiting, findings);
+        self.succession.finish(end, self.availability.clients.waiting, findings);
+        self.availability.finish(end, self.ttl, findings);
+    }
+
+    #[inline]
+    fn on_note(
+        &mut self,
+        record: &Record,
+        note: &Note,
+        until: Option<Instant>,
+        findings: &mut Vec<RawFinding>,
+    ) {
+        let at = record.at;
+        let record_id = record.number;
+        let waiting = self.availability.clients.waiting;
+        // Without a TTL, no expiry can be late.
+        let expiry = self.ttl.and(until);
+        let finding = |id, client, grant, earlier| RawFinding {
+            records: [earlier, Some(record_id)],
+            grant: Some(grant),
+            ..RawFinding::new(id, at, ClientSet::only(client))
+        };
+        match *note {
+            Note::WaitStarted => self.handover.on_wait_started(record),
+            Note::BeliefStarted { grant, .. } => {
+                self.beliefs.on_belief_started(record, grant, &self.grants)
+            }
+            Note::BeliefEnded { .. } => self.beliefs.on_belief_ended(record),
+            Note::ProgramEnded => self.beliefs.on_program_ended(record),
+            Note::ProgramRestarted => self.beliefs.on_restarted(record),
+            Note::Granted { grant, client, token } => {
+                if let Some(earlier) = self.grants.add(client, token, record_id) {
+                    findings.push(finding(FindingId::DefectiveToken, client, grant, Some(earlier)));
+                }
+                self.on_grant_changed(grant, record);
+                self.handover.close_delay(at, findings);
+                self.handover.set_expiry(record, grant, expiry);
+            }
+            Note::Renewed { grant } => self.handover.set_expiry(record, grant, expiry),
+            Note::Blocked { client, .. } => self.availability.update(record).blocked.insert(client),
+            Note::Unblocked => self.availability.update(record).blocked = ClientSet::EMPTY,
+            Note::LockDelayed => self.handover.start_delay(record, until.unwrap_or(at), waiting),
+            Note::GrantEnded { grant, .. } => {
+                self.handover.on_grant_ended(at, Some(record_id), waiting, findings);
+                self.grants.end(grant, record_id);
+                self.on_grant_changed(grant, record);
+            }
+            Note::GrantRevived { grant } => {
+                if let Some((client, end)) = self.grants.revive(grant) {
+                    findings.push(finding(FindingId::LeaseResurrected, client, grant, end));
+                }
+                self.on_grant_changed(grant, record);
+                self.handover.set_expiry(record, grant, expiry);
+            }
+            _ => {}
+        }
+    }
+
+    fn on_grant_changed(&mut self, grant: GrantId, record: &Record) {
+        self.beliefs.on_grant_changed(grant, record, &self.grants);
+        self.availability.update(record).holding = self.grants.holders;
+    }
+}

@@ -1,0 +1,239 @@
+//! Monitors observe a run and collect findings. They reuse their buffers, so the explorer can check
+//! thousands of runs without allocating or storing a trace.
+
+mod additions;
+mod availability;
+mod beliefs;
+mod client_set;
+mod confirmed;
+mod coordinator;
+mod effects;
+mod grants;
+mod handover;
+mod interval;
+mod leaders;
+mod linearizable;
+mod lock;
+mod register;
+mod resources;
+mod step_downs;
+mod succession;
+#[cfg(test)]
+mod tests;
+mod updates;
+
+use crate::check::{FindingId, Metrics, Severity, Verdict};
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::{GrantId, RecordId};
+use crate::sim::kernel::Observer;
+use crate::sim::protocol::{Decision, MessageName, Note, Payload, RequestKind};
+use crate::sim::sort::SortCompact as _;
+use crate::sim::time::{Duration, Instant, TimeRange};
+use crate::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
+
+use coordinator::CoordinatorMonitor;
+use interval::Interval;
+use resources::{Classification, Resources};
+
+pub(crate) use client_set::ClientSet;
+pub(super) use linearizable::counterexample;
+pub use linearizable::is_linearizable;
+
+/// The records that prove a finding: an earlier event, and the offending one.
+type Evidence = [Option<RecordId>; 2];
+
+/// A finding as the monitors produce it, without an explanation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RawFinding {
+    /// The kind of finding.
+    pub(crate) id: FindingId,
+    /// The time at which it occurred or started.
+    pub(crate) at: Instant,
+    /// The duration; `None` if it is instantaneous.
+    pub(crate) duration: Option<Duration>,
+    /// The clients involved.
+    pub(crate) clients: ClientSet,
+    /// The grant involved, if any.
+    pub(crate) grant: Option<GrantId>,
+    /// The offending read or write, such as `B.write#2`.
+    pub(crate) request: Option<MessageName>,
+    /// The evidence: an earlier event and the offending one.
+    pub(crate) records: Evidence,
+}
+
+/// All monitors, reusable across runs.
+#[derive(Debug, Default)]
+pub struct Monitors {
+    until: Instant,
+    resources: Resources,
+    coordinator: CoordinatorMonitor,
+    metrics: Metrics,
+    findings: Vec<RawFinding>,
+    truncated_at: Option<Instant>,
+}
+
+clone_in_place!(Monitors { until, resources, coordinator, metrics, findings, truncated_at });
+
+impl RawFinding {
+    /// Returns the time range, which is empty for an instantaneous finding.
+    pub(crate) fn range(&self) -> TimeRange {
+        TimeRange::new(self.at, self.at + self.duration.unwrap_or_default())
+    }
+
+    pub(crate) const fn new(id: FindingId, at: Instant, clients: ClientSet) -> Self {
+        Self { id, at, duration: None, clients, grant: None, request: None, records: [None; 2] }
+    }
+
+    fn during(id: FindingId, range: TimeRange, clients: ClientSet, records: Evidence) -> Self {
+        Self { duration: Some(range.duration()), records, ..Self::new(id, range.from, clients) }
+    }
+
+    fn from_decision(id: FindingId, at: Instant, decision: &Decision, records: Evidence) -> Self {
+        let grant = decision.grant;
+        let request = Some(decision.request);
+        Self { grant, request, records, ..Self::new(id, at, ClientSet::only(decision.client)) }
+    }
+}
+
+impl Monitors {
+    /// Creates monitors for a run.
+    pub fn new(run_info: &RunInfo, config: &MonitorConfig) -> Self {
+        let mut monitors = Self::default();
+        monitors.reset(run_info, config);
+        monitors
+    }
+
+    /// Prepares for a new run, keeping the buffers.
+    pub fn reset(&mut self, run_info: &RunInfo, config: &MonitorConfig) {
+        self.until = config.until;
+        self.resources.reset(run_info);
+        self.coordinator.reset(run_info, config.ttl);
+        self.metrics = Metrics::default();
+        self.findings.clear();
+        self.truncated_at = None;
+    }
+
+    /// Overrides the end time passed to [`Monitors::reset`].
+    pub(crate) fn set_end(&mut self, until: Instant) {
+        self.until = until;
+    }
+
+    /// Checks a stored run.
+    pub(crate) fn replay(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
+        let mut monitors = Self::new(run_info, config);
+        trace.records.iter().for_each(|record| monitors.observe(record));
+        monitors.finish();
+        monitors
+            .findings
+            .sort_compact_by_key(|finding| (finding.at, finding.id, finding.records[1]));
+        monitors
+    }
+
+    /// Ends the run. Must be called before reading any results.
+    pub fn finish(&mut self) {
+        let end = self.truncated_at.unwrap_or(self.until);
+        self.resources.flush(&self.coordinator, &mut self.findings);
+        self.metrics = Metrics {
+            longest_unavailable: self.coordinator.finish(end, &mut self.findings),
+            overlap: self.coordinator.lock.beliefs.overlaps.total(),
+            believed_after_expiry: self.coordinator.lock.beliefs.after_expiry,
+            ..Metrics::default()
+        };
+        self.findings.iter().for_each(|finding| self.metrics.increment(finding.id));
+    }
+
+    /// Returns the verdict, which follows from the most severe finding.
+    pub fn verdict(&self) -> Verdict {
+        match self.findings.iter().map(|finding| finding.id.severity()).min() {
+            Some(Severity::Harm) => Verdict::Violated,
+            Some(Severity::Hindrance) => Verdict::Degraded,
+            Some(Severity::Remark) | None => Verdict::Safe,
+        }
+    }
+
+    /// Returns the findings with [`Severity::Harm`].
+    pub fn harms(&self) -> impl Iterator<Item = &RawFinding> {
+        self.findings.iter().filter(|finding| finding.id.severity() == Severity::Harm)
+    }
+
+    /// Returns the run's metrics.
+    pub(crate) const fn metrics(&self) -> &Metrics {
+        &self.metrics
+    }
+
+    /// Returns all findings, in no particular order.
+    pub(crate) fn findings(&self) -> &[RawFinding] {
+        &self.findings
+    }
+
+    /// Returns the intervals in which two or more clients believed they held the lease.
+    pub(crate) fn overlaps(&self) -> &[Interval] {
+        self.coordinator.lock.beliefs.overlaps.as_slice()
+    }
+
+    /// Returns the intervals in which clients waited and no holder could work.
+    pub(crate) fn unavailable(&self) -> &[Interval] {
+        self.coordinator.lock.availability.unavailable.as_slice()
+    }
+
+    /// Returns the classification of every operation, in the order they were handled.
+    pub(crate) fn classifications(&self) -> &[Classification] {
+        &self.resources.classifications
+    }
+
+    /// Returns the time until which a term's leader would have acted without contacting a quorum,
+    /// or `None` if it always needed a quorum.
+    pub(crate) fn lease_reliance_end(&self, term: u32) -> Option<Instant> {
+        let leaders = &self.coordinator.leaders;
+        leaders.lease_reliance_end(leaders.terms.iter().find(|other| other.number == term)?)
+    }
+
+    fn dispatch(&mut self, record: &Record) {
+        self.resources.observe(record, &self.coordinator, &mut self.findings);
+        self.coordinator.observe(record, &mut self.findings);
+        if matches!(record.kind, RecordKind::Truncated) {
+            self.truncated_at = Some(record.at);
+            self.findings.push(RawFinding {
+                records: [Some(record.number), None],
+                ..RawFinding::new(FindingId::RunTruncated, record.at, ClientSet::EMPTY)
+            });
+        }
+    }
+}
+
+/// Skips frequent records that no monitor reads.
+impl Observer<Payload, Note> for Monitors {
+    #[inline]
+    fn wants_note(&self, note: &Note) -> bool {
+        use Note::{CheckServed, Checked, Denied, RenewalConfirmed, StepStarted};
+        !matches!(note, StepStarted { .. } | Denied { .. } | RenewalConfirmed { .. })
+            && !matches!(note, Checked { .. } | CheckServed { .. })
+    }
+
+    #[inline]
+    fn wants_message(&self, payload: &Payload) -> bool {
+        use Payload::{Acquire, LockAvailable, Read, ReadResponse, Write, WriteResponse};
+        match payload {
+            Read { .. } | ReadResponse { .. } | WriteResponse { .. } => self.coordinator.is_raft,
+            _ => matches!(
+                payload,
+                Write(_) | LockAvailable | Payload::StillHeld { .. } | Acquire { waits: false, .. }
+            ),
+        }
+    }
+
+    #[inline]
+    fn observe(&mut self, record: &Record) {
+        let is_wanted = match &record.kind {
+            RecordKind::Delivered { label, .. } => {
+                MessageName::has_kind(*label, RequestKind::Write)
+                    || MessageName::has_kind(*label, RequestKind::Read)
+            }
+            RecordKind::Sent { payload, .. } => self.wants_message(payload),
+            _ => true,
+        };
+        if is_wanted {
+            self.dispatch(record);
+        }
+    }
+}

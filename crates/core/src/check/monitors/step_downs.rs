@@ -1,0 +1,225 @@
+//! Detects running holders that give up or lose a lease that they could have kept.
+
+use crate::check::monitors::grants::GrantTable;
+use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::{GrantId, ProcessId};
+use crate::sim::protocol::{BeliefEnd, ExitCause, GrantEnd, LossSignal, Note};
+use crate::sim::time::{Duration, Instant, TimeRange};
+use crate::trace::{LeaseInfo, Record, RunInfo};
+
+#[derive(Debug, Default)]
+pub(super) struct StepDowns {
+    holders: Vec<Holder>,
+    outages: Vec<(ProcessId, TimeRange)>,
+}
+
+clone_in_place!(StepDowns { holders, outages });
+
+/// A client and its latest grant.
+#[derive(Clone, Copy, Debug, Default)]
+struct Holder {
+    lease: LeaseInfo,
+    grant: Option<GrantId>,
+    state: State,
+    renewed_at: Instant,
+    /// The expiry without further renewals, or [`Instant::MAX`] if there is no TTL.
+    expires_at: Instant,
+    paused_until: Instant,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum State {
+    #[default]
+    NotHolding,
+    Holding,
+    /// The lease ran out needlessly. The finding counts once the holder stops or is replaced,
+    /// because a late renewal may still restore the lease.
+    Lapsed(RawFinding),
+    /// The holder gave up during an outage that outlasts the TTL. The finding counts if the lock
+    /// service keeps the lease anyway.
+    GaveUp(RawFinding),
+}
+
+impl StepDowns {
+    pub(super) fn reset(&mut self, run_info: &RunInfo) {
+        self.holders.clear();
+        let holder = |lease: &LeaseInfo| Holder { lease: *lease, ..Holder::default() };
+        self.holders.extend(run_info.leases.iter().map(holder));
+        self.holders.resize(run_info.client_count, Holder::default());
+        self.outages.clone_from(&run_info.outages);
+    }
+
+    pub(super) fn on_paused(&mut self, process: ProcessId, until: Instant) {
+        if let Some(holder) = self.holders.get_mut(process.index()) {
+            holder.paused_until = holder.paused_until.max(until);
+        }
+    }
+
+    /// Handles a note after `grants` has been updated. `expiry` is the time that the note refers to.
+    #[inline]
+    pub(super) fn on_note(
+        &mut self,
+        record: &Record,
+        note: &Note,
+        expiry: Option<Instant>,
+        grants: &GrantTable,
+        findings: &mut Vec<RawFinding>,
+    ) {
+        let client = record.process;
+        match *note {
+            Note::Granted { grant, client, .. } => {
+                let holder = &mut self.holders[client.index()];
+                holder.grant = Some(grant);
+                holder.state = State::NotHolding;
+                holder.extend(record.at, expiry);
+                for other in &mut self.holders {
+                    if let State::Lapsed(finding) = other.state {
+                        findings.push(finding);
+                        other.state = State::NotHolding;
+                    }
+                }
+            }
+            Note::Renewed { grant } | Note::GrantRevived { grant } | Note::TtlReset { grant } => {
+                let Some(client) = self.client_of(grant, grants) else { return };
+                let holder = &mut self.holders[client.index()];
+                // A retransmitted renewal can succeed long after a rival could have taken over.
+                let was_kept =
+                    record.at <= holder.expires_at || matches!(note, Note::TtlReset { .. });
+                holder.extend(record.at, expiry);
+                let state = holder.state;
+                match state {
+                    State::Lapsed(_) => holder.state = State::Holding,
+                    State::GaveUp(_) if !was_kept => holder.state = State::NotHolding,
+                    State::GaveUp(finding) if self.is_reachable(client, record.at) => {
+                        findings.push(finding);
+                        self.holders[client.index()].state = State::NotHolding;
+                    }
+                    _ => {}
+                }
+            }
+            Note::BeliefStarted { grant, .. }
+                if grants.is_active(grant) && self.client_of(grant, grants) == Some(client) =>
+            {
+                self.holders[client.index()].state = State::Holding;
+            }
+            Note::GrantEnded { grant, by } => {
+                if let Some(client) = self.client_of(grant, grants) {
+                    self.on_grant_ended(record, client, by);
+                }
+            }
+            // The client stepped down earlier, when its automatic release started.
+            Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. }
+                if matches!(self.holders[client.index()].state, State::GaveUp(_)) => {}
+            // The `Exited` note that follows has the cause.
+            Note::BeliefEnded { reason: BeliefEnd::Exited, .. }
+            | Note::Exited { reason: ExitCause::Loss } => {}
+            Note::BeliefEnded { reason: BeliefEnd::Lost(signal), .. }
+                if signal != LossSignal::WriteRejected =>
+            {
+                findings.extend(self.on_step_down(record));
+            }
+            Note::Exited { reason: ExitCause::CheckFailed } | Note::AutoReleaseStarted { .. } => {
+                findings.extend(self.on_step_down(record));
+            }
+            Note::BeliefEnded { .. } | Note::Exited { .. } => {
+                self.holders[client.index()].state = State::NotHolding;
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns whether a client that stops `now` does so because of trouble with the lock service,
+    /// rather than because it was paused or has used up a lease that it never renews.
+    pub(super) fn is_service_to_blame(
+        &self,
+        client: ProcessId,
+        now: Instant,
+        has_service_lost_grant: bool,
+    ) -> bool {
+        let holder = &self.holders[client.index()];
+        let is_cut_off = !self.is_reachable(client, now);
+        match holder.lease.renew_every {
+            Some(_) => is_cut_off || !holder.was_paused(now),
+            None => now < holder.expires_at && (is_cut_off || has_service_lost_grant),
+        }
+    }
+
+    /// Returns the client whose latest grant is `grant`.
+    fn client_of(&self, grant: GrantId, grants: &GrantTable) -> Option<ProcessId> {
+        let client = grants.get(grant)?.client;
+        (self.holders[client.index()].grant == Some(grant)).then_some(client)
+    }
+
+    fn on_grant_ended(&mut self, record: &Record, client: ProcessId, by: GrantEnd) {
+        let holder = &self.holders[client.index()];
+        let is_needless = holder.state == State::Holding
+            && holder.lease.renew_every.is_some()
+            && matches!(by, GrantEnd::Expiry | GrantEnd::IdleTimeout | GrantEnd::Takeover)
+            && record.at >= holder.expires_at
+            && !holder.was_paused(record.at)
+            && self.is_reachable_before_expiry(client);
+        self.holders[client.index()].state = if is_needless {
+            State::Lapsed(holder.finding(client, record))
+        } else {
+            State::NotHolding
+        };
+    }
+
+    /// Returns a finding if the client of `record` stepped down needlessly.
+    fn on_step_down(&mut self, record: &Record) -> Option<RawFinding> {
+        let client = record.process;
+        let at = record.at;
+        let state = std::mem::take(&mut self.holders[client.index()].state);
+        let holder = &self.holders[client.index()];
+        let finding = match state {
+            State::Lapsed(finding) => return Some(finding),
+            State::Holding if !holder.was_paused(at) => holder.finding(client, record),
+            _ => return None,
+        };
+        // A holder that does not renew has to stop eventually, but not with most of its lease left.
+        if holder.lease.renew_every.is_none()
+            && holder.expires_at.since(at) <= at.since(holder.renewed_at)
+        {
+            return None;
+        }
+        if self.is_reachable_before_expiry(client)
+            || at < holder.expires_at && self.is_reachable(client, at)
+        {
+            return Some(finding);
+        }
+        self.holders[client.index()].state = State::GaveUp(finding);
+        None
+    }
+
+    fn is_reachable(&self, client: ProcessId, at: Instant) -> bool {
+        !self.outages.iter().any(|(other, range)| *other == client && range.contains(at))
+    }
+
+    fn is_reachable_before_expiry(&self, client: ProcessId) -> bool {
+        let expires_at = self.holders[client.index()].expires_at;
+        self.is_reachable(client, expires_at - Duration::from_micros(1))
+    }
+}
+
+impl Holder {
+    /// Records a grant or renewal. A service that leaves expiry to its clients states no `expiry`.
+    fn extend(&mut self, at: Instant, expiry: Option<Instant>) {
+        self.renewed_at = at;
+        self.expires_at = expiry.or(self.lease.ttl.map(|ttl| at + ttl)).unwrap_or(Instant::MAX);
+    }
+
+    /// Returns whether the client is paused, or has been since its next renewal became due.
+    fn was_paused(&self, now: Instant) -> bool {
+        let due_at = self.renewed_at + self.lease.renew_every.unwrap_or_default();
+        self.paused_until > Instant::ZERO && self.paused_until >= due_at.min(now)
+    }
+
+    fn finding(&self, client: ProcessId, record: &Record) -> RawFinding {
+        RawFinding {
+            grant: self.grant,
+            records: [None, Some(record.number)],
+            ..RawFinding::new(FindingId::NeedlessStepDown, record.at, ClientSet::only(client))
+        }
+    }
+}

@@ -1,0 +1,61 @@
+//! Detects lost updates, both at a resource and in a Raft group's register.
+
+use crate::sim::id::{ProcessId, RecordId};
+
+/// The identity of a write. All retries and duplicate deliveries of a write share it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Update {
+    pub(super) client: ProcessId,
+    /// The number of the write in the client's program.
+    pub(super) n: u16,
+    /// For an addition, the number of times that the program had started over. Any other write is
+    /// the same after a restart, and has 0.
+    pub(super) restarts: u32,
+    /// The version that the value was computed from, if it depends on a read.
+    pub(super) base: Option<u32>,
+}
+
+/// An accepted write and the resulting version.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct AcceptedWrite {
+    pub(crate) record: RecordId,
+    pub(crate) version: u32,
+}
+
+/// The latest updates to one piece of data.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Updates {
+    last: Option<(Update, AcceptedWrite)>,
+    /// The last write by any client other than the client in `last`.
+    last_by_other: Option<AcceptedWrite>,
+}
+
+impl Updates {
+    /// Records an applied write, and returns the newest update that the write erases, if any.
+    ///
+    /// A write is assumed to include its client's own earlier writes. An addition is the exception,
+    /// because its result depends only on the base version.
+    ///
+    /// Applying a write twice in a row counts as one update.
+    pub(super) fn apply(
+        &mut self,
+        update: Update,
+        is_addition: bool,
+        write: AcceptedWrite,
+    ) -> Option<RecordId> {
+        if self.last.is_some_and(|(last, _)| last == update) {
+            return None;
+        }
+        let (previous, previous_write) = self.last.replace((update, write))?;
+        if previous.client != update.client {
+            self.last_by_other = Some(previous_write);
+        }
+        let newest = if is_addition { previous_write } else { self.last_by_other? };
+        (newest.version > update.base?).then_some(newest.record)
+    }
+
+    /// Returns the first version that contains the last update.
+    pub(super) fn version(&self) -> u32 {
+        self.last.map_or(0, |(_, write)| write.version)
+    }
+}

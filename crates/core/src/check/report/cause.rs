@@ -1,0 +1,78 @@
+//! The causes in a report. The [`cause`](crate::analysis::cause) module finds them.
+
+use std::fmt;
+
+use crate::check::RawFinding;
+use crate::sim::setting::keyword_enums;
+
+keyword_enums! {
+    /// The way a cause contributed to the harm or the wait.
+    pub enum CauseKind {
+        /// A fault, pause or clock error that the outcome depends on.
+        Fault = "fault",
+        /// A setting for which a safer value avoids the outcome in this schedule.
+        Setting = "setting",
+        /// A setting for which a safer value at least halves the number of harmful operations.
+        Aggravating = "aggravating",
+        /// A flaw in a client's program, as seen in the trace.
+        Program = "program",
+    }
+}
+
+/// What a cause is about, from the least to the most telling. A headline has room for one cause.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Topic {
+    Partition,
+    /// A crash, or a message that is lost, repeated or slow.
+    Disruption,
+    /// A setting of the lock service. Its key means little to most readers.
+    ServiceSetting,
+    /// An ordinary pause of a process or its worker.
+    Pause,
+    /// A fault that few designs expect, such as a lock service that loses data.
+    Surprise,
+    /// A setting that makes a client lose its lease, or keep working after the loss.
+    LeaseSetting,
+    /// A wall clock or a clock rate that is wrong. Nothing else in the story shows it.
+    Clock,
+    /// A mistake that defeats the lock or the resource's check.
+    Flaw,
+}
+
+/// One cause of a run's harm or long wait. It displays as a clause: "A was paused for 15 s".
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Cause {
+    /// The way it contributed.
+    pub kind: CauseKind,
+    /// Its path in the scenario, such as `clients[0].pauses[0]`. The key may be an omitted default.
+    pub path: String,
+    pub(crate) topic: Topic,
+    pub(crate) subject: String,
+    pub(crate) predicate: String,
+}
+
+impl Cause {
+    pub(crate) fn new(
+        kind: CauseKind,
+        topic: Topic,
+        path: String,
+        subject: impl Into<String>,
+        predicate: impl Into<String>,
+    ) -> Self {
+        Self { kind, path, topic, subject: subject.into(), predicate: predicate.into() }
+    }
+}
+
+impl fmt::Display for Cause {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.subject, self.predicate)
+    }
+}
+
+/// The harm or hindrance that a headline describes, or else an overlap.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Problem {
+    pub(crate) finding: RawFinding,
+    /// How telling the headline's own reason is. Only a more telling cause replaces it.
+    pub(crate) reason_topic: Option<Topic>,
+}

@@ -1,0 +1,174 @@
+//! Attacks a student's attempt with a task's own schedules, and then with the search.
+
+use crate::analysis::explore::{Answer, Conclusion, Options};
+use crate::check::{FindingId, Verdict};
+use crate::course::judge::WorkBudget;
+use crate::scenario::{Errors, Run, Scenario, Task};
+use crate::sim::protocol::Outcome;
+use crate::trace::describe::quoted;
+
+/// The result of an attack.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Attack {
+    /// Whether the task is solved.
+    pub passed: bool,
+    /// A description of the harm, or the reason that there is none.
+    pub feedback: String,
+    /// The student's design under a schedule that does harm.
+    pub replay: Option<Scenario>,
+    /// The scenario that the student keeps editing. It is the replay only if one of the task's own
+    /// schedules solved the task, because the search may remove the values that controls point to.
+    pub next: Scenario,
+}
+
+/// The parts of a finished search that decide an attack. The page gets them from its worker.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SearchResult {
+    /// Whether the design is protected.
+    pub answer: Answer,
+    /// The reason for the answer.
+    pub sentence: String,
+    /// The harmful schedule closest to the attempt.
+    pub counterexample: Option<Scenario>,
+    /// The assumptions of a protected design.
+    pub assumes: Vec<Assumption>,
+}
+
+/// A condition that a protected design relies on.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Assumption {
+    /// A stable identifier, such as `durable-fence`.
+    pub id: String,
+    /// The condition, as a clause.
+    pub sentence: String,
+    /// A scenario that breaks the assumption and does harm.
+    pub counterexample: Option<Scenario>,
+}
+
+impl SearchResult {
+    /// Runs the playground's search on this thread.
+    ///
+    /// # Errors
+    ///
+    /// Returns the validation errors of an invalid scenario.
+    pub fn find(scenario: &Scenario) -> Result<Self, Errors> {
+        scenario.explore(Options { ..Options::default() }).map(Self::from)
+    }
+}
+
+impl From<Conclusion> for SearchResult {
+    fn from(Conclusion { answer, sentence, counterexample, assumes, .. }: Conclusion) -> Self {
+        let assumes = assumes.into_iter().map(|assumed| Assumption {
+            id: assumed.id.to_owned(),
+            sentence: assumed.sentence,
+            counterexample: assumed.counterexample,
+        });
+        Self { answer, sentence, counterexample, assumes: assumes.collect() }
+    }
+}
+
+/// Attacks an attempt that [`judge`](super::judge) has accepted. An attempt never counts as
+/// protected if one of the task's schedules cannot be applied to the attempt.
+///
+/// Returns `None` if the result depends on a search of the attempt and `search` is `None`.
+pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) -> Option<Attack> {
+    attack_with_budget(task, attempt, search, &mut WorkBudget::task())
+}
+
+/// Works like [`attack`], but takes its work out of `budget`.
+pub(super) fn attack_with_budget(
+    task: &Task,
+    attempt: &Scenario,
+    search: Option<&SearchResult>,
+    budget: &mut WorkBudget,
+) -> Option<Attack> {
+    let failure =
+        |feedback| Attack { passed: false, feedback, replay: None, next: attempt.clone() };
+    let task_schedules = task.attack.iter().flatten().map(|schedule| schedule.apply(attempt));
+    let mut first_errors = None;
+    for schedule in task_schedules.chain([Ok(attempt.clone())]) {
+        let schedule = match schedule {
+            Ok(schedule) => schedule,
+            Err(errors) => {
+                first_errors.get_or_insert(errors);
+                continue;
+            }
+        };
+        let run = match budget.run(&schedule) {
+            Ok(run) => run,
+            Err(unmet) if budget.is_exhausted() => return Some(failure(unmet.feedback)),
+            Err(_) => continue,
+        };
+        if let Some(feedback) = describe_harm(&run) {
+            let passed = !task.wants_protection();
+            let next = if passed { &schedule } else { attempt }.clone();
+            return Some(Attack { passed, feedback, replay: Some(schedule), next });
+        }
+    }
+    if let Some(errors) = first_errors.filter(|_| task.wants_protection()) {
+        let feedback = format!("One of the attacks cannot run against this design: {errors}");
+        return Some(failure(feedback));
+    }
+    let SearchResult { answer, sentence, counterexample, assumes } = search?;
+    let allowed = task.expect.protected.as_ref().and_then(|protection| protection.assumes.as_ref());
+    let disallowed: Vec<_> = assumes
+        .iter()
+        .filter(|assumed| allowed.is_some_and(|ids| !ids.contains(&assumed.id)))
+        .collect();
+    let disallowed =
+        disallowed.iter().find(|assumed| assumed.counterexample.is_some()).or(disallowed.first());
+    let (passed, feedback, replay) = match disallowed {
+        Some(Assumption { sentence, counterexample, .. }) => {
+            (false, format!("This design is safe only if {sentence}."), counterexample)
+        }
+        None if task.wants_protection() => {
+            (*answer == Answer::Protected, sentence.clone(), counterexample)
+        }
+        None => (answer.is_harmful(), sentence.clone(), counterexample),
+    };
+    Some(Attack { passed, feedback, replay: replay.clone(), next: attempt.clone() })
+}
+
+/// Describes the harm that a run does, if any.
+fn describe_harm(run: &Run) -> Option<String> {
+    if run.report.verdict != Verdict::Violated {
+        return None;
+    }
+    let Some(repeat) = describe_repeat(run) else { return Some(run.report.headline.to_string()) };
+    Some(describe_loss(run).map_or_else(|| repeat.clone(), |loss| format!("{loss} {repeat}")))
+}
+
+/// Describes the first balance that ends lower than it should.
+fn describe_loss(run: &Run) -> Option<String> {
+    let info = &run.plan.run_info;
+    let history = &run.report.history;
+    info.resources().find_map(|resource| {
+        let numeric = info.numeric(resource)?;
+        let balance = history.balance_at(resource, history.end)?;
+        let loss = balance.expected - balance.actual;
+        (loss > 0).then(|| format!("An update was lost: {} is missing.", numeric.format(loss)))
+    })
+}
+
+/// Describes the first duplicate effect in a student's words.
+fn describe_repeat(run: &Run) -> Option<String> {
+    let mut findings = run.report.findings.iter();
+    let finding = findings.find(|finding| finding.id == FindingId::DuplicateEffect)?;
+    let history = &run.report.history;
+    let write = history.writes.iter().find(|write| {
+        write.decided_at == finding.at && history.tally(write.resource, &write.effect) > 1
+    })?;
+    let effect = quoted(&write.effect);
+    let client = run.plan.run_info.name(write.client);
+    let repeat = format!("{effect} had already gone through, and {client} sent it again.");
+    let had_seen_key = history.writes.iter().any(|earlier| {
+        earlier.resource == write.resource
+            && earlier.record < write.record
+            && earlier.outcome == Outcome::Accepted
+            && earlier.key.is_some_and(|key| write.key == Some(key))
+    });
+    if had_seen_key && run.plan.run_info.checks_keys(write.resource) {
+        return Some(format!("{repeat} By then, its key had been forgotten."));
+    }
+    Some(repeat)
+}

@@ -1,0 +1,109 @@
+//! Compares a student's scenario with the scenario that the task started with.
+
+use serde_json::Value;
+
+use crate::codec::{describe_value, quoted};
+use crate::course::judge::verify::pointers_overlap;
+use crate::scenario::{Control, Scenario, Task, print};
+
+/// Checks that the task's controls account for every difference between `start` and `attempt`.
+pub(super) fn check(task: &Task, start: &Scenario, attempt: &Scenario) -> Result<(), String> {
+    let (switches, handles): (Vec<_>, Vec<_>) =
+        task.controls.iter().partition(|control| control.is_switch());
+    let mut offered = Vec::new();
+    let mut switched = start.clone();
+    for switch in switches {
+        // An option may be valid only in combination with the options of other switches.
+        for base in [start, &switched] {
+            let options = (0..switch.options.len()).filter_map(|i| switch.select(i, base).ok());
+            offered.extend(options.map(|scenario| print(&scenario)));
+        }
+        match switch.selected_index(attempt) {
+            Some(index) => switched = switch.select(index, &switched).unwrap_or(switched),
+            None if shares_values(switch, task) || switch.selected_index(start).is_none() => {}
+            None => {
+                return Err(format!("{} is set to none of its options.", quoted(switch.name())));
+            }
+        }
+    }
+    let editable = handles.into_iter().flat_map(Control::paths).chain(["/title", "/summary"]);
+    let start = print(start);
+    let attempt = print(attempt);
+    Comparison { start, attempt, offered, editable: editable.collect() }.check("")
+}
+
+/// Returns whether another control can overwrite a part of what a switch sets.
+fn shares_values(switch: &Control, task: &Task) -> bool {
+    let others = task.controls.iter().filter(|other| *other != switch);
+    let mut other_paths = others.flat_map(Control::paths);
+    other_paths.any(|other| switch.paths().iter().any(|path| pointers_overlap(path, other)))
+}
+
+struct Comparison<'a> {
+    start: Value,
+    attempt: Value,
+    /// The scenarios that the options of the switches lead to.
+    offered: Vec<Value>,
+    /// The JSON Pointers at which any value is permitted.
+    editable: Vec<&'a str>,
+}
+
+impl Comparison<'_> {
+    /// Fails with the first locked value at or below `pointer` that the attempt changes.
+    fn check(&self, pointer: &str) -> Result<(), String> {
+        let original = self.start.pointer(pointer);
+        let found = self.attempt.pointer(pointer);
+        if original == found
+            || self.editable.contains(&pointer)
+            || self.offered.iter().any(|scenario| scenario.pointer(pointer) == found)
+        {
+            return Ok(());
+        }
+        // An object whose values are all defaults is not printed, so a missing value may be fine.
+        if !child_keys(found.or(original)).is_empty() || found.is_some_and(Value::is_object) {
+            let mut keys = [child_keys(found), child_keys(original)].concat();
+            keys.sort_unstable();
+            keys.dedup();
+            if !keys.is_empty() {
+                let result =
+                    keys.iter().try_for_each(|key| self.check(&format!("{pointer}/{key}")));
+                return result.map_err(|reason| match found {
+                    None => format!("The locked value {pointer} was removed."),
+                    Some(_) => reason,
+                });
+            }
+        }
+        let [original, found] =
+            [original, found].map(|value| value.map_or("the default".to_owned(), describe_value));
+        Err(format!("The locked value {pointer} was changed from {original} to {found}."))
+    }
+}
+
+/// Returns the keys of an object or the indexes of a list, escaped for a JSON Pointer.
+fn child_keys(value: Option<&Value>) -> Vec<String> {
+    match value {
+        Some(Value::Object(map)) => {
+            map.keys().map(|key| key.replace('~', "~0").replace('/', "~1")).collect()
+        }
+        Some(Value::Array(items)) => (0..items.len()).map(|index| index.to_string()).collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// Describes the setting of each control, such as `Fence = on`.
+pub(super) fn describe(task: &Task, attempt: &Scenario) -> Vec<String> {
+    let json = print(attempt);
+    let describe_control = |control: &Control| {
+        let value = match control.selected_index(attempt) {
+            Some(index) => control.options[index].label.clone(),
+            None => match json.pointer(control.path.as_ref()?) {
+                Some(Value::String(text)) => text.clone(),
+                Some(value) => value.to_string(),
+                None => "default".to_owned(),
+            },
+        };
+        let needs_name = control.label.is_some() || task.controls.len() > 1;
+        Some(if needs_name { format!("{} = {value}", control.name()) } else { value })
+    };
+    task.controls.iter().filter_map(describe_control).collect()
+}

@@ -1,0 +1,211 @@
+//! Grades students' solution links against the teacher's copy of an exercise.
+//!
+//! A link is untrusted. The tasks and goals come from the teacher's copy, and an attempt is run
+//! only if it differs from that copy solely in the values that the task lets students edit.
+
+mod edits;
+mod report;
+mod submissions;
+
+pub use report::{Grade, GradeStatus, grades_to_csv, summarize_grades};
+pub use submissions::{MAX_SUBMISSIONS_BYTES, Submission, parse_submissions};
+
+use crate::codec::quoted;
+use crate::course::judge::{SearchResult, attack, check_limits, judge};
+use crate::scenario::link::{self, Attempt, Solution};
+use crate::scenario::{Document, Errors, LessonStep, Scenario, Span, Task};
+use crate::trace::describe::{capitalized, plain};
+
+/// Grades submissions for one exercise.
+#[derive(Debug)]
+pub struct Grader {
+    exercise: Document,
+    /// The finished searches. Many students hand in the same design.
+    searches: Vec<(Scenario, SearchResult)>,
+}
+
+/// The reason that a whole submission earns no credit.
+type Rejection = (GradeStatus, String);
+
+/// The result of a permitted attempt.
+struct Outcome {
+    /// The student's values, in words.
+    answer: String,
+    /// The scenario that the next task starts with, or the reason that this task is not solved.
+    next: Result<Scenario, String>,
+}
+
+impl Grader {
+    /// Creates a grader. The exercise does not need to include its answers.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the document has no task or question.
+    pub fn new(exercise: Document) -> Result<Self, Errors> {
+        if exercise.task_count() == 0 {
+            let message = "must have a task or a question to grade (found none)";
+            return Err(Errors::single("lesson", message));
+        }
+        Ok(Self { exercise, searches: Vec::new() })
+    }
+
+    /// Grades a submission. A task with an attack may run the search, which can take seconds.
+    pub fn grade(&mut self, submission: &Submission) -> Grade {
+        let blank = Grade::new(submission, self.exercise.task_count());
+        let graded = self.decode(&submission.link).and_then(|steps| self.replay(&steps, &blank));
+        let mut grade =
+            graded.unwrap_or_else(|(status, details)| Grade { status, details, ..blank });
+        if submission.is_repeated {
+            grade.details.push_str(" This name appears more than once.");
+        }
+        for text in [&mut grade.details, &mut grade.answer] {
+            *text = plain(text.trim()).replace(char::is_control, " ");
+        }
+        grade
+    }
+
+    fn steps(&self) -> &[LessonStep] {
+        self.exercise.lesson.as_ref().map_or(&[], |lesson| &lesson.steps)
+    }
+
+    /// Returns a link's attempts for each step of the exercise.
+    fn decode(&self, link: &str) -> Result<Solution, Rejection> {
+        let missing = |reason| {
+            (GradeStatus::Missing, format!("{reason} Ask for the link from “Copy my solution”."))
+        };
+        let (document, solution) = link::decode_solution(link).map_err(|error| match error {
+            _ if link.is_empty() => missing("There is no link."),
+            link::LinkError::NoScenario => missing("The link contains no solution."),
+            error => (GradeStatus::Damaged, capitalized(&format!("{error}."))),
+        })?;
+        let steps = self.steps();
+        let Some(solution) = solution else {
+            if document.lesson.is_some() && document.scenario == self.exercise.scenario {
+                return Err(missing("This is a link to the exercise itself."));
+            }
+            // A link from Share has one scenario, which is enough for a single task about edits.
+            let is_edit = |task: &Task| task.ask.is_empty() && task.playhead.is_none();
+            if self.exercise.task_count() > 1
+                || !steps.iter().flat_map(LessonStep::tasks).any(is_edit)
+            {
+                return Err(missing("The link contains a scenario but no answers."));
+            }
+            let attempt = Attempt { scenario: document.scenario, choice: None, playhead: None };
+            return Ok(steps.iter().map(|step| vec![attempt.clone(); step.task_count()]).collect());
+        };
+        // An embedded exercise may lack the first steps, so the steps are matched from the end.
+        let mut aligned = vec![Vec::new(); steps.len().saturating_sub(solution.len())];
+        aligned.extend(solution);
+        if aligned.len() > steps.len()
+            || aligned.iter().zip(steps).any(|(attempts, step)| attempts.len() > step.task_count())
+        {
+            let reason = "The link answers tasks that this exercise does not have.";
+            return Err((GradeStatus::OtherExercise, reason.to_owned()));
+        }
+        Ok(aligned)
+    }
+
+    /// Plays the exercise with a student's attempts.
+    fn replay(&mut self, solution: &Solution, blank: &Grade) -> Result<Grade, Rejection> {
+        let mut solved = 0;
+        let mut answers = Vec::new();
+        let mut details = Vec::new();
+        let mut previous_solution = None;
+        for (step_index, attempts) in solution.iter().enumerate() {
+            let step = self.steps()[step_index].clone();
+            let mut start = step.start(previous_solution.take());
+            let question = Task { ask: step.ask.clone(), ..Task::default() };
+            for (index, task) in step.tasks().chain([&question]).take(step.task_count()).enumerate()
+            {
+                let label = match (blank.tasks, step.task_count()) {
+                    (1, _) => String::new(),
+                    (_, 1) => format!("Step {}: ", step_index + 1),
+                    _ => format!("Step {}, part {}: ", step_index + 1, index + 1),
+                };
+                let Some(attempt) = attempts.get(index) else {
+                    details.push(format!("{label}No attempt."));
+                    break;
+                };
+                let Outcome { answer, next } = self
+                    .play(task, &start, attempt)
+                    .map_err(|reason| reject(&start, attempt, format!("{label}{reason}")))?;
+                answers.extend((!answer.is_empty()).then(|| format!("{label}{answer}")));
+                match next {
+                    Ok(next) => start = next,
+                    Err(reason) => {
+                        details.push(format!("{label}{reason}"));
+                        break;
+                    }
+                }
+                solved += 1;
+                previous_solution = (index + 1 == step.task_count()).then_some(&attempt.scenario);
+            }
+        }
+        let status = match solved {
+            0 => GradeStatus::NotSolved,
+            _ if solved < blank.tasks => GradeStatus::PartlySolved,
+            _ => GradeStatus::Solved,
+        };
+        let answer = answers.join("; ");
+        let details = details.join(" ");
+        Ok(Grade { status, solved, answer, details, ..blank.clone() })
+    }
+
+    /// Judges one attempt. Fails with the reason if the task does not permit the attempt.
+    fn play(
+        &mut self,
+        task: &Task,
+        start: &Scenario,
+        attempt: &Attempt,
+    ) -> Result<Outcome, String> {
+        // The teacher may have reworded the exercise after handing it out.
+        let title = start.title.clone();
+        let summary = start.summary.clone();
+        let scenario = Scenario { title, summary, ..attempt.scenario.clone() };
+        if !task.ask.is_empty() {
+            let chosen = attempt.choice.and_then(|index| task.ask.get(index));
+            let chosen = chosen.ok_or("The link has none of the question's answers.")?;
+            let next = chosen.scenario(&self.exercise, start).map_err(|errors| errors.to_string());
+            if let Ok(next) = &next {
+                edits::check(task, next, &scenario)?;
+            }
+            let next = if chosen.right { next } else { Err("The answer is wrong.".to_owned()) };
+            return Ok(Outcome { answer: chosen.answer.iter().map(Span::text).collect(), next });
+        }
+        edits::check(task, start, &scenario)?;
+        let mut values = edits::describe(task, &scenario);
+        values.extend(attempt.playhead.map(|at| format!("playhead = {at}")));
+        let next = check_limits(task, start, &scenario)
+            .and_then(|()| judge(task, &scenario, attempt.playhead))
+            .map_err(|unmet| unmet.feedback)
+            .and_then(|()| self.attack(task, scenario));
+        Ok(Outcome { answer: values.join(", "), next })
+    }
+
+    fn attack(&mut self, task: &Task, attempt: Scenario) -> Result<Scenario, String> {
+        if !task.has_attack() {
+            return Ok(attempt);
+        }
+        let result = attack(task, &attempt, None)
+            .or_else(|| attack(task, &attempt, self.search(&attempt)))
+            .ok_or("The search cannot run.")?;
+        if result.passed { Ok(result.next) } else { Err(result.feedback) }
+    }
+
+    fn search(&mut self, scenario: &Scenario) -> Option<&SearchResult> {
+        if self.searches.iter().all(|(searched, _)| searched != scenario) {
+            self.searches.push((scenario.clone(), SearchResult::find(scenario).ok()?));
+        }
+        self.searches.iter().find(|(searched, _)| searched == scenario).map(|(_, result)| result)
+    }
+}
+
+/// Classifies an attempt that its task does not permit.
+fn reject(start: &Scenario, attempt: &Attempt, reason: String) -> Rejection {
+    match &attempt.scenario.title {
+        title if *title == start.title => (GradeStatus::Tampered, reason),
+        title => {
+            (GradeStatus::OtherExercise, format!("The link is for {}. {reason}", quoted(title)))
+        }
+    }
+}

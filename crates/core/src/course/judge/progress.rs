@@ -1,0 +1,82 @@
+//! Rejects attempts that avoid harm by doing no work.
+
+use crate::analysis::explore::without_faults;
+use crate::check::FindingId;
+use crate::course::judge::{UnmetGoal, WorkBudget};
+use crate::scenario::{Changes, Run, Scenario, Task};
+use crate::sim::id::ProcessId;
+use crate::sim::protocol::{ExitCause, Note, Outcome};
+
+/// Returns whether a task requires every client to finish its work when nothing goes wrong. By
+/// default, it does if the task asks for protection or if its own answer makes progress. It also
+/// does if `budget` runs out, so that doing no work never solves a task by accident.
+pub fn requires_progress(task: &Task, budget: &mut WorkBudget) -> bool {
+    task.progress.unwrap_or_else(|| {
+        // The answer of a later task may not apply until the earlier tasks are solved.
+        let makes_progress = |answer: &Changes| {
+            if budget.is_exhausted() {
+                return true;
+            }
+            let solution = answer.apply(&task.original);
+            check(solution.as_ref().unwrap_or(&task.original), budget).is_ok()
+                || budget.is_exhausted()
+        };
+        task.wants_protection() || task.answer.as_ref().is_some_and(makes_progress)
+    })
+}
+
+/// Returns a scenario without its pauses, faults and clock steps.
+pub(super) fn without_faults_or_clock_steps(scenario: &Scenario) -> Scenario {
+    let mut scenario = without_faults(scenario);
+    let replicas = scenario.group.iter_mut().flat_map(|group| &mut group.replicas);
+    (scenario.service.nodes.iter_mut().chain(replicas).map(|node| &mut node.clock))
+        .chain(scenario.clients.iter_mut().map(|client| &mut client.clock))
+        .chain(scenario.resources.iter_mut().map(|resource| &mut resource.clock))
+        .chain([&mut scenario.service.clock])
+        .for_each(|clock| clock.steps.clear());
+    scenario
+}
+
+/// Checks that each client finishes its work without faults. Each client runs alone, because a
+/// standby that rightly waits or skips its turn would otherwise look stuck.
+pub(super) fn check(attempt: &Scenario, budget: &mut WorkBudget) -> Result<(), UnmetGoal> {
+    let mut idle = Scenario { until: None, ..without_faults_or_clock_steps(attempt) };
+    idle.clients.iter_mut().for_each(|client| client.steps.clear());
+    for (index, client) in attempt.clients.iter().enumerate() {
+        let mut solo_scenario = idle.clone();
+        solo_scenario.clients[index].steps.clone_from(&client.steps);
+        if let Some(unfinished_work) =
+            unfinished_work(&budget.run(&solo_scenario)?, ProcessId(index as u8))
+        {
+            let feedback = format!(
+                "The work still has to get done. Even when nothing goes wrong, {unfinished_work}."
+            );
+            return Err(UnmetGoal { feedback, example: Some(Box::new(solo_scenario)) });
+        }
+    }
+    Ok(())
+}
+
+/// Describes the work that the only active client of a run fails to do.
+fn unfinished_work(run: &Run, client: ProcessId) -> Option<String> {
+    let history = &run.report.history;
+    let name = run.plan.run_info.name(client);
+    let mut notes = history.clients[client.index()].notes.iter().map(|entry| entry.note);
+    let finishes = notes.find_map(|note| match note {
+        Note::ProgramEnded | Note::Exited { reason: ExitCause::Step } => Some(true),
+        Note::WriteSkipped | Note::Checked { holds: false, .. } => Some(false),
+        _ => None,
+    });
+    let mut requests = history.group.iter().flat_map(|group| &group.operations);
+    if history.writes.iter().any(|write| write.outcome == Outcome::Rejected) {
+        Some(format!("{name}'s write is rejected"))
+    } else if history.reads.iter().any(|read| read.outcome == Outcome::Rejected) {
+        Some(format!("{name}'s read is rejected"))
+    } else if run.report.findings.iter().any(|finding| finding.id == FindingId::KeyCollision) {
+        Some(format!("one of {name}'s writes is mistaken for a repeat"))
+    } else if requests.any(|request| request.completed_at.is_none()) {
+        Some(format!("{name} gets no answer"))
+    } else {
+        (finishes != Some(true)).then(|| format!("{name} does not finish"))
+    }
+}

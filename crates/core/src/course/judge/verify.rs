@@ -1,0 +1,430 @@
+//! Plays a lesson with its own answers, and checks its tasks, claims and links along the way.
+
+use std::fmt::Display;
+
+use crate::analysis::explore::{self, Budget, Explorer, Options, Phase};
+use crate::analysis::guarantee::assumption_ids;
+use crate::check::{Verdict, compare};
+use crate::course::judge::attack::attack_with_budget;
+use crate::course::judge::reach::unreachable_parts;
+use crate::course::judge::{SearchResult, WorkBudget, judge_with_budget};
+use crate::scenario::{
+    Answer, Changes, Claim, Control, Document, Error, ErrorKind, Errors, LessonStep, Mark, Recap,
+    Run, Scenario, Span, Task, course_lesson, print,
+};
+use crate::sim::time::Instant;
+use crate::trace::RecordKind;
+use crate::trace::describe::plain;
+
+/// The number of records that a search simulates before its answer is checked again.
+const STEP_RECORDS: u64 = 20_000;
+/// The work that verifying a whole lesson may do, in records.
+const MAX_WORK: u64 = 5_000_000;
+/// The share of [`MAX_WORK`] that a search takes. It allows a search for each step of the longest
+/// lesson. Each search has a budget of its own.
+const SEARCH_WORK: u64 = 25_000;
+
+/// Plays each step of a document's lesson and returns the problems found, each with its path.
+pub fn verify_lesson(document: &Document) -> Vec<Error> {
+    verify_lesson_with_budget(document, Options::default().budget)
+}
+
+/// Works like [`verify_lesson`], but gives each search `budget` instead of the playground's budget.
+pub fn verify_lesson_with_budget(document: &Document, budget: Budget) -> Vec<Error> {
+    verify_within(document, budget, WorkBudget::new(MAX_WORK))
+}
+
+/// Verifies a lesson until `work` is exhausted.
+pub(super) fn verify_within(document: &Document, budget: Budget, work: WorkBudget) -> Vec<Error> {
+    let options = Options { budget, ..Options::default() };
+    let mut verifier =
+        Verifier { document, options, work, searches: Vec::new(), problems: Vec::new() };
+    let mut solution = None;
+    for (n, step) in document.lesson.iter().flat_map(|lesson| &lesson.steps).enumerate() {
+        let path = format!("lesson.steps[{n}]");
+        let start = step.start(solution.as_ref());
+        // A student who follows a link to the step has no values to keep.
+        if start != step.scenario {
+            verifier.check_step(step, step.scenario.clone(), &path);
+        }
+        solution = verifier.check_step(step, start, &path);
+        if verifier.work.is_exhausted() {
+            let message =
+                "takes too long to verify; use shorter runs or fewer goals, or split the lesson";
+            verifier.problems.push(Error::new(ErrorKind::Invalid, path, message));
+            break;
+        }
+    }
+    verifier.problems
+}
+
+struct Verifier<'a> {
+    document: &'a Document,
+    options: Options,
+    work: WorkBudget,
+    /// The finished searches. A step often starts with the previous step's solution.
+    searches: Vec<(Scenario, SearchResult)>,
+    problems: Vec<Error>,
+}
+
+/// The end of a task: the scenario on display, and the scenario that the next task starts with.
+struct TaskOutcome {
+    shown: Scenario,
+    next: Scenario,
+}
+
+impl Verifier<'_> {
+    fn report(&mut self, path: &str, message: impl Display) {
+        let problem = Error::new(ErrorKind::Invalid, path, plain(&message.to_string()));
+        // A check that ran out of budget has found nothing wrong with the lesson.
+        if !self.work.is_exhausted() && !self.problems.contains(&problem) {
+            self.problems.push(problem);
+        }
+    }
+
+    fn ok_or_report<T>(&mut self, result: Result<T, Errors>, path: &str) -> Option<T> {
+        result
+            .map_err(|errors| self.report(path, format!("makes the scenario invalid: {errors}")))
+            .ok()
+    }
+
+    /// Runs a scenario. Returns `None` if it is invalid or the budget is exhausted.
+    fn run(&mut self, scenario: &Scenario, path: &str) -> Option<Run> {
+        self.work.spend_on(scenario).ok()?;
+        let run = self.ok_or_report(scenario.run(), path)?;
+        self.work.spend(run.simulated_records.into()).ok()?;
+        Some(run)
+    }
+
+    /// Judges or attacks with the budget that the page has, and accounts for the work.
+    fn with_task_budget<T>(
+        &mut self,
+        work: impl FnOnce(&mut WorkBudget) -> T,
+    ) -> Result<T, String> {
+        let mut budget = WorkBudget::task();
+        let result = work(&mut budget);
+        self.work.spend(budget.spent()).map_err(|unmet| unmet.feedback)?;
+        Ok(result)
+    }
+
+    /// Plays a step, and returns its solution if the step's answers lead to one.
+    fn check_step(
+        &mut self,
+        step: &LessonStep,
+        mut scenario: Scenario,
+        path: &str,
+    ) -> Option<Scenario> {
+        self.check_claim(step.claim.as_ref(), &scenario, path);
+        self.check_question(&step.ask, &scenario, path);
+        for (i, _) in step.recap.iter().enumerate().filter(|(_, recap)| !recap_target_exists(recap))
+        {
+            self.report(&format!("{path}.recap[{i}]"), "must name a step of a built-in lesson");
+        }
+        for (i, pointer) in step.keep.iter().enumerate() {
+            self.check_pointer(pointer, &scenario, &format!("{path}.keep[{i}]"));
+        }
+        if let (Some([from, _]), Some(end)) = (step.window, scenario.until)
+            && from >= end
+        {
+            self.report(
+                &format!("{path}.window"),
+                format!("must start before the run ends at {end}"),
+            );
+        }
+        let mut shown = vec![scenario.clone()];
+        for (i, task) in step.tasks().enumerate() {
+            let path =
+                if i == 0 { format!("{path}.task") } else { format!("{path}.then[{}]", i - 1) };
+            let run = self.run(&scenario, &path)?;
+            for (key, reason) in unreachable_parts(step, task, &scenario, &run) {
+                self.report(&format!("{path}.{key}"), reason);
+            }
+            let outcome = self.check_task(task, &scenario, &path)?;
+            self.check_claim(task.claim.as_ref(), &outcome.shown, &path);
+            shown.push(outcome.shown);
+            scenario = outcome.next;
+        }
+        self.check_links(step, &shown, path);
+        Some(scenario)
+    }
+
+    /// Checks that each link's target appears in one of the scenarios that a step shows.
+    fn check_links(&mut self, step: &LessonStep, shown: &[Scenario], path: &str) {
+        let runs: Vec<_> = shown.iter().filter_map(|scenario| self.run(scenario, path)).collect();
+        let Some(first_run) = runs.first() else { return };
+        let until = step.task.is_none().then(|| step.until.unwrap_or(first_run.plan.until()));
+        let end =
+            until.into_iter().chain(step.window.map(|[_, to]| to)).min().unwrap_or(Instant::MAX);
+        for (key, text) in [("say", &step.say), ("done", &step.done)] {
+            for (label, mark) in text.iter().flatten().flat_map(Span::marks) {
+                let problem = match runs.iter().filter_map(|run| first_appearance(run, mark)).min()
+                {
+                    None => "that does not happen".to_owned(),
+                    Some(at) if at > end => format!("at {at}, but the step ends at {end}"),
+                    Some(_) => continue,
+                };
+                self.report(
+                    &format!("{path}.{key}"),
+                    format!("[{label}] refers to an event {problem}"),
+                );
+            }
+        }
+    }
+
+    /// Tries every answer, and returns the scenario of the first right answer.
+    fn check_question(
+        &mut self,
+        answers: &[Answer],
+        start: &Scenario,
+        path: &str,
+    ) -> Option<Scenario> {
+        let mut right = None;
+        for (i, answer) in answers.iter().enumerate() {
+            let path = format!("{path}.ask[{i}]");
+            let Some(scenario) = self.ok_or_report(answer.scenario(self.document, start), &path)
+            else {
+                continue;
+            };
+            self.check_claim(answer.claim.as_ref(), &scenario, &path);
+            right = right.or(answer.right.then_some(scenario));
+        }
+        right
+    }
+
+    fn check_task(&mut self, task: &Task, start: &Scenario, path: &str) -> Option<TaskOutcome> {
+        // The controls that stand for the values in `change` come last, and are not in the file.
+        let declared_count = task.controls.len().saturating_sub(task.change.len());
+        for (i, control) in task.controls.iter().enumerate().take(declared_count) {
+            self.check_control(control, start, &format!("{path}.controls[{i}]"));
+        }
+        if !task.ask.is_empty() {
+            return self
+                .check_question(&task.ask, start, path)
+                .map(|next| TaskOutcome { shown: next.clone(), next });
+        }
+        let needs_edit = !task.controls.is_empty() && (task.has_goals() || !task.has_attack());
+        if (needs_edit || task.playhead.is_some())
+            && self.submit(task, start, Some(Instant::ZERO)).is_ok()
+        {
+            self.report(path, "is already solved");
+        }
+        let (attempt, failure) = match &task.answer {
+            Some(answer) => (
+                self.apply_answer(task, answer, start, path)?,
+                (format!("{path}.answer"), "does not solve the task"),
+            ),
+            None if needs_edit => {
+                if task.claim.is_some() {
+                    self.report(
+                        &format!("{path}.claim"),
+                        "cannot be verified without an \"answer\"",
+                    );
+                }
+                return None;
+            }
+            None => (start.clone(), (path.to_owned(), "cannot be solved")),
+        };
+        self.check_attack(task, &attempt, path);
+        let playhead = task.playhead.and_then(|target| target.min.or(target.max));
+        if playhead.zip(attempt.until).is_some_and(|(at, end)| at > end) {
+            self.report(&format!("{path}.playhead"), "is after the end of the run");
+        }
+        let (path, problem) = failure;
+        self.submit(task, &attempt, playhead)
+            .map_err(|reason| self.report(&path, format!("{problem}. {reason}")))
+            .ok()
+    }
+
+    /// Applies a task's answer, and checks that the student could make the same change.
+    fn apply_answer(
+        &mut self,
+        task: &Task,
+        answer: &Changes,
+        start: &Scenario,
+        path: &str,
+    ) -> Option<Scenario> {
+        let path = format!("{path}.answer");
+        let solution = self.ok_or_report(answer.apply(start), &path)?;
+        if let Some(i) =
+            task.controls.iter().position(|control| !control.can_reach(start, &solution))
+        {
+            self.report(&path, format!("has a value that controls[{i}] does not offer; check its options, limits and step"));
+        }
+        if task.change.is_empty() {
+            let before = print(start);
+            let after = print(&solution);
+            let is_changed = |pointer: &&str| before.pointer(pointer) != after.pointer(pointer);
+            let controlled: Vec<_> = task.controls.iter().flat_map(Control::paths).collect();
+            if !controlled.iter().any(is_changed) {
+                self.report(&path, "changes no value that has a control");
+            }
+            for pointer in answer.paths().into_iter().filter(is_changed) {
+                if !controlled.iter().any(|other| pointers_overlap(pointer, other)) {
+                    self.report(&path, format!("changes {pointer:?}, which has no control"));
+                }
+            }
+        }
+        Some(solution)
+    }
+
+    fn check_control(&mut self, control: &Control, start: &Scenario, path: &str) {
+        for i in 0..control.options.len() {
+            self.ok_or_report(control.select(i, start), &format!("{path}.options[{i}]"));
+        }
+        if control.is_switch() && control.selected_index(start).is_none() {
+            self.report(path, "has no option that matches the start of the task");
+        }
+        let Some(pointer) = control.path.as_ref().filter(|_| !control.is_switch()) else { return };
+        if self.check_pointer(pointer, start, &format!("{path}.path")) {
+            for (key, limit) in [("min", &control.min), ("max", &control.max)] {
+                let Some(limit) = limit.clone() else { continue };
+                self.ok_or_report(
+                    Changes::single(pointer, limit).apply(start),
+                    &format!("{path}.{key}"),
+                );
+            }
+        }
+    }
+
+    /// Returns whether a scenario can have a value at a JSON Pointer, and adds a problem if not.
+    fn check_pointer(&mut self, pointer: &str, scenario: &Scenario, path: &str) -> bool {
+        Changes::check_target(pointer, scenario).map_err(|errors| self.report(path, errors)).is_ok()
+    }
+
+    /// Checks a task's own attack schedules and the assumptions that the task allows.
+    fn check_attack(&mut self, task: &Task, attempt: &Scenario, path: &str) {
+        let schedules = task.attack.iter().flatten().enumerate();
+        let schedules: Vec<_> = schedules
+            .filter_map(|(i, set)| {
+                self.ok_or_report(set.apply(attempt), &format!("{path}.attack[{i}]"))
+            })
+            .collect();
+        let does_harm = |schedule: &Scenario| {
+            self.work.run(schedule).is_ok_and(|run| run.report.verdict == Verdict::Violated)
+        };
+        if !task.wants_protection() && !schedules.is_empty() && !schedules.iter().any(does_harm) {
+            self.report(&format!("{path}.attack"), "has no schedule that does harm");
+        }
+        let known_ids = assumption_ids();
+        let allowed = task.expect.protected.iter().flat_map(|protection| &protection.assumes);
+        for id in allowed.flatten().filter(|id| !known_ids.contains(&id.as_str())) {
+            let message = format!("must list only {} (found {id:?})", known_ids.join(", "));
+            self.report(&format!("{path}.expect.protected.assumes"), message);
+        }
+    }
+
+    /// Submits an attempt as the page does. The error is the feedback that the student would get.
+    fn submit(
+        &mut self,
+        task: &Task,
+        attempt: &Scenario,
+        playhead: Option<Instant>,
+    ) -> Result<TaskOutcome, String> {
+        self.with_task_budget(|budget| judge_with_budget(task, attempt, playhead, budget))?
+            .map_err(|unmet| unmet.feedback)?;
+        if !task.has_attack() {
+            return Ok(TaskOutcome { shown: attempt.clone(), next: attempt.clone() });
+        }
+        let mut result =
+            self.with_task_budget(|budget| attack_with_budget(task, attempt, None, budget))?;
+        if result.is_none() {
+            let search = self.search(attempt).cloned();
+            result = self.with_task_budget(|budget| {
+                attack_with_budget(task, attempt, search.as_ref(), budget)
+            })?;
+        }
+        let result = result.ok_or("The search cannot run.")?;
+        let shown = result.replay.unwrap_or_else(|| attempt.clone());
+        if result.passed {
+            Ok(TaskOutcome { shown, next: result.next })
+        } else {
+            Err(result.feedback)
+        }
+    }
+
+    fn check_claim(&mut self, claim: Option<&Claim>, scenario: &Scenario, path: &str) {
+        let Some(Claim { run: expected, design }) = claim else { return };
+        if let Some(expected) = expected
+            && let Some(run) = self.run(scenario, path)
+        {
+            for mismatch in compare(expected, &run.report, &run.plan.run_info) {
+                self.report(&format!("{path}.claim.run"), mismatch);
+            }
+        }
+        let Some(expected) = design else { return };
+        if scenario.clients.iter().all(|client| client.steps.is_empty()) {
+            let message = "no client has a step, so the playground shows no answer";
+            return self.report(&format!("{path}.claim.design"), message.to_owned());
+        }
+        if self.work.spend(SEARCH_WORK).is_err() {
+            return;
+        }
+        let actual = self.design_answer(scenario);
+        if let Some(actual) = self.ok_or_report(actual, path).filter(|actual| actual != expected) {
+            let message = format!("expected {}, found {}", expected.keyword(), actual.keyword());
+            self.report(&format!("{path}.claim.design"), message);
+        }
+    }
+
+    /// Returns the playground's answer. The first harmful schedule settles it.
+    fn design_answer(&self, scenario: &Scenario) -> Result<explore::Answer, Errors> {
+        if let Some(index) = self.cached_search_index(scenario) {
+            return Ok(self.searches[index].1.answer);
+        }
+        let mut explorer = Explorer::new(scenario, self.options)?;
+        while explorer.phase() == Phase::Search && !explorer.answer().is_harmful() {
+            explorer.step(STEP_RECORDS);
+        }
+        Ok(explorer.answer())
+    }
+
+    fn search(&mut self, scenario: &Scenario) -> Option<&SearchResult> {
+        let index = self.cached_search_index(scenario).unwrap_or(self.searches.len());
+        if index == self.searches.len() {
+            self.work.spend(SEARCH_WORK).ok()?;
+            self.searches.push((scenario.clone(), scenario.explore(self.options).ok()?.into()));
+        }
+        Some(&self.searches[index].1)
+    }
+
+    fn cached_search_index(&self, scenario: &Scenario) -> Option<usize> {
+        self.searches.iter().position(|(searched, _)| searched == scenario)
+    }
+}
+
+/// Returns whether two JSON Pointers name the same value, or a value and a part of that value.
+pub(super) fn pointers_overlap(first: &str, second: &str) -> bool {
+    first.split('/').zip(second.split('/')).all(|(a, b)| a == b)
+}
+
+/// Returns whether the course has the lesson step that a takeaway links to.
+fn recap_target_exists(recap: &Recap) -> bool {
+    let lesson =
+        course_lesson(&recap.lesson).and_then(|entry| Document::parse(entry.json).ok()?.lesson);
+    lesson.is_some_and(|lesson| (1..=lesson.steps.len()).contains(&recap.step.unwrap_or(1)))
+}
+
+/// Returns the time at which a mark's target first appears, if it ever does.
+fn first_appearance(run: &Run, mark: &Mark) -> Option<Instant> {
+    let mut records = run.trace.records.iter();
+    match mark {
+        Mark::Process(_) | Mark::Beliefs | Mark::Tokens => Some(Instant::ZERO),
+        Mark::Instant(at) => Some(*at),
+        Mark::Grant(n) => run.report.history.grants.get(n - 1).map(|grant| grant.at),
+        Mark::Message(name) => records.find_map(|record| match record.kind {
+            RecordKind::Sent { label, .. } if label == name.label() => Some(record.at),
+            _ => None,
+        }),
+        Mark::Pause(client, n) => {
+            let pauses = &run.plan.run_info.pauses;
+            let is_target = |index: u16| {
+                let pause = &pauses[usize::from(index)];
+                pause.index + 1 == *n && run.plan.run_info.name(pause.process) == client
+            };
+            records.find_map(|record| match record.kind {
+                RecordKind::PauseStarted { pause, .. } if is_target(pause) => Some(record.at),
+                _ => None,
+            })
+        }
+    }
+}

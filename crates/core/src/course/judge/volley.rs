@@ -1,0 +1,250 @@
+//! Simulates and selects the schedules that a student sees during an attack.
+//!
+//! Most attacks end at one of the task's own schedules and never search. The search also prefers the
+//! smallest faults, which are too small to see. A volley therefore injects its own faults, sized to
+//! fit the drawing. It only illustrates: [`attack`](super::attack) decides the task.
+
+use crate::analysis::explore::without_faults;
+use crate::check::Verdict;
+use crate::course::judge::WorkBudget;
+use crate::scenario::{Fault, LessonStep, Names, Pause, PauseStart, Run, Scenario, Task};
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::splitmix64;
+use crate::sim::protocol::{Outcome, RequestKind};
+use crate::sim::sort::SortCompact as _;
+use crate::sim::time::{Duration, Instant, TimeRange};
+use crate::trace::describe;
+
+/// The most schedules to show, not counting the harmful one.
+const MAX_TRIALS: usize = 8;
+/// The most of those that come from the task.
+const MAX_TASK_TRIALS: usize = 3;
+/// The most reads and writes at which faults are injected.
+const MAX_REQUESTS: usize = 4;
+/// The work of simulating all candidates, in records.
+const MAX_RECORDS: u64 = 100_000;
+/// The instants at which an injected pause or delay ends, in percent of the window.
+const END_PERCENTS: [u64; 6] = [40, 55, 65, 72, 80, 88];
+
+/// The harmless schedules to show before the outcome of an attack.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Volley {
+    /// Up to eight different schedules. If a check stopped a write in any, it did in the last.
+    pub trials: Vec<Trial>,
+    /// The number of simulated schedules that did no harm, including those that were not selected.
+    pub survived: u64,
+}
+
+/// A simulated schedule that does no harm.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Trial {
+    /// The student's design under the schedule.
+    pub scenario: Scenario,
+    /// The outcome of the first write in the window that a check stopped, if there is one.
+    pub stopped: Option<Outcome>,
+}
+
+/// A kind of schedule. A volley shows as many kinds as it can.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    Attempt,
+    Task,
+    Pause(ProcessId),
+    Delay(ProcessId),
+    Drop,
+    Crash,
+}
+
+struct Candidate<T> {
+    kind: Kind,
+    schedule: T,
+}
+
+impl Volley {
+    /// Simulates `attempt` under the schedules of `task`, and under single faults in the part of
+    /// the run that `step` draws. The result is deterministic and the work is bounded.
+    pub fn new(step: &LessonStep, task: &Task, attempt: &Scenario) -> Self {
+        let mut budget = WorkBudget::new(MAX_RECORDS);
+        let Ok(own_run) = budget.run(attempt) else { return Self::default() };
+        let [from, to] = step.window.unwrap_or([Instant::ZERO, own_run.plan.until()]);
+        let window = TimeRange::new(from, to);
+        let task_schedules = task.attack.iter().flatten();
+        let task_schedules = task_schedules
+            .filter_map(|changes| changes.apply(attempt).ok())
+            .filter(|schedule| schedule != attempt)
+            .take(MAX_TASK_TRIALS);
+        let mut schedules = vec![Candidate { kind: Kind::Attempt, schedule: attempt.clone() }];
+        schedules.extend(task_schedules.map(|schedule| Candidate { kind: Kind::Task, schedule }));
+        schedules.extend(single_faults(step, attempt, window, &mut budget));
+
+        let mut harmless: Vec<Candidate<Trial>> = Vec::new();
+        for Candidate { kind, schedule: scenario } in schedules {
+            if harmless.iter().any(|earlier| earlier.schedule.scenario == scenario) {
+                continue;
+            }
+            match budget.run(&scenario) {
+                Ok(run) if run.report.verdict != Verdict::Violated => {
+                    // A retry beyond the edge of the drawing would look like a lost write.
+                    let is_injected = !matches!(kind, Kind::Attempt | Kind::Task);
+                    let last_write = run.report.history.writes.last();
+                    if is_injected && last_write.is_some_and(|write| write.decided_at > window.to) {
+                        continue;
+                    }
+                    let stopped = stopped_write(&run, window);
+                    harmless.push(Candidate { kind, schedule: Trial { scenario, stopped } });
+                }
+                Err(_) if budget.is_exhausted() => break,
+                _ => {}
+            }
+        }
+        Self { survived: harmless.len() as u64, trials: select(harmless) }
+    }
+}
+
+/// Names the first change that `schedule` makes to `attempt`, such as "A pauses for 8.5 s".
+pub fn describe_schedule(attempt: &Scenario, schedule: &Scenario) -> String {
+    let names = Names::new(schedule);
+    let message = |text: &str| match names.message(text) {
+        Ok(name) => {
+            let client = schedule.clients[name.client.index()].name.as_str();
+            let reply = if name.reply { "the response to " } else { "" };
+            format!("{reply}{client}'s {}", name.kind.keyword())
+        }
+        Err(_) => text.to_owned(),
+    };
+    let mut clauses = Vec::new();
+    for (client, before) in schedule.clients.iter().zip(&attempt.clients) {
+        if let Some(start) = client.starts.filter(|_| client.starts != before.starts) {
+            let time = describe::duration(start.since(Instant::ZERO));
+            clauses.push(format!("{} starts at {time}", client.name));
+        }
+    }
+    let clients = schedule.clients.iter().map(|client| client.name.to_string());
+    let nodes = schedule.nodes().iter().map(|node| node.name.to_string());
+    for (index, name) in clients.chain(nodes).enumerate() {
+        let is_new = |pause: &&Pause| !attempt.pauses(index).contains(pause);
+        for pause in schedule.pauses(index).iter().filter(is_new) {
+            clauses.push(format!("{name} pauses for {}", describe::duration(pause.duration)));
+        }
+    }
+    for fault in schedule.faults.iter().filter(|fault| !attempt.faults.contains(fault)) {
+        clauses.push(match fault {
+            Fault::Delay { message: name, by } => {
+                format!("{} takes {} longer", message(name), describe::duration(*by))
+            }
+            Fault::Drop { message: name } => format!("{} is lost", message(name)),
+            Fault::Duplicate { message: name, .. } => format!("{} arrives twice", message(name)),
+            Fault::Crash { process, .. } => format!("{process} crashes"),
+            Fault::Partition { .. } => "a link fails".to_owned(),
+            _ => "a fault strikes".to_owned(),
+        });
+    }
+    match clauses.first() {
+        _ if schedule == attempt => "Your own run".to_owned(),
+        None => "A different schedule".to_owned(),
+        Some(first) => describe::capitalized(first),
+    }
+}
+
+fn stopped_write(run: &Run, window: TimeRange) -> Option<Outcome> {
+    let writes = run.report.history.writes.iter();
+    let visible = writes.filter(|write| window.contains(write.decided_at));
+    visible.map(|write| write.outcome).find(|outcome| *outcome != Outcome::Accepted)
+}
+
+/// Returns the design with one fault at a time, each aimed at one of its reads or writes.
+fn single_faults(
+    step: &LessonStep,
+    attempt: &Scenario,
+    window: TimeRange,
+    budget: &mut WorkBudget,
+) -> Vec<Candidate<Scenario>> {
+    // A default end would depend on the fault, and the axis would change with it.
+    let until = attempt.until.or(Some(window.to));
+    let design = Scenario { until, ..without_faults(attempt) };
+    let Ok(run) = budget.run(&design) else { return Vec::new() };
+    let mut requests: Vec<_> = run.report.history.messages.iter().collect();
+    requests.retain(|message| {
+        matches!(message.name.kind, RequestKind::Read | RequestKind::Write)
+            && message.from == message.name.client
+            && window.contains(message.sent_at)
+    });
+    // Times are multiples of a power of ten, so that their labels are short.
+    let tick = 10_u64.pow((window.duration().micros() / 100).max(1).ilog10());
+    let round = |at: Instant| Instant::from_micros(at.micros() / tick * tick);
+    let mut candidates = Vec::new();
+    let mut add = |kind, inject: &dyn Fn(&mut Scenario)| {
+        let mut schedule = design.clone();
+        inject(&mut schedule);
+        candidates.push(Candidate { kind, schedule });
+    };
+    for request in requests.iter().step_by(requests.len().div_ceil(MAX_REQUESTS).max(1)) {
+        let client = run.plan.run_info.name(request.from);
+        let message = request.name.format(client);
+        let before = |ticks: u64| round(request.sent_at - Duration::from_micros(ticks * tick));
+        // The Simple view draws the way of a write to a resource, or that of a read to a replica.
+        let is_group = design.group.is_some();
+        let is_drawn = !step.hides(client) && is_group == (request.name.kind == RequestKind::Read);
+        let has_lane = is_drawn || !(is_group || step.hides(client));
+        let paused = [has_lane.then_some(request.from), is_group.then_some(request.to)];
+        for (percent, lead_ticks) in END_PERCENTS.into_iter().zip([2, 8, 5].into_iter().cycle()) {
+            let end = round(window.from + window.duration().times(percent).divided_by(100));
+            if end <= request.sent_at {
+                continue;
+            }
+            let start = before(lead_ticks);
+            let duration = end.since(start);
+            let pause = Pause { start: PauseStart::At(start), duration, ..Pause::default() };
+            for process in paused.into_iter().flatten() {
+                add(Kind::Pause(process), &|scenario| {
+                    if let Some(pauses) = scenario.pauses_mut(process.index()) {
+                        pauses.push(pause.clone());
+                    }
+                });
+            }
+            if is_drawn {
+                let by = end.since(round(request.sent_at));
+                let delay = Fault::Delay { message: message.clone(), by };
+                add(Kind::Delay(request.from), &|scenario| scenario.faults.push(delay.clone()));
+            }
+        }
+        if is_drawn {
+            let drop = Fault::Drop { message };
+            add(Kind::Drop, &|scenario| scenario.faults.push(drop.clone()));
+            let crash = Fault::Crash { process: client.into(), restart_after: None, at: before(2) };
+            add(Kind::Crash, &|scenario| scenario.faults.push(crash.clone()));
+        }
+    }
+    // The budget may end early, so shuffle the candidates to get a fair sample.
+    let draws = (0..).map(|index| splitmix64(0, index));
+    let mut shuffled: Vec<_> = draws.zip(candidates).collect();
+    shuffled.sort_compact_by_key(|(draw, _)| *draw);
+    shuffled.into_iter().map(|(_, candidate)| candidate).collect()
+}
+
+/// Picks the task's schedules and a variety of others, preferring those that a check stopped.
+fn select(mut candidates: Vec<Candidate<Trial>>) -> Vec<Trial> {
+    // The attempt comes first among the candidates, so a volley ends on the student's own run if a
+    // check stopped a write in it. Otherwise that run is left out, because it was just on display.
+    let first_stopped = candidates.iter().position(|other| other.schedule.stopped.is_some());
+    let finale = first_stopped.map(|index| candidates.remove(index));
+    candidates.retain(|candidate| candidate.kind != Kind::Attempt);
+    let mut chosen: Vec<Candidate<Trial>> = Vec::new();
+    while chosen.len() + usize::from(finale.is_some()) < MAX_TRIALS {
+        let rank = |candidate: &Candidate<Trial>| {
+            let repeats = chosen.iter().filter(|other| other.kind == candidate.kind).count();
+            let penalty = match candidate.kind {
+                _ if candidate.schedule.stopped.is_some() => 0,
+                // A write that never arrives is harmless, but a student may take it for lost data.
+                Kind::Drop | Kind::Crash => 5,
+                _ => 2,
+            };
+            (candidate.kind != Kind::Task, repeats + penalty)
+        };
+        let best = (0..candidates.len()).min_by_key(|index| rank(&candidates[*index]));
+        let Some(best) = best else { break };
+        chosen.push(candidates.remove(best));
+    }
+    // Build up to the best schedules.
+    chosen.into_iter().rev().chain(finale).map(|candidate| candidate.schedule).collect()
+}

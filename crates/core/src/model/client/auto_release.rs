@@ -1,0 +1,56 @@
+//! The release that a client attempts when its deadline passes, before it reports the loss.
+//!
+//! The program keeps working in the meantime, so a slow release lets it overlap with a successor.
+
+use crate::model::client::context::{Context, slot};
+use crate::model::client::{Client, OpKind};
+use crate::sim::kernel::Thread;
+use crate::sim::protocol::{AutoRelease, LossSignal, MessageName, Note, Payload, RequestKind};
+
+impl Client {
+    /// Handles the deadline timer, which also serves as the timeout of the release.
+    pub(super) fn handle_deadline(&mut self, cx: &mut Context<'_>) {
+        let releases = cx.lease().ownership.auto_release == AutoRelease::OnStop
+            && self.lease.is_active()
+            && self.lease.auto_release().is_none();
+        let (true, Some(grant), Some(payload)) =
+            (releases, self.lease.grant(), self.lease.release_payload(cx))
+        else {
+            return self.handle_loss(cx, LossSignal::Deadline);
+        };
+        cx.note(Note::AutoReleaseStarted { grant });
+        self.renewal.clear();
+        let name = self.next_auto_release_name(cx);
+        self.send_auto_release(cx, name, payload);
+    }
+
+    /// Names a release that is not a step. The numbers continue after those of the release steps.
+    pub(super) fn next_auto_release_name(&mut self, cx: &Context<'_>) -> MessageName {
+        self.auto_release_count = self.auto_release_count.saturating_add(1);
+        let steps = cx.settings.program.iter().filter(|op| op.kind == OpKind::Release);
+        let n = steps.map(|op| op.n).max().unwrap_or(0).saturating_add(self.auto_release_count);
+        MessageName::new(cx.wiring.me, RequestKind::Release, n)
+    }
+
+    pub(super) fn handle_auto_release_response(&mut self, cx: &mut Context<'_>, response: Payload) {
+        if let Payload::Record(record) = response
+            && let Some(payload) = self.lease.record_release_payload(record)
+            && let Some(read) = self.lease.auto_release()
+        {
+            return self.send_auto_release(cx, MessageName { attempt: 2, ..read }, payload);
+        }
+        self.end_auto_release(cx);
+    }
+
+    /// Reports the loss, whether or not the release succeeded.
+    pub(super) fn end_auto_release(&mut self, cx: &mut Context<'_>) {
+        cx.cancel_timer(slot::DEADLINE);
+        self.handle_loss(cx, LossSignal::Deadline);
+    }
+
+    fn send_auto_release(&mut self, cx: &mut Context<'_>, name: MessageName, payload: Payload) {
+        self.lease.set_auto_release(name);
+        cx.send(cx.wiring.service, Thread::Any, name, payload);
+        cx.start_request_timeout(slot::DEADLINE, Thread::Any, name);
+    }
+}

@@ -1,0 +1,56 @@
+//! Orderly ends of the program: an `exit` step and a clean shutdown.
+//!
+//! The client may release the lock first. That release runs like a release step, with the same
+//! checks, timeouts and retries.
+
+use crate::model::client::Client;
+use crate::model::client::context::Context;
+use crate::model::client::program::{Ending, Phase};
+use crate::sim::kernel::{Effect, Thread};
+use crate::sim::protocol::{AutoRelease, BeliefEnd, ExitCause, Note, Payload};
+
+impl Client {
+    /// Stops the work. A release in progress continues, but any other request is abandoned.
+    pub(super) fn start_shutdown(&mut self, cx: &mut Context<'_>) {
+        if self.program.phase() == Phase::Ending(Ending::Shutdown) {
+            return;
+        }
+        cx.note(Note::ShutdownStarted);
+        if self.program.is_acquiring(cx) {
+            self.acquisition.withdraw(cx, &mut self.program);
+        }
+        if self.renewal.stop_reacquiring() {
+            self.send_event(cx, Thread::Worker, Payload::Withdraw { identity: cx.identity });
+        }
+        if !self.program.is_releasing(cx) {
+            self.cancel_step(cx);
+        }
+        self.program.start_ending(Ending::Shutdown);
+    }
+
+    /// Starts the final release if one is due, and ends the program once no release is in progress.
+    pub(super) fn continue_ending(&mut self, cx: &mut Context<'_>, ending: Ending) {
+        let releases = match ending {
+            Ending::Shutdown => cx.settings.releases_at_shutdown,
+            Ending::ExitStep => cx.lease().ownership.auto_release == AutoRelease::OnStop,
+        };
+        // A reentrant lock needs one release for each hold.
+        while releases && self.lease.is_believed() && !self.program.is_busy() {
+            let name = self.next_auto_release_name(cx);
+            self.program.start_final_release(name);
+            self.release(cx);
+        }
+        if self.program.is_busy() {
+            return;
+        }
+        match ending {
+            Ending::ExitStep => self.exit(cx, ExitCause::Step),
+            Ending::Shutdown => {
+                self.lease.end_belief(cx, BeliefEnd::Exited);
+                self.program.exit(cx, ExitCause::Shutdown);
+                self.forget_process();
+                cx.out.push(Effect::Exit);
+            }
+        }
+    }
+}

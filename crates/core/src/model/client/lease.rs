@@ -1,0 +1,477 @@
+//! The lease as the client sees it, which may differ from the lock service's view.
+//!
+//! Some services (Kubernetes, DynamoDB) only store a lock record and leave expiry to their clients.
+//! A client takes such a lock over once it has seen the same record for a full TTL.
+
+use std::mem;
+
+use crate::model::client::context::{Context, slot};
+use crate::model::client::request::Request;
+use crate::sim::id::{FencingToken, GrantId};
+use crate::sim::kernel::{Label, Readings, Thread};
+use crate::sim::protocol::{
+    AfterRestart, BeliefEnd, CountedFrom, LocalCheck, LockRecord, LossDetection, LossSignal,
+    MessageName, Note, Payload, RecordWrite, ReleaseChecks, RenewalMode, TakeoverTtl, Ttl,
+};
+use crate::sim::time::LocalTime;
+
+/// The latest grant. It is kept after the client stops believing that it holds the lock, because
+/// later requests still carry the grant's id and token.
+#[derive(Clone, Copy, Debug)]
+struct GrantState {
+    grant: GrantId,
+    token: Option<FencingToken>,
+    /// The grant and token that the program uses for its reads and writes.
+    credentials: (GrantId, Option<FencingToken>),
+    /// The end of the lease on the client's deadline clock, or `None` if there is no deadline.
+    deadline: Option<LocalTime>,
+    /// The deadline that the TTL alone sets, for [`LocalCheck::Ttl`].
+    ttl_deadline: Option<LocalTime>,
+    /// The time at which the last successful request was sent.
+    requested_at: Readings,
+    is_believed: bool,
+    /// Whether the service has confirmed the release.
+    is_released: bool,
+    loss: Option<LossSignal>,
+    /// The outstanding request of the release that the client sends at its deadline.
+    auto_release: Option<MessageName>,
+    /// The monotonic time from which [`LocalCheck::Flag`] shows the loss.
+    flag_cleared_at: Option<LocalTime>,
+    /// The number of holds beyond the first, for [`LocalCheck::HoldCount`].
+    nested_holds: u16,
+}
+
+/// The last version of the lock record that the client saw.
+#[derive(Clone, Copy, Debug)]
+struct ObservedRecord {
+    version: Option<Label>,
+    /// The time at which this version was first seen.
+    since: Readings,
+    /// Whether this version names the client as the holder.
+    is_own: bool,
+}
+
+/// Everything the client knows about the lease.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Lease {
+    latest: Option<GrantState>,
+    observed: Option<ObservedRecord>,
+    /// The TTL that the service chose, if it differs from the requested one.
+    negotiated_ttl: Option<Ttl>,
+    /// With [`CountedFrom::Renewal`], the deadline of the renewal in progress.
+    renewal_deadline: Option<LocalTime>,
+    /// Whether the lease was restored after a crash and no acquire step has used it yet.
+    is_restored: bool,
+}
+
+impl Lease {
+    pub(super) fn grant(&self) -> Option<GrantId> {
+        self.latest.map(|latest| latest.grant)
+    }
+
+    /// Returns the grant that the client believes it holds.
+    pub(super) fn believed_grant(&self) -> Option<GrantId> {
+        self.latest.filter(|latest| latest.is_believed).map(|latest| latest.grant)
+    }
+
+    /// Returns the grant and token that the program's reads and writes carry.
+    pub(super) fn credentials(&self) -> (Option<GrantId>, Option<FencingToken>) {
+        let (grant, token) = self.latest.map(|latest| latest.credentials).unzip();
+        (grant, token.flatten())
+    }
+
+    pub(super) fn loss(&self) -> Option<LossSignal> {
+        self.latest?.loss
+    }
+
+    /// Returns whether there is a grant whose deadline has not passed.
+    pub(super) fn is_unexpired(&self, cx: &Context<'_>) -> bool {
+        self.latest.is_some_and(|latest| cx.is_before(latest.deadline))
+    }
+
+    /// Returns whether the client believes that it holds a lease whose deadline has not passed.
+    pub(super) fn is_held(&self, cx: &Context<'_>) -> bool {
+        self.is_unexpired(cx) && self.is_believed()
+    }
+
+    pub(super) fn is_believed(&self) -> bool {
+        self.latest.is_some_and(|latest| latest.is_believed)
+    }
+
+    /// Returns the result of a local check.
+    pub(super) fn passes_local_check(&self, cx: &Context<'_>) -> bool {
+        self.latest.is_some_and(|latest| match cx.lease().deadline.local_check {
+            LocalCheck::Deadline => cx.is_before(latest.deadline),
+            LocalCheck::Ttl => cx.is_before(latest.ttl_deadline),
+            LocalCheck::Flag => {
+                latest.is_believed && latest.flag_cleared_at.is_none_or(|at| cx.now.monotonic < at)
+            }
+            LocalCheck::HoldCount => latest.is_believed,
+        })
+    }
+
+    /// Adds a hold without asking the service, if the client counts holds and already has one.
+    pub(super) fn reenter(&mut self, cx: &mut Context<'_>) -> bool {
+        let counts_holds = cx.lease().deadline.local_check == LocalCheck::HoldCount;
+        let Some(latest) = self.latest.as_mut().filter(|latest| counts_holds && latest.is_believed)
+        else {
+            return false;
+        };
+        latest.nested_holds = latest.nested_holds.saturating_add(1);
+        cx.note(Note::BeliefEnded { grant: latest.grant, reason: BeliefEnd::Replaced });
+        cx.note(Note::BeliefStarted { grant: latest.grant, token: latest.token });
+        true
+    }
+
+    /// Removes a hold that [`Self::reenter`] added. Returns `false` if there is none.
+    pub(super) fn release_nested_hold(&mut self) -> bool {
+        let latest = self.latest.as_mut().filter(|latest| latest.nested_holds > 0);
+        latest.map(|latest| latest.nested_holds -= 1).is_some()
+    }
+
+    pub(super) fn set_ttl(&mut self, ttl: Ttl) {
+        self.negotiated_ttl = Some(ttl);
+    }
+
+    /// Adopts a grant that was requested at `sent_at`.
+    pub(super) fn adopt(
+        &mut self,
+        cx: &mut Context<'_>,
+        sent_at: Readings,
+        grant: GrantId,
+        token: Option<FencingToken>,
+    ) {
+        self.end_belief(cx, BeliefEnd::Replaced);
+        if self.loss().is_some() {
+            cx.cancel_timer(slot::STOP);
+        }
+        let deadline = deadline(cx, self.negotiated_ttl, sent_at);
+        self.latest = Some(GrantState {
+            grant,
+            token,
+            credentials: (grant, token),
+            deadline,
+            ttl_deadline: ttl_deadline(cx, self.negotiated_ttl, sent_at),
+            requested_at: sent_at,
+            is_believed: true,
+            is_released: false,
+            loss: None,
+            auto_release: None,
+            flag_cleared_at: None,
+            nested_holds: 0,
+        });
+        cx.note(Note::BeliefStarted { grant, token });
+        self.reset_timers(cx, deadline);
+    }
+
+    /// Adopts a grant that a renewal obtained. The program keeps its earlier token, unless it
+    /// renews by acquiring the lock again. A library that retakes a lock record or reacquires a
+    /// lost lock in the background does not hand the new token to work in progress.
+    pub(super) fn adopt_from_renewal(
+        &mut self,
+        cx: &mut Context<'_>,
+        sent_at: Readings,
+        grant: GrantId,
+        token: Option<FencingToken>,
+    ) {
+        let acquires_again =
+            cx.lease().renewal.renewal_mode == RenewalMode::Reacquire && !self.uses_record();
+        let previous = self
+            .latest
+            .filter(|latest| !acquires_again || (latest.loss.is_some() && cx.reacquires()));
+        self.adopt(cx, sent_at, grant, token);
+        if let (Some(latest), Some(previous)) = (&mut self.latest, previous) {
+            latest.credentials = previous.credentials;
+        }
+    }
+
+    /// Extends the deadline after a renewal that was requested at `sent_at`.
+    pub(super) fn extend(&mut self, cx: &mut Context<'_>, sent_at: Readings) {
+        let Some(latest) = &mut self.latest else { return };
+        let deadline = deadline(cx, self.negotiated_ttl, sent_at);
+        latest.deadline = deadline;
+        latest.requested_at = sent_at;
+        latest.ttl_deadline = ttl_deadline(cx, self.negotiated_ttl, sent_at);
+        cx.note(Note::RenewalConfirmed { grant: latest.grant });
+        if latest.is_believed {
+            self.reset_timers(cx, deadline);
+        }
+    }
+
+    fn reset_timers(&mut self, cx: &mut Context<'_>, deadline: Option<LocalTime>) {
+        self.renewal_deadline = None;
+        if let Some(timeout) = cx.lease().deadline.doubt_timeout {
+            cx.set_timeout(slot::DOUBT, Thread::Any, timeout);
+        }
+        match cx.lease().deadline.counted_from {
+            CountedFrom::Renewal => cx.cancel_timer(slot::DEADLINE),
+            _ => set_deadline_timer(cx, deadline),
+        }
+    }
+
+    /// Marks the start of a renewal. With [`CountedFrom::Renewal`], the first attempt since the
+    /// last success starts the deadline timer.
+    pub(super) fn start_renewal(&mut self, cx: &mut Context<'_>) {
+        let settings = &cx.lease().deadline;
+        if self.renewal_deadline.is_none() && settings.counted_from == CountedFrom::Renewal {
+            let duration = settings.renew_deadline.or(cx.lease().ttl.duration());
+            self.renewal_deadline =
+                duration.map(|duration| settings.deadline_clock.read(cx.now) + duration);
+            set_deadline_timer(cx, self.renewal_deadline);
+        }
+    }
+
+    /// Returns whether the renewal in progress has missed its deadline, and the timer has yet to
+    /// fire. After a pause, the timer and a response can both be waiting.
+    pub(super) fn is_renewal_overdue(&self, cx: &Context<'_>) -> bool {
+        !cx.is_before(self.renewal_deadline)
+            && cx.lease().loss.loss_detection >= LossDetection::Deadline
+            && self.is_active()
+    }
+
+    /// Returns whether the client believes that it holds the lock and has detected no loss.
+    pub(super) fn is_active(&self) -> bool {
+        self.latest.is_some_and(|latest| latest.is_believed && latest.loss.is_none())
+    }
+
+    /// Returns the outstanding request of an automatic release.
+    pub(super) fn auto_release(&self) -> Option<MessageName> {
+        self.latest?.auto_release.filter(|_| self.is_active())
+    }
+
+    pub(super) fn set_auto_release(&mut self, request: MessageName) {
+        if let Some(latest) = &mut self.latest {
+            latest.auto_release = Some(request);
+        }
+    }
+
+    /// Records that the lease is in doubt. Returns `false` if the client has no active lease.
+    pub(super) fn note_doubt(&self, cx: &mut Context<'_>) -> bool {
+        let Some(GrantState { grant, is_believed: true, loss: None, .. }) = self.latest else {
+            return false;
+        };
+        cx.note(Note::InDoubt { grant });
+        true
+    }
+
+    /// Records a loss. Returns `false` if there is no grant or it was already released or lost.
+    pub(super) fn mark_lost(&mut self, cx: &mut Context<'_>, signal: LossSignal) -> bool {
+        let Some(latest @ GrantState { is_released: false, loss: None, .. }) = &mut self.latest
+        else {
+            return false;
+        };
+        latest.loss = Some(signal);
+        latest.flag_cleared_at = Some(cx.now.monotonic + cx.lease().loss.stop_delay);
+        cx.note(Note::LossDetected { grant: latest.grant, signal });
+        true
+    }
+
+    pub(super) fn mark_released(&mut self) {
+        if let Some(latest) = &mut self.latest {
+            latest.is_released = true;
+        }
+        if let Some(observed) = &mut self.observed {
+            observed.is_own = false;
+        }
+    }
+
+    pub(super) fn end_belief(&mut self, cx: &mut Context<'_>, reason: BeliefEnd) {
+        if let Some(latest) = self.latest.as_mut().filter(|latest| latest.is_believed) {
+            latest.is_believed = false;
+            latest.nested_holds = 0;
+            cx.note(Note::BeliefEnded { grant: latest.grant, reason });
+            cx.cancel_timer(slot::DEADLINE);
+        }
+    }
+
+    /// Forgets everything after a crash, except a persisted, unexpired lease. Returns whether a
+    /// lease was restored.
+    pub(super) fn recover(&mut self, cx: &mut Context<'_>) -> bool {
+        let is_persisted = cx.lease().loss.after_restart == AfterRestart::Believe;
+        self.latest = self.latest.filter(|latest| {
+            let is_unexpired = latest.deadline.is_some() && cx.is_before(latest.deadline);
+            is_persisted && is_unexpired && !latest.is_released && latest.loss.is_none()
+        });
+        self.observed = None;
+        self.negotiated_ttl = None;
+        if let Some(latest) = &mut self.latest {
+            latest.is_believed = true;
+            latest.auto_release = None;
+            cx.note(Note::BeliefStarted { grant: latest.grant, token: latest.token });
+            set_deadline_timer(cx, latest.deadline);
+        }
+        self.is_restored = self.latest.is_some();
+        self.is_restored
+    }
+
+    /// Returns whether a restored lease makes an acquire step unnecessary. Only the first call
+    /// after a restart can return `true`.
+    pub(super) fn take_restored(&mut self) -> bool {
+        mem::take(&mut self.is_restored) && self.is_believed()
+    }
+
+    /// Returns the request that renews the lease, or `None` if it cannot be renewed.
+    pub(super) fn renewal_payload(&self, cx: &Context<'_>) -> Option<Payload> {
+        let grant = self.grant()?;
+        if !self.uses_record() {
+            let identity = cx.identity;
+            let wall = cx.now.wall;
+            let watch = cx.watches_lock();
+            let ttl = cx.lease().ttl;
+            let renewal_mode = cx.lease().renewal.renewal_mode;
+            Some(Payload::Renew { identity, grant, renewal_mode, ttl, watch, wall })
+        } else if self.is_unexpired(cx) {
+            Some(self.record_write_payload(cx, Some(grant)))
+        } else {
+            // A deadline that is earlier than the TTL does not end the renewals.
+            let write = || self.record_write_payload(cx, Some(grant));
+            record_read_payload(cx).or_else(|| self.is_within_ttl(cx).then(write))
+        }
+    }
+
+    fn is_within_ttl(&self, cx: &Context<'_>) -> bool {
+        let ttl = cx.lease().ttl.duration();
+        let clock = cx.lease().deadline.deadline_clock;
+        self.latest.is_some_and(|latest| {
+            cx.is_before(ttl.map(|ttl| clock.read(latest.requested_at) + ttl))
+        })
+    }
+
+    /// Returns whether the service has responded with a lock record, leaving expiry to its clients.
+    pub(super) const fn uses_record(&self) -> bool {
+        self.observed.is_some()
+    }
+
+    /// Remembers the record that `request` read, and returns whether the client may overwrite it.
+    pub(super) fn observe(
+        &mut self,
+        cx: &Context<'_>,
+        request: &Request,
+        record: LockRecord,
+    ) -> bool {
+        let unchanged = self.observed.filter(|observed| observed.version == record.version);
+        let since = unchanged.map_or(cx.now, |observed| observed.since);
+        let is_own = record.identity == Some(cx.identity);
+        self.observed = Some(ObservedRecord { version: record.version, since, is_own });
+        let ttl = match cx.lease().ownership.takeover_ttl {
+            TakeoverTtl::Own => cx.lease().ttl,
+            TakeoverTtl::Record => record.ttl,
+        };
+        let clock = cx.lease().deadline.deadline_clock;
+        let is_expired = ttl
+            .duration()
+            .is_some_and(|ttl| clock.read(since) + ttl <= clock.read(request.sent_at));
+        let recognizes_itself = is_own && cx.lease().renewal.renewal_mode == RenewalMode::Owner;
+        record.identity.is_none() || is_expired || recognizes_itself
+    }
+
+    /// Remembers the version of the record that `request` wrote.
+    pub(super) fn observe_write(&mut self, cx: &Context<'_>, request: &Request) {
+        if let Some(observed) = &mut self.observed {
+            let version = Some(request.name.label());
+            *observed = ObservedRecord { version, since: cx.now, is_own: true };
+        }
+    }
+
+    /// Returns a compare-and-swap against the last observed version.
+    pub(super) fn record_write_payload(
+        &self,
+        cx: &Context<'_>,
+        renews: Option<GrantId>,
+    ) -> Payload {
+        let identity = cx.identity;
+        let ttl = cx.lease().ttl;
+        let replaces = self.observed.and_then(|observed| observed.version);
+        let is_expired = !self.is_unexpired(cx);
+        Payload::WriteRecord(RecordWrite { identity, replaces, renews, is_expired, ttl })
+    }
+
+    /// Returns the first request of a release, or `None` if there is no grant.
+    pub(super) fn release_payload(&self, cx: &Context<'_>) -> Option<Payload> {
+        let grant = self.grant()?;
+        let checks = cx.lease().ownership.release_checks;
+        if checks == ReleaseChecks::Cached && self.uses_record() {
+            return Some(read_payload(cx));
+        }
+        Some(match self.release_version(cx) {
+            Some(version) => Payload::ReleaseRecord { grant, version },
+            None => Payload::Release { identity: cx.identity, grant, checks },
+        })
+    }
+
+    /// Returns the version that a release must find. A lock record does not name its grant, so a
+    /// client can recognize its own grant only by the version that it last saw.
+    pub(super) fn release_version(&self, cx: &Context<'_>) -> Option<Label> {
+        let checks_grant = cx.lease().ownership.release_checks == ReleaseChecks::Grant;
+        self.observed?.version.filter(|_| checks_grant)
+    }
+
+    /// Returns whether `grant` is the latest grant and the client has given it up as lost.
+    pub(super) fn has_lost(&self, grant: GrantId) -> bool {
+        self.grant() == Some(grant) && self.loss().is_some()
+    }
+
+    /// Returns the second request of a release with [`ReleaseChecks::Cached`], after the first one
+    /// read `record`. Returns `None` if there is nothing to release.
+    pub(super) fn record_release_payload(&self, record: LockRecord) -> Option<Payload> {
+        let identity = record.identity.filter(|_| self.observed.is_some_and(|last| last.is_own))?;
+        Some(Payload::Release { identity, grant: self.grant()?, checks: ReleaseChecks::Cached })
+    }
+}
+
+/// Returns a request to read the lock record, if the client renews with [`RenewalMode::Owner`].
+pub(super) fn record_read_payload(cx: &Context<'_>) -> Option<Payload> {
+    (cx.lease().renewal.renewal_mode == RenewalMode::Owner).then(|| read_payload(cx))
+}
+
+fn read_payload(cx: &Context<'_>) -> Payload {
+    let identity = cx.identity;
+    let ttl = cx.lease().ttl;
+    let wall = cx.now.wall;
+    Payload::Acquire { identity, ttl, watch: false, waits: false, adopts: false, wall }
+}
+
+/// Returns the time at which the client thinks that it made the request that `response` confirms.
+/// This is `sent_at`, unless the client trusts the response's timestamp.
+pub(super) fn presumed_start(cx: &Context<'_>, sent_at: Readings, response: Payload) -> Readings {
+    let trusts_timestamp = cx.lease().deadline.counted_from == CountedFrom::Timestamp;
+    let Some(wall) = response.stamped_at().filter(|_| trusts_timestamp) else { return sent_at };
+    // A monotonic deadline reads the wall clock only now. The age is negative if that clock is
+    // behind the one that stamped the lease.
+    let age = cx.now.wall.micros() - wall.micros();
+    Readings { wall, monotonic: LocalTime::from_micros(cx.now.monotonic.micros() - age) }
+}
+
+/// Returns the deadline of a lease that was requested at `sent_at` and is confirmed now.
+pub(super) fn deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent_at: Readings) -> Option<LocalTime> {
+    let settings = &cx.lease().deadline;
+    // A limit that counts from the next renewal is applied by `Lease::start_renewal`.
+    let limit = settings.renew_deadline.filter(|_| settings.counted_from != CountedFrom::Renewal);
+    let limit = limit.map(|limit| lease_start(cx, sent_at) + limit);
+    ttl_deadline(cx, ttl, sent_at).into_iter().chain(limit).min()
+}
+
+/// Like [`deadline`], but ignores `renew_deadline`.
+fn ttl_deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent_at: Readings) -> Option<LocalTime> {
+    let settings = &cx.lease().deadline;
+    let ttl = ttl.unwrap_or(cx.lease().ttl).duration()?.saturating_sub(settings.safety_margin);
+    Some(lease_start(cx, sent_at) + (ttl + settings.grace_period?))
+}
+
+fn lease_start(cx: &Context<'_>, sent_at: Readings) -> LocalTime {
+    let settings = &cx.lease().deadline;
+    settings.deadline_clock.read(match settings.counted_from {
+        CountedFrom::Request | CountedFrom::FirstRequest | CountedFrom::Timestamp => sent_at,
+        CountedFrom::Reply | CountedFrom::Renewal => cx.now,
+    })
+}
+
+fn set_deadline_timer(cx: &mut Context<'_>, deadline: Option<LocalTime>) {
+    let settings = cx.lease();
+    if let Some(deadline) = deadline
+        && settings.loss.loss_detection >= LossDetection::Deadline
+    {
+        let noticed_at = deadline.next_multiple(settings.deadline.poll_interval);
+        cx.set_timer(slot::DEADLINE, Thread::Any, settings.deadline.deadline_clock.at(noticed_at));
+    }
+}

@@ -1,0 +1,338 @@
+//! The client: a program that acquires a lease, works under it, and may lose it.
+//!
+//! A client is a state machine that sees only its messages and its own clocks. It has four parts,
+//! each with private state: the `program`, the `acquisition` of the lock, the `lease` as the client
+//! sees it, and its `renewal`. This module, `steps`, `responses`, `retries`, `auto_release`,
+//! `ending` and `polling` route events between them.
+
+mod acquisition;
+mod auto_release;
+mod context;
+mod ending;
+mod lease;
+mod polling;
+mod program;
+mod renewal;
+mod request;
+mod responses;
+mod retries;
+mod settings;
+mod steps;
+
+pub(crate) use context::Wiring;
+pub(crate) use program::MAX_REPEAT_DEPTH;
+pub use settings::{Else, Op, OpKind, Settings, TokenChoice, WriteElse, WriteOp};
+
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::IdentityId;
+use crate::sim::kernel::{Readings, Thread, Wake};
+use crate::sim::protocol::{
+    BeliefEnd, Effects, ExitCause, LossDetection, LossSignal, MessageName, OnDeniedRenewal,
+    OnDoubt, OnLoss, Payload, RenewsUntil, RequestKind,
+};
+use crate::sim::time::Duration;
+
+use acquisition::Acquisition;
+use context::{Context, slot};
+use lease::Lease;
+use polling::Polling;
+use program::{Phase, Program};
+use renewal::Renewal;
+
+/// The state machine of one client.
+#[derive(Debug, Default)]
+pub(crate) struct Client {
+    program: Program,
+    acquisition: Acquisition,
+    lease: Lease,
+    renewal: Renewal,
+    polling: Polling,
+    /// Whether the current release step is waiting for the end of a renewal.
+    is_release_blocked: bool,
+    restart_count: u16,
+    /// The number of messages sent outside of steps and renewals.
+    event_count: u16,
+    auto_release_count: u16,
+}
+
+clone_in_place!(Client {
+    program,
+    acquisition,
+    lease,
+    renewal,
+    polling,
+    is_release_blocked,
+    restart_count,
+    event_count,
+    auto_release_count
+});
+
+impl Client {
+    /// Resets the client for a new run, keeping its buffers.
+    pub(crate) fn reset(&mut self, settings: &Settings, resource_count: usize) {
+        self.program.reset(settings, resource_count);
+        self.acquisition = Acquisition::default();
+        self.lease = Lease::default();
+        self.renewal = Renewal::default();
+        self.polling = Polling::default();
+        self.is_release_blocked = false;
+        self.restart_count = 0;
+        self.event_count = 0;
+        self.auto_release_count = 0;
+    }
+
+    /// Handles one event.
+    pub(crate) fn wake(
+        &mut self,
+        settings: &Settings,
+        wiring: Wiring,
+        now: Readings,
+        wake: Wake<Payload>,
+        out: &mut Effects,
+    ) {
+        let incarnation = if settings.new_identity_on_restart { self.restart_count } else { 0 };
+        let identity = IdentityId { incarnation, ..settings.identity };
+        let cx = &mut Context { settings, wiring, now, identity, out };
+        let was_alive = self.program.is_alive();
+        match wake {
+            Wake::Step { scheduled_at } => self.step(cx, scheduled_at),
+            Wake::Message { label, payload, .. } => {
+                self.handle_message(cx, MessageName::from_label(label), payload)
+            }
+            Wake::ConnectionRefused { label } => {
+                self.handle_refusal(cx, MessageName::from_label(label))
+            }
+            Wake::Timer { slot } => self.handle_timer(cx, slot),
+            Wake::Crashed => self.crash(cx),
+            Wake::Shutdown => self.start_shutdown(cx),
+            Wake::Restarted => self.recover(cx),
+            Wake::Alarm | Wake::ClockStepped | Wake::Fault { .. } => {}
+        }
+        self.unblock_release(cx);
+        if let Phase::Ending(ending) = self.program.phase() {
+            self.continue_ending(cx, ending);
+        }
+        if !self.program.is_alive() {
+            self.renewal.stop_reacquiring();
+        }
+        if settings.reports_disconnect && was_alive && !self.program.is_alive() {
+            // The operating system closes the connections of a dead process.
+            self.send_event(cx, Thread::Any, Payload::Disconnected);
+        }
+    }
+
+    /// Sends the lock service a message that belongs to no step and expects no response.
+    fn send_event(&mut self, cx: &mut Context<'_>, thread: Thread, payload: Payload) {
+        self.event_count = self.event_count.saturating_add(1);
+        let name = MessageName::new(cx.wiring.me, RequestKind::Event, self.event_count);
+        cx.send(cx.wiring.service, thread, name, payload);
+    }
+
+    /// Returns whether the client will take no more steps, unless a fault restarts it.
+    pub(crate) fn is_finished(&self, settings: &Settings) -> bool {
+        match self.program.phase() {
+            Phase::Running | Phase::Stopping | Phase::Ending(_) => false,
+            Phase::Exited | Phase::Crashed => true,
+            Phase::Idle => settings.lease.loss.on_loss != OnLoss::Restart,
+        }
+    }
+
+    /// Returns the operations that the client may still run, unless a fault restarts it.
+    pub(crate) fn remaining_ops<'a>(&self, settings: &'a Settings) -> &'a [Op] {
+        match settings.lease.loss.on_loss {
+            _ if self.is_finished(settings) => &[],
+            OnLoss::Restart => &settings.program,
+            OnLoss::Ignore | OnLoss::Stop => &settings.program[self.program.position()..],
+        }
+    }
+
+    /// Returns whether the program will advance no matter what the other processes do.
+    pub(crate) fn is_advancing(&self, settings: &Settings) -> bool {
+        matches!(self.program.phase(), Phase::Running | Phase::Stopping | Phase::Ending(_))
+            && !self.is_waiting()
+            && !self.is_release_blocked
+            && !self.program.may_hang(settings)
+    }
+
+    /// Returns whether the client is blocked on the lock.
+    pub(crate) const fn is_waiting(&self) -> bool {
+        self.acquisition.is_waiting()
+    }
+
+    fn handle_timer(&mut self, cx: &mut Context<'_>, slot: u8) {
+        match slot {
+            slot::STEP => self.resume_step(cx),
+            slot::REQUEST_TIMEOUT | slot::RENEW_TIMEOUT if self.close_vote(cx, slot) => {}
+            slot::REQUEST_TIMEOUT => self.handle_request_timer(cx),
+            slot::GIVE_UP => match self.program.op(cx) {
+                Some(OpKind::Acquire { give_up_after: None, .. })
+                    if !self.acquisition.is_queued() =>
+                {
+                    self.acquisition.allow_one_more_attempt();
+                }
+                _ => self.give_up(cx),
+            },
+            slot::RENEW => self.renew(cx),
+            slot::RENEW_TIMEOUT => {
+                self.renewal.handle_timer(cx, self.renewal_payload(cx), &self.program)
+            }
+            slot::DEADLINE => self.handle_deadline(cx),
+            slot::WORK_LIMIT => self.exceed_work_limit(cx),
+            slot::STOP => {
+                if let Some(signal) = self.lease.loss() {
+                    self.stop(cx, signal);
+                }
+            }
+            slot::DOUBT => self.handle_doubt(cx, LossSignal::Silence),
+            _ => {}
+        }
+    }
+
+    /// Stops waiting for the lock, and ends the program.
+    fn give_up(&mut self, cx: &mut Context<'_>) {
+        self.acquisition.withdraw(cx, &mut self.program);
+        self.exit(cx, ExitCause::GaveUp);
+    }
+
+    fn handle_doubt(&mut self, cx: &mut Context<'_>, signal: LossSignal) {
+        let is_in_doubt = self.lease.note_doubt(cx);
+        if is_in_doubt && cx.lease().deadline.on_doubt == OnDoubt::Loss {
+            self.handle_loss(cx, signal);
+        }
+    }
+
+    fn renew(&mut self, cx: &mut Context<'_>) {
+        self.renewal.renew(cx, self.renewal_payload(cx), &mut self.lease);
+    }
+
+    /// Returns the request that keeps the queue entry or lease alive, if there is either.
+    fn renewal_payload(&self, cx: &Context<'_>) -> Option<Payload> {
+        if self.renewal.is_reacquiring() {
+            let identity = cx.identity;
+            let ttl = cx.lease().ttl;
+            let wall = cx.now.wall;
+            let watch = cx.watches_lock();
+            return Some(Payload::Acquire {
+                identity,
+                ttl,
+                watch,
+                waits: true,
+                adopts: false,
+                wall,
+            });
+        }
+        if self.acquisition.is_queued() || self.renews_session_only(cx) {
+            return Some(Payload::KeepWaiting { identity: cx.identity });
+        }
+        self.lease.renewal_payload(cx)
+    }
+
+    /// Returns whether the client is waiting for the lock in a session that it must keep alive.
+    fn renews_session_only(&self, cx: &Context<'_>) -> bool {
+        // After a loss, a renewal would keep the abandoned session alive instead.
+        let is_new_session = !self.lease.is_believed() && self.lease.loss().is_none();
+        cx.settings.opens_session && self.acquisition.is_waiting() && is_new_session
+    }
+
+    /// Handles a response that implies a lost lease, unless the client ignores such responses.
+    fn handle_reported_loss(&mut self, cx: &mut Context<'_>, signal: LossSignal) {
+        let is_hidden = signal == LossSignal::RenewalDenied
+            && cx.lease().loss.on_denied_renewal == OnDeniedRenewal::Ignore;
+        if cx.lease().loss.loss_detection >= LossDetection::Reply && !is_hidden {
+            self.handle_loss(cx, signal);
+        }
+    }
+
+    fn handle_loss(&mut self, cx: &mut Context<'_>, signal: LossSignal) {
+        let is_new = self.lease.mark_lost(cx, signal);
+        if !is_new || !matches!(self.program.phase(), Phase::Running | Phase::Idle) {
+            return;
+        }
+        // The library does not see the responses from which the program itself infers a loss.
+        let is_seen_by_library = !matches!(
+            signal,
+            LossSignal::WriteRejected | LossSignal::CheckFailed | LossSignal::ReleaseDenied
+        );
+        if is_seen_by_library
+            && cx.reacquires()
+            && self.lease.is_believed()
+            && !self.program.is_acquiring(cx)
+        {
+            self.renewal.start_reacquiring(cx, &self.program, signal == LossSignal::Disconnected);
+        }
+        let loss = &cx.lease().loss;
+        match loss.on_loss {
+            OnLoss::Ignore => {}
+            OnLoss::Stop if loss.stop_delay == Duration::ZERO => self.stop(cx, signal),
+            OnLoss::Stop => {
+                cx.set_timeout(slot::STOP, Thread::Any, loss.stop_delay);
+                self.renewal.stop_at(cx, RenewsUntil::Exit);
+            }
+            OnLoss::Restart => {
+                self.abandon_lease(cx, BeliefEnd::Lost(signal));
+                if self.program.must_finish_step(cx) {
+                    self.program.restart_after_step();
+                } else {
+                    self.cancel_step(cx);
+                    self.program.restart(cx);
+                }
+            }
+        }
+    }
+
+    /// Stops the program because the lease was lost.
+    fn stop(&mut self, cx: &mut Context<'_>, signal: LossSignal) {
+        self.abandon_lease(cx, BeliefEnd::Lost(signal));
+        match self.program.phase() {
+            Phase::Running if self.program.must_finish_step(cx) => self.program.stop_after_step(),
+            Phase::Running | Phase::Idle => {
+                self.cancel_step(cx);
+                self.program.exit(cx, ExitCause::Loss);
+            }
+            Phase::Stopping | Phase::Ending(_) | Phase::Exited | Phase::Crashed => {}
+        }
+    }
+
+    /// Ends the program early, without releasing the lock.
+    fn exit(&mut self, cx: &mut Context<'_>, cause: ExitCause) {
+        self.cancel_step(cx);
+        self.abandon_lease(cx, BeliefEnd::Exited);
+        self.program.exit(cx, cause);
+    }
+
+    fn cancel_step(&mut self, cx: &mut Context<'_>) {
+        self.program.cancel_step(cx);
+        self.is_release_blocked = false;
+        self.acquisition.stop_waiting(cx);
+    }
+
+    fn abandon_lease(&mut self, cx: &mut Context<'_>, reason: BeliefEnd) {
+        self.renewal.stop_at(cx, RenewsUntil::Exit);
+        self.lease.end_belief(cx, reason);
+    }
+
+    fn crash(&mut self, cx: &mut Context<'_>) {
+        self.acquisition.stop_waiting(cx);
+        self.lease.end_belief(cx, BeliefEnd::Crashed);
+        self.program.crash();
+        self.forget_process();
+    }
+
+    /// Drops the state that does not outlive the process.
+    fn forget_process(&mut self) {
+        self.acquisition.take_unanswered();
+        self.is_release_blocked = false;
+        self.polling = Polling::default();
+        self.renewal.clear();
+    }
+
+    /// Starts over after a crash or a shutdown. Message counters continue, so that names stay unique.
+    fn recover(&mut self, cx: &mut Context<'_>) {
+        self.restart_count = self.restart_count.saturating_add(1);
+        self.program.recover();
+        if self.lease.recover(cx) {
+            self.renewal.start(cx, &self.program);
+        }
+        self.program.start(cx);
+    }
+}

@@ -1,0 +1,112 @@
+//! The events that wait for the program to poll its library: the report of an exceeded work limit,
+//! the revocation of a grant, and rejoining a group.
+
+use std::mem;
+
+use crate::model::client::context::{Context, slot};
+use crate::model::client::program::Phase;
+use crate::model::client::{Client, OpKind};
+use crate::sim::id::GrantId;
+use crate::sim::kernel::Thread;
+use crate::sim::protocol::{LossSignal, Membership, Note, OnLoss, Payload, ReleaseChecks};
+
+/// The events since the program's last poll.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Polling {
+    /// Whether the timer for the work limit is set.
+    is_working: bool,
+    /// The grant that the library released at the work limit. The program does not know yet.
+    exceeded: Option<GrantId>,
+    /// The grant that the lock service has revoked.
+    revoked: Option<GrantId>,
+    pub(super) membership: Membership,
+}
+
+impl Client {
+    /// Polls if the next step waits, and otherwise starts the timer. Returns `false` if the step
+    /// must not start, because the poll revealed a loss that stops or restarts the program.
+    pub(super) fn poll(&mut self, cx: &mut Context<'_>) -> bool {
+        if self.program.op(cx).is_some_and(|op| !op.polls()) {
+            if let Some(limit) = cx.lease().renewal.work_limit
+                && !mem::replace(&mut self.polling.is_working, true)
+            {
+                cx.set_timeout(slot::WORK_LIMIT, Thread::Renewer, limit);
+            }
+            return true;
+        }
+        let Polling { is_working, exceeded, revoked, membership } = mem::take(&mut self.polling);
+        if is_working {
+            cx.cancel_timer(slot::WORK_LIMIT);
+        }
+        let ended =
+            exceeded.or(revoked).filter(|grant| self.lease.believed_grant() == Some(*grant));
+        if ended.is_some() || membership != Membership::Original {
+            self.polling.membership = Membership::Rejoined;
+        }
+        let Some(grant) = ended else { return true };
+        if exceeded.is_none() {
+            self.give_up_grant(cx, Thread::Worker, Payload::Revoked { grant });
+        }
+        if self.lease.loss().is_some() {
+            return true;
+        }
+        let signal = if exceeded.is_some() { LossSignal::WorkLimit } else { LossSignal::Revoked };
+        self.handle_reported_loss(cx, signal);
+        let restarts = self.lease.loss().is_some() && cx.lease().loss.on_loss == OnLoss::Restart;
+        self.program.phase() == Phase::Running && !restarts
+    }
+
+    /// Returns whether the program is in a step that polls, or has ended without exiting.
+    fn is_polling(&self, cx: &Context<'_>) -> bool {
+        self.program.phase() == Phase::Idle
+            || self.program.is_busy() && self.program.op(cx).is_some_and(OpKind::polls)
+    }
+
+    /// Gives up `grant` at the next poll.
+    pub(super) fn handle_revoke(&mut self, cx: &mut Context<'_>, grant: GrantId) {
+        self.polling.revoked = Some(grant);
+        // During an acquire step, polling would stop the renewals that its request still needs.
+        if self.is_polling(cx) && !self.program.is_acquiring(cx) {
+            self.poll(cx);
+        }
+    }
+
+    /// Records that a renewal or a lock request failed.
+    pub(super) fn lose_membership(&mut self, cx: &Context<'_>) {
+        if self.is_polling(cx) {
+            self.polling.membership = Membership::Rejoined;
+        } else if self.polling.membership == Membership::Original {
+            self.polling.membership = Membership::Removed;
+        }
+    }
+
+    /// Releases the lock from the background thread, while the program keeps working.
+    pub(super) fn exceed_work_limit(&mut self, cx: &mut Context<'_>) {
+        let Some(grant) = self.lease.believed_grant() else { return };
+        self.polling.exceeded = Some(grant);
+        cx.note(Note::WorkLimitExceeded { grant });
+        let release =
+            Payload::Release { identity: cx.identity, grant, checks: ReleaseChecks::Grant };
+        self.give_up_grant(cx, Thread::Renewer, release);
+    }
+
+    /// Stops renewing and sends `payload`, without waiting for a response.
+    fn give_up_grant(&mut self, cx: &mut Context<'_>, thread: Thread, payload: Payload) {
+        self.renewal.clear();
+        self.send_event(cx, thread, payload);
+    }
+}
+
+impl OpKind {
+    /// Returns whether the program polls its library during this operation.
+    pub(crate) const fn polls(&self) -> bool {
+        matches!(
+            self,
+            Self::Acquire { .. }
+                | Self::TryAcquire { .. }
+                | Self::Wait(_)
+                | Self::WaitUntil(_)
+                | Self::AwaitIteration { .. }
+        )
+    }
+}

@@ -1,0 +1,386 @@
+//! The execution state of a client's program.
+
+use std::mem::take;
+
+use crate::model::client::context::{Context, slot};
+use crate::model::client::request::Request;
+use crate::model::client::{OpKind, Settings, TokenChoice};
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::{FencingToken, ProcessId, ResourceId, StepId};
+use crate::sim::kernel::{Effect, Thread, When};
+use crate::sim::protocol::{ExitCause, InFlight, MessageName, Note, Payload, RequestKind};
+use crate::sim::time::{Duration, Instant, LocalTime};
+
+/// The maximum nesting depth of periodic repeats.
+pub(crate) const MAX_REPEAT_DEPTH: usize = 8;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Phase {
+    #[default]
+    Running,
+    /// The lease was lost, and the program exits after the current step.
+    Stopping,
+    /// The program takes no more steps, and ends after any release.
+    Ending(Ending),
+    /// All steps are done, but the process is alive and may still renew.
+    Idle,
+    Exited,
+    Crashed,
+}
+
+/// An orderly end of the program, at which the client may release the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Ending {
+    ExitStep,
+    Shutdown,
+}
+
+/// The versions of a resource that the program has seen; 0 until it sees one.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Versions {
+    /// The result of the last read.
+    pub(super) last_read: u32,
+    /// The result of the last read or accepted write.
+    pub(super) latest: u32,
+    /// Whether the last read has no result: it was rejected, timed out or is still in progress.
+    pub(super) lacks_read_result: bool,
+}
+
+/// The state of the worker thread, which runs one step and one request at a time.
+#[derive(Debug, Default)]
+pub(super) struct Program {
+    phase: Phase,
+    /// The index of the current step, or of the next one if none is in progress.
+    pc: u16,
+    last_completed: Option<u16>,
+    is_busy: bool,
+    restarts_after_step: bool,
+    request: Option<Request>,
+    /// The last message of the final release, which runs like a step but is not in the program.
+    final_release: Option<MessageName>,
+    /// The index in [`Settings::pinned_pauses`] of the next pause to start.
+    next_pinned_pause: u16,
+    /// The number of attempts so far, by step.
+    attempts: Vec<u16>,
+    versions: Vec<Versions>,
+    /// The token fetched for [`TokenChoice::Reread`].
+    fetched_token: Option<FencingToken>,
+    repeat_starts: [LocalTime; MAX_REPEAT_DEPTH],
+}
+
+clone_in_place!(Program {
+    phase,
+    pc,
+    last_completed,
+    is_busy,
+    restarts_after_step,
+    request,
+    final_release,
+    next_pinned_pause,
+    attempts,
+    versions,
+    fetched_token,
+    repeat_starts
+});
+
+impl Program {
+    pub(super) fn reset(&mut self, settings: &Settings, resource_count: usize) {
+        let mut attempts = take(&mut self.attempts);
+        let mut versions = take(&mut self.versions);
+        attempts.clear();
+        attempts.resize(settings.program.len(), 0);
+        versions.clear();
+        // The extra entry is for the Raft register.
+        versions.resize(resource_count + 1, Versions::default());
+        *self = Self { attempts, versions, ..Self::default() };
+    }
+
+    pub(super) const fn phase(&self) -> Phase {
+        self.phase
+    }
+
+    pub(super) const fn is_alive(&self) -> bool {
+        !matches!(self.phase, Phase::Exited | Phase::Crashed)
+    }
+
+    /// Returns the index of the current step, or of the next step if none is in progress.
+    pub(super) const fn position(&self) -> usize {
+        self.pc as usize
+    }
+
+    /// Returns whether a step is in progress.
+    pub(super) const fn is_busy(&self) -> bool {
+        self.is_busy
+    }
+
+    /// Returns whether losing the lease will stop or restart the program after the current step.
+    pub(super) fn is_interrupted(&self) -> bool {
+        self.phase == Phase::Stopping || self.restarts_after_step
+    }
+
+    /// Returns the current or next operation.
+    pub(super) fn op<'a>(&self, cx: &Context<'a>) -> Option<&'a OpKind> {
+        if self.final_release.is_some() {
+            return Some(&OpKind::Release);
+        }
+        cx.settings.program.get(usize::from(self.pc)).map(|op| &op.kind)
+    }
+
+    /// Starts the pauses pinned to the step that just completed, and returns whether the next step
+    /// can start now.
+    pub(super) fn prepare_step(&mut self, cx: &mut Context<'_>) -> bool {
+        if self.phase != Phase::Running || self.is_busy {
+            return false;
+        }
+        let mut is_paused = false;
+        while let Some(&(after, pause)) =
+            cx.settings.pinned_pauses.get(usize::from(self.next_pinned_pause))
+            && Some(after) == self.last_completed
+        {
+            cx.out.push(Effect::StartPause { pause });
+            self.next_pinned_pause += 1;
+            is_paused = true;
+        }
+        if is_paused {
+            cx.out.push(Effect::Step);
+        }
+        !is_paused
+    }
+
+    /// Starts the next step and returns its operation, or `None` at the end of the program.
+    pub(super) fn start_step<'a>(
+        &mut self,
+        cx: &mut Context<'a>,
+        scheduled_at: Instant,
+    ) -> Option<&'a OpKind> {
+        let op = self.op(cx);
+        match op {
+            Some(OpKind::RepeatStart { .. } | OpKind::AwaitIteration { .. }) => {}
+            Some(_) => cx.note(Note::StepStarted { step: StepId(self.pc), scheduled_at }),
+            None => {
+                self.phase = Phase::Idle;
+                cx.note(Note::ProgramEnded);
+            }
+        }
+        self.is_busy = op.is_some();
+        op
+    }
+
+    pub(super) fn complete_step(&mut self, cx: &mut Context<'_>) {
+        self.is_busy = false;
+        self.request = None;
+        self.final_release = None;
+        match self.phase {
+            Phase::Stopping => self.exit(cx, ExitCause::Loss),
+            Phase::Running if self.restarts_after_step => {
+                self.cancel_step(cx);
+                self.restart(cx);
+            }
+            Phase::Running => {
+                self.last_completed = Some(self.pc);
+                self.pc += 1;
+                cx.out.push(Effect::Step);
+            }
+            Phase::Ending(_) | Phase::Idle | Phase::Exited | Phase::Crashed => {}
+        }
+    }
+
+    /// Completes the current step and continues at `target`, unless a lost lease stops or restarts
+    /// the program.
+    pub(super) fn jump(&mut self, cx: &mut Context<'_>, target: u16) {
+        let is_interrupted = self.is_interrupted();
+        self.complete_step(cx);
+        if !is_interrupted {
+            self.pc = target;
+        }
+    }
+
+    pub(super) fn cancel_step(&mut self, cx: &mut Context<'_>) {
+        self.is_busy = false;
+        self.final_release = None;
+        if self.request.take().is_some() {
+            cx.cancel_timer(slot::REQUEST_TIMEOUT);
+        }
+        cx.cancel_timer(slot::STEP);
+    }
+
+    /// Returns whether the current step must run to completion after the client loses its lease.
+    /// An acquire step is always canceled instead.
+    pub(super) fn must_finish_step(&self, cx: &Context<'_>) -> bool {
+        self.is_busy && !self.is_acquiring(cx) && cx.lease().loss.in_flight == InFlight::Finish
+    }
+
+    /// Returns whether an acquire step is in progress.
+    pub(super) fn is_acquiring(&self, cx: &Context<'_>) -> bool {
+        self.is_busy
+            && matches!(self.op(cx), Some(OpKind::Acquire { .. } | OpKind::TryAcquire { .. }))
+    }
+
+    /// Returns whether a release step or the final release is in progress.
+    pub(super) fn is_releasing(&self, cx: &Context<'_>) -> bool {
+        self.is_busy && self.op(cx) == Some(&OpKind::Release)
+    }
+
+    pub(super) fn start_ending(&mut self, ending: Ending) {
+        self.phase = Phase::Ending(ending);
+    }
+
+    /// Makes a release the current step. Its first message is called `name`.
+    pub(super) fn start_final_release(&mut self, name: MessageName) {
+        self.is_busy = true;
+        self.final_release = Some(MessageName { attempt: 0, ..name });
+    }
+
+    pub(super) fn stop_after_step(&mut self) {
+        self.phase = Phase::Stopping;
+    }
+
+    /// Undoes [`Self::stop_after_step`].
+    pub(super) fn cancel_stop(&mut self) {
+        if self.phase == Phase::Stopping {
+            self.phase = Phase::Running;
+        }
+    }
+
+    pub(super) fn restart_after_step(&mut self) {
+        self.restarts_after_step = true;
+    }
+
+    /// Schedules the first step.
+    pub(super) fn start(&mut self, cx: &mut Context<'_>) {
+        self.pc = 0;
+        self.last_completed = None;
+        self.is_busy = false;
+        self.restarts_after_step = false;
+        self.fetched_token = None;
+        cx.out.push(Effect::Step);
+    }
+
+    /// Starts over after losing the lease.
+    pub(super) fn restart(&mut self, cx: &mut Context<'_>) {
+        self.phase = Phase::Running;
+        cx.note(Note::ProgramRestarted);
+        self.start(cx);
+    }
+
+    pub(super) fn exit(&mut self, cx: &mut Context<'_>, reason: ExitCause) {
+        self.phase = Phase::Exited;
+        cx.note(Note::Exited { reason });
+    }
+
+    pub(super) fn crash(&mut self) {
+        self.phase = Phase::Crashed;
+        self.request = None;
+        self.final_release = None;
+    }
+
+    pub(super) fn recover(&mut self) {
+        self.phase = Phase::Running;
+        self.versions.fill(Versions::default());
+    }
+
+    pub(super) fn start_repeat(&mut self, cx: &mut Context<'_>, depth: u8) {
+        self.repeat_starts[usize::from(depth)] = cx.now.monotonic;
+        self.complete_step(cx);
+    }
+
+    /// Waits until `offset` after the start of the repeat at `depth`.
+    pub(super) fn await_iteration(&mut self, cx: &mut Context<'_>, depth: u8, offset: Duration) {
+        let due_at = self.repeat_starts[usize::from(depth)] + offset;
+        if due_at <= cx.now.monotonic {
+            self.complete_step(cx);
+        } else {
+            cx.sleep_until(When::Monotonic(due_at));
+        }
+    }
+
+    pub(super) fn versions(&self, resource: ResourceId) -> Versions {
+        self.versions[resource.index()]
+    }
+
+    /// Marks `resource` as having no read result until the new read succeeds.
+    pub(super) fn start_read(&mut self, resource: ResourceId) {
+        self.versions[resource.index()].lacks_read_result = true;
+    }
+
+    /// Stores the version returned by the current read or write.
+    pub(super) fn store_version(&mut self, cx: &Context<'_>, version: u32) {
+        match self.op(cx) {
+            Some(OpKind::Write(write)) => self.versions[write.store.index()].latest = version,
+            Some(OpKind::Read { from, .. }) => {
+                self.versions[from.index()] =
+                    Versions { last_read: version, latest: version, lacks_read_result: false };
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn store_token(&mut self, token: Option<FencingToken>) {
+        self.fetched_token = token;
+    }
+
+    /// Returns the token to send with a write, given the token of the client's own grant.
+    pub(super) fn token(
+        &self,
+        choice: TokenChoice,
+        own_token: Option<FencingToken>,
+    ) -> Option<FencingToken> {
+        match choice {
+            TokenChoice::Own => own_token,
+            TokenChoice::Reread => self.fetched_token.or(own_token),
+            TokenChoice::Absent => None,
+        }
+    }
+
+    /// Names the next attempt of the current step. Fetching a token does not count as an attempt.
+    pub(super) fn next_message_name(&mut self, cx: &Context<'_>, kind: RequestKind) -> MessageName {
+        if let Some(name) = &mut self.final_release {
+            name.attempt = name.attempt.saturating_add(1);
+            return *name;
+        }
+        let pc = usize::from(self.pc);
+        if kind != RequestKind::Token {
+            self.attempts[pc] = self.attempts[pc].saturating_add(1);
+        }
+        let first = MessageName::new(cx.wiring.me, kind, cx.settings.program[pc].n);
+        MessageName { attempt: self.attempts[pc], ..first }
+    }
+
+    /// Returns a number that identifies the current step and attempt.
+    pub(super) fn attempt_id(&self) -> u64 {
+        u64::from(self.pc) << 24 | u64::from(self.attempts[usize::from(self.pc)])
+    }
+
+    /// Sends an attempt of `request` and waits for the response.
+    #[inline]
+    pub(super) fn send(
+        &mut self,
+        cx: &mut Context<'_>,
+        to: ProcessId,
+        request: Request,
+        payload: Payload,
+    ) {
+        self.request = Some(request);
+        cx.send(to, Thread::Worker, request.name, payload);
+        cx.start_request_timeout(slot::REQUEST_TIMEOUT, Thread::Worker, request.name);
+    }
+
+    /// Returns the outstanding request.
+    pub(super) fn request(&mut self) -> Option<&mut Request> {
+        self.request.as_mut()
+    }
+
+    /// Returns whether the outstanding request has no timeout.
+    pub(super) fn may_hang(&self, settings: &Settings) -> bool {
+        self.request
+            .is_some_and(|request| settings.lease.retry.timeout_for(request.name.kind).is_none())
+    }
+
+    pub(super) fn store_request(&mut self, request: Request) {
+        self.request = Some(request);
+    }
+
+    pub(super) fn forget_request(&mut self) {
+        self.request = None;
+    }
+}

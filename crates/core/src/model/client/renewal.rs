@@ -1,0 +1,295 @@
+//! The keep-alive loop, run by a background thread or by the worker between steps.
+
+use crate::model::client::context::{Context, MIN_INTERVAL, slot};
+use crate::model::client::lease::Lease;
+use crate::model::client::program::{Phase, Program};
+use crate::model::client::request::Request;
+use crate::sim::kernel::{Thread, When};
+use crate::sim::protocol::{
+    CountedFrom, MessageName, Payload, RenewedBy, RenewsUntil, RequestError, RequestKind,
+};
+use crate::sim::time::{Duration, LocalTime};
+
+/// The renewal schedule and the outstanding renewal request. Times are on the monotonic clock.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Renewal {
+    is_active: bool,
+    request: Option<Request>,
+    /// The last renewal that got no response, unless the service has responded since.
+    unanswered: Option<Request>,
+    last_response: LocalTime,
+    /// The time of the next renewal, if the worker sends it.
+    worker_due_at: Option<LocalTime>,
+    sent_count: u16,
+    reacquisition: Option<Reacquisition>,
+}
+
+/// The state of a loop that requests a lost lock instead of renewing it.
+#[derive(Clone, Copy, Debug)]
+struct Reacquisition {
+    has_requested: bool,
+    /// Whether the server has been down since the loss. It then refuses connections, so attempts
+    /// fail without a timeout.
+    is_refused: bool,
+}
+
+impl Renewal {
+    /// Starts renewing a new grant or queue entry.
+    pub(super) fn start(&mut self, cx: &mut Context<'_>, program: &Program) {
+        self.complete(cx);
+        self.is_active = cx.lease().renew_every.is_some();
+        self.schedule_next(cx, program);
+    }
+
+    /// Replaces renewals with lock requests, the first of which follows after one retry interval.
+    pub(super) fn start_reacquiring(
+        &mut self,
+        cx: &mut Context<'_>,
+        program: &Program,
+        is_refused: bool,
+    ) {
+        self.complete(cx);
+        self.is_active = true;
+        self.reacquisition = Some(Reacquisition { has_requested: false, is_refused });
+        self.schedule_retry(cx, program);
+    }
+
+    pub(super) const fn is_reacquiring(&self) -> bool {
+        self.reacquisition.is_some()
+    }
+
+    /// Stops any background requests for the lock. Returns whether one was sent.
+    pub(super) fn stop_reacquiring(&mut self) -> bool {
+        let Some(reacquisition) = self.reacquisition else { return false };
+        self.clear();
+        reacquisition.has_requested
+    }
+
+    /// Schedules a request one retry interval from now.
+    pub(super) fn schedule_retry(&mut self, cx: &mut Context<'_>, program: &Program) {
+        self.schedule(
+            cx,
+            program,
+            cx.now.monotonic + cx.lease().retry.retry_every.max(MIN_INTERVAL),
+        );
+    }
+
+    /// Returns the delay between an unanswered request and the next one, if the client has one.
+    fn resend_interval(&self, cx: &Context<'_>) -> Option<Duration> {
+        let retry = &cx.lease().retry;
+        let is_refused = self.reacquisition.is_some_and(|state| state.is_refused);
+        is_refused.then_some(retry.retry_every).or(retry.renewal_timeout)
+    }
+
+    /// Stops renewing, unless the client is configured to continue past `milestone`.
+    pub(super) fn stop_at(&mut self, cx: &mut Context<'_>, milestone: RenewsUntil) {
+        if self.is_active && !self.is_reacquiring() && cx.lease().renewal.renews_until <= milestone
+        {
+            self.clear();
+            cx.cancel_timer(slot::RENEW);
+            cx.cancel_timer(slot::RENEW_TIMEOUT);
+        }
+    }
+
+    /// Stops renewing unconditionally. Timers that are still set will have no effect.
+    pub(super) fn clear(&mut self) {
+        self.is_active = false;
+        self.request = None;
+        self.worker_due_at = None;
+        self.unanswered = None;
+        self.reacquisition = None;
+    }
+
+    /// Schedules a renewal without a delay.
+    pub(super) fn schedule_now(&mut self, cx: &mut Context<'_>, program: &Program) {
+        self.schedule(cx, program, cx.now.monotonic);
+    }
+
+    /// Schedules a renewal one interval from now.
+    pub(super) fn schedule_next(&mut self, cx: &mut Context<'_>, program: &Program) {
+        if let Some(interval) = cx.lease().renew_every {
+            self.schedule(cx, program, cx.now.monotonic + interval.max(MIN_INTERVAL));
+        }
+    }
+
+    fn schedule(&mut self, cx: &mut Context<'_>, program: &Program, due_at: LocalTime) {
+        if !self.is_active {
+            return;
+        }
+        if renewal_thread(cx) == Thread::Worker {
+            self.worker_due_at = Some(due_at);
+            if program.phase() == Phase::Running {
+                return;
+            }
+        }
+        cx.set_timer(slot::RENEW, renewal_thread(cx), When::Monotonic(due_at));
+    }
+
+    /// Returns whether the worker should renew before its next step.
+    pub(super) fn is_due(&self, cx: &Context<'_>) -> bool {
+        self.worker_due_at.is_some_and(|due_at| due_at <= cx.now.monotonic)
+    }
+
+    /// Sets a timer for the worker's next renewal, since there are no steps left to trigger it.
+    pub(super) fn handle_idle(&self, cx: &mut Context<'_>) {
+        if let Some(due_at) = self.worker_due_at {
+            cx.set_timer(
+                slot::RENEW,
+                Thread::Worker,
+                When::Monotonic(due_at.max(cx.now.monotonic)),
+            );
+        }
+    }
+
+    /// Sends a renewal unless one is outstanding. Stops renewing if `payload` is `None`.
+    pub(super) fn renew(
+        &mut self,
+        cx: &mut Context<'_>,
+        payload: Option<Payload>,
+        lease: &mut Lease,
+    ) {
+        if !self.is_active || self.request.is_some() {
+            return;
+        }
+        let Some(payload) = payload else { return self.clear() };
+        self.worker_due_at = None;
+        match &mut self.reacquisition {
+            Some(reacquisition) => reacquisition.has_requested = true,
+            None => lease.start_renewal(cx),
+        }
+        self.sent_count = self.sent_count.saturating_add(1);
+        let name = MessageName::new(cx.wiring.me, RequestKind::Renew, self.sent_count);
+        self.send(cx, Request::new(cx, name), payload);
+    }
+
+    /// Sends `payload` as the next attempt of `request`.
+    pub(super) fn resend(&mut self, cx: &mut Context<'_>, mut request: Request, payload: Payload) {
+        request.name.attempt = request.name.attempt.saturating_add(1);
+        request.sent_at = cx.now;
+        self.send(cx, request, payload);
+    }
+
+    fn send(&mut self, cx: &mut Context<'_>, request: Request, payload: Payload) {
+        self.request = Some(request);
+        cx.send(cx.wiring.service, renewal_thread(cx), request.name, payload);
+        match self.resend_interval(cx) {
+            Some(interval) => cx.set_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx), interval),
+            None => cx.start_request_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx), request.name),
+        }
+    }
+
+    /// Returns the outstanding renewal, if `response` counts as its response.
+    pub(super) fn request_for(
+        &mut self,
+        cx: &Context<'_>,
+        response: MessageName,
+    ) -> Option<&mut Request> {
+        let accepts_earlier = self.accepts_earlier(cx, response);
+        self.request.as_mut().filter(|request| accepts_earlier || request.is_answered_by(response))
+    }
+
+    /// Returns whether `response` counts even if a newer renewal has been sent. With a renewal
+    /// timeout, several renewals can be in flight.
+    fn accepts_earlier(&self, cx: &Context<'_>, response: MessageName) -> bool {
+        let retry = &cx.lease().retry;
+        if response.kind != RequestKind::Renew || retry.renewal_timeout.is_none() {
+            return false;
+        }
+        match cx.lease().deadline.counted_from {
+            // The deadline depends on the request that was answered.
+            CountedFrom::Request | CountedFrom::FirstRequest | CountedFrom::Timestamp => false,
+            CountedFrom::Reply => true,
+            CountedFrom::Renewal => self.unanswered.is_some_and(|earlier| {
+                let times_out_at =
+                    retry.request_timeout.map(|timeout| earlier.sent_at.monotonic + timeout);
+                earlier.is_answered_by(response)
+                    && times_out_at.is_none_or(|at| cx.now.monotonic < at)
+            }),
+        }
+    }
+
+    /// Returns whether a renewal is waiting for its response or its next attempt.
+    pub(super) const fn is_outstanding(&self) -> bool {
+        self.request.is_some()
+    }
+
+    /// Returns whether `attempt` is the outstanding renewal.
+    pub(super) fn awaits(&self, attempt: MessageName) -> bool {
+        self.request.is_some_and(|request| request.is_answered_by(attempt.response()))
+    }
+
+    /// Returns the outstanding renewal.
+    pub(super) const fn request(&mut self) -> Option<&mut Request> {
+        self.request.as_mut()
+    }
+
+    /// Stops waiting for a response, because the service has been heard from.
+    pub(super) fn complete(&mut self, cx: &mut Context<'_>) {
+        self.request = None;
+        self.unanswered = None;
+        self.last_response = cx.now.monotonic;
+        if let Some(reacquisition) = &mut self.reacquisition {
+            reacquisition.is_refused = false;
+        }
+        cx.cancel_timer(slot::RENEW_TIMEOUT);
+    }
+
+    /// Handles the end of a renewal's timeout or backoff.
+    pub(super) fn handle_timer(
+        &mut self,
+        cx: &mut Context<'_>,
+        payload: Option<Payload>,
+        program: &Program,
+    ) {
+        let Some(mut request) = self.request else { return };
+        if !request.end_backoff(cx) {
+            self.handle_error(cx, RequestError::TimedOut, payload, program);
+        } else if let Some(payload) = payload {
+            self.resend(cx, request, payload);
+        } else {
+            self.clear();
+        }
+    }
+
+    /// Retries with `payload`, schedules a new renewal, or gives up.
+    pub(super) fn handle_error(
+        &mut self,
+        cx: &mut Context<'_>,
+        error: RequestError,
+        payload: Option<Payload>,
+        program: &Program,
+    ) {
+        let Some(mut request) = self.request.take() else { return };
+        let retry = &cx.lease().retry;
+        let now = cx.now.monotonic;
+        if let Some(backoff) = request.take_retry(cx, error)
+            && payload.is_some()
+        {
+            self.request = Some(request);
+            return match backoff {
+                Duration::ZERO => self.handle_timer(cx, payload, program),
+                _ => cx.set_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx), backoff),
+            };
+        }
+        self.unanswered = Some(request);
+        if retry.renewal_window.is_some_and(|window| self.last_response + window < now) {
+            return self.clear();
+        }
+        let interval = match (self.resend_interval(cx), cx.lease().renew_every) {
+            // The resend interval may include a timeout, which a refused renewal does not wait for.
+            (Some(interval), Some(usual)) if error == RequestError::ConnectionRefused => {
+                interval.min(usual)
+            }
+            (interval, _) => interval.unwrap_or(retry.retry_every),
+        };
+        let due_at = request.sent_at.monotonic + interval.max(MIN_INTERVAL);
+        self.schedule(cx, program, due_at.max(now));
+    }
+}
+
+fn renewal_thread(cx: &Context<'_>) -> Thread {
+    match cx.lease().renewal.renewed_by {
+        RenewedBy::Thread => Thread::Renewer,
+        RenewedBy::Worker => Thread::Worker,
+    }
+}

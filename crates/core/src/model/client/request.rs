@@ -1,0 +1,143 @@
+//! Outstanding requests: retries and quorum counting.
+
+use std::mem;
+
+use crate::model::client::context::Context;
+use crate::model::client::lease::deadline;
+use crate::sim::id::GrantId;
+use crate::sim::kernel::Readings;
+use crate::sim::protocol::{
+    DenialReason, MessageName, Note, Payload, RequestError, RequestKind, WaitsFor,
+};
+use crate::sim::time::Duration;
+
+/// A request that is waiting for its response.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Request {
+    pub(super) name: MessageName,
+    /// The time of the latest attempt.
+    pub(super) sent_at: Readings,
+    /// The number of responses still expected. Exceeds 1 only for a request to several resources.
+    pub(super) responses_left: u8,
+    retries_left: u16,
+    reconnects_left: u16,
+    /// Whether the last attempt has failed, and the next one is waiting for its backoff to end.
+    is_backing_off: bool,
+    votes: Votes,
+}
+
+/// The responses of independent nodes to one attempt.
+#[derive(Clone, Copy, Debug, Default)]
+struct Votes {
+    yes_count: u8,
+    no_count: u8,
+    /// The grant, once known. Nodes include it in their votes only after a quorum has accepted.
+    grant: Option<GrantId>,
+    /// The reason for the latest denial.
+    denial: Option<DenialReason>,
+    /// Whether the timeout has ended the wait for the remaining nodes.
+    is_closed: bool,
+}
+
+impl Request {
+    pub(super) fn new(cx: &Context<'_>, name: MessageName) -> Self {
+        let retry = &cx.lease().retry;
+        Self {
+            name,
+            sent_at: cx.now,
+            responses_left: 1,
+            retries_left: retry.retries,
+            reconnects_left: retry.connect_attempts.saturating_sub(1),
+            is_backing_off: false,
+            votes: Votes::default(),
+        }
+    }
+
+    /// Returns whether `response` belongs to an attempt that is still outstanding.
+    pub(super) fn is_answered_by(&self, response: MessageName) -> bool {
+        self.name.response() == response && !self.is_backing_off
+    }
+
+    /// Allows a retry even if the client's limit is zero.
+    pub(super) fn ensure_retry(&mut self) {
+        self.retries_left = self.retries_left.max(1);
+    }
+
+    /// Records a failed attempt. If a retry remains, uses it up and returns the backoff before it.
+    pub(super) fn take_retry(
+        &mut self,
+        cx: &mut Context<'_>,
+        error: RequestError,
+    ) -> Option<Duration> {
+        let left = match error {
+            RequestError::TimedOut => &mut self.retries_left,
+            RequestError::ConnectionRefused => &mut self.reconnects_left,
+        };
+        cx.note(Note::RequestFailed { request: self.name, error, is_final: *left == 0 });
+        *left = left.checked_sub(1)?;
+        self.is_backing_off = true;
+        Some(cx.lease().retry.retry_backoff)
+    }
+
+    /// Ends the backoff, if there is one. Returns whether the next attempt is now due.
+    pub(super) fn end_backoff(&mut self, cx: &Context<'_>) -> bool {
+        let is_due = mem::take(&mut self.is_backing_off);
+        if is_due {
+            self.sent_at = cx.now;
+            self.votes = Votes::default();
+        }
+        is_due
+    }
+
+    /// Counts a vote and returns the combined response once the client has enough votes.
+    ///
+    /// A response that is not a vote is returned unchanged.
+    #[inline]
+    pub(super) fn tally(&mut self, cx: &Context<'_>, response: Payload) -> Option<Payload> {
+        let node_count = cx.settings.fanout;
+        let votes = &mut self.votes;
+        match response {
+            Payload::Vote { grant } => {
+                votes.yes_count += 1;
+                votes.grant = votes.grant.or(grant);
+            }
+            Payload::Denied { reason } if node_count > 1 && !votes.is_closed => {
+                votes.no_count += 1;
+                votes.denial = Some(reason);
+            }
+            _ => return Some(response),
+        }
+        let is_complete = votes.yes_count + votes.no_count >= node_count;
+        self.outcome(cx).filter(|_| is_complete || cx.lease().retry.waits_for == WaitsFor::Quorum)
+    }
+
+    /// Stops waiting for silent nodes. Returns the combined response if the votes so far decide it.
+    pub(super) fn close_vote(&mut self, cx: &Context<'_>) -> Option<Payload> {
+        let outcome = self.outcome(cx).filter(|_| cx.lease().retry.waits_for == WaitsFor::All);
+        self.votes.is_closed = outcome.is_some();
+        outcome
+    }
+
+    /// Returns the combined response, if the remaining votes cannot change it.
+    fn outcome(&self, cx: &Context<'_>) -> Option<Payload> {
+        let node_count = cx.settings.fanout;
+        let votes = &self.votes;
+        let quorum = node_count / 2 + 1;
+        if let Some(grant) = votes.grant.filter(|_| votes.yes_count >= quorum) {
+            return Some(match self.name.kind {
+                RequestKind::Acquire if cx.is_before(deadline(cx, None, self.sent_at)) => {
+                    Payload::Granted { grant, token: None, stamped_at: None }
+                }
+                RequestKind::Acquire => Payload::Denied { reason: DenialReason::Expired },
+                RequestKind::Renew => Payload::Renewed { grant, stamped_at: None },
+                RequestKind::Check => Payload::CheckResponse { holds: true },
+                _ => Payload::Released { grant },
+            });
+        }
+        let reason = votes.denial.filter(|_| votes.no_count > node_count - quorum)?;
+        Some(match self.name.kind {
+            RequestKind::Check => Payload::CheckResponse { holds: false },
+            _ => Payload::Denied { reason },
+        })
+    }
+}

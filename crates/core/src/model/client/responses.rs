@@ -1,0 +1,387 @@
+//! Handling responses and notifications.
+
+use crate::model::client::acquisition::roll_back;
+use crate::model::client::context::{Context, slot};
+use crate::model::client::lease::{presumed_start, record_read_payload};
+use crate::model::client::request::Request;
+use crate::model::client::{Client, OpKind, WriteElse};
+use crate::sim::id::{FencingToken, GrantId};
+use crate::sim::kernel::Readings;
+use crate::sim::protocol::{
+    DenialReason, ExitCause, LossSignal, Membership, MessageName, Note, OnRejection, Outcome,
+    Payload, Reason, RenewsUntil, RequestKind,
+};
+
+impl Client {
+    pub(super) fn handle_message(
+        &mut self,
+        cx: &mut Context<'_>,
+        name: MessageName,
+        payload: Payload,
+    ) {
+        let is_watched = |grant| cx.watches_lock() && self.lease.grant() == Some(grant);
+        match payload {
+            Payload::LeaseLost { grant } if is_watched(grant) => {
+                self.handle_loss(cx, LossSignal::Event)
+            }
+            Payload::WatchFailed { grant } if is_watched(grant) => {
+                self.handle_loss(cx, LossSignal::WatchFailed)
+            }
+            Payload::Disconnected if self.acquisition.is_queued() && cx.fails_on_error() => {
+                self.exit(cx, ExitCause::NotGranted)
+            }
+            Payload::Disconnected if cx.lease().deadline.doubt_timeout.is_some() => {
+                cx.cancel_timer(slot::DOUBT);
+                self.handle_doubt(cx, LossSignal::Disconnected)
+            }
+            // A background request is next in line. Confirm this with a new request.
+            Payload::LockAvailable | Payload::Granted { .. }
+                if self.renewal.is_reacquiring()
+                    && self.renewal.request_for(cx, name).is_none() =>
+            {
+                self.renew(cx)
+            }
+            Payload::LockAvailable if name.kind == RequestKind::Event => {
+                self.handle_lock_available(cx)
+            }
+            Payload::Uncommitted => self.commit(cx, name),
+            Payload::Revoke { grant } => self.handle_revoke(cx, grant),
+            Payload::TtlAdjusted { ttl } => self.lease.set_ttl(ttl),
+            _ if self.lease.auto_release().is_some_and(|request| request.response() == name) => {
+                self.handle_auto_release_response(cx, payload)
+            }
+            _ if name.kind == RequestKind::Renew && self.lease.is_renewal_overdue(cx) => {}
+            _ => self.route_response(cx, name, payload),
+        }
+    }
+
+    /// Commits the transaction that sent `response`, or rolls it back if its request was abandoned.
+    fn commit(&mut self, cx: &mut Context<'_>, response: MessageName) {
+        let attempt = MessageName { reply: false, ..response };
+        match self.program.request().copied().filter(|request| request.is_answered_by(response)) {
+            Some(mut request) => {
+                request.name = self.program.next_message_name(cx, RequestKind::Acquire);
+                self.program.send(cx, cx.wiring.service, request, Payload::Commit);
+            }
+            None => {
+                self.event_count = self.event_count.saturating_add(1);
+                let name = MessageName::new(cx.wiring.me, RequestKind::Event, self.event_count);
+                roll_back(cx, name, attempt);
+            }
+        }
+    }
+
+    /// Matches a response to its request. Late responses are dropped, even grants.
+    fn route_response(&mut self, cx: &mut Context<'_>, name: MessageName, response: Payload) {
+        if let Some(request) = self.renewal.request_for(cx, name) {
+            let Some(response) = request.tally(cx, response) else { return };
+            let request = *request;
+            self.renewal.complete(cx);
+            if self.renewal.is_reacquiring() {
+                self.handle_reacquire_response(cx, request, response);
+            } else if self.acquisition.is_queued() {
+                self.handle_queue_response(cx, request, response);
+            } else if self.renews_session_only(cx) {
+                self.renewal.schedule_next(cx, &self.program);
+            } else {
+                self.handle_renewal_response(cx, request, response);
+            }
+        } else if let Some(request) = self.program.request()
+            && request.is_answered_by(name)
+        {
+            match request.tally(cx, response) {
+                Some(Payload::Queued) => {
+                    // The request stays open until it is granted, without a timeout.
+                    cx.cancel_timer(slot::REQUEST_TIMEOUT);
+                    if !self.acquisition.is_queued() {
+                        self.renewal.start(cx, &self.program);
+                    }
+                    self.acquisition.enqueue();
+                    if self.acquisition.is_last_attempt() {
+                        self.give_up(cx);
+                    }
+                }
+                Some(Payload::Redirect { node }) => {
+                    let request = *request;
+                    self.resend(cx, request, Some(node));
+                }
+                Some(_) if request.responses_left > 1 => request.responses_left -= 1,
+                Some(response) => {
+                    let request = *request;
+                    self.handle_response(cx, request, response);
+                }
+                None => {}
+            }
+        }
+    }
+
+    /// Completes a request that timed out while waiting for all nodes, if a majority has responded.
+    /// Returns whether it did.
+    pub(super) fn close_vote(&mut self, cx: &mut Context<'_>, timer: u8) -> bool {
+        let is_renewal = timer == slot::RENEW_TIMEOUT;
+        let request = if is_renewal { self.renewal.request() } else { self.program.request() };
+        let Some(request) = request else { return false };
+        let name = request.name.response();
+        let Some(response) = request.close_vote(cx) else { return false };
+        self.route_response(cx, name, response);
+        true
+    }
+
+    /// Handles the final response to the current step's request.
+    fn handle_response(&mut self, cx: &mut Context<'_>, request: Request, response: Payload) {
+        cx.cancel_timer(slot::REQUEST_TIMEOUT);
+        match response {
+            Payload::Record(record)
+                if request.name.kind == RequestKind::Release
+                    && let Some(payload) = self.lease.record_release_payload(record) =>
+            {
+                let name = self.program.next_message_name(cx, RequestKind::Release);
+                self.program.send(cx, cx.wiring.service, Request::new(cx, name), payload);
+            }
+            Payload::Record(record)
+                if request.name.kind == RequestKind::Acquire
+                    && (self.lease.observe(cx, &request, record)
+                        || self.acquisition.adopts_record(cx, record.version)) =>
+            {
+                let name = self.program.next_message_name(cx, RequestKind::Acquire);
+                let payload = self.lease.record_write_payload(cx, None);
+                self.program.send(cx, cx.wiring.service, Request::new(cx, name), payload);
+            }
+            Payload::Granted { grant, token, .. } | Payload::StillHeld { grant, token } => {
+                let start =
+                    presumed_start(cx, self.acquisition.requested_at(cx, &request), response);
+                self.handle_grant(cx, &request, start, grant, token)
+            }
+            Payload::CheckResponse { holds } => {
+                cx.note(Note::Checked { at_service: true, holds });
+                if !holds {
+                    self.handle_reported_loss(cx, LossSignal::CheckFailed);
+                }
+                self.finish_step(cx, holds);
+            }
+            Payload::LatestToken { token } => {
+                self.program.store_token(token);
+                self.send_request(cx, RequestKind::Write);
+            }
+            Payload::Released { .. } => {
+                self.lease.mark_released();
+                self.renewal.stop_at(cx, RenewsUntil::Exit);
+                self.program.complete_step(cx);
+            }
+            Payload::ReadResponse { rejection: None, version }
+            | Payload::WriteResponse { outcome: Outcome::Accepted, version, .. } => {
+                self.program.store_version(cx, version);
+                self.finish_step(cx, true);
+            }
+            Payload::ReadResponse { rejection: reason, .. }
+            | Payload::WriteResponse { reason, .. } => {
+                if reason.is_some_and(Reason::implies_loss)
+                    && cx.lease().loss.on_rejection == OnRejection::Loss
+                {
+                    self.handle_reported_loss(cx, LossSignal::WriteRejected);
+                }
+                self.finish_step(cx, reason.is_none());
+            }
+            Payload::FencedOut { .. } => self.program.complete_step(cx),
+            _ => self.handle_negative_response(cx, request, response),
+        }
+    }
+
+    /// Handles a response that neither grants nor releases the lock.
+    fn handle_negative_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: Request,
+        response: Payload,
+    ) {
+        match response {
+            Payload::Denied { reason: DenialReason::Done } => {
+                self.acquisition.record_failure(cx, &request);
+                match self.program.op(cx) {
+                    Some(OpKind::TryAcquire { on_failure }) => {
+                        self.fail_step(cx, *on_failure, ExitCause::NoWork)
+                    }
+                    _ => self.exit(cx, ExitCause::NoWork),
+                }
+            }
+            Payload::Denied { reason: DenialReason::Disconnected }
+                if self.acquisition.is_waiting() =>
+            {
+                self.handle_failed_acquire(cx, request)
+            }
+            // The session expired while the client was waiting.
+            Payload::Denied { reason: DenialReason::Expired }
+                if cx.settings.opens_session && self.acquisition.is_waiting() =>
+            {
+                if cx.fails_on_error() {
+                    self.exit(cx, ExitCause::NotGranted);
+                } else {
+                    self.retry_acquire_now(cx);
+                }
+            }
+            Payload::HeldFor { remaining } => {
+                self.acquisition.set_retry_after(remaining);
+                self.handle_denial(cx, request);
+            }
+            _ if request.name.kind == RequestKind::Release => {
+                self.renewal.stop_at(cx, RenewsUntil::Exit);
+                self.handle_reported_loss(cx, LossSignal::ReleaseDenied);
+                self.finish_step(cx, false);
+            }
+            _ => self.handle_denial(cx, request),
+        }
+    }
+
+    /// Adopts a grant whose deadline counts from `start`.
+    fn handle_grant(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: &Request,
+        start: Readings,
+        grant: GrantId,
+        token: Option<FencingToken>,
+    ) {
+        self.acquisition.stop_waiting(cx);
+        self.acquisition.record_success();
+        self.polling.membership = Membership::Original;
+        self.lease.observe_write(cx, request);
+        let is_regained = self.lease.has_lost(grant);
+        self.lease.adopt(cx, start, grant, token);
+        self.renewal.start(cx, &self.program);
+        if is_regained {
+            // The lock was still the client's own, so the request did not restart its TTL.
+            self.renewal.schedule_now(cx, &self.program);
+        }
+        self.program.complete_step(cx);
+    }
+
+    /// Completes the current step, or takes its `else` branch if the step failed.
+    pub(super) fn finish_step(&mut self, cx: &mut Context<'_>, succeeded: bool) {
+        if !self.program.is_busy() {
+            // The response revealed a loss, which canceled the step.
+            return;
+        }
+        match self.program.op(cx) {
+            Some(OpKind::CheckService { on_failure })
+                if !succeeded && !self.program.is_interrupted() =>
+            {
+                self.fail_step(cx, *on_failure, ExitCause::CheckFailed);
+            }
+            Some(OpKind::Write(write)) if !succeeded => match write.on_failure {
+                WriteElse::Continue => self.program.complete_step(cx),
+                WriteElse::Exit => self.exit(cx, ExitCause::WriteRejected),
+                WriteElse::Again => self.program.jump(cx, write.retry_from),
+            },
+            _ => self.program.complete_step(cx),
+        }
+    }
+
+    pub(super) fn handle_denial(&mut self, cx: &mut Context<'_>, request: Request) {
+        self.acquisition.record_failure(cx, &request);
+        self.lose_membership(cx);
+        match self.program.op(cx) {
+            Some(OpKind::TryAcquire { on_failure }) => {
+                self.fail_step(cx, *on_failure, ExitCause::NotGranted)
+            }
+            Some(OpKind::Acquire { .. }) if self.acquisition.is_last_attempt() => {
+                self.exit(cx, ExitCause::GaveUp)
+            }
+            Some(OpKind::Acquire { retry_every, .. }) => {
+                self.program.forget_request();
+                // Clients that poll a lock record sleep for a full interval after each response.
+                let since = if self.lease.uses_record() { cx.now } else { request.sent_at };
+                self.acquisition.back_off(cx, &self.program, since, *retry_every);
+            }
+            _ => {}
+        }
+    }
+
+    fn handle_lock_available(&mut self, cx: &mut Context<'_>) {
+        if self.acquisition.handle_lock_available(self.program.request().is_none()) {
+            self.retry_acquire_now(cx);
+        }
+    }
+
+    fn retry_acquire_now(&mut self, cx: &mut Context<'_>) {
+        cx.cancel_timer(slot::STEP);
+        self.send_request(cx, RequestKind::Acquire);
+    }
+
+    /// Handles the response to a keep-alive for the client's queue entry.
+    fn handle_queue_response(&mut self, cx: &mut Context<'_>, request: Request, response: Payload) {
+        match response {
+            Payload::Queued => {}
+            Payload::LockAvailable => self.handle_lock_available(cx),
+            // The original grant message was lost.
+            Payload::Granted { .. } => return self.handle_response(cx, request, response),
+            // The queue entry has expired.
+            _ => {
+                self.acquisition.dequeue();
+                self.renewal.clear();
+                self.retry_acquire_now(cx);
+            }
+        }
+        self.renewal.schedule_next(cx, &self.program);
+    }
+
+    /// Handles the response to a background request for a lost lock.
+    fn handle_reacquire_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: Request,
+        response: Payload,
+    ) {
+        match response {
+            Payload::Granted { grant, token, .. } => {
+                self.renewal.stop_reacquiring();
+                self.lease.adopt_from_renewal(cx, request.sent_at, grant, token);
+                self.renewal.start(cx, &self.program);
+                self.program.cancel_stop();
+            }
+            Payload::Queued => self.renewal.schedule_next(cx, &self.program),
+            _ => self.renewal.schedule_retry(cx, &self.program),
+        }
+    }
+
+    fn handle_renewal_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: Request,
+        response: Payload,
+    ) {
+        let start = presumed_start(cx, request.sent_at, response);
+        match response {
+            Payload::Renewed { .. } => {
+                self.lease.observe_write(cx, &request);
+                self.lease.extend(cx, start);
+            }
+            // The renewal reacquired the lock.
+            Payload::Granted { grant, token, .. } => {
+                self.acquisition.record_success();
+                self.lease.observe_write(cx, &request);
+                self.lease.adopt_from_renewal(cx, start, grant, token);
+            }
+            _ if !self.lease.uses_record() => {
+                self.lose_membership(cx);
+                self.handle_reported_loss(cx, LossSignal::RenewalDenied)
+            }
+            Payload::Record(record) => {
+                if self.lease.observe(cx, &request, record) {
+                    let is_own = record.identity == Some(cx.identity) || record.version.is_none();
+                    let write =
+                        self.lease.record_write_payload(cx, self.lease.grant().filter(|_| is_own));
+                    return self.renewal.resend(cx, request, write);
+                }
+            }
+            // The compare-and-swap failed.
+            _ => {
+                if let Some(read) = record_read_payload(cx) {
+                    return self.renewal.resend(cx, request, read);
+                }
+                self.renewal.clear();
+                self.handle_reported_loss(cx, LossSignal::RenewalDenied);
+            }
+        }
+        self.renewal.schedule_next(cx, &self.program);
+    }
+}

@@ -1,0 +1,172 @@
+//! The configuration of a client, with names resolved to ids.
+
+use crate::sim::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
+use crate::sim::protocol::{LeaseSettings, WaitsFor};
+use crate::sim::setting::keyword_enums;
+use crate::sim::time::{Duration, Instant};
+
+/// The settings and program of one client.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Settings {
+    /// The identity presented to the lock service.
+    pub identity: IdentityId,
+    /// Whether the client gets a new identity when it restarts.
+    pub new_identity_on_restart: bool,
+    /// The lock service node or Raft replica that the client connects to.
+    pub node: ProcessId,
+    /// The time of the first step.
+    pub starts_at: Instant,
+    /// The seed for retry jitter.
+    pub seed: u64,
+    /// The way the client handles its lease.
+    pub lease: LeaseSettings,
+    /// The number of lock service nodes that receive each request. A majority decides.
+    pub fanout: u8,
+    /// Whether the lock service sees the connection close when the process dies.
+    pub reports_disconnect: bool,
+    /// Whether a lock request opens a session, which needs renewals before the response arrives.
+    pub opens_session: bool,
+    /// Whether the client releases the lock at a clean shutdown.
+    pub releases_at_shutdown: bool,
+    /// The program, with repeats unrolled.
+    pub program: Vec<Op>,
+    /// Pauses that start after a step, as sorted `(index in program, pause index)` pairs.
+    pub pinned_pauses: Vec<(u16, u16)>,
+}
+
+impl Settings {
+    /// Returns whether a single node that is down can delay the client's requests.
+    pub(crate) fn waits_for_every_node(&self) -> bool {
+        self.fanout == 1 || self.lease.retry.waits_for == WaitsFor::All
+    }
+}
+
+/// One operation of a program.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Op {
+    /// The action to perform.
+    pub kind: OpKind,
+    /// The 1-based number in the operation's message names (`write#2`), or 0 if it sends nothing.
+    pub(crate) n: u16,
+    /// The index of the top-level scenario step that this operation was compiled from.
+    pub(crate) source: u16,
+}
+
+/// The action of an [`Op`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum OpKind {
+    /// Requests the lock until it is granted.
+    Acquire {
+        /// Overrides the client's retry interval.
+        retry_every: Option<Duration>,
+        /// The time after which the client exits. `None` waits forever.
+        give_up_after: Option<Duration>,
+    },
+    /// Requests the lock once.
+    TryAcquire {
+        /// The reaction to a denial or timeout.
+        on_failure: Else,
+    },
+    /// Computes for the given duration. Paused time does not count.
+    Work(Duration),
+    /// Sleeps for the given duration on the monotonic clock.
+    Wait(Duration),
+    /// Sleeps until an instant of true time.
+    WaitUntil(Instant),
+    /// Checks the lease without a request, by default against the client's deadline.
+    CheckLocal {
+        /// The reaction to a failed check.
+        on_failure: Else,
+    },
+    /// Asks the lock service whether the client still holds the lock.
+    CheckService {
+        /// The reaction to a failed check or timeout.
+        on_failure: Else,
+    },
+    /// Reads a resource.
+    Read {
+        /// The resource to read.
+        from: ResourceId,
+        /// Whether to use the client's cached copy instead of sending a request.
+        cached: bool,
+    },
+    /// Writes to a resource.
+    Write(WriteOp),
+    /// Tells resources to reject a client from now on.
+    FenceOut {
+        /// The client to reject.
+        client: ProcessId,
+        /// The resource to tell, or `None` for all.
+        from: Option<ResourceId>,
+    },
+    /// Releases the lock.
+    Release,
+    /// Ends the program without releasing the lock.
+    Exit,
+    /// Marks the start of a periodic repeat. Does not appear in the trace.
+    RepeatStart {
+        /// The nesting depth of the repeat.
+        slot: u8,
+    },
+    /// Waits for the next round of a periodic repeat. Does not appear in the trace.
+    AwaitIteration {
+        /// The nesting depth of the repeat.
+        slot: u8,
+        /// The offset from the start of the repeat.
+        after: Duration,
+    },
+}
+
+/// The parameters of a write.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WriteOp {
+    /// The resource to write to.
+    pub to: ResourceId,
+    /// The resource that applies the write. Differs from `to` if a Raft leader forwards it.
+    pub store: ResourceId,
+    /// The value to write.
+    pub value: ValueId,
+    /// The amount to add to the number that the client last read or wrote.
+    pub add: Option<i64>,
+    /// The idempotency key.
+    pub key: Option<KeyId>,
+    /// The fencing token to send.
+    pub token: TokenChoice,
+    /// Whether the value was computed from the last read.
+    pub depends_on_read: bool,
+    /// The reaction to a rejection.
+    pub on_failure: WriteElse,
+    /// The jump target for [`WriteElse::Again`]: the read that the write depends on, or the write
+    /// itself.
+    pub(crate) retry_from: u16,
+}
+
+keyword_enums! {
+    /// The reaction to a failed check or a denied lock request.
+    pub enum Else {
+        /// Ends the program without releasing the lock.
+        Exit = "exit",
+        /// Ignores the failure.
+        Continue = "continue",
+    }
+
+    /// The reaction to a rejected write.
+    pub enum WriteElse {
+        /// Ignores the rejection.
+        Continue = "continue",
+        /// Ends the program without releasing the lock.
+        Exit = "exit",
+        /// Repeats the read and the write.
+        Again = "again",
+    }
+
+    /// The fencing token that a write carries.
+    pub enum TokenChoice {
+        /// The token of the client's own grant.
+        Own = "own",
+        /// The latest token, fetched just before the write. This mistake defeats fencing.
+        Reread = "reread",
+        /// No token.
+        Absent = "none",
+    }
+}

@@ -1,0 +1,276 @@
+//! Starting each kind of step and building its requests.
+
+use crate::model::client::acquisition::roll_back;
+use crate::model::client::context::Context;
+use crate::model::client::program::{Ending, Phase};
+use crate::model::client::request::Request;
+use crate::model::client::{Client, Else, OpKind, TokenChoice, WriteElse, WriteOp};
+use crate::sim::id::{ProcessId, ResourceId};
+use crate::sim::kernel::{Thread, When};
+use crate::sim::protocol::{
+    BeliefEnd, ExitCause, Membership, Note, OnReentry, Payload, RenewsUntil, RequestKind,
+    WriteRequest,
+};
+use crate::sim::time::Instant;
+
+impl Client {
+    /// Starts the next step. Without pauses, the step would have started at `scheduled_at`.
+    pub(super) fn step(&mut self, cx: &mut Context<'_>, scheduled_at: Instant) {
+        if !self.program.prepare_step(cx) || !self.poll(cx) {
+            return;
+        }
+        if self.renewal.is_due(cx) {
+            self.renew(cx);
+        }
+        match self.program.start_step(cx, scheduled_at) {
+            Some(op) => self.execute(cx, op),
+            None => self.renewal.handle_idle(cx),
+        }
+    }
+
+    fn execute(&mut self, cx: &mut Context<'_>, op: &OpKind) {
+        if self.program.is_acquiring(cx) {
+            self.renewal.stop_reacquiring();
+        }
+        match *op {
+            OpKind::Acquire { .. } | OpKind::TryAcquire { .. }
+                if self.lease.take_restored() || self.lease.reenter(cx) =>
+            {
+                self.acquisition.record_success();
+                self.polling.membership = Membership::Original;
+                self.program.complete_step(cx);
+            }
+            OpKind::Acquire { .. } if self.denies_reentry(cx) => {
+                self.exit(cx, ExitCause::NotGranted)
+            }
+            OpKind::TryAcquire { on_failure } if self.denies_reentry(cx) => {
+                self.fail_step(cx, on_failure, ExitCause::NotGranted);
+            }
+            OpKind::Acquire { give_up_after, .. } => {
+                self.acquisition.start_waiting(cx, give_up_after);
+                if self.renews_session_only(cx) {
+                    self.renewal.start(cx, &self.program);
+                }
+                self.send_request(cx, RequestKind::Acquire);
+            }
+            OpKind::TryAcquire { .. } => {
+                self.acquisition.start(cx);
+                self.send_request(cx, RequestKind::Acquire);
+            }
+            OpKind::Work(duration) => cx.sleep_until(When::CpuTime(duration)),
+            OpKind::Wait(duration) => cx.sleep_until(When::Monotonic(cx.now.monotonic + duration)),
+            OpKind::WaitUntil(at) => cx.sleep_until(When::TrueTime(at)),
+            OpKind::CheckService { .. } if self.lease.grant().is_some() => {
+                self.send_request(cx, RequestKind::Check);
+            }
+            OpKind::CheckLocal { on_failure } | OpKind::CheckService { on_failure } => {
+                let holds = self.lease.passes_local_check(cx);
+                cx.note(Note::Checked { at_service: false, holds });
+                if holds {
+                    self.program.complete_step(cx);
+                } else {
+                    self.fail_step(cx, on_failure, ExitCause::CheckFailed);
+                }
+            }
+            OpKind::Read { from, cached: true } => {
+                let version = self.program.versions(from).latest;
+                cx.note(Note::CacheRead { resource: from, version });
+                self.program.complete_step(cx);
+            }
+            OpKind::Read { from, cached: false } => {
+                self.program.start_read(from);
+                self.send_request(cx, RequestKind::Read);
+            }
+            OpKind::Write(ref write)
+                if write.depends_on_read
+                    && self.program.versions(write.store).lacks_read_result =>
+            {
+                self.skip_write(cx, write);
+            }
+            OpKind::Write(ref write) if write.token == TokenChoice::Reread => {
+                self.send_request(cx, RequestKind::Token);
+            }
+            OpKind::Write(_) => self.send_request(cx, RequestKind::Write),
+            OpKind::FenceOut { client, from } => {
+                let name = self.program.next_message_name(cx, RequestKind::FenceOut);
+                self.fence_out(cx, Request::new(cx, name), client, from);
+            }
+            OpKind::Release => self.release(cx),
+            OpKind::Exit => {
+                self.program.start_ending(Ending::ExitStep);
+                self.program.complete_step(cx);
+            }
+            OpKind::RepeatStart { slot } => self.program.start_repeat(cx, slot),
+            OpKind::AwaitIteration { slot, after } => self.program.await_iteration(cx, slot, after),
+        }
+    }
+
+    fn denies_reentry(&self, cx: &Context<'_>) -> bool {
+        cx.lease().ownership.on_reentry == OnReentry::Fail && self.lease.is_believed()
+    }
+
+    /// Releases the client's grant, and any lock that an unanswered request may have created.
+    pub(super) fn release(&mut self, cx: &mut Context<'_>) {
+        if self.lease.release_nested_hold() {
+            return self.program.complete_step(cx);
+        }
+        if self.renewal.stop_reacquiring() {
+            let name = self.program.next_message_name(cx, RequestKind::Release);
+            let payload = Payload::Withdraw { identity: cx.identity };
+            cx.send(cx.wiring.service, Thread::Worker, name, payload);
+        }
+        if let Some(attempt) = self.acquisition.take_unanswered() {
+            let name = self.program.next_message_name(cx, RequestKind::Release);
+            roll_back(cx, name, attempt);
+        }
+        if self.lease.grant().is_none() {
+            return self.program.complete_step(cx);
+        }
+        // The renewal changes the version that the release must find.
+        if self.renewal.is_outstanding() && self.lease.release_version(cx).is_some() {
+            self.lease.end_belief(cx, BeliefEnd::Released);
+            self.is_release_blocked = true;
+        } else {
+            self.send_release(cx);
+        }
+    }
+
+    /// Wakes a release step that is waiting for a renewal, if that renewal has ended.
+    pub(super) fn unblock_release(&mut self, cx: &mut Context<'_>) {
+        if self.is_release_blocked && !self.renewal.is_outstanding() {
+            self.is_release_blocked = false;
+            self.renewal.stop_at(cx, RenewsUntil::Release);
+            // The worker sends the release, and it may be paused.
+            cx.sleep_until(When::Monotonic(cx.now.monotonic));
+        }
+    }
+
+    fn send_release(&mut self, cx: &mut Context<'_>) {
+        self.renewal.stop_at(cx, RenewsUntil::Release);
+        if matches!(self.program.phase(), Phase::Ending(_)) {
+            // A renewal could acquire the lock again, which would call for another release.
+            self.renewal.clear();
+        }
+        self.lease.end_belief(cx, BeliefEnd::Released);
+        self.send_request(cx, RequestKind::Release);
+    }
+
+    /// Takes the `else` branch of a write whose value cannot be computed because its read failed.
+    fn skip_write(&mut self, cx: &mut Context<'_>, write: &WriteOp) {
+        cx.note(Note::WriteSkipped);
+        let retry_op = &cx.settings.program[usize::from(write.retry_from)].kind;
+        // Without a new request to the resource, trying again would loop forever.
+        let can_reread = matches!(retry_op, OpKind::Read { cached: false, .. });
+        match write.on_failure {
+            WriteElse::Again if can_reread => self.program.jump(cx, write.retry_from),
+            WriteElse::Again | WriteElse::Continue => self.program.complete_step(cx),
+            WriteElse::Exit => self.exit(cx, ExitCause::ReadFailed),
+        }
+    }
+
+    /// Continues the current step after a sleep.
+    pub(super) fn resume_step(&mut self, cx: &mut Context<'_>) {
+        match self.program.op(cx) {
+            Some(OpKind::Acquire { .. }) => self.send_request(cx, RequestKind::Acquire),
+            Some(OpKind::Release) => self.send_release(cx),
+            Some(_) => self.program.complete_step(cx),
+            None => {}
+        }
+    }
+
+    pub(super) fn fail_step(&mut self, cx: &mut Context<'_>, action: Else, cause: ExitCause) {
+        match action {
+            Else::Continue => {
+                self.acquisition.dequeue();
+                self.program.complete_step(cx);
+            }
+            Else::Exit => self.exit(cx, cause),
+        }
+    }
+
+    /// Sends a new request for the current step.
+    pub(super) fn send_request(&mut self, cx: &mut Context<'_>, kind: RequestKind) {
+        let name = self.program.next_message_name(cx, kind);
+        if let Some((to, payload)) = self.build_request(cx, kind) {
+            self.program.send(cx, to, Request::new(cx, name), payload);
+        }
+    }
+
+    /// Sends another attempt of `request`, to `redirect` if given.
+    pub(super) fn resend(
+        &mut self,
+        cx: &mut Context<'_>,
+        mut request: Request,
+        redirect: Option<ProcessId>,
+    ) {
+        let kind = request.name.kind;
+        request.name = self.program.next_message_name(cx, kind);
+        if let Some(&OpKind::FenceOut { client, from }) = self.program.op(cx) {
+            // Calling `next_message_name` a second time numbers fence-out retries 3, 5, and so on.
+            // Removing the call would change trace fingerprints.
+            request.name = self.program.next_message_name(cx, kind);
+            self.fence_out(cx, request, client, from);
+        } else if let Some((to, payload)) = self.build_request(cx, kind) {
+            self.program.send(cx, redirect.unwrap_or(to), request, payload);
+        }
+    }
+
+    /// Returns the destination and payload of the current step's request.
+    fn build_request(&self, cx: &Context<'_>, kind: RequestKind) -> Option<(ProcessId, Payload)> {
+        let identity = cx.identity;
+        let (grant, token) = self.lease.credentials();
+        let payload = match (kind, self.program.op(cx)?) {
+            (RequestKind::Read, OpKind::Read { from, .. }) => {
+                return Some((cx.wiring.resource(*from), Payload::Read { grant, token }));
+            }
+            (RequestKind::Write, OpKind::Write(write)) => {
+                let versions = self.program.versions(write.store);
+                // Successive additions build on each other, like updates to a local variable.
+                let base = if write.add.is_some() { versions.latest } else { versions.last_read };
+                let request = WriteRequest {
+                    grant,
+                    token: self.program.token(write.token, token),
+                    value: write.value,
+                    version: versions.latest,
+                    key: write.key,
+                    lock_denied: self.acquisition.was_denied(),
+                    computed_from: write.depends_on_read.then_some(base),
+                    membership: self.polling.membership,
+                };
+                return Some((cx.wiring.resource(write.to), Payload::Write(request)));
+            }
+            (RequestKind::Acquire, op) => Payload::Acquire {
+                identity,
+                ttl: cx.lease().ttl,
+                watch: cx.watches_lock(),
+                waits: matches!(op, OpKind::Acquire { .. }),
+                adopts: self.acquisition.adopts(cx),
+                wall: cx.now.wall,
+            },
+            (RequestKind::Token, _) => Payload::GetLatestToken,
+            (RequestKind::Check, _) => Payload::Check { identity, grant: self.lease.grant()? },
+            (RequestKind::Release, _) => self.lease.release_payload(cx)?,
+            _ => return None,
+        };
+        Some((cx.wiring.service, payload))
+    }
+
+    /// Tells one resource, or all of them, to reject `client`, and waits for every response.
+    fn fence_out(
+        &mut self,
+        cx: &mut Context<'_>,
+        mut request: Request,
+        client: ProcessId,
+        target: Option<ResourceId>,
+    ) {
+        let resources = target.map_or(0..cx.wiring.resource_count, |target| target.0..target.0 + 1);
+        if resources.is_empty() {
+            self.program.complete_step(cx);
+        }
+        request.responses_left = resources.len() as u8;
+        for resource in resources {
+            let to = cx.wiring.resource(ResourceId(resource));
+            self.program.send(cx, to, request, Payload::FenceOut { client });
+        }
+    }
+}

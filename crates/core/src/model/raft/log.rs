@@ -1,0 +1,210 @@
+//! Log replication and commitment (Raft §5.3 and §5.4).
+
+use crate::model::raft::Replica;
+use crate::model::raft::election::replica_mask;
+use crate::model::raft::replica::{Context, slot};
+use crate::model::raft::serve::Request;
+use crate::sim::id::ProcessId;
+use crate::sim::protocol::{
+    Command, LogEntry, LogPosition, Outcome, Payload, RaftMessage, RaftNote, ReplicaRole,
+};
+
+/// The maximum number of entries sent to a follower in one batch.
+const MAX_BATCH: usize = 8;
+
+impl Replica {
+    /// Appends a command to the leader's log and returns its index. The next round replicates it.
+    pub(super) fn propose(&mut self, command: Command) -> u32 {
+        self.log.push(LogEntry { term: self.term, command });
+        self.log.len() as u32
+    }
+
+    /// Sends a heartbeat and schedules the next one.
+    pub(super) fn send_heartbeat(&mut self, cx: &mut Context<'_>) {
+        if self.volatile.role == ReplicaRole::Leader {
+            cx.set_timer(slot::HEARTBEAT, cx.now + cx.settings.heartbeat);
+            self.broadcast_append(cx);
+        }
+    }
+
+    /// Starts a new round by sending `AppendEntries` to every peer.
+    pub(super) fn broadcast_append(&mut self, cx: &mut Context<'_>) {
+        let leader_state = &mut self.volatile.leader_state;
+        leader_state.round += 1;
+        let ring_index = leader_state.round as usize % leader_state.sent_at.len();
+        leader_state.sent_at[ring_index] = cx.lease_clock;
+        for peer in cx.settings.peers(cx.me) {
+            self.send_append(cx, peer);
+        }
+    }
+
+    /// Sends a follower its missing entries, one per message, or an empty heartbeat.
+    fn send_append(&mut self, cx: &mut Context<'_>, to: ProcessId) {
+        let peer = cx.settings.index_of(to);
+        for sent_count in 0..MAX_BATCH {
+            let next_index = self.volatile.leader_state.next_index[peer];
+            let entry = self.log.get(next_index as usize - 1).copied();
+            if entry.is_none() && sent_count > 0 {
+                break;
+            }
+            let prev_log = self.position(next_index - 1);
+            let term = self.term;
+            let round = self.volatile.leader_state.round;
+            let leader_commit = self.volatile.commit_index;
+            let message =
+                RaftMessage::AppendEntries { term, round, prev_log, entry, leader_commit };
+            self.send(cx, to, message);
+            self.volatile.leader_state.next_index[peer] += u32::from(entry.is_some());
+        }
+    }
+
+    pub(super) fn handle_append_entries(
+        &mut self,
+        cx: &mut Context<'_>,
+        from: ProcessId,
+        (term, round): (u32, u32),
+        prev_log: LogPosition,
+        entry: Option<LogEntry>,
+        leader_commit: u32,
+    ) {
+        if term < self.term {
+            // The sender may have been reelected in the meantime. It must not mistake a round of
+            // its old term for an acknowledgment in its new term.
+            let message = RaftMessage::AppendEntriesResponse {
+                term: self.term,
+                round: 0,
+                success: false,
+                match_index: 0,
+            };
+            self.send(cx, from, message);
+            return;
+        }
+        let volatile = &self.volatile;
+        if term > self.term
+            || volatile.role != ReplicaRole::Follower
+            || volatile.leader != Some(from)
+        {
+            self.become_follower(cx, term, Some(from));
+        }
+        self.volatile.election_timer_start = cx.now;
+        self.promise_not_to_vote(cx, from);
+        self.set_election_timer(cx);
+        self.redirect_queued_requests(cx);
+
+        let last_index = self.log.len() as u32;
+        let success = prev_log.index <= last_index && self.position(prev_log.index) == prev_log;
+        let match_index = if success {
+            self.append_entry(prev_log.index, entry)
+        } else {
+            // A hint from which the leader backtracks until the logs match.
+            last_index.min(prev_log.index.saturating_sub(1))
+        };
+        if success {
+            self.commit_to(cx, leader_commit.min(match_index));
+        }
+        let message = RaftMessage::AppendEntriesResponse { term, round, success, match_index };
+        self.send(cx, from, message);
+    }
+
+    /// Stores `entry` after `prev_index`, truncating any conflicting suffix. Returns the match
+    /// index.
+    fn append_entry(&mut self, prev_index: u32, entry: Option<LogEntry>) -> u32 {
+        let Some(entry) = entry else { return prev_index };
+        let index = prev_index as usize;
+        if self.log.get(index).is_none_or(|old| old.term != entry.term) {
+            self.log.truncate(index);
+            self.log.push(entry);
+        }
+        prev_index + 1
+    }
+
+    pub(super) fn handle_append_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        from: ProcessId,
+        (term, round): (u32, u32),
+        success: bool,
+        match_index: u32,
+    ) {
+        if term > self.term {
+            self.become_follower(cx, term, None);
+            return;
+        }
+        if self.volatile.role != ReplicaRole::Leader || term < self.term {
+            return;
+        }
+        let peer = cx.settings.index_of(from);
+        let leader_state = &mut self.volatile.leader_state;
+        leader_state.recent_active |= replica_mask(cx, from);
+        leader_state.acked_round[peer] = leader_state.acked_round[peer].max(round);
+        if success {
+            leader_state.match_index[peer] = leader_state.match_index[peer].max(match_index);
+            leader_state.next_index[peer] = leader_state.next_index[peer].max(match_index + 1);
+            self.maybe_commit(cx);
+            self.maybe_send_timeout_now(cx);
+        } else {
+            leader_state.next_index[peer] = match_index.max(leader_state.match_index[peer]) + 1;
+            self.send_append(cx, from);
+        }
+        self.maybe_confirm_round(cx, round);
+    }
+
+    /// Commits the highest entry stored on a quorum, if it is from the current term (Raft §5.4.2).
+    fn maybe_commit(&mut self, cx: &mut Context<'_>) {
+        let replica_count = cx.settings.replicas.len();
+        let mut match_index = self.volatile.leader_state.match_index;
+        match_index[cx.settings.index_of(cx.me)] = self.log.len() as u32;
+        match_index[..replica_count].sort_unstable();
+        // The match indexes are sorted, so a quorum stores every entry up to the median.
+        let index = match_index[(replica_count - 1) / 2];
+        if index > self.volatile.commit_index && self.position(index).term == self.term {
+            self.commit_to(cx, index);
+        }
+    }
+
+    /// Advances the commit index and applies the newly committed entries.
+    fn commit_to(&mut self, cx: &mut Context<'_>, index: u32) {
+        while self.volatile.commit_index < index {
+            let entry = self.log[self.volatile.commit_index as usize];
+            self.volatile.commit_index += 1;
+            let index = self.volatile.commit_index;
+            cx.note(RaftNote::Applied { index, entry });
+            let version = match entry.command {
+                Command::Write { client, n, .. } => self.apply_write(client, n),
+                Command::Noop | Command::Read => self.volatile.version,
+            };
+            self.respond_to_proposals(cx, version);
+        }
+    }
+
+    /// Applies a write unless it is a duplicate (Raft §8). Returns the log index of the client's
+    /// latest applied write.
+    fn apply_write(&mut self, client: ProcessId, n: u16) -> u32 {
+        let volatile = &mut self.volatile;
+        if volatile.sessions.len() <= client.index() {
+            volatile.sessions.resize(client.index() + 1, (0, 0));
+        }
+        let session = &mut volatile.sessions[client.index()];
+        if n > session.0 {
+            *session = (n, volatile.commit_index);
+            volatile.version = volatile.commit_index;
+        }
+        session.1
+    }
+
+    /// Responds to the requests that were waiting for the entry just applied.
+    fn respond_to_proposals(&mut self, cx: &mut Context<'_>, version: u32) {
+        let index = self.volatile.commit_index;
+        let is_applied = |(entry_index, _): &(u32, Request)| *entry_index == index;
+        while let Some(index) = self.volatile.leader_state.proposals.iter().position(is_applied) {
+            let (_, request) = self.volatile.leader_state.proposals.remove(index);
+            if request.is_read() {
+                self.serve_or_forward(cx, request, true);
+            } else {
+                let outcome = Outcome::Accepted;
+                let reason = None;
+                request.respond(Payload::WriteResponse { outcome, reason, version }, cx);
+            }
+        }
+    }
+}

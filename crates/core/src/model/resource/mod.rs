@@ -1,0 +1,67 @@
+//! The resources that leases protect.
+
+mod check;
+mod machine;
+
+pub use check::{Check, Checks};
+pub use machine::Resource;
+
+use crate::sim::id::FencingToken;
+use crate::sim::setting::keyword_enums;
+use crate::sim::time::Duration;
+
+keyword_enums! {
+    /// The data model of a resource.
+    pub enum Kind {
+        /// Keeps only the last value.
+        Register = "register",
+        /// Appends every value.
+        Log = "log",
+        /// Performs an action for every write, such as a charge or an email. The written value
+        /// identifies the action, which must happen at most once.
+        Effects = "effects",
+    }
+}
+
+/// The settings of a register that holds a number.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Numeric {
+    /// The number before the first write.
+    pub initial: i64,
+    /// The unit for display, which may be empty.
+    pub unit: String,
+}
+
+impl Numeric {
+    /// Parses a written value, with or without the unit. The number must fit in 32 bits.
+    pub(crate) fn parse(&self, value: &str) -> Option<i64> {
+        value.replacen(&self.unit, "", 1).trim().parse::<i32>().ok().map(i64::from)
+    }
+
+    /// Formats an amount. A currency sign precedes the digits (`-$20`), and any other unit follows
+    /// them (`20 seats`).
+    pub fn format(&self, amount: i64) -> String {
+        let sign = if amount < 0 { "-" } else { "" };
+        match self.unit.as_str() {
+            unit @ ("" | "$" | "€" | "£" | "¥" | "₹") => {
+                format!("{sign}{unit}{}", amount.unsigned_abs())
+            }
+            unit => format!("{amount} {unit}"),
+        }
+    }
+}
+
+/// One resource's settings.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Settings {
+    /// The checks applied to each write.
+    pub checks: Checks,
+    /// The data model.
+    pub kind: Kind,
+    /// The initial value of the highest token seen.
+    pub highest_token: FencingToken,
+    /// The time for which idempotency keys are kept. `None` keeps them forever.
+    pub retention: Option<Duration>,
+    /// Whether reads that carry a token are checked and raise the highest token seen, like writes.
+    pub fence_on_reads: bool,
+}

@@ -1,0 +1,467 @@
+//! A SQL advisory lock, such as PostgreSQL's `pg_advisory_lock`, which lasts as long as its
+//! connection.
+
+use crate::model::service::promises::{ComparedValue, Promises, Tokens};
+use crate::model::service::record::ADMIN_RELEASE;
+use crate::model::service::{
+    CodeLine, CodeValue, Description, Effects, Features, IDLE_TIMEOUT, Machine, Node, Owner,
+    Requester, Settings, Vocabulary, notify_client,
+};
+use crate::sim::id::{FencingToken, GrantId, IdentityId, ProcessId};
+use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake, When};
+use crate::sim::protocol::{
+    DenialReason, ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, RequestKind,
+    Transport, Ttl,
+};
+use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::time::LocalTime;
+
+pub(super) const DESCRIPTION: Description = Description {
+    keyword: "advisory-lock",
+    name: "Advisory lock",
+    title: "advisory lock in a database",
+    server: Some("the database"),
+    description: "The lock belongs to a connection and has no TTL, so a paused client keeps it, \
+        unless the database closes the connection after `idle_timeout`. \
+        When a client's process ends, the operating system closes the connection, and the next \
+        waiter gets the lock. A partition delays this. If the partition persists or the machine \
+        dies, the lock stays held. TCP keepalive would notice after about two hours, but is not \
+        simulated. A database restart closes all connections. A client that locks twice must \
+        unlock twice. The nodes of a cluster do not share locks: each client locks only the node \
+        that it `connects_to`.",
+    ttl: Ttl::Never,
+    first_token: 1,
+    has_independent_nodes: false,
+    supports_lock_key: true,
+    promises: |settings| {
+        let tokens =
+            if settings.is_set_to("sequence", "yes") { Tokens::Counter } else { Tokens::Absent };
+        Promises::new(tokens, ComparedValue::Grant)
+    },
+    owner: Owner::Session,
+    releases_on_disconnect: true,
+    errors: ErrorNames { held: "false", lost: "false", ..ErrorNames::NONE },
+    client_defaults: |ttl| {
+        let mut lease = LeaseSettings::plain(ttl);
+        lease.retry.transport = Transport::PersistentTcp;
+        lease
+    },
+    validate: |_| None,
+    settings: &[
+        (
+            Setting {
+                key: "sequence",
+                kind: Kind::Keyword(|| vec!["no", "yes"]),
+                description: "Whether the holder takes a fencing token from a sequence (`nextval`), \
+                which never decreases",
+            },
+            Value::Keyword("no"),
+        ),
+        (
+            Setting {
+                key: IDLE_TIMEOUT,
+                kind: Kind::POSITIVE_OR_NEVER,
+                description: "The time after which the database closes an idle connection and releases \
+                its lock: `idle_session_timeout` in PostgreSQL, or `wait_timeout` in MySQL. Lock \
+                requests, renewals, checks and `lock-key` writes count as activity. A client that \
+                is waiting for the lock is not idle",
+            },
+            Value::Never,
+        ),
+    ],
+    faults: &[ADMIN_RELEASE],
+    nodes: (1, 9),
+    acquire_code: &[
+        CodeLine("SELECT pg_advisory_lock(1);", Some(CodeValue::Granted)),
+        CodeLine("-- or, without waiting:", None),
+        CodeLine("SELECT pg_try_advisory_lock(1);", Some(CodeValue::HeldBy)),
+    ],
+    renew_code: &[],
+    machine: || Box::new(AdvisoryLock::default()),
+    vocabulary: Vocabulary {
+        ttl: Some("idle timeout"),
+        renew: "Send a query on the lock's connection",
+        own_store_snippet: Some("Write on the lock's connection"),
+        own_store_advice: "Keep the data in PostgreSQL, and write on the connection that holds the lock",
+        token_snippet: Some("Get the token"),
+        ..Vocabulary::with_token("a PostgreSQL sequence", &[("sequence", "yes")])
+    },
+};
+
+/// The slot of the timer that closes an idle connection.
+const IDLE_TIMER: u8 = 0;
+
+#[derive(Clone, Debug, Default)]
+struct AdvisoryLock {
+    holder: Option<Holder>,
+    queue: Vec<Waiter>,
+    /// The abandoned requests of each client.
+    abandoned: Vec<Abandoned>,
+    next_token: FencingToken,
+    latest_token: Option<FencingToken>,
+}
+
+/// The requests that a client has given up on. A connection delivers in order, so a slow request
+/// cannot outlive a later unlock or the end of its connection.
+#[derive(Clone, Copy, Debug, Default)]
+struct Abandoned {
+    /// The number of closed connections. Each incarnation of a client has one connection.
+    connection_count: u16,
+    /// The last attempt that was rolled back.
+    attempt: Option<Label>,
+}
+
+impl Abandoned {
+    fn contains(self, identity: IdentityId, request: Label) -> bool {
+        identity.incarnation < self.connection_count
+            || self.attempt.is_some_and(|last| MessageName::is_attempt_up_to(request, last))
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Holder {
+    request: Label,
+    client: ProcessId,
+    identity: IdentityId,
+    grant: GrantId,
+    token: Option<FencingToken>,
+    /// The reentrancy count.
+    hold_count: u32,
+    /// The time of the last statement on the connection.
+    active_at: LocalTime,
+    watch: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Waiter {
+    requester: Requester,
+    identity: IdentityId,
+    watch: bool,
+}
+
+impl Machine for AdvisoryLock {
+    fn features(&self, settings: &Settings) -> Features {
+        Features {
+            has_tokens: settings.is_set_to("sequence", "yes"),
+            has_events: true,
+            tracks_requests: true,
+            ..Features::default()
+        }
+    }
+
+    fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
+        self.holder = None;
+        self.queue.clear();
+        self.abandoned.clear();
+        self.abandoned.resize(node.settings.first_node.index(), Abandoned::default());
+        self.next_token = node.settings.first_token;
+        self.latest_token = None;
+    }
+
+    fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
+        match wake {
+            Wake::Message { from, thread, label, payload } => {
+                self.record_activity(node.now, from, payload);
+                self.handle_request(node, Requester { client: from, thread, label }, payload, out);
+            }
+            Wake::Timer { slot: IDLE_TIMER } => self.check_idle_timeout(node, out),
+            Wake::Fault { fault }
+                if node.settings.fault_keyword(fault) == ADMIN_RELEASE.keyword =>
+            {
+                self.disconnect_holder(GrantEnd::AdminRelease, out);
+                self.grant_next_waiter(node, out);
+            }
+            // The only other fault that reaches the state machine is a restart. Like a crash, it
+            // closes every connection.
+            Wake::Fault { .. } | Wake::Crashed => {
+                self.disconnect_holder(GrantEnd::Disconnected, out);
+                for waiter in self.queue.drain(..) {
+                    waiter.requester.deny(RequestKind::Acquire, DenialReason::Disconnected, out);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
+        self.holder.is_some_and(|holder| holder.grant == grant)
+    }
+
+    /// A write that passes the `lock-key` check was sent on the holder's connection.
+    fn store_changed(&mut self, now: Readings) {
+        if let Some(holder) = &mut self.holder {
+            holder.active_at = now.monotonic;
+        }
+    }
+}
+
+impl AdvisoryLock {
+    /// Restarts the idle timeout if `request` arrived on the holder's connection.
+    fn record_activity(&mut self, now: Readings, client: ProcessId, request: Payload) {
+        if let Payload::Acquire { identity, .. }
+        | Payload::Renew { identity, .. }
+        | Payload::Release { identity, .. }
+        | Payload::Check { identity, .. } = request
+            && let Some(holder) = &mut self.holder
+            && (holder.client, holder.identity) == (client, identity)
+        {
+            holder.active_at = now.monotonic;
+        }
+    }
+
+    /// Closes the holder's connection if it has been idle for too long, or else checks again later.
+    fn check_idle_timeout(&mut self, node: &Node<'_>, out: &mut Effects) {
+        let Some((holder, timeout)) = self.holder.zip(node.settings.idle_timeout()) else { return };
+        let closes_at = holder.active_at + timeout;
+        if node.now.monotonic < closes_at {
+            let when = When::Monotonic(closes_at);
+            out.push(Effect::SetTimer { slot: IDLE_TIMER, thread: Thread::Any, when });
+        } else {
+            self.disconnect_holder(GrantEnd::IdleTimeout, out);
+            self.grant_next_waiter(node, out);
+        }
+    }
+
+    fn handle_request(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        payload: Payload,
+        out: &mut Effects,
+    ) {
+        let client = requester.client;
+        let own = self.holder.as_mut().filter(|holder| holder.client == client);
+        match payload {
+            Payload::Acquire { identity, .. }
+                if self.abandoned[client.index()].contains(identity, requester.label) => {}
+            Payload::Acquire { identity, watch, waits, adopts, .. } => {
+                // A connection runs one statement at a time, so a new request cancels the old one.
+                dequeue(&mut self.queue, client, out);
+                // A restarted client has a new connection, which does not hold the lock.
+                if let Some(holder) = own.filter(|holder| holder.identity == identity) {
+                    holder.hold_count += u32::from(!adopts);
+                    requester.respond(
+                        Payload::Granted {
+                            grant: holder.grant,
+                            token: holder.token,
+                            stamped_at: None,
+                        },
+                        out,
+                    );
+                } else if self.holder.is_none() {
+                    self.grant(node, Waiter { requester, identity, watch }, out);
+                } else if waits {
+                    self.queue.push(Waiter { requester, identity, watch });
+                    out.push(Effect::Note(Note::Queued { client, token: None, is_fifo: true }));
+                    requester.respond(Payload::Queued, out);
+                } else {
+                    requester.deny(RequestKind::Acquire, DenialReason::Held, out);
+                }
+            }
+            Payload::Release { grant, .. } => {
+                let Some(holder) = own else {
+                    requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
+                    return;
+                };
+                holder.hold_count -= 1;
+                if holder.hold_count > 0 {
+                    let grant = holder.grant;
+                    let token = holder.token;
+                    requester.respond(Payload::StillHeld { grant, token }, out);
+                    return;
+                }
+                requester.respond(Payload::Released { grant }, out);
+                self.end_grant(GrantEnd::Release, out);
+                self.grant_next_waiter(node, out);
+            }
+            // A renewal is a query that confirms that the connection still has the lock.
+            Payload::Renew { grant, .. } => match own {
+                Some(_) => {
+                    out.push(Effect::Note(Note::Renewed { grant }));
+                    requester.respond(Payload::Renewed { grant, stamped_at: None }, out);
+                }
+                None => requester.deny(RequestKind::Renew, DenialReason::NotHolder, out),
+            },
+            Payload::Check { .. } => {
+                let holds = own.is_some();
+                out.push(Effect::Note(Note::CheckServed { client, holds }));
+                requester.respond(Payload::CheckResponse { holds }, out);
+            }
+            Payload::GetLatestToken => {
+                requester.respond(Payload::LatestToken { token: self.latest_token }, out);
+            }
+            Payload::Rollback { attempt } => self.roll_back(node, client, attempt, out),
+            Payload::Disconnected => {
+                self.abandoned[client.index()].connection_count =
+                    MessageName::from_label(requester.label).n;
+                dequeue(&mut self.queue, client, out);
+                if own.is_some() {
+                    self.end_grant(GrantEnd::Disconnected, out);
+                    self.grant_next_waiter(node, out);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Undoes `attempt` and the earlier attempts of that request, even if they have yet to arrive.
+    fn roll_back(&mut self, node: &Node<'_>, client: ProcessId, attempt: Label, out: &mut Effects) {
+        self.abandoned[client.index()].attempt = Some(attempt);
+        let is_match = |request| MessageName::is_attempt_up_to(request, attempt);
+        if self.queue.iter().any(|waiter| is_match(waiter.requester.label)) {
+            dequeue(&mut self.queue, client, out);
+        } else if self.holder.is_some_and(|holder| is_match(holder.request)) {
+            self.end_grant(GrantEnd::Release, out);
+            self.grant_next_waiter(node, out);
+        }
+    }
+
+    fn grant(
+        &mut self,
+        node: &Node<'_>,
+        Waiter { requester, identity, watch }: Waiter,
+        out: &mut Effects,
+    ) {
+        let token = Some(self.next_token).filter(|_| node.settings.is_set_to("sequence", "yes"));
+        self.latest_token = token;
+        self.next_token = FencingToken(self.next_token.0.saturating_add(1));
+        let grant = node.next_grant();
+        let client = requester.client;
+        let active_at = node.now.monotonic;
+        self.holder = Some(Holder {
+            request: requester.label,
+            client,
+            identity,
+            grant,
+            token,
+            hold_count: 1,
+            active_at,
+            watch,
+        });
+        out.push(Effect::Note(Note::Granted { grant, client, token }));
+        requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
+        self.check_idle_timeout(node, out);
+    }
+
+    fn grant_next_waiter(&mut self, node: &Node<'_>, out: &mut Effects) {
+        if self.holder.is_none() && !self.queue.is_empty() {
+            let next = self.queue.remove(0);
+            self.grant(node, next, out);
+        }
+    }
+
+    fn end_grant(&mut self, by: GrantEnd, out: &mut Effects) -> Option<Holder> {
+        let holder = self.holder.take()?;
+        out.push(Effect::Note(Note::GrantEnded { grant: holder.grant, by }));
+        Some(holder)
+    }
+
+    /// Closes the holder's connection, and notifies the holder if it is watching the lock.
+    fn disconnect_holder(&mut self, by: GrantEnd, out: &mut Effects) {
+        if let Some(Holder { client, grant, .. }) =
+            self.end_grant(by, out).filter(|holder| holder.watch)
+        {
+            notify_client(client, grant.0.get() as u16, Payload::LeaseLost { grant }, out);
+        }
+    }
+}
+
+fn dequeue(queue: &mut Vec<Waiter>, client: ProcessId, out: &mut Effects) {
+    if let Some(index) = queue.iter().position(|waiter| waiter.requester.client == client) {
+        queue.remove(index);
+        out.push(Effect::Note(Note::Dequeued { client }));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use crate::model::service::tests::{decisions, holder};
+
+    fn run(clients: Value, faults: Value) -> Vec<String> {
+        decisions(json!({
+            "service": { "system": "advisory-lock", "sequence": "yes" },
+            "clients": clients,
+            "faults": faults,
+        }))
+    }
+
+    fn two_clients(faults: Value) -> Vec<String> {
+        let mut a = holder("A", "0s", "10s");
+        a["steps"].as_array_mut().expect("steps").push(json!({ "release": {} }));
+        a["pauses"] = json!([{ "at": "5s", "for": "100s", "cause": "sigstop" }]);
+        run(json!([a, holder("B", "1s", "1s")]), faults)
+    }
+
+    #[test]
+    fn paused_holder_blocks_the_queue() {
+        let expected =
+            ["0.1 grants A #1", "1.1 queues B", "110.3 ends A: release", "110.3 grants B #2"];
+        assert_eq!(two_clients(json!([])), expected);
+    }
+
+    #[test]
+    fn crash_releases_the_lock_once_the_disconnect_arrives() {
+        let crash = json!({ "at": "20s", "crash": { "process": "A" } });
+        let log = two_clients(json!([crash]));
+        assert_eq!(log[2..], ["20.1 ends A: disconnected", "20.1 grants B #2"]);
+        let partition = json!({ "at": "19s", "for": "5s", "partition": "A" });
+        let log = two_clients(json!([partition, crash]));
+        assert_eq!(log[2..], ["26.8 ends A: disconnected", "26.8 grants B #2"]);
+        let partition = json!({ "at": "19s", "partition": "A" });
+        assert_eq!(two_clients(json!([partition, crash])).len(), 2, "the disconnect is lost");
+    }
+
+    #[test]
+    fn restart_closes_connections_but_keeps_the_sequence() {
+        let restart = json!([{ "at": "20s", "service": "restart" }]);
+        let log = two_clients(restart);
+        let expected = ["20.0 ends A: disconnected", "20.0 denies B acquire", "20.2 grants B #2"];
+        assert_eq!(log[2..5], expected);
+    }
+
+    #[test]
+    fn nodes_of_a_cluster_do_not_share_their_locks() {
+        let run = |node: &str| {
+            let a = holder("A", "0s", "10s");
+            let mut b = holder("B", "1s", "10s");
+            b["connects_to"] = json!(node);
+            let service = json!({ "system": "advisory-lock", "nodes": 2 });
+            decisions(json!({ "until": "5s", "service": service, "clients": [a, b] }))
+        };
+        assert_eq!(run("node-2"), ["0.1 grants A", "1.1 grants B"]);
+        assert_eq!(run("node-1"), ["0.1 grants A", "1.1 queues B"]);
+    }
+
+    #[test]
+    fn idle_timeout_counts_from_the_last_statement_on_the_connection() {
+        let handover = |check: &str, renew_every: &str| {
+            let steps = json!([
+                { "acquire": {} }, { "work": "5s" }, { "write": "a" }, { "work": "30s" },
+                { "release": {} },
+            ]);
+            let a = json!({ "name": "A", "lease": { "renew_every": renew_every }, "steps": steps });
+            let mut log = decisions(json!({
+                "service": { "system": "advisory-lock", "idle_timeout": "10s" },
+                "resources": [{ "name": "table", "check": check }],
+                "clients": [a, holder("B", "1s", "1s")],
+            }));
+            log.retain(|line| line.contains("ends A") || line.contains("grants B"));
+            log
+        };
+        assert_eq!(handover("none", "never"), ["10.1 ends A: idle-timeout", "10.1 grants B"]);
+        assert_eq!(handover("lock-key", "never"), ["15.3 ends A: idle-timeout", "15.3 grants B"]);
+        assert_eq!(handover("none", "8s"), ["35.5 ends A: release", "35.5 grants B"]);
+    }
+
+    #[test]
+    fn lock_counts_holds() {
+        let steps = json!([
+            { "acquire": {} }, { "acquire": {} }, { "release": {} }, { "wait": "1s" },
+            { "release": {} }, { "release": {} },
+        ]);
+        let log = run(json!([{ "name": "A", "steps": steps }]), json!([]));
+        assert_eq!(log, ["0.1 grants A #1", "1.7 ends A: release", "1.9 denies A release"]);
+    }
+}

@@ -1,0 +1,118 @@
+//! Quorum tracking across independent nodes.
+//!
+//! No real node knows whether a client has a majority. This shared state exists so that the trace
+//! can show when a grant starts and ends.
+
+use crate::model::service::{Effects, Node, note_until};
+use crate::sim::id::{GrantId, ProcessId};
+use crate::sim::kernel::{Effect, Label, When};
+use crate::sim::protocol::{GrantEnd, Note};
+
+/// The votes for one attempt to acquire the lock.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Ballot {
+    attempt: Label,
+    /// The number of nodes that ever accepted the attempt.
+    yes_count: u32,
+    /// The nodes that still have the key, as a bit set.
+    held_by: u32,
+    /// Set once a majority has accepted.
+    grant: Option<GrantId>,
+    /// Whether a majority still has the key.
+    has_quorum: bool,
+    /// The latest renewal and the number of nodes that applied it.
+    renewal: (Label, u32),
+}
+
+impl Node<'_> {
+    fn majority(&self) -> u32 {
+        u32::from(self.settings.node_count) / 2 + 1
+    }
+
+    fn node_mask(&self) -> u32 {
+        1 << (self.me.0 - self.settings.first_node.0)
+    }
+
+    /// Records that this node accepted `attempt`. Returns the grant once a majority has accepted.
+    pub(super) fn record_vote(
+        &self,
+        attempt: Label,
+        client: ProcessId,
+        until: Option<When>,
+        out: &mut Effects,
+    ) -> Option<GrantId> {
+        let mut ballots = self.ballots.borrow_mut();
+        let index = ballots.iter().position(|ballot| ballot.attempt == attempt);
+        let index = index.unwrap_or_else(|| {
+            let renewal = (attempt, 0);
+            let yes_count = 0;
+            let held_by = 0;
+            let grant = None;
+            let has_quorum = false;
+            ballots.push(Ballot { attempt, yes_count, held_by, grant, has_quorum, renewal });
+            ballots.len() - 1
+        });
+        let ballot = &mut ballots[index];
+        ballot.yes_count += 1;
+        ballot.held_by |= self.node_mask();
+        if let Some(grant) = ballot.grant.filter(|_| !ballot.has_quorum)
+            && ballot.held_by.count_ones() >= self.majority()
+        {
+            // Late votes have made up for keys that expired.
+            ballot.has_quorum = true;
+            note_until(Note::GrantRevived { grant }, until, out);
+        } else if ballot.grant.is_none() && ballot.yes_count >= self.majority() {
+            let grant = self.next_grant();
+            ballot.grant = Some(grant);
+            ballot.has_quorum = true;
+            note_until(Note::Granted { grant, client, token: None }, until, out);
+            // The key may already have expired on a node that voted earlier.
+            self.check_quorum(ballot, GrantEnd::Expiry, out);
+        }
+        ballot.grant
+    }
+
+    /// Records that this node extended its key.
+    pub(super) fn record_renewal(
+        &self,
+        attempt: Label,
+        renewal: Label,
+        until: Option<When>,
+        out: &mut Effects,
+    ) {
+        let mut ballots = self.ballots.borrow_mut();
+        let Some(ballot) = ballots.iter_mut().find(|ballot| ballot.attempt == attempt) else {
+            return;
+        };
+        if ballot.renewal.0 != renewal {
+            ballot.renewal = (renewal, 0);
+        }
+        ballot.renewal.1 += 1;
+        if let Some(grant) = ballot.grant.filter(|_| ballot.renewal.1 == self.majority()) {
+            note_until(Note::Renewed { grant }, until, out);
+        }
+    }
+
+    /// Records that this node no longer has the key of `attempt`.
+    pub(super) fn record_removal(&self, attempt: Label, by: GrantEnd, out: &mut Effects) {
+        let mut ballots = self.ballots.borrow_mut();
+        let Some(ballot) = ballots.iter_mut().find(|ballot| ballot.attempt == attempt) else {
+            return;
+        };
+        ballot.held_by &= !self.node_mask();
+        self.check_quorum(ballot, by, out);
+    }
+
+    pub(super) fn grant_of(&self, attempt: Label) -> Option<GrantId> {
+        self.ballots.borrow().iter().find(|ballot| ballot.attempt == attempt)?.grant
+    }
+
+    fn check_quorum(&self, ballot: &mut Ballot, by: GrantEnd, out: &mut Effects) {
+        if let Some(grant) = ballot.grant.filter(|_| ballot.has_quorum)
+            && ballot.held_by.count_ones() < self.majority()
+        {
+            ballot.has_quorum = false;
+            out.push(Effect::Note(Note::GrantEnded { grant, by }));
+        }
+    }
+}

@@ -1,0 +1,271 @@
+//! Consul with the Go client's lock: a session acquires a key.
+//!
+//! Sources: `session_ttl.go` and `kvs_endpoint.go` in `agent/consul`.
+
+use crate::model::service::promises::{ComparedValue, Promises, Tokens};
+use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD};
+use crate::model::service::sessions::{
+    ExpiredWaiter, Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource,
+};
+use crate::model::service::{
+    CodeLine, CodeValue, ConfigError, Description, Effects, Node, Owner, Requester, Settings,
+    Vocabulary,
+};
+use crate::sim::protocol::{ErrorNames, LeaseSettings, LossDetection, Payload, Ttl};
+use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::time::Duration;
+
+pub(super) const DESCRIPTION: Description = Description {
+    keyword: "consul",
+    name: "Consul",
+    title: "Consul cluster",
+    server: Some("Consul"),
+    description: "A client creates a session and uses it to acquire a key. The TTL must be between \
+        10 s and 24 h, and the session expires only after twice the TTL without a renewal. The \
+        lock then stays unavailable for the `lock_delay`, except to a request that arrives while \
+        the expiry is being committed. A released lock is available immediately. All waiting \
+        clients are notified when the key changes, and the first request wins. During the lock \
+        delay they retry every 5 s. A restart or leader change resets the TTL of every session. A \
+        restart also starts the lock delay again, even if it had ended. A write to Consul itself \
+        can check the key's session in the same transaction (`lock-key`). The client renews after \
+        half the TTL, and gives up after a full TTL without a successful renewal. It watches the \
+        key to detect a loss. A restart or leader change breaks the watch, which the client also \
+        treats as a loss, although it still holds the lock. The preset `consul-session` adds the \
+        Go client's error handling: requests have no timeout, and any error ends the wait for the \
+        lock.",
+    ttl: Ttl::After(Duration::from_seconds(15)),
+    first_token: 1,
+    releases_on_disconnect: false,
+    has_independent_nodes: false,
+    supports_lock_key: true,
+    promises: |settings| {
+        let tokens = if settings.is_set_to("index", "modify") {
+            Tokens::Durable
+        } else if settings.is_set_to("behavior", "delete") {
+            Tokens::Repeating
+        } else {
+            Tokens::Counter
+        };
+        Promises::new(tokens, ComparedValue::Grant)
+    },
+    owner: Owner::Session,
+    errors: ErrorNames {
+        lost: "session expired",
+        write: "failed session check",
+        ..ErrorNames::NONE
+    },
+    client_defaults,
+    validate,
+    settings: &[
+        (
+            Setting {
+                key: "lock_delay",
+                kind: Kind::NON_NEGATIVE,
+                description: "The time that the lock stays unavailable after its holder's session \
+                    ends, up to 1 minute",
+            },
+            Value::Duration(Duration::from_seconds(15)),
+        ),
+        (
+            Setting {
+                key: "commit_time",
+                kind: Kind::NON_NEGATIVE,
+                description: "The time that a quorum needs to commit the end of a session. A lock \
+                    request that arrives during the commit bypasses the `lock_delay`",
+            },
+            // Measured on one machine with a local disk.
+            Value::Duration(Duration::from_millis(5)),
+        ),
+        (
+            Setting {
+                key: "behavior",
+                kind: Kind::Keyword(|| vec!["release", "delete"]),
+                description: "The action taken when a session ends: `release` frees the key; \
+                    `delete` removes it, which resets its `LockIndex`",
+            },
+            Value::Keyword("release"),
+        ),
+        (
+            Setting {
+                key: "index",
+                kind: Kind::Keyword(|| vec!["lock", "modify"]),
+                description: "The source of the token: the key's `LockIndex` (`lock`), which \
+                    counts acquisitions, or its `ModifyIndex` (`modify`), which counts all changes \
+                    to the store and never resets",
+            },
+            Value::Keyword("lock"),
+        ),
+    ],
+    faults: &[LEADER_CHANGE, ADMIN_RELEASE, DELETE_RECORD],
+    nodes: (1, 1),
+    acquire_code: &[
+        CodeLine("fn acquire(key, session) {", None),
+        CodeLine("    if key.session != None { return false }", Some(CodeValue::HeldBy)),
+        CodeLine("    if now < key.lock_delay_until { return false }", None),
+        CodeLine("    key.session = session; key.lock_index += 1;", Some(CodeValue::Granted)),
+        CodeLine("    return true", None),
+        CodeLine("}", None),
+    ],
+    renew_code: &[
+        CodeLine("fn renew(session) {", None),
+        CodeLine("    if !exists(session) { return 404 }", Some(CodeValue::RenewalDenied)),
+        CodeLine("    session.ends = now + 2 * ttl;", Some(CodeValue::Expires)),
+        CodeLine("}", None),
+    ],
+    machine: || Sessions::machine(rules),
+    vocabulary: Vocabulary {
+        ttl: Some("session TTL"),
+        own_store_snippet: Some("Check it in Consul itself"),
+        own_store_advice: "Keep the data in Consul, and use check-session in the same transaction",
+        token_snippet: Some("Get the token"),
+        ..Vocabulary::with_token("the lock key's ModifyIndex", &[("index", "modify")])
+    },
+};
+
+const MIN_TTL: Duration = Duration::from_seconds(10);
+const MAX_TTL: Duration = Duration::from_seconds(86_400);
+const MAX_LOCK_DELAY: Duration = Duration::from_seconds(60);
+
+fn rules(settings: &Settings) -> Rules {
+    Rules {
+        min_ttl: MIN_TTL,
+        max_ttl: MAX_TTL,
+        ttl_unit: Duration::from_micros(1),
+        ttl_multiplier: 2,
+        commit_time: settings.duration("commit_time").unwrap_or_default(),
+        lock_delay: settings.duration("lock_delay").unwrap_or_default().min(MAX_LOCK_DELAY),
+        renews_after_ttl: true,
+        is_fair: false,
+        expired_waiter: ExpiredWaiter::Denied,
+        token_source: if settings.is_set_to("index", "modify") {
+            TokenSource::Revision
+        } else {
+            TokenSource::Counter
+        },
+        hooks: &Consul,
+        ..Rules::DEFAULT
+    }
+}
+
+#[derive(Debug)]
+struct Consul;
+
+impl Hooks for Consul {
+    /// The session exists until its invalidation commits, so the renewal appears to succeed.
+    fn on_late_renewal(&self, _: &mut Session, _: Requester) -> bool {
+        true
+    }
+
+    fn on_invalidate(&self, server: &mut Sessions, node: &Node<'_>, out: &mut Effects) {
+        if node.settings.is_set_to("behavior", "delete") {
+            server.reset_counter();
+        }
+        server.start_lock_delay(node.now.monotonic, out);
+    }
+
+    /// A server that stops closes the connections of all blocking queries.
+    fn on_shutdown(&self, server: &mut Sessions, out: &mut Effects) {
+        if server.replays_log {
+            fail_watch(server, out);
+            server.disconnect_waiters(out);
+        }
+    }
+
+    fn on_new_leader(&self, server: &mut Sessions, node: &Node<'_>, out: &mut Effects) {
+        if !server.replays_log {
+            fail_watch(server, out);
+        }
+        // A restarted server replays past session invalidations, which restarts the lock delay.
+        if server.replays_log && server.lock_delay_end.is_some() {
+            server.start_lock_delay(node.now.monotonic, out);
+        }
+    }
+}
+
+/// Fails the blocking query with which the holder watches its key.
+fn fail_watch(server: &mut Sessions, out: &mut Effects) {
+    let holder = server.holder().map(|index| server.sessions[index]);
+    if let Some(Session { watch: true, grant: Some(grant), requester, .. }) = holder {
+        server.notify(requester, Payload::WatchFailed { grant }, out);
+    }
+}
+
+fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
+    let ttl = lease.ttl.duration()?;
+    let message = format!("Invalid Session TTL, must be between [10s=24h0m0s] (found \"{ttl}\")");
+    (ttl < MIN_TTL || ttl > MAX_TTL).then_some(ConfigError { settings: &["ttl"], message })
+}
+
+fn client_defaults(ttl: Ttl) -> LeaseSettings {
+    let mut lease = LeaseSettings::plain(ttl);
+    lease.renew_every = ttl.duration().map(|ttl| ttl.divided_by(2));
+    // `RenewPeriodic` gives up after one TTL.
+    lease.retry.renewal_window = ttl.duration();
+    lease.retry.retry_every = Duration::from_seconds(5);
+    lease.deadline.grace_period = None;
+    lease.loss.loss_detection = LossDetection::Event;
+    lease
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use crate::model::service::tests::{beliefs, decisions};
+
+    /// A holds the lock until its session expires at 20 s. The others each try once.
+    fn run(others: &[(&str, &str)]) -> Vec<String> {
+        let contender = |name: &str, at: &str| json!({ "name": name, "starts": at, "steps": [{ "try_acquire": {} }] });
+        let mut clients = vec![json!({
+            "name": "A", "lease": { "renew_every": "never" }, "steps": [{ "acquire": {} }],
+        })];
+        clients.extend(others.iter().map(|(name, at)| contender(name, at)));
+        decisions(json!({
+            "until": "25s",
+            "service": { "system": "consul", "ttl": "10s", "commit_time": "1s" },
+            "clients": Value::Array(clients),
+        }))
+    }
+
+    #[test]
+    fn request_during_invalidation_bypasses_the_lock_delay() {
+        let expected = ["0.1 grants A #1", "21.1 ends A: expiry", "21.1 notifies A"];
+        assert_eq!(
+            run(&[("B", "19.9s")]),
+            ["0.1 grants A #1", "20.0 denies B acquire", "21.1 ends A: expiry", "21.1 notifies A"]
+        );
+        let during_commit = run(&[("B", "20.5s"), ("C", "20.6s")]);
+        assert_eq!(during_commit[..3], expected);
+        assert_eq!(during_commit[3..], ["21.1 grants B #2", "21.1 denies C acquire"]);
+        assert_eq!(run(&[("B", "21.5s")])[3], "21.6 denies B acquire");
+    }
+
+    #[test]
+    fn leader_change_fails_the_watch_and_stops_the_holder() {
+        let clients = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "1m" } ] } ],
+            "faults": [ { "at": "5s", "service": "leader-change" }"#;
+        let log = beliefs(r#""system": "consul""#, clients);
+        let lines: Vec<_> = log.lines().collect();
+        assert!(
+            lines[2].ends_with("A: LossDetected { grant: GrantId(1), signal: WatchFailed }"),
+            "{log}"
+        );
+        assert!(lines[2].starts_with("5.05"), "{log}");
+    }
+
+    #[test]
+    fn client_stops_renewing_after_a_ttl_without_a_response() {
+        // The longer partition outlasts the TTL but heals before the session expires.
+        let renewals = |duration: &str| {
+            let log = decisions(json!({
+                "until": "40s",
+                "service": { "system": "consul" },
+                "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "1m" }] }],
+                "faults": [{ "at": "8s", "for": duration, "partition": "A" }],
+            }));
+            log.iter().filter(|line| line.contains("renews")).count()
+        };
+        assert!(renewals("5s") > 3, "the client retries");
+        assert_eq!(renewals("18s"), 1);
+    }
+}

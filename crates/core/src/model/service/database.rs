@@ -1,0 +1,222 @@
+//! A lease stored as a SQL row with a holder, an expiry and a version.
+//!
+//! By default, each statement compares the expiry with the database's wall clock, like
+//! `clock_timestamp()` in PostgreSQL.
+
+use crate::model::service::promises::{ComparedValue, Promises, Tokens};
+use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, NotReentrant, Rules};
+use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
+use crate::model::service::transactions::Transactions;
+use crate::model::service::{CodeLine, CodeValue, Description, Owner, Settings, Vocabulary};
+use crate::sim::protocol::{ClockKind, ErrorNames, LeaseSettings, Ttl};
+use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::time::Duration;
+
+pub(super) const DESCRIPTION: Description = Description {
+    keyword: "database",
+    name: "Database row",
+    title: "lease row in a database",
+    server: Some("the database"),
+    description: "A row stores a holder, an expiry time and a version. By default, each request \
+        compares the expiry with the database's wall clock. Setting that clock forward ends a \
+        lease early. Setting it back revives an expired lease, unless another client has the lock. \
+        Each grant increments the version, which serves as the token. A renewal keeps the version, \
+        and is denied once the lease has expired. A failover can lose the last write unless \
+        replication is synchronous. Several `nodes` are hosts of one database: they share the row, \
+        and each uses its own clock.",
+    ttl: Ttl::After(Duration::from_seconds(10)),
+    first_token: 1,
+    has_independent_nodes: false,
+    supports_lock_key: true,
+    promises: |settings| match has_version(settings) {
+        true => Promises::new(Tokens::Counter, ComparedValue::Token),
+        false => Promises::new(Tokens::Absent, ComparedValue::Identity),
+    },
+    owner: Owner::Name,
+    releases_on_disconnect: false,
+    errors: ErrorNames::NONE,
+    client_defaults: LeaseSettings::plain,
+    validate: |_| None,
+    settings: &[STAMPED_BY, COMPARED_BY, VERSION_COLUMN, REENTRANT, AUTOCOMMIT],
+    faults: &[ADMIN_RELEASE, DELETE_RECORD, FAILOVER],
+    nodes: (1, 5),
+    acquire_code: &[
+        CodeLine(
+            "UPDATE lease SET holder = :client, version = version + 1,",
+            Some(CodeValue::Granted),
+        ),
+        CodeLine("    expires = clock_timestamp() + :ttl", Some(CodeValue::Expires)),
+        CodeLine("WHERE expires <= clock_timestamp() OR holder = :client", Some(CodeValue::HeldBy)),
+        CodeLine("RETURNING version", None),
+    ],
+    renew_code: &[
+        CodeLine("UPDATE lease SET expires = clock_timestamp() + :ttl", Some(CodeValue::Expires)),
+        CodeLine(
+            "WHERE version = :version AND expires > clock_timestamp()",
+            Some(CodeValue::RenewalDenied),
+        ),
+    ],
+    machine: || {
+        Transactions::machine(|settings| {
+            Rules {
+                clock: ClockKind::Wall,
+                has_tokens: has_version(settings),
+                hooks: if settings.is_set_to("reentrant", "no") { &NotReentrant } else { &() },
+                has_replica: true,
+                is_shared: true,
+                ..Rules::DEFAULT
+            }
+            .with_timestamp(settings)
+        })
+    },
+    vocabulary: Vocabulary {
+        own_store_snippet: Some("Check it in PostgreSQL itself"),
+        own_store_advice: "Keep the data in the same database, and check the lease row's version \
+            in each write",
+        own_store_settings: &[("version_column", "yes")],
+        server_clock_settings: SERVER_CLOCK_SETTINGS,
+        token_snippet: Some("Get the token"),
+        ..Vocabulary::with_token("a version column in the lease row", &[("version_column", "yes")])
+    },
+};
+
+const VERSION_COLUMN: (Setting, Value) = (
+    Setting {
+        key: "version_column",
+        kind: Kind::Keyword(|| vec!["yes", "no"]),
+        description: "Whether the row has a version. Without one, there is no token, and the \
+            `lock-key` check compares the holder's name",
+    },
+    Value::Keyword("yes"),
+);
+
+const REENTRANT: (Setting, Value) = (
+    Setting {
+        key: "reentrant",
+        kind: Kind::Keyword(|| vec!["yes", "no"]),
+        description: "Whether a request with the holder's name is granted before the lease expires",
+    },
+    Value::Keyword("yes"),
+);
+
+const AUTOCOMMIT: (Setting, Value) = (
+    Setting {
+        key: "autocommit",
+        kind: Kind::Keyword(|| vec!["yes", "no"]),
+        description: "Whether a lock request commits automatically. If not, the row stays locked, \
+            regardless of the TTL, until the client commits or its connection closes",
+    },
+    Value::Keyword("yes"),
+);
+
+fn has_version(settings: &Settings) -> bool {
+    settings.is_set_to("version_column", "yes")
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use crate::model::service::tests::{decisions, holder};
+    use crate::scenario::{Document, compile, simulate};
+    use crate::sim::protocol::{GrantEnd, Note};
+    use crate::sim::time::Instant;
+    use crate::trace::RecordKind;
+
+    /// Returns the database's notes, with times in tenths of a second.
+    fn notes(service: &str, client: &str, steps: &str) -> Vec<(u64, Note)> {
+        let text = format!(
+            r#"{{ "leaseline": 1, "until": "40s", "network": {{ "one_way": "100ms" }},
+                "service": {{ "system": "database", {service} }},
+                "clients": [ {{ "name": "A", {client} "steps": [ {steps} ] }} ] }}"#
+        );
+        let document = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}"));
+        let plan = compile(&document.scenario).unwrap_or_else(|errors| panic!("{errors}")).plan;
+        let service_notes = simulate(&plan).records.into_iter().filter_map(|record| {
+            let at = record.at.since(Instant::ZERO).micros() / 100_000;
+            match record.kind {
+                RecordKind::Note { note, .. } if record.process == plan.run_info.service() => {
+                    Some((at, note))
+                }
+                _ => None,
+            }
+        });
+        service_notes.collect()
+    }
+
+    fn expiry_times(notes: &[(u64, Note)]) -> Vec<u64> {
+        let is_expiry = |note: &Note| matches!(note, Note::GrantEnded { by: GrantEnd::Expiry, .. });
+        notes.iter().filter(|(_, note)| is_expiry(note)).map(|(at, _)| *at).collect()
+    }
+
+    #[test]
+    fn forward_clock_step_expires_the_lease_early() {
+        let with_step = r#""clock": { "steps": [ { "at": "4s", "by": "1h" } ] }"#;
+        assert_eq!(expiry_times(&notes(with_step, "", r#"{ "acquire": {} }"#)), [40]);
+        assert_eq!(expiry_times(&notes(r#""ttl": "10s""#, "", r#"{ "acquire": {} }"#)), [101]);
+    }
+
+    #[test]
+    fn backward_clock_step_revives_an_expired_lease() {
+        let steps = r#""clock": { "steps": [ { "at": "15s", "by": "-10s" } ] }"#;
+        let notes = notes(steps, "", r#"{ "acquire": {} }"#);
+        assert_eq!(expiry_times(&notes), [101, 201]);
+        let is_revival =
+            |(at, note): &(u64, Note)| *at == 150 && matches!(note, Note::GrantRevived { .. });
+        assert!(notes.iter().any(is_revival), "{notes:?}");
+    }
+
+    #[test]
+    fn lagging_client_clock_shortens_a_client_stamped_lease() {
+        let clock = r#""clock": { "offset": "-6s" },"#;
+        let expiries = |stamped_by: &str| {
+            expiry_times(&notes(
+                &format!(r#""stamped_by": "{stamped_by}""#),
+                clock,
+                r#"{ "acquire": {} }"#,
+            ))
+        };
+        assert_eq!(expiries("client"), [40]);
+        assert_eq!(expiries("service"), [101]);
+    }
+
+    #[test]
+    fn clients_with_equally_wrong_clocks_exclude_each_other_if_they_compare_the_expiry() {
+        let grants = |compared_by: &str| {
+            let mut a = holder("A", "0s", "15s");
+            let mut b = holder("B", "1s", "0s");
+            a["steps"].as_array_mut().expect("steps").push(json!({ "release": {} }));
+            a["lease"] = json!({ "renew_every": "4s" });
+            for client in [&mut a, &mut b] {
+                client["clock"] = json!({ "offset": "-1h" });
+            }
+            let service =
+                json!({ "system": "database", "stamped_by": "client", "compared_by": compared_by });
+            let mut log = decisions(json!({ "service": service, "clients": [a, b] }));
+            log.retain(|line| line.contains("grants B"));
+            log
+        };
+        assert_eq!(grants("service"), ["1.1 grants B #2"]);
+        assert_eq!(grants("client"), ["15.6 grants B #2"]);
+    }
+
+    #[test]
+    fn failover_reuses_a_version() {
+        let log = decisions(json!({
+            "service": { "system": "database", "ttl": "30s" },
+            "clients": [holder("A", "0s", "1m"), holder("B", "8s", "0s")],
+            "faults": [{ "at": "7s", "service": "failover" }],
+        }));
+        assert_eq!(log[..3], ["0.1 grants A #1", "7.0 ends A: state-lost", "8.1 grants B #1"]);
+    }
+
+    #[test]
+    fn renewal_succeeds_only_before_expiry() {
+        let renewing = r#""lease": { "renew_every": "4s" },"#;
+        let in_time = notes(r#""ttl": "5s""#, renewing, r#"{ "acquire": {} }, { "work": "1s" }"#);
+        assert!(expiry_times(&in_time).is_empty());
+        assert!(in_time.iter().any(|(_, note)| matches!(note, Note::Renewed { .. })));
+        let late = notes(r#""ttl": "3s""#, renewing, r#"{ "acquire": {} }, { "work": "1s" }"#);
+        assert!(late.iter().any(|(_, note)| matches!(note, Note::Denied { .. })));
+    }
+}

@@ -1,0 +1,53 @@
+//! The optional features of a lock service, which determine the settings that take effect.
+
+use crate::sim::protocol::{ReleaseChecks, RenewalMode};
+use crate::sim::time::Duration;
+
+/// The optional behavior of a lock service. Using an unsupported feature causes a warning.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Features {
+    /// Whether a lock can expire.
+    pub(crate) has_ttl: bool,
+    /// Whether clients, rather than the server, decide that a lock has expired.
+    pub(crate) has_client_side_expiry: bool,
+    /// Whether the server waits for twice the TTL.
+    pub(crate) doubles_ttl: bool,
+    /// Whether grants carry a token.
+    pub(crate) has_tokens: bool,
+    /// Whether the tokens start at a value that the scenario cannot choose.
+    pub(crate) has_fixed_first_token: bool,
+    /// Whether a lock request from the identity that holds the lock is treated differently.
+    pub(crate) recognizes_holder: bool,
+    /// Whether a check of the lock compares the holder's identity.
+    pub(crate) checks_identity: bool,
+    /// Whether an identity is only a label, so that sharing one has no effect.
+    pub(crate) ignores_identity: bool,
+    /// Whether a client can release or adopt the lock that an unanswered request created.
+    pub(crate) tracks_requests: bool,
+    /// Whether a denial tells the client when to retry.
+    pub(crate) reports_remaining_ttl: bool,
+    /// Whether the server can notify a holder of a lost lock.
+    pub(crate) has_events: bool,
+    /// Whether a lock request opens a session, which the client must keep alive from then on.
+    pub(crate) has_sessions: bool,
+    /// Whether a lock request opens a transaction, which ends with a commit or a disconnect.
+    pub(crate) has_transactions: bool,
+    /// Whether a holder is told the wall clock timestamp from which its expiry counts.
+    pub(crate) has_timestamp: bool,
+    /// Whether the stored expiry comes from the requesting client's wall clock.
+    pub(crate) stores_client_clocks: bool,
+    /// Whether a lock request compares the stored expiry with the requesting client's wall clock.
+    pub(crate) compares_client_clocks: bool,
+    /// Whether all nodes use one record and one token counter.
+    pub(crate) is_shared: bool,
+    /// The kinds of renewal that a client can choose from. Empty if there is no choice.
+    pub(crate) renewal_modes: &'static [RenewalMode],
+    /// The kinds of release that a client can choose from. Empty if there is no choice.
+    pub(crate) release_checks: &'static [ReleaseChecks],
+    /// Whether a former holder's release reports success, which hides the loss from that client.
+    pub(crate) confirms_stale_release: bool,
+    /// Whether a release marks the work as done, so that nobody is granted the lock again.
+    pub(crate) release_completes_job: bool,
+    /// A system-specific setting that the server caps, as its key and its effective value.
+    pub(crate) capped_setting: Option<(&'static str, Duration)>,
+}

@@ -1,0 +1,181 @@
+//! Models of lock services.
+//!
+//! Each system has one file, with a [`Description`] that is listed in [`System::ALL`]. The rest of
+//! the program knows a system only through that description.
+//!
+//! Most systems share one of three state machines: `record` (the server checks an expiry time),
+//! `sessions` (the lock belongs to a session) and `cas_store` (clients decide when the lock has
+//! expired). A system configures its state machine with `Rules`, and implements `Hooks` for any
+//! behavior of its own.
+
+mod ballots;
+mod cas_store;
+mod description;
+mod features;
+mod node;
+mod promises;
+mod record;
+mod sessions;
+#[cfg(test)]
+mod tests;
+mod timestamp;
+mod transactions;
+mod vocabulary;
+
+use std::cell::{Cell, RefCell};
+
+pub(crate) use description::ConfigError;
+pub use description::{CodeLine, CodeValue, Description, FaultEffect, Owner, ServiceFault, System};
+pub(crate) use features::Features;
+pub(crate) use node::IDLE_TIMEOUT;
+pub use node::Settings;
+pub(crate) use promises::Change;
+pub use promises::{ComparedValue, Precondition, Promises, TokenReset, Tokens};
+pub use raft_term::systems_using;
+pub(crate) use vocabulary::Vocabulary;
+
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::{GrantId, ProcessId};
+use crate::sim::kernel::{Readings, Wake};
+use crate::sim::protocol::{Effects, Membership, Payload};
+
+use ballots::Ballot;
+use node::{Machine, Node, Requester, note_until, notify_client};
+
+mod advisory;
+mod azure;
+mod consul;
+mod database;
+mod dynamodb;
+mod etcd;
+mod generic;
+mod job_queue;
+mod kafka;
+mod kafka_controller;
+mod kafka_group;
+mod kubernetes;
+mod object_store;
+#[cfg(test)]
+mod pair;
+mod raft_term;
+mod redis;
+mod redisson;
+mod redlock;
+mod zookeeper;
+
+/// The keywords of the service faults that need no failure and no administrator.
+pub(crate) const ROUTINE_FAULTS: [&str; 1] = [kafka_group::REBALANCE.keyword];
+
+impl System {
+    /// Every lock service, in menu order. The first is the default.
+    pub const ALL: &'static [Self] = &[
+        Self(&generic::DESCRIPTION),
+        Self(&database::DESCRIPTION),
+        Self(&redis::DESCRIPTION),
+        Self(&redisson::DESCRIPTION),
+        Self(&redlock::DESCRIPTION),
+        Self(&kafka::DESCRIPTION),
+        Self(&kafka_controller::DESCRIPTION),
+        Self(&kafka_group::DESCRIPTION),
+        Self(&advisory::DESCRIPTION),
+        Self(&azure::DESCRIPTION),
+        Self(&raft_term::DESCRIPTION),
+        Self(&etcd::DESCRIPTION),
+        Self(&zookeeper::DESCRIPTION),
+        Self(&consul::DESCRIPTION),
+        Self(&kubernetes::DESCRIPTION),
+        Self(&dynamodb::DESCRIPTION),
+        Self(&object_store::DESCRIPTION),
+        Self(&job_queue::DESCRIPTION),
+        #[cfg(test)]
+        Self(&pair::DESCRIPTION),
+    ];
+}
+
+/// The nodes of a run's lock service. Can be reused across runs.
+#[derive(Debug, Default)]
+pub(crate) struct Service {
+    system: System,
+    nodes: Vec<Box<dyn Machine>>,
+    grant_count: Cell<u32>,
+    ballots: RefCell<Vec<Ballot>>,
+}
+
+clone_in_place!(Service { system, nodes, grant_count, ballots });
+
+impl Service {
+    /// Resets the state that all nodes share.
+    fn reset_shared_state(&mut self, settings: &Settings) {
+        if self.system != settings.system {
+            self.nodes.clear();
+            self.system = settings.system;
+        }
+        let missing = usize::from(settings.node_count).saturating_sub(self.nodes.len());
+        self.nodes.extend((0..missing).map(|_| (settings.system.machine)()));
+        self.grant_count.set(0);
+        self.ballots.get_mut().clear();
+    }
+
+    /// Resets node `me` for a new run. The first node must be reset before the others.
+    pub(crate) fn reset(
+        &mut self,
+        settings: &Settings,
+        me: ProcessId,
+        now: Readings,
+        out: &mut Effects,
+    ) {
+        if me == settings.first_node {
+            self.reset_shared_state(settings);
+        }
+        let node =
+            Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
+        self.nodes[index_of(settings, me)].reset(&node, out);
+    }
+
+    /// Handles an event at node `me`.
+    pub(crate) fn wake(
+        &mut self,
+        settings: &Settings,
+        me: ProcessId,
+        now: Readings,
+        wake: Wake<Payload>,
+        out: &mut Effects,
+    ) {
+        let node =
+            Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
+        let index = index_of(settings, me);
+        let index = if index > 0 && self.nodes[0].is_shared() { 0 } else { index };
+        self.nodes[index].wake(&node, wake, out);
+    }
+
+    /// Returns whether a write made under `grant` passes the first node's `lock-key` check when
+    /// that node's clocks read `now`.
+    pub(crate) fn holds(
+        &self,
+        settings: &Settings,
+        now: Readings,
+        grant: Option<GrantId>,
+        membership: Membership,
+    ) -> bool {
+        let me = settings.first_node;
+        let node =
+            Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
+        match grant {
+            Some(grant) => {
+                self.nodes[0].holds(&node, grant)
+                    || self.nodes[0].is_member(&node, grant, membership)
+            }
+            None => self.nodes[0].accepts_write_without_grant(now),
+        }
+    }
+
+    /// Reports that a resource in the service's own store accepted a write when the first node's
+    /// clocks read `now`.
+    pub(crate) fn store_changed(&mut self, now: Readings) {
+        self.nodes[0].store_changed(now);
+    }
+}
+
+fn index_of(settings: &Settings, node: ProcessId) -> usize {
+    node.index() - settings.first_node.index()
+}

@@ -1,0 +1,196 @@
+//! The interface between a lock service node and the simulator.
+
+use std::cell::{Cell, RefCell};
+use std::fmt;
+
+use crate::model::service::ballots::Ballot;
+use crate::model::service::{Features, System};
+use crate::sim::id::{FencingToken, GrantId, ProcessId};
+use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake, When};
+use crate::sim::protocol::{
+    DenialReason, Effects, Membership, MessageName, Note, Payload, RequestKind, Ttl,
+};
+use crate::sim::setting::{SettingType as _, Value};
+use crate::sim::time::Duration;
+
+/// The key of the setting that takes the place of a TTL if a lock belongs to a connection.
+pub(crate) const IDLE_TIMEOUT: &str = "idle_timeout";
+
+/// The key of the setting for the interval at which the server deletes unused locks.
+pub(super) const CLEANUP_INTERVAL_KEY: &str = "cleanup_interval";
+/// The key of the setting for the idle time after which the server forgets a lock.
+pub(super) const ID_EXPIRY_KEY: &str = "id_expiry";
+
+/// The state machine of one node. It sees only its messages, clocks and settings.
+pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
+    /// Returns the optional behavior that this state machine implements.
+    fn features(&self, settings: &Settings) -> Features;
+
+    /// Resets the node for a new run. It may set timers and send messages to its peers.
+    fn reset(&mut self, node: &Node<'_>, out: &mut Effects);
+
+    /// Handles one event.
+    fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects);
+
+    /// Returns whether a write made under `grant` passes the `lock-key` check, which must compare
+    /// only the value that the system's [promises](Settings::promises) declare.
+    fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool;
+
+    /// Returns whether the `lock-key` check passes for the former holder of `grant`, because it has
+    /// rejoined its group.
+    fn is_member(&self, _: &Node<'_>, _grant: GrantId, _: Membership) -> bool {
+        false
+    }
+
+    /// Returns whether the `lock-key` check passes for a client that has never held the lock.
+    fn accepts_write_without_grant(&self, _now: Readings) -> bool {
+        false
+    }
+
+    /// Called when a resource in the service's own store accepts a write.
+    fn store_changed(&mut self, _now: Readings) {}
+
+    /// Returns whether all nodes are hosts of one store. If so, the first node's state machine
+    /// serves them all.
+    fn is_shared(&self) -> bool {
+        false
+    }
+
+    /// Returns the TTL that the service grants when a client asks for `requested`.
+    fn granted_ttl(&self, _: &Settings, requested: Ttl) -> Ttl {
+        requested
+    }
+
+    /// Returns the longest time a healthy service lets a holder keep the lock without renewing.
+    fn failover_time(&self, _: &Settings, ttl: Duration) -> Duration {
+        ttl
+    }
+}
+
+/// `Clone` for boxed machines.
+pub(crate) trait CloneMachine {
+    fn clone_box(&self) -> Box<dyn Machine>;
+}
+
+impl<M: Machine + Clone + 'static> CloneMachine for M {
+    fn clone_box(&self) -> Box<dyn Machine> {
+        Box::new(self.clone())
+    }
+}
+
+impl Clone for Box<dyn Machine> {
+    fn clone(&self) -> Self {
+        (**self).clone_box()
+    }
+}
+
+/// The settings of a lock service, with all defaults filled in.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Settings {
+    /// The system to simulate.
+    pub system: System,
+    /// The token of the first grant.
+    pub first_token: FencingToken,
+    /// The first node. The others have consecutive ids.
+    pub first_node: ProcessId,
+    /// The number of nodes.
+    pub node_count: u8,
+    /// The seed for races between clients.
+    pub seed: u64,
+    /// The values of the system-specific settings, in the order in which the system lists them.
+    pub values: Vec<Value>,
+    /// The keyword of each service fault, with its index in
+    /// [`Setup::faults`](crate::sim::kernel::Setup::faults).
+    pub faults: Vec<(u16, &'static str)>,
+}
+
+impl Settings {
+    /// Returns the time after which the server closes a silent holder's connection, if it does.
+    pub fn idle_timeout(&self) -> Option<Duration> {
+        self.duration(IDLE_TIMEOUT)
+    }
+
+    /// Returns the system-specific durations that can delay a failover.
+    pub(crate) fn timeouts(&self) -> impl Iterator<Item = Duration> {
+        let keys = self.system.settings.iter().map(|(setting, _)| setting.key);
+        keys.filter(|key| ![CLEANUP_INTERVAL_KEY, ID_EXPIRY_KEY].contains(key))
+            .filter_map(|key| self.duration(key))
+    }
+
+    /// Returns the value of a system-specific setting.
+    pub(super) fn value(&self, key: &str) -> Option<Value> {
+        let index = self.system.settings.iter().position(|(setting, _)| setting.key == key)?;
+        self.values.get(index).copied()
+    }
+
+    /// Returns the value of a duration setting, or `None` if it is "never".
+    pub(super) fn duration(&self, key: &str) -> Option<Duration> {
+        self.value(key).and_then(Duration::from_value)
+    }
+
+    /// Returns whether the setting `key` is set to `keyword`.
+    pub(super) fn is_set_to(&self, key: &str, keyword: &'static str) -> bool {
+        self.value(key) == Some(Value::Keyword(keyword))
+    }
+
+    /// Returns the keyword of a fault, or an empty string if it is not a service fault.
+    pub(super) fn fault_keyword(&self, fault: u16) -> &'static str {
+        let entry = self.faults.iter().find(|(index, _)| *index == fault);
+        entry.map_or("", |(_, keyword)| keyword)
+    }
+}
+
+/// The inputs of a node while it handles one event.
+pub(crate) struct Node<'a> {
+    pub(super) settings: &'a Settings,
+    pub(super) me: ProcessId,
+    pub(super) now: Readings,
+    /// The number of grants across all nodes.
+    pub(super) grant_count: &'a Cell<u32>,
+    pub(super) ballots: &'a RefCell<Vec<Ballot>>,
+}
+
+impl Node<'_> {
+    /// Returns a grant id that is unique across nodes. Real systems have no such id, but the
+    /// monitors need it.
+    pub(super) fn next_grant(&self) -> GrantId {
+        let count = self.grant_count.get();
+        self.grant_count.set(count + 1);
+        GrantId::after(count)
+    }
+}
+
+/// The return address of a request. Can be stored to respond later.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Requester {
+    pub(super) client: ProcessId,
+    pub(super) thread: Thread,
+    pub(super) label: Label,
+}
+
+impl Requester {
+    pub(super) fn respond(self, payload: Payload, out: &mut Effects) {
+        let label = MessageName::from_label(self.label).response().label();
+        out.push(Effect::Send { to: self.client, thread: self.thread, label, payload });
+    }
+
+    /// Records a denial and sends it.
+    pub(super) fn deny(self, request: RequestKind, reason: DenialReason, out: &mut Effects) {
+        out.push(Effect::Note(Note::Denied { client: self.client, request, reason }));
+        self.respond(Payload::Denied { reason }, out);
+    }
+}
+
+/// Sends an unsolicited event to a client. `n` is the number in the message's name.
+pub(super) fn notify_client(client: ProcessId, n: u16, payload: Payload, out: &mut Effects) {
+    let label = MessageName::new(client, RequestKind::Event, n).label();
+    out.push(Effect::Send { to: client, thread: Thread::Any, label, payload });
+}
+
+/// Adds `note` to the trace, along with the time at which the lease is due to expire, if any.
+pub(super) fn note_until(note: Note, until: Option<When>, out: &mut Effects) {
+    out.push(match until {
+        Some(when) => Effect::NoteUntil(note, when),
+        None => Effect::Note(note),
+    });
+}

@@ -1,0 +1,169 @@
+//! A test-only lock service that exercises timers, queues, events and peer messages.
+//!
+//! Each of its two nodes has a separate lock, and revokes it when the other node goes silent.
+
+use crate::model::service::promises::{ComparedValue, Promises, Tokens};
+use crate::model::service::{
+    Description, Effects, Features, Machine, Node, Owner, Requester, Settings, Vocabulary,
+    notify_client,
+};
+use crate::sim::id::{FencingToken, GrantId, ProcessId};
+use crate::sim::kernel::{Effect, Thread, Wake, When};
+use crate::sim::protocol::{
+    DenialReason, ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, RequestKind, Ttl,
+};
+use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::time::Duration;
+
+pub(super) const DESCRIPTION: Description = Description {
+    keyword: "pair",
+    name: "Pair",
+    title: "pair of nodes",
+    server: None,
+    description: "A lock service for tests.",
+    ttl: Ttl::Never,
+    first_token: 1,
+    has_independent_nodes: false,
+    supports_lock_key: true,
+    promises: |_| Promises::new(Tokens::Repeating, ComparedValue::Grant),
+    owner: Owner::Name,
+    releases_on_disconnect: false,
+    errors: ErrorNames::NONE,
+    client_defaults: LeaseSettings::plain,
+    validate: |_| None,
+    settings: &[
+        (
+            Setting {
+                key: "hello_every",
+                kind: Kind::POSITIVE,
+                description: "The interval between heartbeats",
+            },
+            Value::Duration(Duration::from_seconds(1)),
+        ),
+        (
+            Setting {
+                key: "queue",
+                kind: Kind::Keyword(|| vec!["yes", "no"]),
+                description: "Queueing",
+            },
+            Value::Keyword("yes"),
+        ),
+    ],
+    faults: &[],
+    nodes: (2, 2),
+    acquire_code: &[],
+    renew_code: &[],
+    machine: || Box::new(Pair::default()),
+    vocabulary: Vocabulary::DEFAULT,
+};
+
+#[derive(Clone, Debug, Default)]
+struct Pair {
+    holder: Option<(ProcessId, GrantId)>,
+    queue: Vec<Requester>,
+    denied_clients: Vec<ProcessId>,
+    heard_from_peer: bool,
+    tick_count: u16,
+}
+
+impl Machine for Pair {
+    fn features(&self, _: &Settings) -> Features {
+        Features { has_ttl: true, has_tokens: true, ..Features::default() }
+    }
+
+    fn reset(&mut self, node: &Node<'_>, out: &mut Effects) {
+        *self = Self { heard_from_peer: true, ..Self::default() };
+        set_timer(node, out);
+    }
+
+    fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
+        match wake {
+            Wake::Timer { .. } => self.tick(node, out),
+            Wake::Message { from, thread, label, payload } => {
+                let requester = Requester { client: from, thread, label };
+                match payload {
+                    Payload::Peer { .. } => self.heard_from_peer = true,
+                    Payload::Acquire { .. } if self.holder.is_none() => {
+                        self.grant(node, requester, out)
+                    }
+                    Payload::Acquire { waits: true, .. }
+                        if node.settings.is_set_to("queue", "yes") =>
+                    {
+                        self.queue.push(requester);
+                        out.push(Effect::Note(Note::Queued {
+                            client: from,
+                            token: None,
+                            is_fifo: true,
+                        }));
+                        requester.respond(Payload::Queued, out);
+                    }
+                    Payload::Acquire { .. } => {
+                        self.denied_clients.push(from);
+                        requester.deny(RequestKind::Acquire, DenialReason::Held, out);
+                    }
+                    Payload::Release { grant, .. } => {
+                        requester.respond(Payload::Released { grant }, out);
+                        self.free_lock(node, GrantEnd::Release, out);
+                    }
+                    _ => {}
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
+        self.holder.is_some_and(|(_, held)| held == grant)
+    }
+}
+
+impl Pair {
+    /// Sends a heartbeat, and revokes the lease if none has arrived since the last tick.
+    fn tick(&mut self, node: &Node<'_>, out: &mut Effects) {
+        self.tick_count += 1;
+        let first = node.settings.first_node;
+        let to = if node.me == first { ProcessId(first.0 + 1) } else { first };
+        let label = MessageName::new(node.me, RequestKind::Peer, self.tick_count).label();
+        let payload = Payload::Peer { description: "says hello", data: [0, 0] };
+        out.push(Effect::Send { to, thread: Thread::Any, label, payload });
+        if !std::mem::take(&mut self.heard_from_peer)
+            && let Some((client, grant)) = self.holder
+        {
+            notify_client(client, self.tick_count, Payload::LeaseLost { grant }, out);
+            self.free_lock(node, GrantEnd::StateLost, out);
+        }
+        set_timer(node, out);
+    }
+
+    fn grant(&mut self, node: &Node<'_>, requester: Requester, out: &mut Effects) {
+        let grant = node.next_grant();
+        let client = requester.client;
+        let token = Some(FencingToken(grant.0.get().into()));
+        self.holder = Some((client, grant));
+        out.push(Effect::Note(Note::Granted { grant, client, token }));
+        requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
+    }
+
+    /// Ends the lease, grants it to the next waiter, and notifies the clients that were denied.
+    fn free_lock(&mut self, node: &Node<'_>, by: GrantEnd, out: &mut Effects) {
+        let Some((_, grant)) = self.holder.take() else {
+            return;
+        };
+        out.push(Effect::Note(Note::GrantEnded { grant, by }));
+        if !self.queue.is_empty() {
+            let next = self.queue.remove(0);
+            self.grant(node, next, out);
+        }
+        for client in self.denied_clients.drain(..) {
+            notify_client(client, self.tick_count, Payload::LockAvailable, out);
+        }
+    }
+}
+
+fn set_timer(node: &Node<'_>, out: &mut Effects) {
+    let Some(Value::Duration(tick)) = node.settings.value("hello_every") else {
+        return;
+    };
+    let when = When::Monotonic(node.now.monotonic + tick);
+    out.push(Effect::SetTimer { slot: 0, thread: Thread::Any, when });
+}

@@ -1,0 +1,173 @@
+//! The promises that a lock service makes about its tokens and its `lock-key` check.
+
+use crate::model::service::record::RESTART_WITHOUT_STATE;
+use crate::model::service::{ServiceFault, Settings, kafka, kafka_group};
+use crate::sim::id::{FencingToken, GrantId, IdentityId};
+
+/// The properties of a configured lock service on which the guarantee analysis relies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Promises {
+    /// The ordering guarantee of the fencing tokens.
+    pub tokens: Tokens,
+    /// The value that the `lock-key` check compares, if the system supports that check.
+    pub lock_key: ComparedValue,
+    /// Whether that value is an epoch, which stays valid after its grant ends, until the next
+    /// grant.
+    pub checks_epoch: bool,
+    /// Whether the service tells a holder that its grant has ended only if it has. Consul, for
+    /// example, also reports a failed watch.
+    pub reports_only_real_losses: bool,
+    /// The keyword of a token-resetting fault that also happens by itself, if the lock is left idle
+    /// for long enough.
+    pub idle_reset: Option<&'static str>,
+    /// A limit of the service's own store that the simulator does not model, as a lowercase clause.
+    /// Every answer that relies on `lock-key` ends with it.
+    pub caveat: Option<&'static str>,
+    /// The conditions that clients must meet for the `lock-key` check to protect them.
+    pub preconditions: &'static [Precondition],
+}
+
+/// A condition on the code or configuration of a lock service's clients.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Precondition {
+    /// The ID of the assumption.
+    pub(crate) id: &'static str,
+    /// A clause that completes the sentence "Assumes that ...".
+    pub(crate) clause: &'static str,
+    /// The way to simulate clients that do not meet the condition, if there is one.
+    pub(crate) violation: Option<Violation>,
+}
+
+/// A change to a design that stands for an unmet [`Precondition`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Violation {
+    pub(crate) change: Change,
+    /// A clause that can follow "if".
+    pub(crate) clause: &'static str,
+}
+
+/// The edit behind a [`Violation`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Change {
+    /// Sets the service setting with this key to this keyword.
+    Setting(&'static str, &'static str),
+    /// Turns every work step into a wait step, during which the client polls.
+    PollDuringWork,
+}
+
+impl Precondition {
+    /// The preconditions of all lock services.
+    pub(crate) const ALL: [Self; 3] = [
+        kafka::READ_COMMITTED,
+        kafka_group::REBALANCE_LISTENER,
+        kafka_group::NO_POLL_BEFORE_COMMIT,
+    ];
+}
+
+impl Promises {
+    pub(super) const fn new(tokens: Tokens, lock_key: ComparedValue) -> Self {
+        Self {
+            tokens,
+            lock_key,
+            checks_epoch: false,
+            reports_only_real_losses: false,
+            idle_reset: None,
+            caveat: None,
+            preconditions: &[],
+        }
+    }
+}
+
+/// The ordering guarantee of a lock service's tokens, from weakest to strongest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tokens {
+    /// The service issues no tokens.
+    Absent,
+    /// Two holders can get the same token even if no service fault occurs.
+    Repeating,
+    /// The [ordinary](TokenReset::Ordinary) fault with this keyword resets the counter.
+    ResetBy(&'static str),
+    /// Like [`Tokens::Counter`], but consecutive grants to one owner ID share a token.
+    PerOwner,
+    /// Each grant has a higher token than the last, unless an
+    /// [exceptional](TokenReset::Exceptional) fault resets the node's counter.
+    Counter,
+    /// Each grant has a higher token than the last, under all of the system's faults.
+    Durable,
+}
+
+/// The value that the `lock-key` check compares to decide whether a writer holds the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ComparedValue {
+    /// A value that belongs to one grant only, such as a revision or a random number.
+    Grant,
+    /// The token, which identifies a grant only until the counter is reset.
+    Token,
+    /// The owner ID, which stays the same when its owner acquires the lock again.
+    Identity,
+    /// The writer's membership in a group, whether or not the writer holds the lock.
+    Membership {
+        /// Whether a former holder rejoins only when it polls, and not with a heartbeat.
+        needs_poll: bool,
+    },
+}
+
+/// The effect of a service fault on the token counter.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TokenReset {
+    /// The fault leaves the counter alone.
+    Never,
+    /// The fault can reset the counter, and it occurs in normal operation of a default
+    /// installation.
+    Ordinary,
+    /// Like [`TokenReset::Ordinary`], but only while the lock has no holder or waiter.
+    WhenIdle,
+    /// The fault can reset the counter, but a design may assume that it does not happen. The text
+    /// completes the sentence "Assumes that ...".
+    Exceptional(&'static str),
+}
+
+impl Settings {
+    /// Returns the promises that the lock service makes with these settings.
+    pub fn promises(&self) -> Promises {
+        (self.system.promises)(self)
+    }
+
+    /// Returns whether `fault` can occur in normal operation with these settings.
+    pub fn is_ordinary(&self, fault: &ServiceFault) -> bool {
+        let is_prevented =
+            fault.keyword == RESTART_WITHOUT_STATE.keyword && self.is_set_to("appendonly", "yes");
+        !is_prevented && !matches!(fault.token_reset, TokenReset::Exceptional(_))
+    }
+}
+
+/// The owner ID and token of every grant of a single-node service, in order.
+///
+/// A real write carries these values itself. A simulated write carries only the ID of its grant.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Credentials(Vec<(IdentityId, Option<FencingToken>)>);
+
+impl Credentials {
+    pub(super) fn clear(&mut self) {
+        self.0.clear();
+    }
+
+    /// Records the next grant.
+    pub(super) fn push(&mut self, identity: IdentityId, token: Option<FencingToken>) {
+        self.0.push((identity, token));
+    }
+
+    /// Returns whether the `lock-key` check accepts a write made under `grant` while `current`
+    /// holds the lock.
+    pub(super) fn matches(&self, settings: &Settings, grant: GrantId, current: GrantId) -> bool {
+        let (identity, token) = self.0[grant.index()];
+        let (current_identity, current_token) = self.0[current.index()];
+        match settings.promises().lock_key {
+            ComparedValue::Grant => grant == current,
+            ComparedValue::Token => token == current_token,
+            ComparedValue::Identity | ComparedValue::Membership { .. } => {
+                identity == current_identity
+            }
+        }
+    }
+}

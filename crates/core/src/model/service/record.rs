@@ -1,0 +1,761 @@
+//! The state machine for a single lease record with a holder, an expiry and a token counter.
+//!
+//! This models a database row or a key in a store. Expiry is lazy: the server notices it on the
+//! next request. An alarm records the true time of expiry in the trace.
+
+use std::fmt;
+
+use crate::model::service::promises::{Credentials, TokenReset};
+use crate::model::service::{
+    Effects, FaultEffect, Features, Machine, Node, Requester, ServiceFault, Settings, note_until,
+    notify_client,
+};
+use crate::sim::id::{FencingToken, GrantId, IdentityId, ProcessId};
+use crate::sim::kernel::{Effect, Label, Readings, Wake};
+use crate::sim::protocol::{
+    ClockKind, DenialReason, GrantEnd, MessageName, Note, Payload, ReleaseChecks, RenewalMode,
+    RequestKind, Ttl,
+};
+use crate::sim::time::LocalTime;
+
+pub(super) const RESTART_WITHOUT_STATE: ServiceFault = ServiceFault {
+    keyword: "restart-without-state",
+    predicate: "lost its state in a restart",
+    title: "lock service restart with data loss",
+    short_title: Some("restart with data loss"),
+    description: "the service restarts and loses the holder and the token counter; `for` sets the \
+        downtime",
+    effect: FaultEffect::Restart,
+    token_reset: TokenReset::Exceptional("the lock service never loses its token counter"),
+};
+pub(super) const EVICT: ServiceFault = ServiceFault {
+    keyword: "evict",
+    predicate: "dropped the lease",
+    title: "loss of the lease record",
+    short_title: None,
+    description: "the service silently loses the lease record but keeps the token counter",
+    effect: FaultEffect::Notify,
+    token_reset: TokenReset::Never,
+};
+pub(super) const ADMIN_RELEASE: ServiceFault = ServiceFault {
+    keyword: "admin-release",
+    predicate: "revoked the lease early",
+    title: "release by an administrator",
+    short_title: None,
+    description: "an administrator ends the lease; the token counter is kept",
+    effect: FaultEffect::Notify,
+    token_reset: TokenReset::Never,
+};
+pub(super) const DELETE_RECORD: ServiceFault = ServiceFault {
+    keyword: "delete-record",
+    predicate: "had its lease record deleted",
+    title: "deletion of the lease record",
+    short_title: None,
+    description: "the lease record is deleted, which resets the token counter",
+    effect: FaultEffect::Notify,
+    token_reset: TokenReset::Exceptional("nobody deletes the lease record"),
+};
+
+pub(super) const FAILOVER: ServiceFault = ServiceFault {
+    keyword: "failover",
+    predicate: "failed over to a lagging replica",
+    title: "failover to a replica",
+    short_title: None,
+    description: "the primary fails, and a replica that missed the last write takes over \
+        immediately",
+    effect: FaultEffect::Notify,
+    token_reset: TokenReset::Exceptional("no failover promotes a replica that lags behind"),
+};
+
+/// The parameters of one system.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Rules {
+    /// The server clock that expiry times are compared with.
+    pub(super) clock: ClockKind,
+    /// Whether the response to a grant or renewal includes its wall clock timestamp.
+    pub(super) has_timestamp: bool,
+    /// Whether a TTL counts from the client's wall clock instead.
+    pub(super) is_stamped_by_client: bool,
+    /// Whether lock requests and renewals compare the expiry with the client's wall clock instead.
+    /// The server's clock then decides nothing, and the trace shows the expiry one TTL after the
+    /// request.
+    pub(super) is_compared_by_client: bool,
+    /// Whether the record identifies the grant, by a random value, instead of the holder.
+    pub(super) identifies_grant: bool,
+    pub(super) has_tokens: bool,
+    /// Whether the server can notify a holder of a lost lock.
+    pub(super) has_events: bool,
+    pub(super) at_expiry: AtExpiry,
+    /// Whether a crash loses the record.
+    pub(super) is_in_memory: bool,
+    /// Whether the system can fail over to an asynchronous replica.
+    pub(super) has_replica: bool,
+    /// Whether all nodes use one record, each with its own clock.
+    pub(super) is_shared: bool,
+    /// Whether the system's own store accepts a write without a lease while the lock is free. Such
+    /// a write prevents the renewal of an expired lease.
+    pub(super) is_writable_when_free: bool,
+    pub(super) hooks: &'static dyn Hooks,
+}
+
+impl Rules {
+    /// A durable record with a token counter, checked against the monotonic clock.
+    pub(super) const DEFAULT: Self = Self {
+        clock: ClockKind::Monotonic,
+        has_timestamp: false,
+        is_stamped_by_client: false,
+        is_compared_by_client: false,
+        identifies_grant: false,
+        has_tokens: true,
+        has_events: true,
+        at_expiry: AtExpiry::Ends,
+        is_in_memory: false,
+        has_replica: false,
+        is_shared: false,
+        is_writable_when_free: false,
+        hooks: &(),
+    };
+}
+
+/// System-specific behavior. A system that needs only the defaults uses `()`.
+pub(super) trait Hooks: fmt::Debug + Sync {
+    /// Returns the new hold count when the holder acquires again, or `None` to deny the request.
+    fn on_reentry(&self, _hold_count: u32) -> Option<u32> {
+        Some(1)
+    }
+
+    /// Returns the response to a client that finds the lock held.
+    fn on_contention(&self, _: &mut Record, _now: Readings, _client: ProcessId) -> Payload {
+        Payload::Denied { reason: DenialReason::Held }
+    }
+
+    /// Returns whether [`Self::on_contention`] tells the client when to retry.
+    fn reports_remaining_ttl(&self) -> bool {
+        false
+    }
+
+    /// Called for a fault that the shared state machine does not handle.
+    fn on_fault(&self, _: &mut Record, _: &Node<'_>, _fault: &str, _: &mut Effects) {}
+}
+
+impl Hooks for () {}
+
+/// A lock that denies even its holder's requests.
+#[derive(Debug)]
+pub(super) struct NotReentrant;
+
+impl Hooks for NotReentrant {
+    fn on_reentry(&self, _hold_count: u32) -> Option<u32> {
+        None
+    }
+}
+
+/// The behavior of a lease at its expiry time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum AtExpiry {
+    /// The lease ends but its record remains, so setting the clock back revives it.
+    Ends,
+    /// The lease ends and its record is deleted.
+    Deleted,
+    /// The lease ends, but its holder can renew it until another client acquires it.
+    Revivable,
+    /// The lease remains valid until another client takes it over.
+    Preemptible,
+}
+
+/// The contents of the record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Lease {
+    grant: GrantId,
+    identity: IdentityId,
+    client: ProcessId,
+    /// The request that created the lease. Real clients put a random value in the record.
+    request: Label,
+    ttl: Ttl,
+    /// The expiry time on [`Rules::clock`], or `None` if the lease never expires.
+    pub(super) expires: Option<LocalTime>,
+    /// The reentrancy count.
+    hold_count: u32,
+    /// The expiry in the record. It differs from `expires` only if clients compare it.
+    stamp: Option<LocalTime>,
+    watch: bool,
+    /// Whether the end of the lease has been recorded in the trace.
+    has_ended: bool,
+    /// Whether an administrator or a write has broken the lease, which prevents renewal.
+    pub(super) is_broken: bool,
+}
+
+impl Lease {
+    fn new(grant: GrantId, request: Request) -> Self {
+        let Request { requester, identity, ttl, expires, stamp, watch, .. } = request;
+        Self {
+            grant,
+            identity,
+            client: requester.client,
+            request: requester.label,
+            ttl,
+            expires,
+            stamp,
+            hold_count: 1,
+            watch,
+            has_ended: false,
+            is_broken: false,
+        }
+    }
+}
+
+/// The state that is replicated.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Snapshot {
+    lease: Option<Lease>,
+    next_token: FencingToken,
+    latest_token: Option<FencingToken>,
+}
+
+/// The state machine of a node that keeps one record.
+#[derive(Clone, Debug)]
+pub(super) struct Record {
+    make_rules: fn(&Settings) -> Rules,
+    rules: Rules,
+    /// The latest lease, even if it has expired, unless its record was deleted.
+    pub(super) lease: Option<Lease>,
+    next_token: FencingToken,
+    latest_token: Option<FencingToken>,
+    /// The clients to notify of a release.
+    pub(super) subscribers: Vec<ProcessId>,
+    /// The state before the last write, which a failover restores.
+    replica: Snapshot,
+    /// The time of the last clean shutdown, which saves the record to disk.
+    saved_at: Option<LocalTime>,
+    credentials: Credentials,
+    /// The node that handled the last request. Its clock decides when the trace shows the expiry.
+    host: Option<ProcessId>,
+}
+
+/// An acquire or renew request.
+#[derive(Clone, Copy)]
+struct Request {
+    requester: Requester,
+    kind: RequestKind,
+    identity: IdentityId,
+    ttl: Ttl,
+    /// The client's wall clock when it sent the request.
+    wall: LocalTime,
+    expires: Option<LocalTime>,
+    stamp: Option<LocalTime>,
+    watch: bool,
+}
+
+impl Machine for Record {
+    fn features(&self, settings: &Settings) -> Features {
+        let rules = (self.make_rules)(settings);
+        Features {
+            has_ttl: true,
+            has_tokens: rules.has_tokens,
+            recognizes_holder: rules.hooks.on_reentry(1).is_some(),
+            checks_identity: !rules.identifies_grant,
+            has_events: rules.has_events,
+            is_shared: rules.is_shared,
+            has_timestamp: rules.has_timestamp,
+            stores_client_clocks: rules.is_stamped_by_client,
+            compares_client_clocks: rules.is_compared_by_client,
+            reports_remaining_ttl: rules.hooks.reports_remaining_ttl(),
+            renewal_modes: &RenewalMode::ALL,
+            release_checks: &[ReleaseChecks::Nothing, ReleaseChecks::Owner, ReleaseChecks::Grant],
+            tracks_requests: true,
+            ..Features::default()
+        }
+    }
+
+    fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
+        self.rules = (self.make_rules)(node.settings);
+        self.lease = None;
+        self.next_token = node.settings.first_token;
+        self.latest_token = None;
+        self.subscribers.clear();
+        self.replica = self.snapshot();
+        self.saved_at = None;
+        self.host = None;
+        self.credentials.clear();
+    }
+
+    fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
+        match wake {
+            Wake::Message { from, thread, label, payload } => {
+                if self.host.replace(node.me).is_some_and(|host| host != node.me) {
+                    self.handle_clock_step(node.now, out);
+                }
+                let requester = Requester { client: from, thread, label };
+                if self.rules.has_replica {
+                    let before = self.snapshot();
+                    self.handle_request(node, requester, payload, out);
+                    if before != self.snapshot() {
+                        self.replica = before;
+                    }
+                } else {
+                    self.handle_request(node, requester, payload, out);
+                }
+            }
+            Wake::Alarm | Wake::ClockStepped if self.host != Some(node.me) => {}
+            Wake::Alarm => self.note_expiry(node.now, out),
+            Wake::ClockStepped => self.handle_clock_step(node.now, out),
+            Wake::Fault { fault } => self.apply_fault(node, fault, out),
+            Wake::Crashed => {
+                if self.rules.is_in_memory && self.saved_at != Some(node.now.monotonic) {
+                    self.delete(node.settings, GrantEnd::StateLost, out);
+                }
+            }
+            Wake::Restarted
+            | Wake::Timer { .. }
+            | Wake::Step { .. }
+            | Wake::Shutdown
+            | Wake::ConnectionRefused { .. } => {}
+        }
+    }
+
+    fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool {
+        self.live_lease(node.now)
+            .is_some_and(|lease| self.credentials.matches(node.settings, grant, lease.grant))
+    }
+
+    fn is_shared(&self) -> bool {
+        self.rules.is_shared
+    }
+
+    fn accepts_write_without_grant(&self, now: Readings) -> bool {
+        self.rules.is_writable_when_free && self.live_lease(now).is_none()
+    }
+
+    /// A failover keeps the simulated data. Replication is in order, so the replica must then also
+    /// have every earlier write to the record.
+    fn store_changed(&mut self, now: Readings) {
+        if self.accepts_write_without_grant(now) {
+            // The lease stays in the record, so that its expiry is still noted.
+            self.lease = self.lease.map(|lease| Lease { is_broken: true, ..lease });
+        }
+        self.replica = self.snapshot();
+    }
+}
+
+impl Record {
+    pub(super) fn machine(make_rules: fn(&Settings) -> Rules) -> Box<dyn Machine> {
+        Box::new(Self::new(make_rules))
+    }
+
+    pub(super) fn new(make_rules: fn(&Settings) -> Rules) -> Self {
+        Self {
+            make_rules,
+            rules: Rules::DEFAULT,
+            lease: None,
+            next_token: FencingToken::default(),
+            latest_token: None,
+            subscribers: Vec::new(),
+            replica: Snapshot::default(),
+            saved_at: None,
+            host: None,
+            credentials: Credentials::default(),
+        }
+    }
+
+    /// Returns the replicated state. `has_ended` is cleared, because expiring is not a write.
+    fn snapshot(&self) -> Snapshot {
+        let lease = self.lease.map(|lease| Lease { has_ended: false, ..lease });
+        Snapshot { lease, next_token: self.next_token, latest_token: self.latest_token }
+    }
+
+    /// Returns the lease if it is still valid.
+    pub(super) fn live_lease(&self, now: Readings) -> Option<&Lease> {
+        let outlives_ttl = self.rules.at_expiry == AtExpiry::Preemptible;
+        self.lease
+            .as_ref()
+            .filter(|lease| !lease.has_ended && (outlives_ttl || self.is_unexpired(now, lease)))
+    }
+
+    /// Returns the lease if it is valid for a request that was sent at the client's `wall` time.
+    fn lease_seen_by(&self, now: Readings, wall: LocalTime) -> Option<Lease> {
+        if self.rules.is_compared_by_client {
+            self.lease.filter(|lease| lease.stamp.is_none_or(|expires| wall < expires))
+        } else {
+            self.live_lease(now).copied()
+        }
+    }
+
+    /// Returns whether a request that was sent at the client's `wall` time finds no valid lease.
+    pub(super) fn is_free(&self, now: Readings, wall: LocalTime) -> bool {
+        self.lease_seen_by(now, wall).is_none()
+    }
+
+    /// Returns the valid lease if `attempt` or an earlier attempt of that request created it.
+    fn lease_created_by(&self, now: Readings, attempt: Label) -> Option<Lease> {
+        let lease = self.live_lease(now).copied();
+        lease.filter(|lease| MessageName::is_attempt_up_to(lease.request, attempt))
+    }
+
+    fn is_unexpired(&self, now: Readings, lease: &Lease) -> bool {
+        lease.expires.is_none_or(|expires| self.rules.clock.read(now) < expires)
+    }
+
+    /// Returns the expiry and the stamp of a lease that starts now. `wall` is the client's clock.
+    fn expiry(&self, now: Readings, ttl: Ttl, wall: LocalTime) -> Option<(LocalTime, LocalTime)> {
+        let ttl = ttl.duration()?;
+        let by_server = self.rules.clock.read(now) + ttl;
+        Some(match (self.rules.is_stamped_by_client, self.rules.is_compared_by_client) {
+            (false, false) => (by_server, by_server),
+            (true, false) => (wall + ttl, wall + ttl),
+            (false, true) => (by_server, now.wall + ttl),
+            (true, true) => (by_server, wall + ttl),
+        })
+    }
+
+    /// Returns the timestamp that the response to `request` reports.
+    fn stamped_at(&self, now: Readings, request: &Request) -> Option<LocalTime> {
+        let wall = if self.rules.is_stamped_by_client { request.wall } else { now.wall };
+        self.rules.has_timestamp.then_some(wall)
+    }
+
+    fn handle_request(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        payload: Payload,
+        out: &mut Effects,
+    ) {
+        let now = node.now;
+        match payload {
+            Payload::Acquire { identity, ttl, watch, adopts, wall, .. } => {
+                let is_earlier = |lease: Lease| lease.request != requester.label;
+                if adopts && self.lease_created_by(now, requester.label).is_some_and(is_earlier) {
+                    self.end_grant(GrantEnd::Reacquired, out);
+                    // Otherwise the lease would still look valid by the client's clock.
+                    self.lease = None;
+                }
+                let (expires, stamp) = self.expiry(now, ttl, wall).unzip();
+                let kind = RequestKind::Acquire;
+                let watch = watch && self.rules.has_events;
+                let request =
+                    Request { requester, kind, identity, ttl, wall, expires, stamp, watch };
+                self.acquire(node, request, out);
+            }
+            Payload::Renew { identity, grant, renewal_mode, ttl, watch, wall } => {
+                let (expires, stamp) = self.expiry(now, ttl, wall).unzip();
+                let kind = RequestKind::Renew;
+                let watch = watch && self.rules.has_events;
+                let request =
+                    Request { requester, kind, identity, ttl, wall, expires, stamp, watch };
+                match renewal_mode {
+                    RenewalMode::Reacquire => self.acquire(node, request, out),
+                    RenewalMode::Overwrite => self.overwrite(now, request, grant, out),
+                    RenewalMode::Grant => {
+                        self.renew(now, request, |lease| lease.grant == grant, out)
+                    }
+                    RenewalMode::Owner => {
+                        self.renew(now, request, |lease| lease.identity == identity, out)
+                    }
+                }
+            }
+            Payload::Release { identity, grant, checks } => {
+                let is_match =
+                    |lease: &Lease| checks.allow(lease.identity == identity, lease.grant == grant);
+                if let Some(lease) = self
+                    .live_lease(now)
+                    .copied()
+                    .filter(|lease| is_match(lease) && lease.hold_count > 1)
+                {
+                    self.release_one_hold(now, lease, requester, out);
+                } else if self.release(now, requester, is_match, checks, out) {
+                    requester.respond(Payload::Released { grant }, out);
+                }
+            }
+            Payload::Rollback { attempt } if self.lease_created_by(now, attempt).is_some() => {
+                self.release(now, requester, |_| true, ReleaseChecks::Nothing, out);
+            }
+            Payload::Check { identity, grant } => {
+                let is_match = |lease: &Lease| match self.rules.identifies_grant {
+                    true => lease.grant == grant,
+                    false => lease.identity == identity,
+                };
+                let holds = self.live_lease(now).is_some_and(is_match);
+                let client = requester.client;
+                out.push(Effect::Note(Note::CheckServed { client, holds }));
+                requester.respond(Payload::CheckResponse { holds }, out);
+            }
+            Payload::GetLatestToken => {
+                requester.respond(Payload::LatestToken { token: self.latest_token }, out);
+            }
+            _ => {}
+        }
+    }
+
+    fn acquire(&mut self, node: &Node<'_>, request: Request, out: &mut Effects) {
+        let Request { requester, kind, identity, expires, .. } = request;
+        let mut hold_count = 1;
+        if let Some(lease) = self.lease_seen_by(node.now, request.wall) {
+            let is_own = lease.identity == identity && !lease.is_broken;
+            if is_own && let Some(count) = self.rules.hooks.on_reentry(lease.hold_count) {
+                hold_count = count;
+                self.end_grant(GrantEnd::Reacquired, out);
+            } else if self.rules.is_compared_by_client || self.is_unexpired(node.now, &lease) {
+                let client = requester.client;
+                let reason = DenialReason::Held;
+                out.push(Effect::Note(Note::Denied { client, request: kind, reason }));
+                requester.respond(self.rules.hooks.on_contention(self, node.now, client), out);
+                return;
+            } else {
+                self.end_grant(GrantEnd::Takeover, out);
+            }
+        } else {
+            self.note_expiry(node.now, out);
+            // The lease may have expired only by the client's clock.
+            self.end_grant(GrantEnd::Takeover, out);
+        }
+        if let Some(lease) = self.lease.as_ref().filter(|lease| lease.client != requester.client) {
+            notify_loss(lease, out);
+        }
+        let grant = node.next_grant();
+        let token = Some(self.next_token).filter(|_| self.rules.has_tokens);
+        self.latest_token = token;
+        self.credentials.push(identity, token);
+        self.next_token = FencingToken(self.next_token.0.saturating_add(1));
+        let client = requester.client;
+        self.lease = Some(Lease { hold_count, ..Lease::new(grant, request) });
+        self.note_until(Note::Granted { grant, client, token }, expires, out);
+        let stamped_at = self.stamped_at(node.now, &request);
+        requester.respond(Payload::Granted { grant, token, stamped_at }, out);
+    }
+
+    fn renew(
+        &mut self,
+        now: Readings,
+        request: Request,
+        is_match: impl Fn(&Lease) -> bool,
+        out: &mut Effects,
+    ) {
+        let is_revivable = self.rules.at_expiry == AtExpiry::Revivable;
+        let was_live = self.live_lease(now).is_some();
+        let is_valid = self.lease_seen_by(now, request.wall).is_some();
+        let is_renewable =
+            |lease: &Lease| is_match(lease) && !lease.is_broken && (is_valid || is_revivable);
+        let Some(lease) = self.lease.filter(is_renewable) else {
+            request.requester.deny(request.kind, self.denial_reason(is_match), out);
+            return;
+        };
+        let grant = lease.grant;
+        self.note_expiry(now, out);
+        self.lease = Some(Lease {
+            expires: request.expires,
+            stamp: request.stamp,
+            has_ended: false,
+            ..lease
+        });
+        let note = if was_live { Note::Renewed { grant } } else { Note::GrantRevived { grant } };
+        self.note_until(note, request.expires, out);
+        let stamped_at = self.stamped_at(now, &request);
+        request.requester.respond(Payload::Renewed { grant, stamped_at }, out);
+    }
+
+    /// Writes the record unconditionally. If `grant` has already ended, the write revives it.
+    fn overwrite(&mut self, now: Readings, request: Request, grant: GrantId, out: &mut Effects) {
+        let Request { requester, expires, .. } = request;
+        let current = self.live_lease(now).copied();
+        let note = if current.is_some_and(|lease| lease.grant == grant) {
+            Note::Renewed { grant }
+        } else {
+            if let Some(lease) = current {
+                self.end_grant(GrantEnd::Takeover, out);
+                notify_loss(&lease, out);
+            } else {
+                self.note_expiry(now, out);
+            }
+            Note::GrantRevived { grant }
+        };
+        self.lease = Some(Lease::new(grant, request));
+        self.note_until(note, expires, out);
+        let stamped_at = self.stamped_at(now, &request);
+        requester.respond(Payload::Renewed { grant, stamped_at }, out);
+    }
+
+    /// Decrements the reentrancy count, which also renews the lease.
+    fn release_one_hold(
+        &mut self,
+        now: Readings,
+        lease: Lease,
+        requester: Requester,
+        out: &mut Effects,
+    ) {
+        let grant = lease.grant;
+        let token = self.latest_token;
+        let expires = lease.ttl.duration().map(|ttl| self.rules.clock.read(now) + ttl);
+        self.lease = Some(Lease { expires, hold_count: lease.hold_count - 1, ..lease });
+        self.note_until(Note::Renewed { grant }, expires, out);
+        requester.respond(Payload::StillHeld { grant, token }, out);
+    }
+
+    /// Releases the lock, or sends a denial and returns `false`.
+    fn release(
+        &mut self,
+        now: Readings,
+        requester: Requester,
+        is_match: impl Fn(&Lease) -> bool,
+        checks: ReleaseChecks,
+        out: &mut Effects,
+    ) -> bool {
+        if let Some(lease) = self.live_lease(now).copied().filter(&is_match) {
+            self.end_grant(GrantEnd::Release, out);
+            // Delete the record. Otherwise the next `acquire` would tell this holder that it has
+            // lost the lease.
+            self.lease = None;
+            self.notify_subscribers(lease.grant, out);
+            if lease.client != requester.client {
+                notify_loss(&lease, out);
+            }
+        } else if (self.rules.at_expiry == AtExpiry::Revivable || self.rules.is_compared_by_client)
+            && self.lease.is_some_and(|lease| is_match(&lease))
+        {
+            // An expired lease may still be revived, or look valid to a client whose clock is
+            // behind.
+            self.lease = None;
+        } else if checks != ReleaseChecks::Nothing {
+            requester.deny(RequestKind::Release, self.denial_reason(is_match), out);
+            return false;
+        }
+        // An unconditional release succeeds even if the lock is free.
+        true
+    }
+
+    /// Returns the reason for denying a request that does not match a valid lease.
+    fn denial_reason(&self, is_match: impl Fn(&Lease) -> bool) -> DenialReason {
+        let is_expired = self.lease.as_ref().is_some_and(is_match);
+        if is_expired { DenialReason::Expired } else { DenialReason::NotHolder }
+    }
+
+    /// Notes the end of an expired lease in the trace, unless it has already been noted.
+    pub(super) fn note_expiry(&mut self, now: Readings, out: &mut Effects) {
+        if self.live_lease(now).is_none() {
+            let is_broken = self.lease.is_some_and(|lease| lease.is_broken);
+            self.end_grant(if is_broken { GrantEnd::AdminRelease } else { GrantEnd::Expiry }, out);
+        }
+    }
+
+    /// Reevaluates the lease, which a clock step can expire early or revive.
+    fn handle_clock_step(&mut self, now: Readings, out: &mut Effects) {
+        let Some(mut lease) = self.lease.filter(|_| self.rules.clock == ClockKind::Wall) else {
+            return;
+        };
+        if lease.has_ended && self.rules.at_expiry == AtExpiry::Deleted {
+            return;
+        }
+        let is_unexpired = lease.expires.is_none_or(|expires| now.wall < expires);
+        match (lease.has_ended, is_unexpired) {
+            (false, false) => self.end_grant(GrantEnd::Expiry, out),
+            (false, true) => self.set_alarm(lease.expires, out),
+            (true, true) => {
+                lease.has_ended = false;
+                self.lease = Some(lease);
+                self.note_until(Note::GrantRevived { grant: lease.grant }, lease.expires, out);
+            }
+            (true, false) => {}
+        }
+    }
+
+    /// Ends the lease but keeps its record.
+    fn end_grant(&mut self, by: GrantEnd, out: &mut Effects) {
+        if let Some(lease) = self.lease.as_mut().filter(|lease| !lease.has_ended) {
+            lease.has_ended = true;
+            out.push(Effect::Note(Note::GrantEnded { grant: lease.grant, by }));
+            out.push(Effect::CancelAlarm);
+        }
+    }
+
+    fn apply_fault(&mut self, node: &Node<'_>, fault: u16, out: &mut Effects) {
+        let by = match node.settings.fault_keyword(fault) {
+            keyword if keyword == RESTART_WITHOUT_STATE.keyword => GrantEnd::StateLost,
+            keyword if keyword == EVICT.keyword => GrantEnd::Evicted,
+            keyword if keyword == ADMIN_RELEASE.keyword => GrantEnd::AdminRelease,
+            keyword if keyword == DELETE_RECORD.keyword => GrantEnd::RecordDeleted,
+            keyword if keyword == FAILOVER.keyword => return self.fail_over(node.now, out),
+            "restart" => {
+                self.saved_at = Some(node.now.monotonic);
+                return;
+            }
+            keyword => return self.rules.hooks.on_fault(self, node, keyword, out),
+        };
+        self.delete(node.settings, by, out);
+    }
+
+    /// Deletes the record and, depending on the cause, resets the token counter.
+    fn delete(&mut self, settings: &Settings, by: GrantEnd, out: &mut Effects) {
+        let before = self.lease.filter(|lease| !lease.has_ended);
+        self.end_grant(by, out);
+        self.lease = None;
+        if matches!(by, GrantEnd::StateLost | GrantEnd::RecordDeleted) {
+            self.next_token = settings.first_token;
+            self.latest_token = None;
+        }
+        // Only deliberate deletions trigger a notification.
+        if matches!(by, GrantEnd::AdminRelease | GrantEnd::RecordDeleted)
+            && let Some(lease) = before
+        {
+            notify_loss(&lease, out);
+            if by == GrantEnd::AdminRelease {
+                self.notify_subscribers(lease.grant, out);
+            }
+        }
+    }
+
+    /// Tells the waiting clients that `grant` has been released.
+    fn notify_subscribers(&mut self, grant: GrantId, out: &mut Effects) {
+        for client in self.subscribers.drain(..) {
+            notify_client(client, grant.0.get() as u16, Payload::LockAvailable, out);
+        }
+    }
+
+    /// Promotes a replica that missed the last write.
+    fn fail_over(&mut self, now: Readings, out: &mut Effects) {
+        self.note_expiry(now, out);
+        let current = self.live_lease(now).copied();
+        let Snapshot { lease, next_token, latest_token } = self.replica;
+        let is_same = |lease: &Lease| current.is_some_and(|current| current.grant == lease.grant);
+        if !lease.as_ref().is_some_and(is_same) {
+            self.end_grant(GrantEnd::StateLost, out);
+        }
+        self.next_token = next_token;
+        self.latest_token = latest_token;
+        // If the replica has an earlier lease, the trace already shows its end. Mark that lease as
+        // ended so that the end is not noted twice.
+        self.lease = lease.map(|lease| Lease { has_ended: !is_same(&lease), ..lease });
+        match lease.filter(|lease| self.is_unexpired(now, lease)) {
+            Some(lease) if is_same(&lease) => {
+                self.set_alarm(lease.expires, out);
+            }
+            // The write that ended this lease was lost.
+            Some(lease) => {
+                self.lease = Some(lease);
+                self.note_until(Note::GrantRevived { grant: lease.grant }, lease.expires, out);
+            }
+            None => self.end_grant(GrantEnd::Expiry, out),
+        }
+    }
+
+    /// Adds `note` to the trace along with the expiry time, and sets the alarm for that time.
+    fn note_until(&self, note: Note, expires: Option<LocalTime>, out: &mut Effects) {
+        let expires = expires.filter(|_| self.rules.at_expiry != AtExpiry::Preemptible);
+        note_until(note, expires.map(|at| self.rules.clock.at(at)), out);
+        self.set_alarm(expires, out);
+    }
+
+    pub(super) fn set_alarm(&self, expires: Option<LocalTime>, out: &mut Effects) {
+        out.push(match expires {
+            Some(at) => Effect::SetAlarm { when: self.rules.clock.at(at) },
+            None => Effect::CancelAlarm,
+        });
+    }
+}
+
+/// Tells the holder that it has lost the lease, if the holder is watching the lock.
+fn notify_loss(lease: &Lease, out: &mut Effects) {
+    if lease.watch {
+        let n = lease.grant.0.get() as u16;
+        let payload = Payload::LeaseLost { grant: lease.grant };
+        notify_client(lease.client, n, payload, out);
+    }
+}

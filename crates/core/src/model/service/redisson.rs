@@ -1,0 +1,205 @@
+//! Redisson's `RLock` and `RFencedLock`: a reentrant Redis lock that a watchdog thread renews.
+
+use crate::model::service::promises::ComparedValue;
+use crate::model::service::record::{
+    ADMIN_RELEASE, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record, Rules,
+};
+use crate::model::service::redis::{APPENDONLY, TOKEN, promises, rules};
+use crate::model::service::{CodeLine, CodeValue, Description, Owner, Vocabulary};
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::Readings;
+use crate::sim::protocol::{
+    DenialReason, ErrorNames, LeaseSettings, LossDetection, OnUnansweredAcquire, Payload,
+    RenewalMode, Transport, Ttl,
+};
+use crate::sim::time::Duration;
+
+/// `lockWatchdogTimeout`, the TTL of a lock acquired without a `leaseTime`.
+const WATCHDOG_TTL: Ttl = Ttl::After(Duration::from_seconds(30));
+/// `pingConnectionInterval`.
+const PING_INTERVAL: Duration = Duration::from_seconds(30);
+
+pub(super) const DESCRIPTION: Description = Description {
+    keyword: "redisson",
+    name: "Redisson",
+    title: "Redis server behind Redisson",
+    server: Some("Redis"),
+    description: "Redisson is a client library for Redis. Its watchdog renews a 30 s lock every \
+        10 s, even while the worker thread is paused. Any `leaseTime` turns the watchdog off, even \
+        one of 30 s; the `redisson` preset has that setting. Without the preset, a TTL other than \
+        30 s stands for a `leaseTime`. After 3 s without a response, `lock` throws, although its \
+        request may have taken the lock. A renewal that times out is not retried for another 10 s. \
+        If a renewal finds the lock gone, the watchdog stops silently; only `unlock` throws. \
+        Waiting clients retry when they are notified of an unlock or when the lock is due to \
+        expire. The lock is reentrant: each acquire needs a matching release. Redisson's fenced \
+        lock takes a new token from a counter for each acquire.",
+    ttl: WATCHDOG_TTL,
+    first_token: 1,
+    has_independent_nodes: false,
+    supports_lock_key: true,
+    promises: |settings| promises(settings, ComparedValue::Identity),
+    owner: Owner::Process,
+    releases_on_disconnect: false,
+    errors: ErrorNames { held: "false", lost: "IllegalMonitorStateException", ..ErrorNames::NONE },
+    client_defaults: |ttl| {
+        let mut lease = LeaseSettings::plain(ttl);
+        lease.renew_every = (ttl == WATCHDOG_TTL).then_some(Duration::from_seconds(10));
+        lease.renewal.renewal_mode = RenewalMode::Owner;
+        lease.retry.request_timeout = Some(Duration::from_seconds(3));
+        // The pool hands out the same connection again, even after a timeout.
+        lease.retry.transport = Transport::PersistentTcp;
+        // A ping every 30 s closes the connection if it times out.
+        lease.retry.reconnect_timeout =
+            lease.retry.request_timeout.map(|timeout| PING_INTERVAL + timeout);
+        // Redisson retries a command that it could not send 4 times, 1 s to 2 s apart.
+        lease.retry.connect_attempts = 5;
+        lease.retry.retry_backoff = Duration::from_millis(1500);
+        // After a timeout, the watchdog waits for its usual interval.
+        lease.retry.renewal_timeout = lease
+            .renew_every
+            .zip(lease.retry.request_timeout)
+            .map(|(every, timeout)| every + timeout);
+        lease.ownership.on_unanswered_acquire = OnUnansweredAcquire::Fail;
+        lease.loss.loss_detection = LossDetection::Never;
+        lease
+    },
+    validate: |_| None,
+    settings: &[TOKEN, APPENDONLY],
+    faults: &[
+        RESTART_WITHOUT_STATE.into_ordinary(),
+        EVICT,
+        ADMIN_RELEASE,
+        DELETE_RECORD,
+        FAILOVER.into_ordinary(),
+    ],
+    nodes: (1, 1),
+    acquire_code: &[
+        CodeLine("if redis.call('exists', lock) == 0", None),
+        CodeLine("    or redis.call('hexists', lock, owner) == 1 then", None),
+        CodeLine("    redis.call('hincrby', lock, owner, 1)", Some(CodeValue::Granted)),
+        CodeLine("    redis.call('pexpire', lock, ttl); return nil end", Some(CodeValue::Expires)),
+        CodeLine("return redis.call('pttl', lock)", Some(CodeValue::HeldBy)),
+    ],
+    renew_code: &[
+        CodeLine("if redis.call('hexists', lock, owner) == 1 then", None),
+        CodeLine("    redis.call('pexpire', lock, ttl); return 1 end", Some(CodeValue::Expires)),
+        CodeLine("return 0", Some(CodeValue::RenewalDenied)),
+    ],
+    machine: || Record::machine(|settings| Rules { hooks: &Redisson, ..rules(settings) }),
+    vocabulary: Vocabulary {
+        ttl: Some("lock timeout"),
+        own_store_snippet: Some("Check it in Redis itself"),
+        own_store_advice: "Keep the data in Redis, and write with a script that checks the lock",
+        token_snippet: Some("Get the token"),
+        ..Vocabulary::with_token(
+            "RFencedLock's counter with appendonly on",
+            &[("token", "counter"), ("appendonly", "yes")],
+        )
+    },
+};
+
+#[derive(Debug)]
+struct Redisson;
+
+impl Hooks for Redisson {
+    fn on_reentry(&self, hold_count: u32) -> Option<u32> {
+        Some(hold_count + 1)
+    }
+
+    fn reports_remaining_ttl(&self) -> bool {
+        true
+    }
+
+    /// The lock script returns the remaining TTL, and the client subscribes to unlock messages.
+    fn on_contention(&self, record: &mut Record, now: Readings, client: ProcessId) -> Payload {
+        let Some(expires) = record.lease.and_then(|lease| lease.expires) else {
+            return Payload::Denied { reason: DenialReason::Held };
+        };
+        if !record.subscribers.contains(&client) {
+            record.subscribers.push(client);
+        }
+        Payload::HeldFor { remaining: expires.since(now.wall) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use crate::model::service::tests::{decisions, holder};
+
+    #[test]
+    fn waiter_retries_on_unlock_or_expiry() {
+        let mut a = holder("A", "0s", "5s");
+        let run = |a| {
+            let clients = json!([a, holder("B", "1s", "0s")]);
+            decisions(json!({ "service": { "system": "redisson" }, "clients": clients,
+                "faults": [{ "at": "8s", "crash": { "process": "A" } }] }))
+        };
+        let expected = ["0.1 grants A", "1.1 denies B acquire", "30.1 ends A: expiry"];
+        assert_eq!(run(a.clone())[..3], expected);
+        assert_eq!(run(a.clone())[3], "30.1 grants B");
+        a["steps"].as_array_mut().expect("steps").push(json!({ "release": {} }));
+        assert_eq!(run(a)[2..4], ["5.3 ends A: release", "5.5 grants B"]);
+    }
+
+    #[test]
+    fn watchdog_renews_every_ten_seconds() {
+        let log = decisions(json!({
+            "service": { "system": "redisson" },
+            "until": "1m",
+            "clients": [holder("A", "0s", "50s")],
+            "faults": [{ "at": "25s", "service": "evict" }],
+        }));
+        let expected = [
+            "0.1 grants A",
+            "10.3 renews A",
+            "20.5 renews A",
+            "25.0 ends A: evict",
+            "30.7 denies A renew",
+        ];
+        assert_eq!(log[..5], expected);
+    }
+
+    #[test]
+    fn explicit_lease_time_disables_the_watchdog() {
+        let log = decisions(json!({
+            "service": { "system": "redisson", "ttl": "10s" },
+            "until": "20s",
+            "clients": [holder("A", "0s", "15s")],
+        }));
+        assert_eq!(log, ["0.1 grants A", "10.1 ends A: expiry"]);
+    }
+
+    #[test]
+    fn restarted_process_reenters_only_with_a_fixed_identity() {
+        let run = |identity: Option<&str>| {
+            let mut a = holder("A", "0s", "1m");
+            if let Some(identity) = identity {
+                a["identity"] = json!(identity);
+            }
+            let crash = json!({ "process": "A", "restart_after": "1s" });
+            decisions(json!({ "service": { "system": "redisson" }, "until": "35s", "clients": [a],
+                "faults": [{ "at": "5s", "crash": crash }] }))
+        };
+        let expected =
+            ["0.1 grants A", "6.1 denies A acquire", "30.1 ends A: expiry", "30.1 grants A"];
+        assert_eq!(run(None), expected);
+        assert_eq!(run(Some("worker-7"))[1..3], ["6.1 ends A: reacquired", "6.1 grants A"]);
+    }
+
+    #[test]
+    fn lock_is_renewed_until_the_last_hold_is_released() {
+        let steps = json!([
+            { "acquire": {} }, { "acquire": {} }, { "release": {} }, { "work": "35s" }, { "release": {} },
+        ]);
+        let mut log = decisions(json!({
+            "service": { "system": "redisson" },
+            "clients": [{ "name": "A", "steps": steps }],
+        }));
+        log.retain(|line| !line.contains("renews"));
+        let expected =
+            ["0.1 grants A", "0.3 ends A: reacquired", "0.3 grants A", "35.7 ends A: release"];
+        assert_eq!(log, expected);
+    }
+}

@@ -1,0 +1,799 @@
+//! The state machine for locks that belong to sessions.
+//!
+//! A client opens a session when it requests the lock, keeps it alive while it waits or works, and
+//! closes it on release. When the holder's session ends, the lock passes to a waiter.
+
+mod faults;
+mod members;
+
+pub(super) use faults::{LEADER_CHANGE, OLD_LEADER};
+pub(super) use members::{ExpiredWaiter, SharedIdentity};
+
+use std::fmt;
+
+use crate::model::service::promises::ComparedValue;
+use crate::model::service::{
+    Effects, Features, Machine, Node, Requester, Settings, note_until, notify_client,
+};
+use crate::sim::id::{FencingToken, GrantId, IdentityId};
+use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake, When, scramble_seed};
+use crate::sim::protocol::{
+    DenialReason, GrantEnd, Membership, MessageName, Note, Payload, RequestKind, Ttl,
+};
+use crate::sim::sort::SortCompact as _;
+use crate::sim::time::{Duration, LocalTime};
+
+/// The parameters of one system.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Rules {
+    pub(super) min_ttl: Duration,
+    pub(super) max_ttl: Duration,
+    /// TTLs are rounded up to a multiple of this.
+    pub(super) ttl_unit: Duration,
+    /// The number of TTLs that a session survives without a renewal.
+    pub(super) ttl_multiplier: u64,
+    /// Sessions expire only at multiples of this interval. Zero means that they expire on time.
+    pub(super) scan_interval: Duration,
+    /// The extra time that a new leader gives every session.
+    pub(super) failover_grace: Duration,
+    /// The time between the decision to expire a session and its effect.
+    pub(super) commit_time: Duration,
+    /// The duration of a delay started by [`Sessions::start_lock_delay`].
+    pub(super) lock_delay: Duration,
+    /// Whether a session can be renewed between the end of its TTL and its actual expiry.
+    pub(super) renews_after_ttl: bool,
+    /// Whether waiters get the lock in order. Otherwise all are notified and race for it.
+    pub(super) is_fair: bool,
+    pub(super) expired_waiter: ExpiredWaiter,
+    /// Whether a waiter is told of its grant immediately, instead of at its next keep-alive.
+    pub(super) pushes_grants: bool,
+    pub(super) shared_identity: SharedIdentity,
+    /// See [`Features::ignores_identity`].
+    pub(super) ignores_identity: bool,
+    /// The interval at which the server deletes an unused lock, for hooks that model this.
+    pub(super) cleanup_interval: Duration,
+    pub(super) token_source: TokenSource,
+    /// Whether the system ignores [`Settings::first_token`].
+    pub(super) has_fixed_first_token: bool,
+    pub(super) hooks: &'static dyn Hooks,
+}
+
+impl Rules {
+    /// A fair lock whose sessions expire exactly one TTL after their last renewal.
+    pub(super) const DEFAULT: Self = Self {
+        min_ttl: Duration::ZERO,
+        max_ttl: Duration::from_micros(u64::MAX),
+        ttl_unit: Duration::from_millis(1),
+        ttl_multiplier: 1,
+        scan_interval: Duration::ZERO,
+        failover_grace: Duration::ZERO,
+        commit_time: Duration::ZERO,
+        lock_delay: Duration::ZERO,
+        renews_after_ttl: false,
+        is_fair: true,
+        expired_waiter: ExpiredWaiter::Forgotten,
+        pushes_grants: true,
+        shared_identity: SharedIdentity::SharesSession,
+        ignores_identity: false,
+        cleanup_interval: Duration::ZERO,
+        token_source: TokenSource::Counter,
+        has_fixed_first_token: false,
+        hooks: &(),
+    };
+
+    fn granted_ttl(&self, requested: Ttl) -> Ttl {
+        let Some(ttl) = requested.duration() else { return requested };
+        let rounded = Duration::from_micros(ttl.micros().next_multiple_of(self.ttl_unit.micros()));
+        Ttl::After(rounded.clamp(self.min_ttl, self.max_ttl))
+    }
+}
+
+/// System-specific behavior. A system that needs only the defaults uses `()`.
+pub(super) trait Hooks: fmt::Debug + Sync {
+    /// Called at the start of a run, after the state has been reset.
+    fn on_reset(&self, _: &mut Sessions) {}
+
+    /// Called before a session is opened.
+    fn on_open(&self, _: &mut Sessions) {}
+
+    /// Called before a lock entry is written.
+    fn on_create_entry(&self, _: &mut Sessions, _now: LocalTime) {}
+
+    /// Called when the holder requests the lock again.
+    fn on_reentry(&self, _: &mut Session, _: Requester) {}
+
+    /// Returns whether to acknowledge a renewal that came too late to have any effect.
+    ///
+    /// By default, the renewal is denied once the session has closed.
+    fn on_late_renewal(&self, session: &mut Session, requester: Requester) -> bool {
+        session.late_renewal = Some(requester);
+        false
+    }
+
+    /// Called before expired sessions are closed.
+    fn on_scan(&self, _: &mut Sessions, _now: Readings) {}
+
+    /// Called when the holder's session has expired or been revoked, before the lock passes on.
+    fn on_invalidate(&self, _: &mut Sessions, _: &Node<'_>, _: &mut Effects) {}
+
+    /// Called when the server or its leader goes down.
+    fn on_shutdown(&self, _: &mut Sessions, _: &mut Effects) {}
+
+    /// Called after a new leader has taken over the sessions.
+    fn on_new_leader(&self, _: &mut Sessions, _: &Node<'_>, _: &mut Effects) {}
+
+    /// Called after the wall clock was stepped.
+    fn on_clock_step(&self, _: &mut Sessions, _now: Readings, _: &mut Effects) {}
+
+    /// Called for a fault that the shared state machine does not handle.
+    fn on_fault(&self, _: &mut Sessions, _: &Node<'_>, _fault: &str, _: &mut Effects) {}
+}
+
+impl Hooks for () {}
+
+/// The source of fencing tokens.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum TokenSource {
+    /// The store revision at which the client's entry was created.
+    Revision,
+    /// A counter that is stored with the lock and deleted with it.
+    Counter,
+    /// Always zero.
+    Constant,
+}
+
+/// A client session. Times are on the server's monotonic clock unless noted.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Session {
+    identity: IdentityId,
+    /// The client's latest lock request.
+    pub(super) requester: Requester,
+    pub(super) watch: bool,
+    ttl: Ttl,
+    renewed_at: LocalTime,
+    /// The time at which the server will decide to expire the session.
+    pub(super) expires: Option<LocalTime>,
+    /// The wall clock time that `expires` was computed from.
+    pub(super) wall_expiry: LocalTime,
+    status: Status,
+    /// The revision of the lock entry, which orders the queue.
+    create_revision: u64,
+    token: FencingToken,
+    pub(super) grant: Option<GrantId>,
+    /// The number of releases needed to free the lock.
+    pub(super) hold_count: u32,
+    late_renewal: Option<Requester>,
+}
+
+/// A session's relation to the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Status {
+    Idle,
+    Waiting,
+    /// The client has been told to retry.
+    Notified,
+    /// The request arrived while the end of the holder's session was being committed.
+    Committing {
+        waits: bool,
+    },
+    Holding,
+}
+
+/// The state of a session-based lock service.
+#[derive(Clone, Debug)]
+pub(super) struct Sessions {
+    make_rules: fn(&Settings) -> Rules,
+    pub(super) rules: Rules,
+    /// The open sessions, oldest first.
+    pub(super) sessions: Vec<Session>,
+    /// The waiters whose sessions have expired, unless they are [`ExpiredWaiter::Forgotten`].
+    expired_waiters: Vec<Session>,
+    /// The end of the latest lock delay.
+    pub(super) lock_delay_end: Option<LocalTime>,
+    /// The revision of the next write to the store, which hosted resources also advance.
+    pub(super) revision: u64,
+    /// The lock's counter is `counter_base + entry_count`.
+    pub(super) counter_base: u64,
+    entry_count: u64,
+    latest_grant: Option<GrantId>,
+    latest_token: Option<FencingToken>,
+    last_released: LocalTime,
+    event_count: u16,
+    /// Whether the next leader is a restarted server, which replays its log.
+    pub(super) replays_log: bool,
+    /// The grant whose renewals still go to a deposed leader.
+    grant_at_old_leader: Option<GrantId>,
+    /// The grant that a rebalance is taking from its holder.
+    revoked_grant: Option<GrantId>,
+    /// The owner of each grant, in order. Kept only for [`ComparedValue::Membership`].
+    owners: Vec<IdentityId>,
+}
+
+mod slot {
+    pub(super) const EXPIRY: u8 = 0;
+    pub(super) const NEW_LEADER: u8 = 1;
+}
+
+impl Machine for Sessions {
+    fn features(&self, settings: &Settings) -> Features {
+        let rules = (self.make_rules)(settings);
+        Features {
+            has_ttl: true,
+            doubles_ttl: rules.ttl_multiplier == 2,
+            has_tokens: true,
+            has_fixed_first_token: rules.has_fixed_first_token,
+            recognizes_holder: true,
+            ignores_identity: rules.ignores_identity,
+            has_events: true,
+            has_sessions: true,
+            capped_setting: Some(("lock_delay", rules.lock_delay)),
+            tracks_requests: true,
+            ..Features::default()
+        }
+    }
+
+    fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
+        self.sessions.clear();
+        self.owners.clear();
+        *self = Self {
+            rules: (self.make_rules)(node.settings),
+            sessions: std::mem::take(&mut self.sessions),
+            owners: std::mem::take(&mut self.owners),
+            revision: node.settings.first_token.0,
+            counter_base: node.settings.first_token.0,
+            last_released: node.now.monotonic,
+            ..Self::new(self.make_rules)
+        };
+        self.rules.hooks.on_reset(self);
+    }
+
+    fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
+        match wake {
+            Wake::Message { from, thread, label, payload } => {
+                self.handle_request(node, Requester { client: from, thread, label }, payload, out);
+            }
+            Wake::Timer { slot: slot::EXPIRY } => self.expire_sessions(node, out),
+            Wake::Timer { .. } => {
+                self.rules.hooks.on_shutdown(self, out);
+                self.become_leader(node, out);
+            }
+            Wake::Restarted => self.become_leader(node, out),
+            Wake::Crashed => return self.rules.hooks.on_shutdown(self, out),
+            Wake::Fault { fault } => {
+                self.apply_fault(node, node.settings.fault_keyword(fault), out)
+            }
+            Wake::ClockStepped => return self.rules.hooks.on_clock_step(self, node.now, out),
+            Wake::Alarm | Wake::Step { .. } | Wake::Shutdown | Wake::ConnectionRefused { .. } => {
+                return;
+            }
+        }
+        self.set_expiry_timer(out);
+    }
+
+    /// Models a transaction on the holder's entry, which succeeds until the entry is deleted, even
+    /// past the TTL. A transaction on an epoch succeeds until the next grant.
+    fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool {
+        if node.settings.promises().checks_epoch {
+            return self.latest_grant == Some(grant);
+        }
+        self.holder().is_some_and(|index| self.sessions[index].grant == Some(grant))
+    }
+
+    fn is_member(&self, node: &Node<'_>, grant: GrantId, membership: Membership) -> bool {
+        self.has_rejoined(node, grant, membership)
+    }
+
+    fn store_changed(&mut self, _now: Readings) {
+        self.next_revision();
+    }
+
+    fn granted_ttl(&self, settings: &Settings, requested: Ttl) -> Ttl {
+        (self.make_rules)(settings).granted_ttl(requested)
+    }
+
+    fn failover_time(&self, settings: &Settings, ttl: Duration) -> Duration {
+        let rules = (self.make_rules)(settings);
+        let ttl = ttl.clamp(rules.min_ttl, rules.max_ttl) + rules.ttl_unit;
+        let slack = rules.scan_interval + rules.failover_grace + rules.commit_time;
+        ttl.times(rules.ttl_multiplier) + slack + rules.lock_delay
+    }
+}
+
+impl Sessions {
+    pub(super) fn machine(make_rules: fn(&Settings) -> Rules) -> Box<dyn Machine> {
+        Box::new(Self::new(make_rules))
+    }
+
+    fn new(make_rules: fn(&Settings) -> Rules) -> Self {
+        Self {
+            make_rules,
+            rules: Rules::DEFAULT,
+            sessions: Vec::new(),
+            expired_waiters: Vec::new(),
+            lock_delay_end: None,
+            revision: 0,
+            counter_base: 0,
+            entry_count: 0,
+            latest_grant: None,
+            latest_token: None,
+            last_released: LocalTime::default(),
+            event_count: 0,
+            replays_log: true,
+            grant_at_old_leader: None,
+            revoked_grant: None,
+            owners: Vec::new(),
+        }
+    }
+
+    pub(super) fn holder(&self) -> Option<usize> {
+        self.sessions.iter().position(|session| session.status == Status::Holding)
+    }
+
+    /// Returns the time since which the lock has had no holder or waiter.
+    pub(super) fn idle_since(&self) -> Option<LocalTime> {
+        self.sessions
+            .iter()
+            .all(|session| session.status == Status::Idle)
+            .then_some(self.last_released)
+    }
+
+    /// Returns the time at which the expiry of `session` takes effect.
+    fn closes_at(&self, session: &Session) -> Option<LocalTime> {
+        Some(session.expires? + self.rules.commit_time)
+    }
+
+    pub(super) fn set_expiry_timer(&self, out: &mut Effects) {
+        out.push(match self.sessions.iter().filter_map(|session| self.closes_at(session)).min() {
+            Some(at) => timer(slot::EXPIRY, at),
+            None => Effect::CancelTimer { slot: slot::EXPIRY },
+        });
+    }
+
+    pub(super) fn reset_counter(&mut self) {
+        self.entry_count = 0;
+    }
+
+    /// Counts a write to the store and returns its revision.
+    pub(super) fn next_revision(&mut self) -> u64 {
+        let revision = self.revision;
+        self.revision = revision.saturating_add(1);
+        revision
+    }
+
+    /// Opens a session, which becomes the last in the list.
+    fn open(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        identity: IdentityId,
+        ttl: Ttl,
+        watch: bool,
+        out: &mut Effects,
+    ) {
+        let ttl = self.negotiate_ttl(requester, ttl, out);
+        self.rules.hooks.on_open(self);
+        let mut session = Session {
+            identity,
+            requester,
+            watch,
+            ttl,
+            renewed_at: LocalTime::default(),
+            expires: None,
+            wall_expiry: LocalTime::default(),
+            status: Status::Idle,
+            create_revision: 0,
+            token: FencingToken::default(),
+            grant: None,
+            hold_count: 0,
+            late_renewal: None,
+        };
+        session.extend(&self.rules, node.now, Duration::ZERO);
+        self.sessions.push(session);
+    }
+
+    fn handle_request(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        payload: Payload,
+        out: &mut Effects,
+    ) {
+        match payload {
+            Payload::Acquire { identity, .. }
+                if let Some(index) = self.contested_session(requester, identity) =>
+            {
+                self.contest_session(node, index, requester, out);
+            }
+            Payload::Acquire { identity, ttl, watch, waits, .. } => {
+                if self.forget_expired_waiter(requester, identity) {
+                    return requester.deny(RequestKind::Acquire, DenialReason::Expired, out);
+                }
+                let existing =
+                    self.sessions.iter().position(|session| session.identity == identity);
+                let index = existing.unwrap_or(self.sessions.len());
+                if existing.is_none() {
+                    self.open(node, requester, identity, ttl, watch, out);
+                }
+                let session = &mut self.sessions[index];
+                if session.status == Status::Holding {
+                    self.rules.hooks.on_reentry(session, requester);
+                }
+                session.requester = requester;
+                // A background request for a lost lock also serves as a keep-alive.
+                if MessageName::from_label(requester.label).kind == RequestKind::Renew
+                    && matches!(session.status, Status::Holding | Status::Waiting)
+                {
+                    return self.renew(node, requester, Some(index), true, out);
+                }
+                self.acquire(node, index, waits, out);
+            }
+            // The deposed leader serves only renewals. Other requests need a quorum, so they go
+            // to the new leader.
+            Payload::Renew { grant, .. } if self.grant_at_old_leader == Some(grant) => {
+                requester.respond(Payload::Renewed { grant, stamped_at: None }, out);
+            }
+            Payload::Renew { grant, .. } => {
+                self.renew(node, requester, self.session_of(grant), false, out);
+                self.request_revocation(grant, requester, out);
+            }
+            Payload::Revoked { grant } => self.complete_rebalance(node, grant, out),
+            Payload::KeepWaiting { identity } => {
+                self.renew(node, requester, self.newest_session(requester, identity), true, out);
+            }
+            Payload::Withdraw { identity } => {
+                if let Some(index) = self.newest_session(requester, identity) {
+                    self.close(node, index, GrantEnd::Release, out);
+                }
+            }
+            Payload::Rollback { attempt } => self.roll_back(node, attempt, out),
+            Payload::Release { grant, .. } => {
+                if let Some(index) = self.session_of(grant) {
+                    let session = &mut self.sessions[index];
+                    if session.hold_count > 1 {
+                        session.hold_count -= 1;
+                        let token = Some(session.token);
+                        requester.respond(Payload::StillHeld { grant, token }, out);
+                        return;
+                    }
+                    self.close(node, index, GrantEnd::Release, out);
+                }
+                // Deleting an entry that no longer exists is not an error.
+                requester.respond(Payload::Released { grant }, out);
+            }
+            Payload::Check { grant, .. } => {
+                let index = self.session_of(grant);
+                let holds =
+                    index.is_some_and(|index| self.sessions[index].status == Status::Holding);
+                out.push(Effect::Note(Note::CheckServed { client: requester.client, holds }));
+                requester.respond(Payload::CheckResponse { holds }, out);
+            }
+            Payload::GetLatestToken => {
+                requester.respond(Payload::LatestToken { token: self.latest_token }, out);
+            }
+            _ => {}
+        }
+    }
+
+    /// Closes the session that `attempt` or an earlier attempt of that request opened.
+    fn roll_back(&mut self, node: &Node<'_>, attempt: Label, out: &mut Effects) {
+        let is_match =
+            |session: &Session| MessageName::is_attempt_up_to(session.requester.label, attempt);
+        if let Some(index) = self.sessions.iter().position(is_match) {
+            self.close(node, index, GrantEnd::Release, out);
+        }
+    }
+
+    fn session_of(&self, grant: GrantId) -> Option<usize> {
+        self.sessions.iter().position(|session| session.grant == Some(grant))
+    }
+
+    /// Returns a client's newest session. A restarted client has forgotten the earlier ones.
+    fn newest_session(&self, requester: Requester, identity: IdentityId) -> Option<usize> {
+        let is_match = |session: &Session| {
+            session.identity == identity && session.requester.client == requester.client
+        };
+        self.sessions.iter().rposition(is_match)
+    }
+
+    /// Returns the TTL of a new session, and notifies the client if it differs from `requested`.
+    fn negotiate_ttl(&self, requester: Requester, requested: Ttl, out: &mut Effects) -> Ttl {
+        let granted = self.rules.granted_ttl(requested);
+        if granted != requested {
+            notify_client(requester.client, 0, Payload::TtlAdjusted { ttl: granted }, out);
+        }
+        granted
+    }
+
+    fn acquire(&mut self, node: &Node<'_>, index: usize, waits: bool, out: &mut Effects) {
+        let now = node.now.monotonic;
+        let holder = self.holder();
+        let is_held = holder.is_some();
+        let is_ending =
+            holder.and_then(|index| self.sessions[index].expires).is_some_and(|at| at <= now);
+        let is_delayed = self.lock_delay_end.is_some_and(|until| now < until);
+        let Session { requester, status, grant, token, .. } = self.sessions[index];
+        match (status, grant) {
+            // The session already holds the lock.
+            (Status::Holding, Some(grant)) => {
+                requester
+                    .respond(Payload::Granted { grant, token: Some(token), stamped_at: None }, out);
+            }
+            (Status::Waiting, _) => requester.respond(Payload::Queued, out),
+            _ if !is_held && !is_delayed => {
+                self.create_entry(now, index);
+                self.grant(node, index, out);
+            }
+            // The holder's session is being closed, but the lock delay has not started yet. The
+            // request passes the lock-delay check now and commits once that session has ended.
+            _ if is_ending && !is_delayed && !self.rules.is_fair => {
+                self.sessions[index].create_revision = self.next_revision();
+                self.sessions[index].status = Status::Committing { waits };
+            }
+            _ if !waits => {
+                self.sessions.remove(index);
+                let reason = if is_held { DenialReason::Held } else { DenialReason::LockDelay };
+                requester.deny(RequestKind::Acquire, reason, out);
+            }
+            _ if is_held => {
+                let mut token = None;
+                if self.rules.is_fair {
+                    self.create_entry(now, index);
+                    token = Some(self.sessions[index].token);
+                }
+                self.sessions[index].status = Status::Waiting;
+                out.push(Effect::Note(Note::Queued {
+                    client: requester.client,
+                    token,
+                    is_fifo: self.rules.is_fair,
+                }));
+                requester.respond(Payload::Queued, out);
+            }
+            _ => {
+                // The lock is free, but the lock delay is still running. The client keeps polling,
+                // which keeps its session alive.
+                let session = &mut self.sessions[index];
+                session.status = Status::Idle;
+                session.extend(&self.rules, node.now, Duration::ZERO);
+                requester.deny(RequestKind::Acquire, DenialReason::LockDelay, out);
+            }
+        }
+    }
+
+    /// Writes a session's lock entry, which determines its queue position and token.
+    fn create_entry(&mut self, now: LocalTime, index: usize) {
+        self.rules.hooks.on_create_entry(self, now);
+        let revision = self.next_revision();
+        let session = &mut self.sessions[index];
+        session.create_revision = revision;
+        session.token = FencingToken(match self.rules.token_source {
+            TokenSource::Revision => revision,
+            TokenSource::Counter => self.counter_base.saturating_add(self.entry_count),
+            TokenSource::Constant => 0,
+        });
+        self.entry_count += 1;
+    }
+
+    fn grant(&mut self, node: &Node<'_>, index: usize, out: &mut Effects) {
+        let grant = node.next_grant();
+        let session = &mut self.sessions[index];
+        let responds = self.rules.pushes_grants || session.status != Status::Waiting;
+        session.status = Status::Holding;
+        session.grant = Some(grant);
+        session.hold_count = 1;
+        let client = session.requester.client;
+        let token = Some(session.token);
+        session.note(Note::Granted { grant, client, token }, out);
+        if responds {
+            session.requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
+        }
+        self.latest_grant = Some(grant);
+        self.latest_token = token;
+        if let ComparedValue::Membership { .. } = node.settings.promises().lock_key {
+            self.owners.push(session.identity);
+        }
+    }
+
+    /// Handles a keep-alive. The response to a waiter repeats any event that it may have missed.
+    fn renew(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        index: Option<usize>,
+        is_waiter: bool,
+        out: &mut Effects,
+    ) {
+        let Some(index) = index else {
+            requester.deny(RequestKind::Renew, DenialReason::Expired, out);
+            return;
+        };
+        let session = &mut self.sessions[index];
+        let until = if self.rules.renews_after_ttl { session.expires } else { session.ttl_end() };
+        if until.is_none_or(|until| node.now.monotonic < until) {
+            session.extend(&self.rules, node.now, Duration::ZERO);
+        } else if !self.rules.hooks.on_late_renewal(session, requester) {
+            return;
+        }
+        let response = match (session.status, session.grant) {
+            (Status::Waiting | Status::Idle, _) if is_waiter => Payload::Queued,
+            (Status::Notified, _) => Payload::LockAvailable,
+            (Status::Holding, Some(grant)) if is_waiter => {
+                Payload::Granted { grant, token: Some(session.token), stamped_at: None }
+            }
+            (_, Some(grant)) => Payload::Renewed { grant, stamped_at: None },
+            _ => return,
+        };
+        if let (Status::Holding, Some(grant)) = (session.status, session.grant) {
+            session.note(Note::Renewed { grant }, out);
+        }
+        requester.respond(response, out);
+    }
+
+    fn expire_sessions(&mut self, node: &Node<'_>, out: &mut Effects) {
+        self.rules.hooks.on_scan(self, node.now);
+        let is_expired = |machine: &Self, session: &Session| {
+            machine.closes_at(session).is_some_and(|at| at <= node.now.monotonic)
+        };
+        // Close waiters first, so that the lock does not pass to an expired session.
+        for index in (0..self.sessions.len()).rev() {
+            if self.sessions[index].status != Status::Holding
+                && is_expired(self, &self.sessions[index])
+            {
+                self.close(node, index, GrantEnd::Expiry, out);
+            }
+        }
+        if let Some(index) = self.holder().filter(|index| is_expired(self, &self.sessions[*index]))
+        {
+            self.close(node, index, GrantEnd::Expiry, out);
+        }
+    }
+
+    /// Closes a session and removes its lock entry.
+    fn close(&mut self, node: &Node<'_>, index: usize, by: GrantEnd, out: &mut Effects) {
+        let session = self.sessions.remove(index);
+        if let Some(requester) = session.late_renewal {
+            requester.deny(RequestKind::Renew, DenialReason::Expired, out);
+        }
+        if by == GrantEnd::Expiry {
+            self.remember_expired_waiter(session);
+        }
+        match session.status {
+            Status::Holding => self.free_lock(node, session, by, out),
+            Status::Waiting | Status::Notified => {
+                self.next_revision();
+                out.push(Effect::Note(Note::Dequeued { client: session.requester.client }));
+            }
+            Status::Idle | Status::Committing { .. } => {}
+        }
+    }
+
+    /// Ends the grant of `session` and passes the lock on.
+    fn free_lock(&mut self, node: &Node<'_>, session: Session, by: GrantEnd, out: &mut Effects) {
+        let Some(grant) = session.grant else { return };
+        let now = node.now.monotonic;
+        out.push(Effect::Note(Note::GrantEnded { grant, by }));
+        self.next_revision();
+        self.last_released = now;
+        let is_deleted = by == GrantEnd::RecordDeleted;
+        let is_invalidated = matches!(by, GrantEnd::Expiry | GrantEnd::AdminRelease);
+        let is_watching = session.watch && self.grant_at_old_leader != Some(grant);
+        if is_watching && (is_deleted || is_invalidated) {
+            self.notify(session.requester, Payload::LeaseLost { grant }, out);
+        }
+        if is_deleted {
+            self.reset_counter();
+        } else if is_invalidated {
+            self.rules.hooks.on_invalidate(self, node, out);
+        }
+        if self.rules.is_fair && !is_deleted {
+            return self.serve_queue(node, out);
+        }
+        self.serve_committing(node, out);
+        // The waiter that is notified first wins the race.
+        let random = scramble_seed(node.settings.seed).rotate_left(self.event_count.into());
+        let first = random.checked_rem(self.sessions.len() as u64).unwrap_or(0) as usize;
+        for index in (first..self.sessions.len()).chain(0..first) {
+            if self.sessions[index].status == Status::Waiting {
+                self.sessions[index].status = Status::Notified;
+                self.notify(self.sessions[index].requester, Payload::LockAvailable, out);
+            }
+        }
+    }
+
+    /// Grants the free lock to the first waiter, and to any expired waiters ahead of it.
+    fn serve_queue(&mut self, node: &Node<'_>, out: &mut Effects) {
+        let waiting = self.sessions.iter().enumerate();
+        let waiting = waiting.filter(|(_, session)| session.status == Status::Waiting);
+        let next = waiting.map(|(index, session)| (session.create_revision, index)).min();
+        let is_ahead = |session: &mut Session| {
+            next.is_none_or(|(revision, _)| session.create_revision < revision)
+        };
+        self.expired_waiters.sort_compact_by_key(|session| session.create_revision);
+        for session in self.expired_waiters.extract_if(.., is_ahead) {
+            let grant = node.next_grant();
+            let token = Some(session.token);
+            let client = session.requester.client;
+            out.push(Effect::Note(Note::Granted { grant, client, token }));
+            out.push(Effect::Note(Note::GrantEnded { grant, by: GrantEnd::Expiry }));
+            session.requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
+        }
+        if let Some((_, index)) = next {
+            self.grant(node, index, out);
+        }
+    }
+
+    /// Serves the requests that arrived while the end of the holder's session was being committed.
+    /// The earliest request gets the lock despite the lock delay.
+    fn serve_committing(&mut self, node: &Node<'_>, out: &mut Effects) {
+        let committing = self.sessions.iter().enumerate();
+        let committing =
+            committing.filter(|(_, session)| matches!(session.status, Status::Committing { .. }));
+        if let Some((first, _)) = committing.min_by_key(|(_, session)| session.create_revision) {
+            self.create_entry(node.now.monotonic, first);
+            self.grant(node, first, out);
+        }
+        for index in (0..self.sessions.len()).rev() {
+            if let Status::Committing { waits } = self.sessions[index].status {
+                self.sessions[index].status = Status::Idle;
+                self.acquire(node, index, waits, out);
+            }
+        }
+    }
+
+    pub(super) fn notify(&mut self, requester: Requester, payload: Payload, out: &mut Effects) {
+        self.event_count = self.event_count.wrapping_add(1);
+        notify_client(requester.client, self.event_count, payload, out);
+    }
+
+    /// Denies all lock requests for the next [`Rules::lock_delay`].
+    pub(super) fn start_lock_delay(&mut self, now: LocalTime, out: &mut Effects) {
+        if self.rules.lock_delay > Duration::ZERO {
+            let until = now + self.rules.lock_delay;
+            self.lock_delay_end = Some(until);
+            out.push(Effect::NoteUntil(Note::LockDelayed, When::Monotonic(until)));
+        }
+    }
+
+    /// Deletes the lock, including its counter.
+    pub(super) fn delete_lock(&mut self, node: &Node<'_>, out: &mut Effects) {
+        match self.holder() {
+            Some(index) => self.delete_entry(node, index, GrantEnd::RecordDeleted, out),
+            None => self.reset_counter(),
+        }
+    }
+
+    /// Deletes the holder's entry but leaves its session open.
+    fn delete_entry(&mut self, node: &Node<'_>, index: usize, by: GrantEnd, out: &mut Effects) {
+        self.sessions[index].status = Status::Idle;
+        self.free_lock(node, self.sessions[index], by, out);
+    }
+}
+
+impl Session {
+    /// Restarts the TTL, with `grace` added.
+    fn extend(&mut self, rules: &Rules, now: Readings, grace: Duration) {
+        self.renewed_at = now.monotonic + grace;
+        if let Some(ttl) = self.ttl.duration() {
+            self.expire_at(rules, now, now.wall + grace + ttl.times(rules.ttl_multiplier));
+        }
+    }
+
+    /// Schedules the expiry for the first scan after the wall clock is expected to read `wall`.
+    pub(super) fn expire_at(&mut self, rules: &Rules, now: Readings, wall: LocalTime) {
+        let due_at = (now.monotonic + wall.since(now.wall)).next_multiple(rules.scan_interval);
+        self.expires = self.ttl.duration().map(|_| due_at);
+        self.wall_expiry = wall;
+    }
+
+    pub(super) fn ttl_end(&self) -> Option<LocalTime> {
+        self.ttl.duration().map(|ttl| self.renewed_at + ttl)
+    }
+
+    /// Adds `note` to the trace, along with the time at which the TTL runs out.
+    fn note(&self, note: Note, out: &mut Effects) {
+        note_until(note, self.ttl_end().map(When::Monotonic), out);
+    }
+}
+
+fn timer(slot: u8, at: LocalTime) -> Effect<Payload, Note> {
+    Effect::SetTimer { slot, thread: Thread::Any, when: When::Monotonic(at) }
+}

@@ -1,0 +1,52 @@
+//! The settings of a lease record whose expiry is a wall clock timestamp that clients can see.
+//!
+//! The machine that writes the timestamp need not be the one that compares it. If their clocks
+//! disagree, the lease ends early or late by the difference.
+
+use crate::model::service::Settings;
+use crate::model::service::record::Rules;
+use crate::sim::protocol::ClockKind;
+use crate::sim::setting::{Kind, Setting, Value};
+
+pub(super) const STAMPED_BY: (Setting, Value) = (
+    Setting {
+        key: "stamped_by",
+        kind: Kind::Keyword(|| vec!["service", "client"]),
+        description: "The wall clock used to compute the expiry: the lock service's (`service`) or \
+            the requesting client's (`client`)",
+    },
+    Value::Keyword("service"),
+);
+
+pub(super) const COMPARED_BY: (Setting, Value) = (
+    Setting {
+        key: "compared_by",
+        kind: Kind::Keyword(|| vec!["service", "client"]),
+        description: "The clock that a lock request or renewal compares the expiry with: the lock \
+            service's (`service`) or the requesting client's wall clock (`client`). With `client`, \
+            the timeline shows the expiry one TTL after the request",
+    },
+    Value::Keyword("service"),
+);
+
+/// The settings that keep clients' clocks out of the expiry.
+pub(super) const SERVER_CLOCK_SETTINGS: &[(&str, &str)] =
+    &[(STAMPED_BY.0.key, "service"), (COMPARED_BY.0.key, "service")];
+
+impl Rules {
+    /// Applies [`STAMPED_BY`] and [`COMPARED_BY`]. The server keeps [`Rules::clock`] only if it
+    /// both stamps and compares the expiry.
+    pub(super) fn with_timestamp(self, settings: &Settings) -> Self {
+        let is_stamped_by_client = settings.is_set_to(STAMPED_BY.0.key, "client");
+        let is_compared_by_client = settings.is_set_to(COMPARED_BY.0.key, "client");
+        let clock = if is_compared_by_client {
+            // The server's clock only measures the TTL for the trace, so a step must not move it.
+            ClockKind::Monotonic
+        } else if is_stamped_by_client {
+            ClockKind::Wall
+        } else {
+            self.clock
+        };
+        Self { clock, has_timestamp: true, is_stamped_by_client, is_compared_by_client, ..self }
+    }
+}

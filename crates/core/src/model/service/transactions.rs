@@ -1,0 +1,210 @@
+//! A lease record that clients acquire in a transaction: a statement followed by a commit.
+//!
+//! The statement locks the row. Until its client commits or disconnects, every other change waits,
+//! and no expiry ends that wait. Renewals and releases are simulated as single statements.
+
+use std::collections::VecDeque;
+
+use crate::model::service::record::{FAILOVER, Record, Rules};
+use crate::model::service::{Effects, Features, Machine, Node, Requester, Settings};
+use crate::sim::id::GrantId;
+use crate::sim::kernel::{Effect, Readings, Wake};
+use crate::sim::protocol::{DenialReason, MessageName, Note, Payload, RequestKind};
+
+/// A [`Record`] that uses transactions if the setting `autocommit` is `no`.
+#[derive(Clone, Debug)]
+pub(super) struct Transactions {
+    record: Record,
+    open: Option<Transaction>,
+    /// The requests that are waiting for the row.
+    blocked: VecDeque<(Requester, Payload)>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Transaction {
+    requester: Requester,
+    request: Payload,
+    /// The time of the statement, from which the TTL counts.
+    started_at: Readings,
+    has_blocked_others: bool,
+}
+
+impl Transactions {
+    pub(super) fn machine(make_rules: fn(&Settings) -> Rules) -> Box<dyn Machine> {
+        Box::new(Self { record: Record::new(make_rules), open: None, blocked: VecDeque::new() })
+    }
+
+    fn handle_request(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        payload: Payload,
+        out: &mut Effects,
+    ) {
+        let is_own = |open: &Transaction| open.requester.client == requester.client;
+        match payload {
+            Payload::Commit => match self.end_if(is_own, out) {
+                Some(Transaction { request, started_at, .. }) => {
+                    self.forward(&Node { now: started_at, ..*node }, requester, request, out);
+                }
+                None => requester.deny(RequestKind::Acquire, DenialReason::Disconnected, out),
+            },
+            Payload::Disconnected => {
+                self.end_if(is_own, out);
+                self.blocked.retain(|(other, _)| other.client != requester.client);
+            }
+            Payload::Rollback { attempt } => {
+                let is_abandoned = |open: &Transaction| {
+                    MessageName::is_attempt_up_to(open.requester.label, attempt)
+                };
+                self.end_if(is_abandoned, out);
+                self.blocked.push_back((requester, payload));
+            }
+            Payload::Acquire { .. } => {
+                // A client that retries has closed the connection of its earlier attempt.
+                self.end_if(|open| is_own(open) && open.requester != requester, out);
+                self.note_blocked(requester, out);
+                self.blocked.push_back((requester, payload));
+            }
+            Payload::Renew { .. } | Payload::Release { .. } => {
+                self.blocked.push_back((requester, payload));
+            }
+            _ => self.forward(node, requester, payload, out),
+        }
+        while self.open.is_none()
+            && let Some((requester, request)) = self.blocked.pop_front()
+        {
+            if matches!(request, Payload::Acquire { wall, .. } if self.record.is_free(node.now, wall))
+            {
+                self.open = Some(Transaction {
+                    requester,
+                    request,
+                    started_at: node.now,
+                    has_blocked_others: false,
+                });
+                requester.respond(Payload::Uncommitted, out);
+                let is_acquire = |(_, request): &(_, _)| matches!(request, Payload::Acquire { .. });
+                for (waiter, _) in self.blocked.clone().into_iter().filter(is_acquire) {
+                    self.note_blocked(waiter, out);
+                }
+            } else {
+                self.forward(node, requester, request, out);
+            }
+        }
+    }
+
+    /// Records that a lock request has to wait, if another client has an open transaction.
+    fn note_blocked(&mut self, Requester { client, .. }: Requester, out: &mut Effects) {
+        if let Some(open) = self.open.as_mut().filter(|open| open.requester.client != client) {
+            open.has_blocked_others = true;
+            out.push(Effect::Note(Note::Blocked { client, by: open.requester.client }));
+        }
+    }
+
+    /// Ends and returns the open transaction, if it matches.
+    fn end_if(
+        &mut self,
+        is_match: impl Fn(&Transaction) -> bool,
+        out: &mut Effects,
+    ) -> Option<Transaction> {
+        let ended = self.open.take_if(|open| is_match(open))?;
+        if ended.has_blocked_others {
+            out.push(Effect::Note(Note::Unblocked));
+        }
+        Some(ended)
+    }
+
+    fn forward(&mut self, node: &Node<'_>, from: Requester, payload: Payload, out: &mut Effects) {
+        let Requester { client, thread, label } = from;
+        self.record.wake(node, Wake::Message { from: client, thread, label, payload }, out);
+    }
+
+    /// Rolls back the open transaction and fails the blocked requests.
+    fn close_connections(&mut self, out: &mut Effects) {
+        self.end_if(|_| true, out);
+        for (requester, request) in self.blocked.drain(..) {
+            if matches!(request, Payload::Acquire { .. }) {
+                requester.deny(RequestKind::Acquire, DenialReason::Disconnected, out);
+            }
+        }
+    }
+}
+
+fn uses_transactions(settings: &Settings) -> bool {
+    settings.is_set_to("autocommit", "no")
+}
+
+impl Machine for Transactions {
+    fn features(&self, settings: &Settings) -> Features {
+        Features { has_transactions: uses_transactions(settings), ..self.record.features(settings) }
+    }
+
+    fn reset(&mut self, node: &Node<'_>, out: &mut Effects) {
+        self.open = None;
+        self.blocked.clear();
+        self.record.reset(node, out);
+    }
+
+    fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
+        match wake {
+            Wake::Message { from, thread, label, payload } if uses_transactions(node.settings) => {
+                let requester = Requester { client: from, thread, label };
+                return self.handle_request(node, requester, payload, out);
+            }
+            Wake::Fault { fault }
+                if ["restart", FAILOVER.keyword].contains(&node.settings.fault_keyword(fault)) =>
+            {
+                self.close_connections(out);
+            }
+            Wake::Crashed => self.close_connections(out),
+            _ => {}
+        }
+        self.record.wake(node, wake, out);
+    }
+
+    fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool {
+        self.record.holds(node, grant)
+    }
+
+    fn store_changed(&mut self, now: Readings) {
+        self.record.store_changed(now);
+    }
+
+    fn is_shared(&self) -> bool {
+        self.record.is_shared()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use crate::model::service::tests::{decisions, holder};
+
+    /// A is paused between its statement and its commit, from 0.15 s to 20.15 s.
+    fn run(faults: Value) -> Vec<String> {
+        let mut a = holder("A", "0s", "0s");
+        let mut b = holder("B", "1s", "0s");
+        a["pauses"] = json!([{ "at": "150ms", "for": "20s" }]);
+        for client in [&mut a, &mut b] {
+            client["lease"] = json!({ "request_timeout": "1m" });
+        }
+        let service = json!({ "system": "database", "autocommit": "no" });
+        let mut log = decisions(json!({ "service": service, "clients": [a, b], "faults": faults }));
+        log.retain(|line| line.contains("grants"));
+        log
+    }
+
+    #[test]
+    fn open_transaction_blocks_others_beyond_the_ttl_and_commits_an_expired_lease() {
+        assert_eq!(run(json!([])), ["20.2 grants A #1", "20.4 grants B #2"]);
+    }
+
+    #[test]
+    fn closed_connection_rolls_the_transaction_back() {
+        let crash = json!([{ "at": "5s", "crash": { "process": "A" } }]);
+        assert_eq!(run(crash), ["5.3 grants B #1"]);
+        let restart = json!([{ "at": "5s", "service": "restart" }]);
+        assert_eq!(run(restart)[0], "5.4 grants B #1");
+    }
+}

@@ -1,0 +1,216 @@
+//! Network links: latency, partitions and message faults.
+
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::kernel::retransmission::Stall;
+use crate::sim::kernel::{FaultKind, Label, MessageFault, Setup, Thread};
+use crate::sim::time::{Duration, Instant};
+
+/// A message that is in flight or waiting for a paused process.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Message<P> {
+    /// The `Sent` record, which identifies the message.
+    pub(crate) sent: RecordId,
+    pub(crate) from: ProcessId,
+    pub(crate) to: ProcessId,
+    pub(crate) thread: Thread,
+    pub(crate) label: Label,
+    pub(crate) payload: P,
+    /// The record of its arrival, once it has arrived.
+    pub(crate) delivery_record: Option<RecordId>,
+    /// Whether the connection was refused. If so, `from` and `to` have been swapped.
+    pub(crate) is_refused: bool,
+}
+
+/// The combined effect of latency and faults on one message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Delivery {
+    pub(crate) is_dropped: bool,
+    pub(crate) delay: Duration,
+    pub(crate) is_duplicated: bool,
+}
+
+/// The state of all links.
+#[derive(Debug, Default)]
+pub(crate) struct Network {
+    process_count: usize,
+    /// The number of active partitions on each link. Empty until the first partition.
+    partitions: Vec<u16>,
+    /// Active slowdowns as `(from, to, latency, fault)`. The latest one for a link wins.
+    slowdowns: Vec<(ProcessId, ProcessId, Duration, u16)>,
+    /// The latest stall of each persistent connection that has had one.
+    stalls: Vec<Stall>,
+}
+
+clone_in_place!(Network { process_count, partitions, slowdowns, stalls });
+
+impl Network {
+    pub(crate) fn reset(&mut self, process_count: usize) {
+        self.process_count = process_count;
+        self.partitions.clear();
+        self.slowdowns.clear();
+        self.stalls.clear();
+    }
+
+    /// Returns the stall that holds up new messages on a link.
+    #[inline]
+    pub(crate) fn stall(&self, link: (ProcessId, ProcessId), now: Instant) -> Option<Stall> {
+        self.stalls.iter().copied().find(|stall| stall.link == link && now < stall.until)
+    }
+
+    /// Handles a message that cannot get through at `now`. Returns the time of its successful
+    /// retransmission, if there will be one.
+    pub(crate) fn retransmit(
+        &mut self,
+        setup: &Setup,
+        link: (ProcessId, ProcessId),
+        label: Label,
+        now: Instant,
+    ) -> Option<Instant> {
+        let stall = self.stall(link, now).or_else(|| Stall::begin(setup, link, label, now))?;
+        if stall.is_shared {
+            self.stalls.retain(|other| other.link != link);
+            self.stalls.push(stall);
+        }
+        stall.recovers.then_some(stall.until)
+    }
+
+    /// Resets the connections of a process that has crashed.
+    pub(crate) fn disconnect(&mut self, process: ProcessId) {
+        self.stalls.retain(|Stall { link, .. }| link.0 != process && link.1 != process);
+    }
+
+    fn link_index(&self, from: ProcessId, to: ProcessId) -> usize {
+        from.index() * self.process_count + to.index()
+    }
+
+    /// Returns whether the link is partitioned in this direction.
+    pub(crate) fn is_partitioned(&self, from: ProcessId, to: ProcessId) -> bool {
+        self.partitions.get(self.link_index(from, to)).is_some_and(|&partitions| partitions > 0)
+    }
+
+    /// Applies a link fault.
+    pub(crate) fn apply(&mut self, fault: u16, kind: &FaultKind) {
+        match kind {
+            FaultKind::Partition(links) => {
+                self.partitions.resize(self.process_count * self.process_count, 0);
+                for &(from, to) in links {
+                    let link = self.link_index(from, to);
+                    self.partitions[link] += 1;
+                }
+            }
+            FaultKind::Slow(links, latency) => {
+                self.slowdowns.extend(links.iter().map(|&(from, to)| (from, to, *latency, fault)));
+            }
+            _ => {}
+        }
+    }
+
+    /// Reverts a link fault.
+    pub(crate) fn revert(&mut self, fault: u16, kind: &FaultKind) {
+        match kind {
+            FaultKind::Partition(links) => {
+                for &(from, to) in links {
+                    let link = self.link_index(from, to);
+                    self.partitions[link] -= 1;
+                }
+            }
+            FaultKind::Slow(..) => self.slowdowns.retain(|slowdown| slowdown.3 != fault),
+            _ => {}
+        }
+    }
+
+    /// Returns the current latency of a link.
+    #[inline]
+    pub(crate) fn latency(&self, setup: &Setup, from: ProcessId, to: ProcessId) -> Duration {
+        let slowdown =
+            self.slowdowns.iter().rev().find(|slowdown| (slowdown.0, slowdown.1) == (from, to));
+        slowdown.map_or_else(|| setup.one_way[self.link_index(from, to)], |slowdown| slowdown.2)
+    }
+
+    /// Computes the latency and faults of a message that is sent now.
+    #[inline]
+    pub(crate) fn delivery(
+        &self,
+        setup: &Setup,
+        from: ProcessId,
+        to: ProcessId,
+        label: Label,
+    ) -> Delivery {
+        let delay = self.latency(setup, from, to);
+        let mut delivery = Delivery { is_dropped: false, delay, is_duplicated: false };
+        if setup.message_faults.is_empty() {
+            return delivery;
+        }
+        let applies = |fault: &MessageFault| setup.fault_applies(label, *fault, [from, to]);
+        for fault in message_faults_for(setup, label).filter(applies) {
+            match fault {
+                MessageFault::Delay(by) => delivery.delay += by,
+                MessageFault::Drop => delivery.is_dropped = true,
+                MessageFault::Duplicate(_) => delivery.is_duplicated = true,
+            }
+        }
+        delivery
+    }
+}
+
+/// Returns the delay of each duplicate, relative to the original.
+pub(crate) fn duplicate_delays(setup: &Setup, label: Label) -> impl Iterator<Item = Duration> {
+    message_faults_for(setup, label).filter_map(|fault| match fault {
+        MessageFault::Duplicate(after) => Some(after),
+        MessageFault::Delay(_) | MessageFault::Drop => None,
+    })
+}
+
+/// Finds the faults of a message by binary search.
+fn message_faults_for(setup: &Setup, label: Label) -> impl Iterator<Item = MessageFault> {
+    let first = setup.message_faults.partition_point(|(target, _)| *target < label);
+    let rest = setup.message_faults[first..].iter();
+    rest.take_while(move |(target, _)| *target == label).map(|(_, fault)| *fault)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const A: ProcessId = ProcessId(0);
+    const B: ProcessId = ProcessId(1);
+
+    fn setup(message_faults: Vec<(Label, MessageFault)>) -> Setup {
+        let one_way = vec![Duration::from_millis(1); 4];
+        Setup { one_way, message_faults, ..Setup::default() }
+    }
+
+    #[test]
+    fn overlapping_partitions_heal_one_by_one() {
+        let mut network = Network::default();
+        network.reset(2);
+        let partition = FaultKind::Partition(vec![(A, B)]);
+        network.apply(0, &partition);
+        network.apply(1, &partition);
+        network.revert(0, &partition);
+        assert!(network.is_partitioned(A, B));
+        assert!(!network.is_partitioned(B, A));
+        network.revert(1, &partition);
+        assert!(!network.is_partitioned(A, B));
+    }
+
+    #[test]
+    fn message_delay_adds_to_link_latency() {
+        let mut network = Network::default();
+        network.reset(2);
+        let setup = setup(vec![
+            (Label(4), MessageFault::Drop),
+            (Label(5), MessageFault::Delay(Duration::from_millis(20))),
+            (Label(5), MessageFault::Duplicate(Duration::from_millis(7))),
+        ]);
+        network.apply(3, &FaultKind::Slow(vec![(A, B)], Duration::from_millis(300)));
+        let delivery = network.delivery(&setup, A, B, Label(5));
+        assert_eq!(delivery.delay, Duration::from_millis(320));
+        assert!(delivery.is_duplicated);
+        assert!(duplicate_delays(&setup, Label(5)).eq([Duration::from_millis(7)]));
+        assert!(!delivery.is_dropped);
+        assert!(network.delivery(&setup, A, B, Label(4)).is_dropped);
+        assert_eq!(network.delivery(&setup, B, A, Label(6)).delay, Duration::from_millis(1));
+    }
+}

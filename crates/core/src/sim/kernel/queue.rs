@@ -1,0 +1,324 @@
+//! The event queue, whose total order makes runs deterministic.
+
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::time::Instant;
+
+/// The priority among events at the same instant. Lower values come first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Class {
+    /// Clock steps and alarms.
+    Clock = 0,
+    /// Processes resume or restart, links heal.
+    Resume = 1,
+    /// Events that a pause deferred, in their original order.
+    Deferred = 2,
+    /// Messages arrive, in the order sent.
+    Delivery = 3,
+    /// Timers fire, in the order set.
+    Timer = 4,
+    /// Programs take steps.
+    Step = 5,
+    /// Pauses, crashes and partitions start.
+    Start = 6,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Event {
+    ClockStep { process: ProcessId, step: u16 },
+    Alarm { process: ProcessId, generation: u32 },
+    PauseEnd { pause: u16 },
+    FaultEnd { fault: u16 },
+    Restart { process: ProcessId, cause: RecordId },
+    Deliver { message: u32 },
+    Handle { message: u32, incarnation: u16 },
+    Timer { process: ProcessId, slot: u8, generation: u32 },
+    Step { process: ProcessId, incarnation: u16, cause: Option<RecordId> },
+    PauseStart { pause: u16 },
+    FaultStart { fault: u16 },
+    Shutdown { process: ProcessId, incarnation: u16, cause: RecordId },
+}
+
+/// The sort key of an event, packed into one integer for fast comparison.
+///
+/// From the most significant bits: time, class, original time and class (deferred events only), and
+/// creation order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Key(u128);
+
+const INSTANT_BITS: u32 = 42;
+const CLASS_BITS: u32 = 3;
+const ORDINAL_BITS: u32 = 38;
+
+/// The largest time that a key can hold, about 51 days. Later times are clamped to this value.
+///
+/// Events at this time are never popped. If they were, a clamped timer would come up before it
+/// was due, be requeued at the same clamped time, and loop forever.
+const NEVER: Instant = Instant::from_micros((1 << INSTANT_BITS) - 1);
+
+impl Key {
+    fn new(
+        at: Instant,
+        class: Class,
+        original_time: u64,
+        original_class: u64,
+        ordinal: u64,
+    ) -> Self {
+        let mut key = at.min(NEVER).micros() as u128;
+        key = key << CLASS_BITS | class as u128;
+        key = key << INSTANT_BITS | original_time as u128;
+        key = key << CLASS_BITS | original_class as u128;
+        Self(key << ORDINAL_BITS | ordinal as u128)
+    }
+
+    /// Returns the time at which the event is handled.
+    pub(crate) fn at(self) -> Instant {
+        Instant::from_micros((self.0 >> (128 - INSTANT_BITS)) as u64)
+    }
+
+    pub(crate) fn is_deferred(self) -> bool {
+        self.class() == Class::Deferred as u64
+    }
+
+    fn class(self) -> u64 {
+        (self.0 >> (128 - INSTANT_BITS - CLASS_BITS)) as u64 & ((1 << CLASS_BITS) - 1)
+    }
+
+    /// Returns the time of the event before any deferral.
+    pub(crate) fn original_time(self) -> Instant {
+        if !self.is_deferred() {
+            return self.at();
+        }
+        let micros = (self.0 >> (ORDINAL_BITS + CLASS_BITS)) as u64 & ((1 << INSTANT_BITS) - 1);
+        Instant::from_micros(micros)
+    }
+
+    /// Returns the class of the event before any deferral.
+    fn original_class(self) -> u64 {
+        if self.is_deferred() {
+            (self.0 >> ORDINAL_BITS) as u64 & ((1 << CLASS_BITS) - 1)
+        } else {
+            self.class()
+        }
+    }
+
+    pub(crate) fn ordinal(self) -> u64 {
+        self.0 as u64 & ((1 << ORDINAL_BITS) - 1)
+    }
+}
+
+/// A queued event. Keys are unique.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Entry {
+    key: Key,
+    event: Event,
+}
+
+/// The capacity of the sorted list. Few runs queue more events than this.
+const LIST_CAPACITY: usize = 16;
+
+/// A priority queue optimized for few entries.
+///
+/// The earliest entries live in a short sorted list, and only the overflow goes to a heap. Small
+/// runs never touch the heap, and large ones never shift a long list.
+#[derive(Debug, Default)]
+pub(crate) struct Queue {
+    /// Sorted latest first. Every entry is earlier than everything in the heap.
+    earliest: Vec<Entry>,
+    heap: BinaryHeap<Reverse<Entry>>,
+    next_ordinal: u64,
+}
+
+clone_in_place!(Queue { earliest, heap, next_ordinal });
+
+impl Queue {
+    pub(crate) fn clear(&mut self) {
+        self.earliest.clear();
+        self.heap.clear();
+        self.next_ordinal = 0;
+    }
+
+    #[inline]
+    fn insert(&mut self, entry: Entry) {
+        if self.heap.is_empty() && self.earliest.len() < LIST_CAPACITY {
+            self.insert_sorted(entry);
+        } else {
+            self.insert_with_overflow(entry);
+        }
+    }
+
+    /// Inserts into the sorted list, which must have room.
+    fn insert_sorted(&mut self, entry: Entry) {
+        let mut index = self.earliest.len();
+        self.earliest.push(entry);
+        while index > 0 && self.earliest[index - 1].key < entry.key {
+            self.earliest[index] = self.earliest[index - 1];
+            index -= 1;
+        }
+        self.earliest[index] = entry;
+    }
+
+    fn insert_with_overflow(&mut self, entry: Entry) {
+        if self.heap.peek().is_some_and(|first| first.0.key < entry.key) {
+            self.heap.push(Reverse(entry));
+            return;
+        }
+        if self.earliest.len() == LIST_CAPACITY {
+            let is_latest = self.earliest[0].key < entry.key;
+            let latest = if is_latest { entry } else { self.earliest.remove(0) };
+            self.heap.push(Reverse(latest));
+            if is_latest {
+                return;
+            }
+        }
+        self.insert_sorted(entry);
+    }
+
+    pub(crate) fn push(&mut self, at: Instant, class: Class, event: Event) {
+        let ordinal = self.reserve_ordinal();
+        self.push_reserved(at, class, ordinal, event);
+    }
+
+    /// Reserves a position in the creation order for an event that may be queued later.
+    pub(crate) fn reserve_ordinal(&mut self) -> u64 {
+        let ordinal = self.next_ordinal;
+        self.next_ordinal += 1;
+        ordinal
+    }
+
+    /// Adds an event with a reserved `ordinal`.
+    pub(crate) fn push_reserved(&mut self, at: Instant, class: Class, ordinal: u64, event: Event) {
+        self.insert(Entry { key: Key::new(at, class, 0, 0, ordinal), event });
+    }
+
+    /// Defers an event until its process resumes, preserving its order among deferred events.
+    pub(crate) fn defer(&mut self, key: Key, resumes_at: Instant, event: Event) {
+        let key = Key::new(
+            resumes_at,
+            Class::Deferred,
+            key.original_time().micros(),
+            key.original_class(),
+            key.ordinal(),
+        );
+        self.insert(Entry { key, event });
+    }
+
+    /// Adds a program step. If the current event was deferred, the step counts as deferred too
+    /// and inherits that event's original time.
+    pub(crate) fn push_step(&mut self, now: Instant, current: Option<Key>, event: Event) {
+        match current {
+            Some(key) if key.is_deferred() => {
+                let original_time = key.original_time().micros();
+                let key = Key::new(
+                    now,
+                    Class::Deferred,
+                    original_time,
+                    Class::Step as u64,
+                    self.next_ordinal,
+                );
+                self.next_ordinal += 1;
+                self.insert(Entry { key, event });
+            }
+            _ => self.push(now, Class::Step, event),
+        }
+    }
+
+    /// Takes the next event that is due at or before `until`.
+    #[inline(always)]
+    pub(crate) fn pop(&mut self, until: Instant) -> Option<(Key, Event)> {
+        let first = self.earliest.last().or_else(|| self.heap.peek().map(|first| &first.0))?;
+        if first.key.at() > until || first.key.at() == NEVER {
+            return None;
+        }
+        let entry = match self.earliest.pop() {
+            Some(entry) => entry,
+            None => self.heap.pop()?.0,
+        };
+        Some((entry.key, entry.event))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn step(process: u8) -> Event {
+        Event::Step { process: ProcessId(process), incarnation: 0, cause: None }
+    }
+
+    #[test]
+    fn ties_are_broken_by_class_then_creation_order() {
+        let mut queue = Queue::default();
+        let at = Instant::from_micros(7);
+        queue.push(at, Class::Start, step(5));
+        queue.push(at, Class::Step, step(3));
+        queue.push(at, Class::Step, step(4));
+        queue.push(at, Class::Timer, step(2));
+        queue.push(at, Class::Delivery, step(1));
+        queue.push(at, Class::Clock, step(0));
+        for expected in 0..6 {
+            assert_eq!(queue.pop(at).map(|(_, event)| event), Some(step(expected)));
+        }
+    }
+
+    #[test]
+    fn deferred_events_keep_their_original_order() {
+        let mut queue = Queue::default();
+        let resumes_at = Instant::from_micros(100);
+        queue.push(Instant::from_micros(20), Class::Timer, step(2));
+        queue.push(Instant::from_micros(10), Class::Step, step(1));
+        queue.push(resumes_at, Class::Delivery, step(3));
+        while let Some((key, event)) = queue.pop(Instant::from_micros(50)) {
+            queue.defer(key, resumes_at, event);
+        }
+        for expected in 1..4 {
+            let (key, event) = queue.pop(resumes_at).expect("three events are queued");
+            assert_eq!(event, step(expected));
+            assert_eq!(key.at(), resumes_at);
+            if expected < 3 {
+                assert_eq!(key.original_time(), Instant::from_micros(10 * u64::from(expected)));
+            }
+        }
+    }
+
+    #[test]
+    fn order_holds_when_entries_overflow_to_the_heap() {
+        let mut queue = Queue::default();
+        let n = 5 * LIST_CAPACITY as u64;
+        let mut expected = Vec::new();
+        let mut actual = Vec::new();
+        for i in 0..n {
+            // Mix early and late events to exercise both the list and the heap.
+            let at = 1_000 * (i / 40) + i * 37 % 101;
+            queue.push(Instant::from_micros(10_000 + at), Class::Timer, step(i as u8));
+            expected.push((10_000 + at, i as u8));
+        }
+        expected.sort_unstable();
+        while let Some((key, Event::Step { process, .. })) = queue.pop(Instant::MAX) {
+            actual.push((key.at().micros(), process.0));
+            if actual.len() == 30 {
+                queue.push(key.at(), Class::Timer, step(200));
+                expected.insert(30, (key.at().micros(), 200));
+            }
+        }
+        assert_eq!(actual, expected);
+    }
+
+    #[test]
+    fn events_beyond_the_range_of_a_key_are_never_due() {
+        let mut queue = Queue::default();
+        queue.push(Instant::from_micros(1 << 50), Class::Timer, step(0));
+        assert!(queue.pop(Instant::MAX).is_none());
+    }
+
+    #[test]
+    fn nothing_is_due_after_the_end() {
+        let mut queue = Queue::default();
+        queue.push(Instant::from_micros(8), Class::Step, step(0));
+        assert!(queue.pop(Instant::from_micros(7)).is_none());
+        assert!(queue.pop(Instant::from_micros(8)).is_some());
+    }
+}

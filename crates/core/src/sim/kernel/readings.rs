@@ -1,0 +1,83 @@
+//! Clock readings reconstructed from a trace.
+
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::process::Process;
+use crate::sim::kernel::{Readings, Record, RecordKind, Setup};
+use crate::sim::time::Instant;
+
+/// Returns a process's clock readings after all records up to and including `at`.
+///
+/// This replays pauses and clock steps through the simulator's own clock code. An unknown process
+/// reads zero.
+pub fn readings_at<P, N>(
+    setup: &Setup,
+    records: &[Record<P, N>],
+    process: ProcessId,
+    at: Instant,
+) -> Readings {
+    let Some(process_setup) = setup.processes.get(process.index()) else {
+        return Readings::default();
+    };
+    let mut clocks = Process::new(process_setup);
+    let past_records = records.iter().take_while(|record| record.at <= at);
+    for record in past_records.filter(|record| record.process == process) {
+        match record.kind {
+            RecordKind::PauseStarted { pause, .. } => {
+                if let Some(pause) = setup.pauses.get(usize::from(pause)) {
+                    clocks.pause(record.at, pause);
+                }
+            }
+            RecordKind::ClockStepped { by } => clocks.wall_offset += by.micros(),
+            _ => {}
+        }
+    }
+    clocks.readings(at)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sim::id::RecordId;
+    use crate::sim::kernel::{PauseSetup, ProcessSetup, Thread};
+    use crate::sim::time::{Duration, Offset};
+
+    const fn seconds(n: u64) -> Instant {
+        Instant::from_micros(n * 1_000_000)
+    }
+
+    #[test]
+    fn replays_suspensions_and_clock_steps() {
+        let suspend = PauseSetup {
+            process: ProcessId(0),
+            at: Some(seconds(2)),
+            duration: Duration::from_seconds(3),
+            scope: Thread::Any,
+            stops_clock: true,
+            slices: None,
+        };
+        let setup = Setup {
+            processes: vec![ProcessSetup { rate_ppm: 100_000, ..ProcessSetup::default() }],
+            pauses: vec![suspend],
+            ..Setup::default()
+        };
+        let record = |n, at, kind: RecordKind<(), ()>| Record {
+            number: RecordId::after(n),
+            cause: None,
+            at,
+            process: ProcessId(0),
+            kind,
+        };
+        let records = [
+            record(0, seconds(2), RecordKind::PauseStarted { pause: 0, until: seconds(5) }),
+            record(1, seconds(8), RecordKind::ClockStepped { by: Offset::from_micros(-500_000) }),
+        ];
+        let millis_at = |at| {
+            let now = readings_at(&setup, &records, ProcessId(0), seconds(at));
+            (now.monotonic.micros() / 1000, now.wall.micros() / 1000)
+        };
+        assert_eq!(millis_at(1), (1100, 1100), "a fast clock");
+        assert_eq!(millis_at(4), (2200, 4400), "the monotonic clock is stopped");
+        assert_eq!(millis_at(7), (4400, 7700));
+        assert_eq!(millis_at(10), (7700, 10_500), "the wall clock was set back");
+    }
+}

@@ -1,0 +1,79 @@
+//! TCP retransmission, which turns a short outage into a delay.
+//!
+//! The backoff is that of Linux on a fast network. Measured on loopback, a lost segment is resent
+//! after 0.21, 0.42, 0.85, 1.7, 3.3, 6.8 and 13.4 s. The first attempt is a tail loss probe, which
+//! does not double the timeout.
+
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::{Connections, FaultKind, FaultSetup, Label, Setup};
+use crate::sim::time::{Duration, Instant};
+
+const MIN_BACKOFF: Duration = Duration::from_millis(210);
+const MAX_BACKOFF: Duration = Duration::from_seconds(120);
+/// The time that Linux keeps retransmitting after a process has exited (`tcp_orphan_retries`).
+const ORPHAN_TIMEOUT: Duration = Duration::from_seconds(100);
+
+/// A period in which one direction of a connection delivers nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Stall {
+    pub(crate) link: (ProcessId, ProcessId),
+    /// The first retransmission after the outage, or the time at which the connection is abandoned.
+    pub(crate) until: Instant,
+    /// Whether the stall ends with a retransmission.
+    pub(crate) recovers: bool,
+    /// Whether later messages on the link have to wait too.
+    pub(crate) is_shared: bool,
+}
+
+impl Stall {
+    /// Returns the stall that begins when a message is lost at `now`, or `None` if the message is
+    /// not retransmitted.
+    ///
+    /// Only faults that have already started count, so that a run's past never depends on later
+    /// faults. The explorer relies on this when it resumes from a checkpoint.
+    pub(crate) fn begin(
+        setup: &Setup,
+        link: (ProcessId, ProcessId),
+        label: Label,
+        now: Instant,
+    ) -> Option<Self> {
+        let connections = setup.connections(link.0, link.1)?;
+        let receiver = setup.processes[link.1.index()].hosted_by.unwrap_or(link.1);
+        let outage = |fault: &FaultSetup| {
+            let (duration, shared_timeout) = match &fault.kind {
+                FaultKind::Partition(links) if links.contains(&link) => {
+                    (fault.duration, connections.shared_timeout)
+                }
+                // A crash resets every connection, and each request then tries to open a new one.
+                FaultKind::Crash(process, downtime)
+                    if *process == receiver && connections.servers.contains(process) =>
+                {
+                    (*downtime, None)
+                }
+                _ => return None,
+            };
+            let end = duration.map_or(Instant::MAX, |duration| fault.at + duration);
+            (fault.at <= now && now < end).then_some((end, shared_timeout))
+        };
+        let (reopens_at, shared_timeout) = setup.faults.iter().filter_map(outage).max()?;
+        let is_notification =
+            connections.servers.contains(&link.0) && connections.notifications.contains(&label);
+        let timeout =
+            if is_notification { Connections::KERNEL_TIMEOUT } else { connections.timeout };
+        let timeout = shared_timeout.unwrap_or(timeout);
+        let is_orphaned = setup.faults.iter().any(|fault| match fault.kind {
+            FaultKind::Crash(process, downtime) if process == link.0 => {
+                fault.at <= now && downtime.is_none_or(|downtime| now < fault.at + downtime)
+            }
+            _ => false,
+        });
+        let abandoned_at = now + if is_orphaned { timeout.min(ORPHAN_TIMEOUT) } else { timeout };
+        let mut retry_at = now;
+        while retry_at < reopens_at.min(abandoned_at) {
+            retry_at += retry_at.since(now).clamp(MIN_BACKOFF, MAX_BACKOFF);
+        }
+        let until = retry_at.min(abandoned_at);
+        let recovers = retry_at < abandoned_at;
+        Some(Self { link, until, recovers, is_shared: shared_timeout.is_some() })
+    }
+}

@@ -1,0 +1,164 @@
+//! The kernel's configuration, with names resolved to ids.
+
+use std::ops::RangeInclusive;
+
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::Label;
+use crate::sim::time::{Duration, Instant, Offset};
+
+/// A thread of a process. The lock service and resources have only [`Thread::Any`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Thread {
+    /// The whole process, which can run as long as any of its threads can.
+    #[default]
+    Any,
+    /// The thread that runs the program.
+    Worker,
+    /// The thread that renews the lease.
+    Renewer,
+}
+
+/// Everything the kernel needs for one run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Setup {
+    /// The end of the run, inclusive.
+    pub until: Instant,
+    /// The processes, by [`ProcessId`].
+    pub processes: Vec<ProcessSetup>,
+    /// The latency from process `i` to process `j`, at index `i * processes.len() + j`.
+    pub(crate) one_way: Vec<Duration>,
+    /// The pauses of all processes.
+    pub pauses: Vec<PauseSetup>,
+    /// The faults that start at a fixed time.
+    pub faults: Vec<FaultSetup>,
+    /// Faults of individual messages. Must be sorted by label; labels may repeat.
+    pub message_faults: Vec<(Label, MessageFault)>,
+    /// Messages that keep their label over several hops, such as writes that a Raft leader
+    /// forwards. Each entry is a range of labels and the final destination of the request.
+    pub(crate) relayed: Vec<(RangeInclusive<Label>, ProcessId)>,
+}
+
+impl Setup {
+    /// Returns the connections that carry messages in either direction between two processes.
+    pub(crate) fn connections(&self, a: ProcessId, b: ProcessId) -> Option<&Connections> {
+        self.connections_from(a, b).or_else(|| self.connections_from(b, a))
+    }
+
+    fn connections_from(&self, client: ProcessId, peer: ProcessId) -> Option<&Connections> {
+        let server = self.processes[peer.index()].hosted_by.unwrap_or(peer);
+        let connections = self.processes[client.index()].connections.as_ref();
+        connections.filter(|connections| connections.servers.contains(&server))
+    }
+
+    /// Returns whether `client` is told when its connection to `peer` is refused.
+    pub(crate) fn fails_fast(&self, client: ProcessId, peer: ProcessId) -> bool {
+        self.connections_from(client, peer).is_some_and(|connections| connections.fails_fast)
+    }
+
+    /// Returns whether a message's fault applies on the given hop.
+    ///
+    /// A fault must affect a relayed message only once. A drop takes effect on the first hop. A
+    /// delay or duplicate applies only on the hop to or from the request's final destination.
+    pub(crate) fn fault_applies(
+        &self,
+        label: Label,
+        fault: MessageFault,
+        hop: [ProcessId; 2],
+    ) -> bool {
+        let relayed = self.relayed.iter().find(|(labels, _)| labels.contains(&label));
+        fault == MessageFault::Drop || relayed.is_none_or(|(_, end)| hop.contains(end))
+    }
+}
+
+/// The configuration of one process.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ProcessSetup {
+    /// The drift of both clocks in parts per million; positive is fast.
+    pub rate_ppm: i32,
+    /// The initial offset of the wall clock; positive is ahead.
+    pub offset: Offset,
+    /// Steps of the wall clock, in order.
+    pub(crate) clock_steps: Vec<(Instant, Offset)>,
+    /// The process's host, if any. The host's pauses and crashes also affect the hosted process.
+    pub(crate) hosted_by: Option<ProcessId>,
+    /// The process's TCP connections. On all other links, a partition loses messages.
+    pub(crate) connections: Option<Connections>,
+}
+
+/// TCP connections from one process to a range of servers, and to the processes that they host.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Connections {
+    pub(crate) servers: RangeInclusive<ProcessId>,
+    /// The time limit for retransmitting a message that has its own connection.
+    pub(crate) timeout: Duration,
+    /// If all messages on a link share one connection, the time after which a partition ends it.
+    pub(crate) shared_timeout: Option<Duration>,
+    /// The labels of a server's unsolicited messages. No request timeout applies to them.
+    pub(crate) notifications: RangeInclusive<Label>,
+    /// Whether the process is told when a server is down, instead of waiting for it to restart.
+    pub(crate) fails_fast: bool,
+}
+
+impl Connections {
+    /// The time after which Linux gives up on a connection (`tcp_retries2`).
+    pub(crate) const KERNEL_TIMEOUT: Duration = Duration::from_seconds(924);
+}
+
+/// A pause of one process.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PauseSetup {
+    /// The process to pause.
+    pub process: ProcessId,
+    /// The start, or `None` if the process triggers the pause after a step.
+    pub at: Option<Instant>,
+    /// The duration in true time.
+    pub duration: Duration,
+    /// The thread to pause. [`Thread::Any`] pauses all of them.
+    pub scope: Thread,
+    /// Whether the monotonic clock stops too, as in a suspended VM.
+    pub stops_clock: bool,
+    /// For CPU throttling, the alternating `(run, stall)` durations.
+    pub slices: Option<(Duration, Duration)>,
+}
+
+/// A fault that starts at a fixed time.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FaultSetup {
+    /// The start of the fault.
+    pub at: Instant,
+    /// The duration, or `None` for the rest of the run.
+    pub duration: Option<Duration>,
+    /// The effect of the fault.
+    pub kind: FaultKind,
+}
+
+/// The effect of a timed fault.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum FaultKind {
+    /// Partitions the given `(from, to)` links, in that direction only.
+    Partition(Vec<(ProcessId, ProcessId)>),
+    /// Overrides the latency of the given `(from, to)` links.
+    Slow(Vec<(ProcessId, ProcessId)>, Duration),
+    /// Crashes a process and restarts it after the given delay, if any.
+    Crash(ProcessId, Option<Duration>),
+    /// Asks a process to exit. If the fault has a duration, the process restarts when that has
+    /// passed and it has exited.
+    Shutdown(ProcessId),
+    /// Pauses a process while its clocks keep running.
+    Stall(ProcessId),
+    /// Steps a process's wall clock.
+    ClockStep(ProcessId, Offset),
+    /// Notifies a process, which implements the fault itself.
+    Custom(ProcessId),
+}
+
+/// A fault that affects one message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MessageFault {
+    /// Adds to the latency.
+    Delay(Duration),
+    /// Loses the message.
+    Drop,
+    /// Delivers another copy this long after the original.
+    Duplicate(Duration),
+}

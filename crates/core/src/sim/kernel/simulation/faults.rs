@@ -1,0 +1,165 @@
+//! Pauses, crashes, shutdowns, clock steps and link faults.
+
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::kernel::queue::{Class, Event};
+use crate::sim::kernel::{
+    FaultKind, Kernel, Observer, PauseSetup, RecordKind, Setup, Thread, Wake, When,
+};
+use crate::sim::time::{Duration, Instant, Offset};
+
+impl<P: Copy> Kernel<P> {
+    pub(super) fn start_pause<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        setup: &Setup,
+        pause: u16,
+        observer: &mut O,
+    ) {
+        let PauseSetup { process, duration, .. } = setup.pauses[pause as usize];
+        self.charge_cpu_time(process);
+        self.processes[process.index()].pause(self.now, &setup.pauses[pause as usize]);
+        let until = self.now + duration;
+        self.record(process, RecordKind::PauseStarted { pause, until }, observer);
+        self.queue.push(until, Class::Resume, Event::PauseEnd { pause });
+        self.reschedule_cpu_timers(process);
+    }
+
+    pub(super) fn end_pause<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        setup: &Setup,
+        pause: u16,
+        observer: &mut O,
+    ) {
+        let process = setup.pauses[pause as usize].process;
+        self.charge_cpu_time(process);
+        self.processes[process.index()].remove_ended_throttles(self.now);
+        let number = self.record(process, RecordKind::PauseEnded { pause }, observer);
+        self.processes[process.index()].resumed_by = Some(number);
+        self.reschedule_cpu_timers(process);
+    }
+
+    pub(super) fn step_clock<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        process: ProcessId,
+        by: Offset,
+        observer: &mut O,
+    ) -> (ProcessId, Wake<P>) {
+        self.processes[process.index()].wall_offset += by.micros();
+        self.cause = Some(self.record(process, RecordKind::ClockStepped { by }, observer));
+        // Reschedule wall clock timers, except those that a pause has already deferred.
+        for slot in 0..self.processes[process.index()].timers.len() {
+            let timer = self.processes[process.index()].timers[slot];
+            if timer.is_set && timer.due_at.is_some() && matches!(timer.when, When::Wall(_)) {
+                let state = &mut self.processes[process.index()];
+                state.timers[slot].due_at = Some(state.reached_at(self.now, timer.when));
+                self.queue_timer(process, slot as u8);
+            }
+        }
+        (process, Wake::ClockStepped)
+    }
+
+    pub(super) fn start_fault<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        setup: &Setup,
+        fault: u16,
+        observer: &mut O,
+    ) -> Option<(ProcessId, Wake<P>)> {
+        let spec = &setup.faults[fault as usize];
+        if let FaultKind::ClockStep(process, by) = spec.kind {
+            return Some(self.step_clock(process, by, observer));
+        }
+        let process = affected_process(&spec.kind);
+        let number = self.record(process, RecordKind::FaultStarted { fault }, observer);
+        self.cause = Some(number);
+        let ends_at = spec.duration.map(|duration| self.now + duration);
+        match spec.kind {
+            FaultKind::Crash(_, restart_after) => {
+                return self.crash(process, restart_after, observer);
+            }
+            FaultKind::Shutdown(_) => {
+                self.request_shutdown(process, ends_at, number);
+                return None;
+            }
+            FaultKind::Custom(_) => return Some((process, Wake::Fault { fault })),
+            FaultKind::Stall(_) => {
+                self.processes[process.index()]
+                    .pause_until(ends_at.unwrap_or(Instant::MAX), Thread::Any);
+            }
+            _ => self.network.apply(fault, &spec.kind),
+        }
+        if let Some(at) = ends_at {
+            self.queue.push(at, Class::Resume, Event::FaultEnd { fault });
+        }
+        None
+    }
+
+    pub(super) fn crash<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        process: ProcessId,
+        restart_after: Option<Duration>,
+        observer: &mut O,
+    ) -> Option<(ProcessId, Wake<P>)> {
+        if self.processes[process.index()].is_down {
+            return None;
+        }
+        // The crash replaces any shutdown in progress.
+        self.processes[process.index()].restarts_at = None;
+        self.take_down(process);
+        let number = self.record(process, RecordKind::Crashed, observer);
+        self.cause = Some(number);
+        if let Some(downtime) = restart_after {
+            let event = Event::Restart { process, cause: number };
+            self.queue.push(self.now + downtime, Class::Resume, event);
+        }
+        Some((process, Wake::Crashed))
+    }
+
+    /// Queues the signal as an event of its own, so that a pause can defer it.
+    fn request_shutdown(
+        &mut self,
+        process: ProcessId,
+        restarts_at: Option<Instant>,
+        cause: RecordId,
+    ) {
+        let state = &mut self.processes[process.index()];
+        if !state.is_down {
+            state.restarts_at = restarts_at;
+            let event = Event::Shutdown { process, incarnation: state.incarnation, cause };
+            self.queue.push(self.now, Class::Start, event);
+        }
+    }
+
+    /// Completes a shutdown.
+    pub(super) fn exit(&mut self, process: ProcessId) {
+        self.take_down(process);
+        if let (Some(at), Some(cause)) = (self.processes[process.index()].restarts_at, self.cause) {
+            self.queue.push(at.max(self.now), Class::Resume, Event::Restart { process, cause });
+        }
+    }
+
+    /// Returns whether a process has been asked to shut down, and has yet to restart.
+    pub(crate) fn is_restart_pending(&self, process: ProcessId) -> bool {
+        self.processes[process.index()].restarts_at.is_some()
+    }
+
+    fn take_down(&mut self, process: ProcessId) {
+        let state = &mut self.processes[process.index()];
+        state.is_down = true;
+        state.incarnation += 1;
+        state.cancel_timers();
+        self.network.disconnect(process);
+    }
+}
+
+/// Returns the process at which a fault is recorded.
+pub(super) fn affected_process(kind: &FaultKind) -> ProcessId {
+    match kind {
+        FaultKind::Partition(links) | FaultKind::Slow(links, _) => {
+            links.first().map_or(ProcessId(0), |link| link.0)
+        }
+        FaultKind::Crash(process, _)
+        | FaultKind::Shutdown(process)
+        | FaultKind::Stall(process)
+        | FaultKind::ClockStep(process, _)
+        | FaultKind::Custom(process) => *process,
+    }
+}

@@ -1,0 +1,147 @@
+//! Sending and delivering messages.
+
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::kernel::network::{Message, duplicate_delays};
+use crate::sim::kernel::queue::{Class, Event, Key};
+use crate::sim::kernel::{Kernel, Label, LossCause, Observer, RecordKind, Setup, Thread, Wake};
+use crate::sim::time::Duration;
+
+impl<P: Copy> Kernel<P> {
+    #[expect(clippy::too_many_arguments, reason = "these are the parts of one effect")]
+    pub(super) fn send<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        setup: &Setup,
+        from: ProcessId,
+        to: ProcessId,
+        thread: Thread,
+        label: Label,
+        payload: P,
+        observer: &mut O,
+    ) {
+        let mut delivery = self.network.delivery(setup, from, to, label);
+        let loss = if delivery.is_dropped {
+            Some(LossCause::Dropped)
+        } else if self.network.is_partitioned(from, to)
+            || self.network.stall((from, to), self.now).is_some()
+        {
+            let resent_at = self.network.retransmit(setup, (from, to), label, self.now);
+            delivery.delay += resent_at.unwrap_or(self.now).since(self.now);
+            resent_at.is_none().then_some(LossCause::Partition)
+        } else {
+            None
+        };
+        let arrives_at = loss.is_none().then_some(self.now + delivery.delay);
+        let is_wanted = observer.wants_message(&payload);
+        let kind = || RecordKind::Sent { to, label, payload, arrives_at };
+        let sent = self.record_if(is_wanted, from, self.cause, kind, observer);
+        if let Some(reason) = loss {
+            let kind = RecordKind::Lost { message: sent, from, label, reason };
+            self.record_with_cause(to, Some(sent), kind, observer);
+            return;
+        }
+        let message = Message {
+            sent,
+            from,
+            to,
+            thread,
+            label,
+            payload,
+            delivery_record: None,
+            is_refused: false,
+        };
+        self.schedule_delivery(delivery.delay, message);
+        if delivery.is_duplicated {
+            for extra_delay in duplicate_delays(setup, label) {
+                self.schedule_delivery(delivery.delay + extra_delay, message);
+            }
+        }
+    }
+
+    pub(super) fn schedule_delivery(&mut self, delay: Duration, message: Message<P>) {
+        let index = if let Some(index) = self.free_slots.pop() {
+            self.messages[index as usize] = message;
+            index
+        } else {
+            self.messages.push(message);
+            self.messages.len() as u32 - 1
+        };
+        self.queue.push(self.now + delay, Class::Delivery, Event::Deliver { message: index });
+    }
+
+    pub(super) fn deliver<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        setup: &Setup,
+        key: Key,
+        index: u32,
+        observer: &mut O,
+    ) -> Option<(ProcessId, Wake<P>)> {
+        let Message { sent, to, from, label, .. } = self.messages[index as usize];
+        let loss = if self.network.is_partitioned(from, to) {
+            Some(LossCause::Partition)
+        } else if self.is_down(to) {
+            Some(LossCause::ReceiverDown)
+        } else {
+            None
+        };
+        if let Some(reason) = loss {
+            let is_refused = reason == LossCause::ReceiverDown
+                && setup.fails_fast(from, to)
+                && !self.is_down(from)
+                && !self.network.is_partitioned(to, from);
+            if !is_refused
+                && let Some(arrives_at) =
+                    self.network.retransmit(setup, (from, to), label, self.now)
+            {
+                self.queue.push(arrives_at, Class::Delivery, Event::Deliver { message: index });
+                return None;
+            }
+            let kind = RecordKind::Lost { message: sent, from, label, reason };
+            let lost = self.record_with_cause(to, Some(sent), kind, observer);
+            if is_refused {
+                self.refuse(setup, index, lost);
+            } else {
+                self.free_slots.push(index);
+            }
+            return None;
+        }
+        let kind = RecordKind::Delivered { message: sent, from, label };
+        let number = self.record_with_cause(to, Some(sent), kind, observer);
+        self.messages[index as usize].delivery_record = Some(number);
+        self.dispatch(key, index)
+    }
+
+    /// Tells the sender of a message that its connection was refused, as a TCP reset does.
+    fn refuse(&mut self, setup: &Setup, index: u32, lost: RecordId) {
+        let message = &mut self.messages[index as usize];
+        (message.from, message.to) = (message.to, message.from);
+        message.delivery_record = Some(lost);
+        message.is_refused = true;
+        let delay = self.network.latency(setup, message.from, message.to);
+        let incarnation = self.processes[message.to.index()].incarnation;
+        let event = Event::Handle { message: index, incarnation };
+        self.queue.push(self.now + delay, Class::Delivery, event);
+    }
+
+    /// Passes a delivered message to its process, or defers it while the process is paused.
+    #[inline(always)]
+    pub(super) fn dispatch(&mut self, key: Key, index: u32) -> Option<(ProcessId, Wake<P>)> {
+        let Message { from, to, thread, label, payload, delivery_record, is_refused, .. } =
+            self.messages[index as usize];
+        let incarnation = self.processes[to.index()].incarnation;
+        let event = Event::Handle { message: index, incarnation };
+        if self.defer_if_paused(key, to, thread, event) {
+            return None;
+        }
+        self.free_slots.push(index);
+        self.cause = delivery_record;
+        if is_refused {
+            return Some((to, Wake::ConnectionRefused { label }));
+        }
+        Some((to, Wake::Message { from, thread, label, payload }))
+    }
+
+    pub(super) fn is_down(&self, process: ProcessId) -> bool {
+        let state = &self.processes[process.index()];
+        state.is_down || state.host.is_some_and(|host| self.processes[host.index()].is_down)
+    }
+}

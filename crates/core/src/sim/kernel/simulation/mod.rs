@@ -1,0 +1,380 @@
+//! The event loop.
+
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::kernel::network::{Message, Network};
+use crate::sim::kernel::process::{Process, TIMER_SLOTS};
+use crate::sim::kernel::queue::{Class, Event, Key, Queue};
+use crate::sim::kernel::{
+    Effect, FaultKind, Observer, Readings, Record, RecordKind, Setup, Thread, Wake,
+};
+use crate::sim::time::Instant;
+
+use faults::affected_process;
+
+mod faults;
+mod messages;
+mod timers;
+
+/// The maximum number of records in a run.
+const RECORD_LIMIT: u32 = 100_000;
+
+/// The state of a simulation. Reuses its buffers across runs.
+#[derive(Debug)]
+pub(crate) struct Kernel<P> {
+    now: Instant,
+    record_count: u32,
+    is_truncated: bool,
+    queue: Queue,
+    processes: Vec<Process>,
+    network: Network,
+    messages: Vec<Message<P>>,
+    /// The indexes in `messages` that can be reused.
+    free_slots: Vec<u32>,
+    /// The cause of the next record.
+    cause: Option<RecordId>,
+    /// The event being handled.
+    current_event: Option<Key>,
+}
+
+clone_in_place!(Kernel<P> {
+    now, record_count, is_truncated, queue, processes, network, messages, free_slots, cause,
+    current_event,
+});
+
+impl<P> Default for Kernel<P> {
+    fn default() -> Self {
+        Self {
+            now: Instant::ZERO,
+            record_count: 0,
+            is_truncated: false,
+            queue: Queue::default(),
+            processes: Vec::new(),
+            network: Network::default(),
+            messages: Vec::new(),
+            free_slots: Vec::new(),
+            cause: None,
+            current_event: None,
+        }
+    }
+}
+
+impl<P: Copy> Kernel<P> {
+    /// Resets the kernel and schedules the pauses and faults of `setup`.
+    pub(crate) fn reset(&mut self, setup: &Setup) {
+        self.now = Instant::ZERO;
+        self.record_count = 0;
+        self.is_truncated = false;
+        self.queue.clear();
+        self.processes.truncate(setup.processes.len());
+        for (process, setup) in self.processes.iter_mut().zip(&setup.processes) {
+            process.reset(setup);
+        }
+        let added = setup.processes.iter().skip(self.processes.len());
+        self.processes.extend(added.map(Process::new));
+        self.network.reset(setup.processes.len());
+        self.messages.clear();
+        self.free_slots.clear();
+        self.cause = None;
+        self.current_event = None;
+        for (index, process) in setup.processes.iter().enumerate() {
+            for (step, &(at, _)) in process.clock_steps.iter().enumerate() {
+                let event = Event::ClockStep { process: ProcessId(index as u8), step: step as u16 };
+                self.queue.push(at, Class::Clock, event);
+            }
+        }
+        for (pause, at) in setup.pauses.iter().map(|pause| pause.at).enumerate() {
+            if let Some(at) = at {
+                self.queue.push(at, Class::Start, Event::PauseStart { pause: pause as u16 });
+            }
+        }
+        for (index, fault) in setup.faults.iter().enumerate() {
+            let class = if matches!(fault.kind, FaultKind::ClockStep(..)) {
+                Class::Clock
+            } else {
+                Class::Start
+            };
+            self.queue.push(fault.at, class, Event::FaultStart { fault: index as u16 });
+        }
+    }
+
+    /// Queues a process's first step.
+    pub(crate) fn start(&mut self, process: ProcessId, at: Instant) {
+        self.queue.push(at, Class::Step, Event::Step { process, incarnation: 0, cause: None });
+    }
+
+    pub(crate) fn record_count(&self) -> u32 {
+        self.record_count
+    }
+
+    pub(crate) fn now(&self) -> Instant {
+        self.now
+    }
+
+    /// Returns whether no message is in flight, and no process is paused or about to restart.
+    pub(crate) fn is_idle(&self) -> bool {
+        let is_running =
+            |process: &Process| process.is_running(self.now) && process.restarts_at.is_none();
+        self.messages.len() == self.free_slots.len() && self.processes.iter().all(is_running)
+    }
+
+    /// Returns whether the run has reached the record limit.
+    pub(crate) fn is_truncated(&self) -> bool {
+        self.is_truncated
+    }
+
+    /// Returns the messages that have been sent, but neither handled nor lost.
+    pub(crate) fn in_flight(&self) -> impl Iterator<Item = &Message<P>> {
+        let mut is_free = vec![false; self.messages.len()];
+        for index in &self.free_slots {
+            is_free[*index as usize] = true;
+        }
+        self.messages.iter().zip(is_free).filter(|(_, is_free)| !is_free).map(|entry| entry.0)
+    }
+
+    /// Returns the current readings of a process's clocks.
+    pub(crate) fn readings(&self, process: ProcessId) -> Readings {
+        self.processes[process.index()].readings(self.now)
+    }
+
+    /// Advances to the next event for a process, or returns `None` if there is none by `until`.
+    pub(crate) fn next_event<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        setup: &Setup,
+        until: Instant,
+        observer: &mut O,
+    ) -> Option<(ProcessId, Wake<P>)> {
+        loop {
+            if self.is_truncated {
+                return None;
+            }
+            let (key, event) = self.queue.pop(until)?;
+            self.now = key.at();
+            self.current_event = Some(key);
+            self.cause = None;
+            if let Some(wake) = self.handle(setup, key, event, observer) {
+                return Some(wake);
+            }
+        }
+    }
+
+    fn handle<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        setup: &Setup,
+        key: Key,
+        event: Event,
+        observer: &mut O,
+    ) -> Option<(ProcessId, Wake<P>)> {
+        match event {
+            Event::Deliver { message } => self.deliver(setup, key, message, observer),
+            Event::Handle { message, incarnation } => {
+                let waiting = self.messages[message as usize];
+                if self.processes[waiting.to.index()].incarnation != incarnation {
+                    self.free_slots.push(message);
+                    return None;
+                }
+                self.dispatch(key, message)
+            }
+            Event::Timer { process, slot, generation } => {
+                self.fire_timer(key, process, slot, generation)
+            }
+            Event::Step { process, incarnation, cause } => self
+                .reaches_worker(key, event, process, incarnation, cause)
+                .then(|| (process, Wake::Step { scheduled_at: key.original_time() })),
+            Event::Shutdown { process, incarnation, cause } => self
+                .reaches_worker(key, event, process, incarnation, Some(cause))
+                .then_some((process, Wake::Shutdown)),
+            Event::Alarm { process, generation } => {
+                let state = &mut self.processes[process.index()];
+                if state.alarm.generation != generation || !state.alarm.is_set {
+                    return None;
+                }
+                let when = state.alarm.when;
+                let reached_at = state.reached_at(self.now, when);
+                if reached_at > self.now {
+                    self.queue.push(reached_at, Class::Clock, event);
+                    return None;
+                }
+                state.alarm.is_set = false;
+                self.cause = state.alarm.cause;
+                Some((process, Wake::Alarm))
+            }
+            Event::PauseStart { pause } => {
+                self.start_pause(setup, pause, observer);
+                None
+            }
+            Event::PauseEnd { pause } => {
+                self.end_pause(setup, pause, observer);
+                None
+            }
+            Event::ClockStep { process, step } => {
+                let by = setup.processes[process.index()].clock_steps[step as usize].1;
+                Some(self.step_clock(process, by, observer))
+            }
+            Event::FaultStart { fault } => self.start_fault(setup, fault, observer),
+            Event::FaultEnd { fault } => {
+                let kind = &setup.faults[fault as usize].kind;
+                self.network.revert(fault, kind);
+                let process = affected_process(kind);
+                let number = self.record(process, RecordKind::FaultEnded { fault }, observer);
+                if matches!(kind, FaultKind::Stall(_)) {
+                    self.processes[process.index()].resumed_by = Some(number);
+                }
+                None
+            }
+            Event::Restart { process, cause } => {
+                self.processes[process.index()].is_down = false;
+                self.processes[process.index()].restarts_at = None;
+                let number =
+                    self.record_with_cause(process, Some(cause), RecordKind::Restarted, observer);
+                self.cause = Some(number);
+                Some((process, Wake::Restarted))
+            }
+        }
+    }
+
+    /// Returns whether the worker of `process` handles `event` now. A pause defers the event, and
+    /// an event for an earlier `incarnation` is dropped.
+    #[inline(always)]
+    fn reaches_worker(
+        &mut self,
+        key: Key,
+        event: Event,
+        process: ProcessId,
+        incarnation: u16,
+        cause: Option<RecordId>,
+    ) -> bool {
+        if self.processes[process.index()].incarnation != incarnation
+            || self.defer_if_paused(key, process, Thread::Worker, event)
+        {
+            return false;
+        }
+        self.cause = self.cause_of_deferred(key, process).or(cause);
+        true
+    }
+
+    /// Applies and drains the effects of `process`.
+    #[inline(always)]
+    pub(crate) fn apply<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        setup: &Setup,
+        process: ProcessId,
+        effects: &mut Vec<Effect<P, N>>,
+        observer: &mut O,
+    ) {
+        for effect in effects.iter() {
+            match *effect {
+                Effect::Note(ref note) => {
+                    let is_wanted = observer.wants_note(note);
+                    let kind = || RecordKind::Note { note: *note, refers_to: None };
+                    self.cause =
+                        Some(self.record_if(is_wanted, process, self.cause, kind, observer));
+                }
+                Effect::NoteUntil(note, when) => {
+                    let at = self.processes[process.index()].reached_at(self.now, when);
+                    let kind = RecordKind::Note { note, refers_to: Some(at) };
+                    self.cause = Some(self.record(process, kind, observer));
+                }
+                Effect::Send { to, thread, label, payload } => {
+                    self.send(setup, process, to, thread, label, payload, observer);
+                }
+                Effect::SetTimer { slot, thread, when } => {
+                    self.set_timer(process, slot, thread, when);
+                    let timer = &self.processes[process.index()].timers[slot as usize];
+                    observer.timer_changed(process, slot, timer.due_at);
+                }
+                Effect::CancelTimer { slot } => {
+                    let timer = &mut self.processes[process.index()].timers[slot as usize];
+                    timer.is_set = false;
+                    observer.timer_changed(process, slot, None);
+                }
+                Effect::SetAlarm { when } => {
+                    let due_at = self.set_alarm(process, when);
+                    observer.timer_changed(process, TIMER_SLOTS as u8, Some(due_at));
+                }
+                Effect::CancelAlarm => {
+                    let alarm = &mut self.processes[process.index()].alarm;
+                    alarm.generation += 1;
+                    alarm.is_set = false;
+                    observer.timer_changed(process, TIMER_SLOTS as u8, None);
+                }
+                Effect::Step => {
+                    let incarnation = self.processes[process.index()].incarnation;
+                    let event = Event::Step { process, incarnation, cause: self.cause };
+                    self.queue.push_step(self.now, self.current_event, event);
+                }
+                Effect::Exit => self.exit(process),
+                Effect::StartPause { pause } => {
+                    self.start_pause(setup, pause, observer);
+                    // Keep the next step from inheriting a deferred event's original time.
+                    self.current_event = None;
+                }
+            }
+        }
+        effects.clear();
+    }
+
+    fn record<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        process: ProcessId,
+        kind: RecordKind<P, N>,
+        observer: &mut O,
+    ) -> RecordId {
+        self.record_with_cause(process, self.cause, kind, observer)
+    }
+
+    fn record_with_cause<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        process: ProcessId,
+        cause: Option<RecordId>,
+        kind: RecordKind<P, N>,
+        observer: &mut O,
+    ) -> RecordId {
+        self.record_if(true, process, cause, || kind, observer)
+    }
+
+    /// Numbers a record, and builds it only if the observer wants it.
+    #[inline]
+    fn record_if<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        is_wanted: bool,
+        process: ProcessId,
+        cause: Option<RecordId>,
+        kind: impl FnOnce() -> RecordKind<P, N>,
+        observer: &mut O,
+    ) -> RecordId {
+        if self.record_count + 1 >= RECORD_LIMIT {
+            return self.truncate(process, cause, observer);
+        }
+        let number = RecordId::after(self.record_count);
+        self.record_count += 1;
+        if is_wanted {
+            observer.observe(&Record { number, cause, at: self.now, process, kind: kind() });
+        }
+        number
+    }
+
+    /// Ends the trace with a `Truncated` record. Later calls record nothing.
+    #[cold]
+    fn truncate<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        process: ProcessId,
+        cause: Option<RecordId>,
+        observer: &mut O,
+    ) -> RecordId {
+        if self.is_truncated {
+            return RecordId::after(self.record_count - 1);
+        }
+        self.is_truncated = true;
+        let number = RecordId::after(self.record_count);
+        self.record_count += 1;
+        observer.observe(&Record {
+            number,
+            cause,
+            at: self.now,
+            process,
+            kind: RecordKind::Truncated,
+        });
+        number
+    }
+}

@@ -1,0 +1,259 @@
+//! CPU throttling, in which a thread alternates between running (a "slice") and stalling.
+//!
+//! CPU time under a single throttle has a closed form. Overlapping throttles require iterating
+//! over the slices.
+
+use crate::sim::kernel::{PauseSetup, Thread};
+use crate::sim::time::{Duration, Instant};
+
+/// Alternates between running for `run` microseconds and stalling for `stall`.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Throttle {
+    from: Instant,
+    until: Instant,
+    run: u64,
+    stall: u64,
+    scope: Thread,
+}
+
+impl Throttle {
+    /// Returns the throttle for a pause that starts `now`, or `None` if it is a full pause.
+    pub(super) fn from_pause(pause: &PauseSetup, now: Instant) -> Option<Self> {
+        let (run, stall) = pause.slices?;
+        let run = run.micros().max(1);
+        let stall = stall.micros();
+        Some(Self { from: now, until: now + pause.duration, run, stall, scope: pause.scope })
+    }
+
+    fn applies_to(&self, thread: Thread) -> bool {
+        self.scope == Thread::Any || self.scope == thread
+    }
+
+    fn period(&self) -> u64 {
+        self.run + self.stall
+    }
+
+    /// Returns the CPU microseconds up to `now`, which must not be past the throttle's end.
+    fn elapsed_cpu(&self, now: Instant) -> u64 {
+        let elapsed = now.since(self.from).micros();
+        elapsed / self.period() * self.run + (elapsed % self.period()).min(self.run)
+    }
+
+    fn cpu_time(&self, from: Instant, to: Instant) -> Duration {
+        Duration::from_micros(self.elapsed_cpu(to) - self.elapsed_cpu(from))
+    }
+
+    /// Returns the time at which the `remaining` CPU time, which must be positive, is used up.
+    fn finishes_at(&self, now: Instant, remaining: Duration) -> Instant {
+        let target = self.elapsed_cpu(now) + remaining.micros();
+        // Count the slices that are followed by a stall. Work that ends exactly at the end of a
+        // slice does not wait for the next stall, hence the `- 1`.
+        let slices = (target - 1) / self.run;
+        let elapsed =
+            Duration::from_micros(slices.saturating_mul(self.stall).saturating_add(target));
+        if elapsed <= self.until.since(self.from) {
+            return self.from + elapsed;
+        }
+        self.until + remaining.saturating_sub(self.cpu_time(now, self.until))
+    }
+
+    /// Returns the end of the current stall, if any. At the instant a slice ends, the thread
+    /// still counts as running.
+    fn stalled_until(&self, now: Instant) -> Option<Instant> {
+        let elapsed = now.since(self.from).micros();
+        if elapsed % self.period() <= self.run || now >= self.until {
+            return None;
+        }
+        let next = self.from + Duration::from_micros((elapsed / self.period() + 1) * self.period());
+        Some(next.min(self.until))
+    }
+
+    /// Returns whether the thread runs at `at`, and the time at which that changes.
+    fn phase(&self, at: Instant) -> (bool, Instant) {
+        if at >= self.until {
+            return (true, Instant::MAX);
+        }
+        let elapsed = at.since(self.from).micros();
+        let is_running = elapsed % self.period() < self.run;
+        let period_start = elapsed / self.period() * self.period();
+        let next = period_start + if is_running { self.run } else { self.period() };
+        (is_running, (self.from + Duration::from_micros(next)).min(self.until))
+    }
+}
+
+/// The active throttles of a process. A thread runs only while all of them allow it.
+#[derive(Clone, Debug)]
+pub(super) struct Throttles(Vec<Throttle>);
+
+impl Throttles {
+    pub(super) const NONE: Self = Self(Vec::new());
+
+    #[inline]
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(super) fn clear(&mut self) {
+        self.0.clear();
+    }
+
+    pub(super) fn start(&mut self, throttle: Throttle) {
+        self.0.push(throttle);
+    }
+
+    /// Removes the throttles that have ended.
+    pub(super) fn remove_ended(&mut self, now: Instant) {
+        self.0.retain(|throttle| now < throttle.until);
+    }
+
+    /// Returns the latest end of any current stall. Another stall may have started by then.
+    pub(super) fn stalled_until(&self, thread: Thread, now: Instant) -> Option<Instant> {
+        self.0
+            .iter()
+            .filter(|throttle| throttle.applies_to(thread))
+            .filter_map(|throttle| throttle.stalled_until(now))
+            .max()
+    }
+
+    /// Returns the worker's CPU time in an interval during which no throttle ends.
+    pub(super) fn cpu_time(&self, from: Instant, to: Instant) -> Duration {
+        match self.for_worker() {
+            (None, _) => to.since(from),
+            (Some(throttle), false) => throttle.cpu_time(from, to),
+            (Some(_), true) => {
+                let slices = self.slices(from).take_while(|(start, _)| *start < to);
+                slices.fold(Duration::ZERO, |cpu_time, (start, end)| {
+                    cpu_time + end.min(to).since(start)
+                })
+            }
+        }
+    }
+
+    /// Returns the time at which the worker has used up the `remaining` CPU time.
+    pub(super) fn finishes_at(&self, now: Instant, remaining: Duration) -> Instant {
+        match self.for_worker() {
+            _ if remaining == Duration::ZERO => now,
+            (None, _) => now + remaining,
+            (Some(throttle), false) => throttle.finishes_at(now, remaining),
+            (Some(_), true) => {
+                let mut remaining = remaining;
+                for (start, end) in self.slices(now) {
+                    let slice = end.since(start);
+                    if remaining <= slice || end == Instant::MAX {
+                        return start + remaining;
+                    }
+                    remaining = remaining.saturating_sub(slice);
+                }
+                Instant::MAX
+            }
+        }
+    }
+
+    /// Returns the worker's first throttle, and whether other throttles also apply to the worker.
+    fn for_worker(&self) -> (Option<&Throttle>, bool) {
+        let mut throttles = self.0.iter().filter(|throttle| throttle.applies_to(Thread::Worker));
+        (throttles.next(), throttles.next().is_some())
+    }
+
+    /// Returns the intervals in which the worker runs, starting at `from`.
+    fn slices(&self, from: Instant) -> impl Iterator<Item = (Instant, Instant)> {
+        let mut at = from;
+        std::iter::from_fn(move || {
+            loop {
+                let mut start = at;
+                let mut end = Instant::MAX;
+                for throttle in self.0.iter().filter(|throttle| throttle.applies_to(Thread::Worker))
+                {
+                    match throttle.phase(at) {
+                        (true, until) => end = end.min(until),
+                        (false, until) => start = start.max(until),
+                    }
+                }
+                if start == at {
+                    at = end;
+                    return Some((start, end));
+                }
+                at = start;
+            }
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sim::id::ProcessId;
+
+    fn at(micros: u64) -> Instant {
+        Instant::from_micros(micros)
+    }
+
+    fn micros(micros: u64) -> Duration {
+        Duration::from_micros(micros)
+    }
+
+    fn throttle(from: u64, duration: u64, run: u64, stall: u64, scope: Thread) -> Throttle {
+        let slices = Some((micros(run), micros(stall)));
+        let process = ProcessId(0);
+        let duration = micros(duration);
+        let pause = PauseSetup { process, at: None, duration, scope, stops_clock: false, slices };
+        Throttle::from_pause(&pause, at(from)).expect("has slices")
+    }
+
+    #[test]
+    fn throttle_allows_one_slice_per_period() {
+        let throttles = Throttles(vec![throttle(0, 1000, 10, 90, Thread::Any)]);
+        let finishes_at = |remaining| throttles.finishes_at(at(0), micros(remaining));
+        assert_eq!(finishes_at(10), at(10));
+        assert_eq!(finishes_at(11), at(101));
+        assert_eq!(finishes_at(25), at(205));
+        // The ten periods provide 100 µs; the rest runs unthrottled.
+        assert_eq!(finishes_at(130), at(1030));
+        assert_eq!(throttles.stalled_until(Thread::Worker, at(10)), None);
+        assert_eq!(throttles.stalled_until(Thread::Worker, at(11)), Some(at(100)));
+        assert_eq!(throttles.stalled_until(Thread::Worker, at(100)), None);
+        assert_eq!(throttles.cpu_time(at(5), at(205)), micros(20));
+    }
+
+    #[test]
+    fn long_work_with_long_stalls_does_not_overflow() {
+        let throttles = Throttles(vec![throttle(0, 1000, 1, 1 << 40, Thread::Any)]);
+        assert_eq!(throttles.finishes_at(at(0), micros(1 << 40)), at(999 + (1 << 40)));
+    }
+
+    #[test]
+    fn slice_iteration_matches_the_closed_form() {
+        // A second throttle that never stalls forces the slice-by-slice path.
+        let base = throttle(7, 1003, 10, 33, Thread::Any);
+        let closed_form = Throttles(vec![base]);
+        let iterated = Throttles(vec![base, throttle(0, 2000, 2000, 1, Thread::Worker)]);
+        for from in [7, 8, 17, 18, 49, 50, 700] {
+            for remaining in [0, 1, 9, 10, 11, 100, 230, 500] {
+                let from = at(from);
+                let remaining = micros(remaining);
+                assert_eq!(
+                    iterated.finishes_at(from, remaining),
+                    closed_form.finishes_at(from, remaining)
+                );
+                let to = (from + remaining).min(at(1010));
+                assert_eq!(iterated.cpu_time(from, to), closed_form.cpu_time(from, to));
+            }
+        }
+    }
+
+    #[test]
+    fn overlapping_throttles_intersect() {
+        let throttles = Throttles(vec![
+            throttle(0, 1000, 10, 90, Thread::Any),
+            throttle(105, 200, 50, 50, Thread::Worker),
+        ]);
+        // The first throttle allows [100, 110], [200, 210] and [300, 310]. The second allows
+        // [105, 155] and [205, 255], and ends at 305.
+        assert_eq!(throttles.cpu_time(at(105), at(305)), micros(5 + 5));
+        assert_eq!(throttles.finishes_at(at(105), micros(6)), at(206));
+        assert_eq!(throttles.finishes_at(at(105), micros(11)), at(306));
+        // Only the first throttle applies to the renewer.
+        assert_eq!(throttles.stalled_until(Thread::Renewer, at(160)), Some(at(200)));
+        assert_eq!(throttles.stalled_until(Thread::Worker, at(160)), Some(at(205)));
+    }
+}

@@ -1,0 +1,9 @@
+//! The discrete-event simulator, and the types that every other module shares.
+
+pub(crate) mod copy;
+pub mod id;
+pub mod kernel;
+pub mod protocol;
+pub mod setting;
+pub mod sort;
+pub mod time;
