@@ -3,7 +3,7 @@
 use crate::app::describe::typeset;
 use crate::app::{Command, Example, PanelState};
 use crate::ui::RELOAD_ADVICE;
-use crate::ui::control::follow;
+use crate::ui::navigation::follow;
 use crate::ui::pending::Pending;
 use crate::web;
 use js_sys::Array;

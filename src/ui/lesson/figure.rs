@@ -4,9 +4,9 @@ use crate::app::describe::typeset;
 use crate::app::{
     App, AttackFrame, Command, FrameOutcome, OpenLesson, Switch, TaskCommand, plain_text,
 };
-use crate::ui::control::{caption, option_switch, play_button};
 use crate::ui::lesson::targets::Shield;
 use crate::ui::report::answer_icon;
+use crate::ui::widgets::{caption, option_switch, play_button};
 use leaseline::scenario::AnswerStyle;
 use leaseline::{Answer, Verdict};
 use leaseline_draw::render::summary;

@@ -3,7 +3,7 @@
 use crate::app::{App, Command, OpenLesson};
 use crate::ui::lesson::task::task_panel;
 use crate::ui::lesson::text::step_text;
-use crate::ui::panel::logo;
+use crate::ui::widgets::logo;
 use yew::prelude::*;
 
 /// Renders an embedded lesson with a link to `full_page_url`.

@@ -4,7 +4,7 @@ use crate::app::{
     App, Card, Command, CourseProgress, ExerciseCommand, LESSONS, LessonCommand, OpenLesson,
     PanelState, entry_title,
 };
-use crate::ui::panel::{Icon, icon};
+use crate::ui::widgets::{Icon, icon};
 use crate::web;
 use leaseline::scenario::course;
 use leaseline_draw::part::part;

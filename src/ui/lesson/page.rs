@@ -2,11 +2,11 @@
 
 use crate::app::describe::typeset;
 use crate::app::{App, Command, LessonCommand, OpenLesson, Place};
-use crate::ui::control::places;
 use crate::ui::lesson::menu::lesson_menu;
 use crate::ui::lesson::task::task_panel;
 use crate::ui::lesson::text::step_text;
-use crate::ui::panel::{click, logo};
+use crate::ui::navigation::places;
+use crate::ui::widgets::{click, logo};
 
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};

@@ -4,7 +4,7 @@ use crate::app::describe::typeset;
 use crate::app::{Command, OpenLesson, TaskCommand, marks_in, plain_text};
 use crate::ui::lesson::press::press;
 use crate::ui::lesson::text::highlight_handler;
-use crate::ui::panel::{Icon, icon};
+use crate::ui::widgets::{Icon, icon};
 use leaseline::scenario::{AnswerStyle, Mark};
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 use crate::app::describe::typeset;
 use crate::app::{Command, LessonCommand, OpenLesson, ShownScenario, Version};
 use crate::ui::lesson::LessonDrawing;
-use crate::ui::panel::click;
+use crate::ui::widgets::click;
 use leaseline::scenario::{Recap, Scenario};
 use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;

@@ -3,8 +3,8 @@
 use crate::app::describe::capitalized;
 use crate::app::snippet::solution_url;
 use crate::app::{App, OpenLesson, TaskStatus};
-use crate::ui::control::{copy, select_on_focus};
-use crate::ui::panel::{Icon, icon};
+use crate::ui::dialogs::{copy, select_on_focus};
+use crate::ui::widgets::{Icon, icon};
 use crate::web;
 use leaseline::scenario::link::{Solution, encode_solution};
 use std::rc::Rc;

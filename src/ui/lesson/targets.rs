@@ -3,7 +3,7 @@
 use crate::app::{Command, OpenLesson, TaskCommand, plain_text};
 use crate::ui::lesson::marks::lane_band;
 use crate::ui::lesson::question::correctness_class;
-use crate::ui::panel::click;
+use crate::ui::widgets::click;
 use crate::web;
 use leaseline::scenario::Answer;
 use leaseline::sim::sort::SortCompact as _;

@@ -6,11 +6,11 @@ use crate::app::{
     App, Command, Edit, FieldValue, LESSONS, LessonCommand, OpenLesson, TaskCommand, TaskField,
     TaskStatus, ValueEdit, count_attacks, plain_text,
 };
-use crate::ui::control::{Choice, TimeField, menu, time_field};
 use crate::ui::lesson::press::press;
 use crate::ui::lesson::question::{answers, earlier_answers};
 use crate::ui::lesson::solution::solution_button;
 use crate::ui::lesson::text::MarkupRenderer;
+use crate::ui::widgets::{Choice, TimeField, menu, time_field};
 
 use leaseline::scenario::{Paragraph, Span, Task};
 use leaseline::sim::time::Duration;

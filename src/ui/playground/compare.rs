@@ -1,7 +1,7 @@
 //! The menu that selects a run to compare with.
 
 use crate::app::{App, Command, Compare};
-use crate::ui::control::{Choice, compact_menu};
+use crate::ui::widgets::{Choice, compact_menu};
 use yew::prelude::*;
 
 /// Renders a menu of the available comparisons, if there are any.

@@ -3,11 +3,12 @@
 use super::compare_menu;
 use crate::app::describe::typeset;
 use crate::app::{App, Command, Place, Version};
-use crate::ui::control::{Choice, HeaderProps, caption, compact_menu, follow};
+use crate::ui::explanation::headline;
 use crate::ui::lesson::lesson_link;
-use crate::ui::page::{ExplorerResults, PageContext};
-use crate::ui::panel::{click, headline};
+use crate::ui::navigation::{HeaderProps, follow};
 use crate::ui::report::answer_icon;
+use crate::ui::shell::{ExplorerResults, PageContext};
+use crate::ui::widgets::{Choice, caption, click, compact_menu};
 use leaseline::Answer;
 use leaseline::Verdict;
 use leaseline_draw::part::part;

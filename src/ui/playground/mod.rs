@@ -15,10 +15,11 @@ mod writes;
 
 use crate::app::describe::typeset;
 use crate::app::{App, Command, Selection, pause_limit};
-use crate::ui::page::{PageContext, Stage};
-use crate::ui::panel::click;
 use crate::ui::report::worst_case_bar;
+use crate::ui::shell::PageContext;
 use crate::ui::teacher::exercise_bar;
+use crate::ui::timeline::Stage;
+use crate::ui::widgets::click;
 use crate::web::session;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;

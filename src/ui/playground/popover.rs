@@ -2,8 +2,8 @@
 
 use super::inspector::{inspector, title};
 use crate::app::{App, Command, Selection};
-use crate::ui::page::{matches_media, use_window_event};
-use crate::ui::panel::{Icon, click, icon_button};
+use crate::ui::shell::{matches_media, use_window_event};
+use crate::ui::widgets::{Icon, click, icon_button};
 use crate::web;
 
 use leaseline_draw::Shared;

@@ -2,9 +2,9 @@
 
 use super::AppProps;
 use crate::app::{App, Command, Path};
-use crate::ui::control::text_editor;
-use crate::ui::panel::{Icon, icon_button};
+use crate::ui::dialogs::text_editor;
 use crate::ui::setup::{SetupProps, setup};
+use crate::ui::widgets::{Icon, icon_button};
 use crate::web;
 use leaseline_draw::part::part;
 use yew::prelude::*;

@@ -3,10 +3,12 @@
 use super::AppProps;
 use crate::app::describe::typeset;
 use crate::app::{App, Detail};
-use crate::ui::control::{CurrentEventProps, current_event, event_filter, step_buttons};
-use crate::ui::panel::{
-    CausalChainProps, EventTableProps, StateCardProps, causal_chain, click, code_cards,
-    event_table, findings, on_toggle, state_card,
+use crate::ui::explanation::{
+    CausalChainProps, EventTableProps, StateCardProps, causal_chain, code_cards, event_table,
+    findings, state_card,
+};
+use crate::ui::widgets::{
+    CurrentEventProps, click, current_event, event_filter, on_toggle, step_buttons,
 };
 use leaseline_draw::part::part;
 use leaseline_draw::render;

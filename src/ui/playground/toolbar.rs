@@ -5,8 +5,7 @@ use super::inspector::{group, service};
 use crate::app::describe::typeset;
 use crate::app::edit::fencing::{Refusal, is_fenced};
 use crate::app::{App, Command, Edit, FieldError};
-use crate::ui::control::{fencing_switch, view_switch};
-use crate::ui::panel::{Icon, click, icon_button};
+use crate::ui::widgets::{Icon, click, fencing_switch, icon_button, view_switch};
 use yew::prelude::*;
 
 pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {

@@ -2,8 +2,7 @@
 
 use super::AppProps;
 use crate::app::{App, Command, Edit, Tool};
-use crate::ui::control::play_button;
-use crate::ui::panel::{Icon, click, icon};
+use crate::ui::widgets::{Icon, click, icon, play_button};
 use yew::prelude::*;
 
 pub(super) fn tools(AppProps { app, dispatch }: &AppProps) -> Html {

@@ -1,7 +1,7 @@
 //! The list of writes below the timeline.
 
 use crate::app::{App, Command, Selection, WriteEntry, write_entries};
-use crate::ui::panel::click;
+use crate::ui::widgets::click;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::trace::describe::TimeFormat;
 use leaseline_draw::part::part;

@@ -2,9 +2,9 @@
 
 use crate::app::snippet::LinkTarget;
 use crate::app::{App, Card};
-use crate::ui::control::{copy, dialog, select_on_focus};
-use crate::ui::page::PageContext;
-use crate::ui::panel::click;
+use crate::ui::dialogs::{copy, select_on_focus};
+use crate::ui::shell::PageContext;
+use crate::ui::widgets::{click, dialog};
 use crate::web;
 use yew::prelude::*;
 

@@ -2,9 +2,11 @@
 
 use crate::app::{App, Command, Run, describe};
 use crate::ui::RELOAD_ADVICE;
-use crate::ui::control::with_code;
-use crate::ui::page::{Reports, use_width};
-use crate::ui::panel::{click, headline};
+use crate::ui::dialogs::with_code;
+use crate::ui::explanation::headline;
+use crate::ui::shell::Reports;
+use crate::ui::timeline::use_width;
+use crate::ui::widgets::click;
 use crate::web;
 use leaseline::analysis::assessment::{Card, Question};
 use leaseline::analysis::explore::{Answer, Rating, Safety, TestedAssumption};

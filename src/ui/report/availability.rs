@@ -2,9 +2,9 @@
 
 use super::fixes::plain;
 use crate::app::{App, Command, Edit, describe};
-use crate::ui::control::{TimeField, time_field, with_code};
-use crate::ui::page::ShownReport;
-use crate::ui::panel::click;
+use crate::ui::dialogs::with_code;
+use crate::ui::shell::ShownReport;
+use crate::ui::widgets::{TimeField, click, time_field};
 use leaseline::analysis::availability::{Figure, Metric, Proposal, Tuning};
 use leaseline::check::AvailabilityLimits;
 use leaseline::sim::time::Duration;

@@ -2,7 +2,7 @@
 
 use super::answer_icon;
 use crate::app::{Advice, Command, Place, ShownScenario, describe};
-use crate::ui::panel::show_record;
+use crate::ui::widgets::show_record;
 use leaseline::Answer;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;

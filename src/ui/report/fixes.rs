@@ -2,9 +2,9 @@
 
 use super::answer::{answer_icon, rating_icon};
 use crate::app::{App, Card, Command, Edit, describe};
-use crate::ui::control::{dialog, with_code};
-use crate::ui::page::Reports;
-use crate::ui::panel::click;
+use crate::ui::dialogs::with_code;
+use crate::ui::shell::Reports;
+use crate::ui::widgets::{click, dialog};
 use crate::web;
 use leaseline::Answer;
 use leaseline::analysis::assessment::{DesignReport, Fix, READ_FIRST_ID};

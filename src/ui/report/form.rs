@@ -2,9 +2,9 @@
 //! describe.
 
 use crate::app::{App, Command, DesignForm, Lock, Place, describe};
-use crate::ui::control::{Choice, compact_menu, menu, preset_notes, select_on_focus, with_code};
-use crate::ui::panel::click;
+use crate::ui::dialogs::{preset_notes, select_on_focus, with_code};
 use crate::ui::request::{Reply, use_reply};
+use crate::ui::widgets::{Choice, click, compact_menu, menu};
 use leaseline::Scenario;
 use leaseline::analysis::assessment::design_facts;
 use leaseline::analysis::questionnaire::{Guard, Work};

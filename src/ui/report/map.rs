@@ -2,8 +2,7 @@
 //! and send time. A crosshair marks the current scenario.
 
 use crate::app::{App, Command, MapAxes, MapPosition, SafetyMap, describe};
-use crate::ui::control::{Choice, compact_menu};
-use crate::ui::panel::on_toggle;
+use crate::ui::widgets::{Choice, compact_menu, on_toggle};
 use leaseline::analysis::explore::{Cell, MapTarget};
 use leaseline::check::Verdict;
 use leaseline::sim::time::{Duration, Instant};

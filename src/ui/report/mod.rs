@@ -12,8 +12,8 @@ mod read_modes;
 mod ttl_chart;
 
 use crate::app::App;
-use crate::ui::control::with_code;
-use crate::ui::page::{PageContext, ShownReport};
+use crate::ui::dialogs::with_code;
+use crate::ui::shell::{PageContext, ShownReport};
 use leaseline::analysis::assessment::DesignReport;
 use leaseline::analysis::explore::Rating;
 use yew::prelude::*;

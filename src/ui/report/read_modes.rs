@@ -4,7 +4,7 @@ use crate::app::{
     Command, Run, ShownScenario, describe, describe_read_cost, describe_read_mode, read_mode_runs,
     set_read_mode, summarize_reads,
 };
-use crate::ui::panel::{click, verdict_glyph};
+use crate::ui::widgets::{click, verdict_glyph};
 use leaseline::model::service::systems_using;
 use leaseline::scenario::Group;
 use leaseline::sim::protocol::ReadMode;

@@ -2,8 +2,8 @@
 
 use crate::app::{App, Command, describe};
 use crate::ui::RELOAD_ADVICE;
-use crate::ui::panel::on_toggle;
 use crate::ui::request::{Reply, use_reply};
+use crate::ui::widgets::on_toggle;
 use leaseline::Scenario;
 use leaseline::analysis::availability::{Design, Figure, Metric, TtlPoint, Value};
 use leaseline::sim::time::Duration;

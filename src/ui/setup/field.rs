@@ -1,8 +1,8 @@
 //! Labeled inputs for the setup form.
 
 use crate::app::Path;
-use crate::ui::control::on_select;
 use crate::ui::setup::FormContext;
+use crate::ui::widgets::on_select;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 

@@ -1,8 +1,8 @@
 //! Forms for arrays, with buttons to add, copy, move and remove items.
 
 use crate::app::{Path, ValueEdit, form};
-use crate::ui::panel::{Icon, icon};
 use crate::ui::setup::{FormContext, collapsible, object, union};
+use crate::ui::widgets::{Icon, icon};
 use serde_json::Value;
 use yew::prelude::*;
 

@@ -1,9 +1,9 @@
 //! The bar that checks the exercise in the playground and offers ways to hand it out.
 
 use crate::app::{App, Card, Command, ExerciseCommand, Problem, Version};
-use crate::ui::control::problem_item;
-use crate::ui::panel::click;
+use crate::ui::dialogs::problem_item;
 use crate::ui::request::{Reply, use_reply};
+use crate::ui::widgets::click;
 use leaseline::scenario::{Document, LessonStep};
 use leaseline_worker::{WorkerRequest, WorkerResponse};
 use yew::prelude::*;

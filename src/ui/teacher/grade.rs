@@ -3,8 +3,9 @@
 use crate::app::describe::capitalized;
 use crate::app::{App, Command, ExerciseCommand};
 use crate::ui::RELOAD_ADVICE;
-use crate::ui::control::{blocked_download_notice, dialog};
+use crate::ui::dialogs::blocked_download_notice;
 use crate::ui::request::{Reply, use_reply};
+use crate::ui::widgets::dialog;
 use leaseline::course::judge::{Grade, GradeStatus, grades_to_csv, summarize_grades};
 use leaseline_worker::{WorkerRequest, WorkerResponse};
 use std::rc::Rc;

@@ -6,8 +6,7 @@ use crate::app::edit::program::{UnrolledStep, json_path, step_at, unroll};
 use crate::app::{
     App, Command, Edit, Path, Selection, ShownScenario, ValueEdit, control, describe, form,
 };
-use crate::ui::control::{TimeField, option_switch, time_field};
-use crate::ui::panel::{Icon, click, icon_button};
+use crate::ui::widgets::{Icon, TimeField, click, icon_button, option_switch, time_field};
 use leaseline::scenario::{Action, parse_duration, print};
 use leaseline::sim::setting::Value;
 use leaseline::sim::sort::SortCompact as _;

@@ -3,8 +3,7 @@
 use super::{Fields, moment, text_field};
 use crate::app::edit::{Moment, Period, fault_time};
 use crate::app::{App, Command, Edit, FaultEdit, Path, ShownScenario};
-use crate::ui::control::{TimeField, time_field};
-use crate::ui::panel::click;
+use crate::ui::widgets::{TimeField, click, time_field};
 use leaseline::scenario::{Fault, print};
 use yew::prelude::*;
 

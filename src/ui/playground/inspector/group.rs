@@ -5,7 +5,7 @@ use crate::app::{
     App, Command, Edit, PPM_PER_PERCENT, RateSetting, Selection, ShownScenario, describe, set_rate,
     set_read_mode, with_election_timeout,
 };
-use crate::ui::control::{TimeField, keyword_menu, time_field};
+use crate::ui::widgets::{TimeField, keyword_menu, time_field};
 use leaseline::sim::protocol::ReadMode;
 use leaseline::sim::time::Duration;
 use leaseline_draw::Shared;

@@ -12,8 +12,7 @@ pub(super) mod service;
 use crate::app::{
     App, Command, Edit, Path, Selection, ShownScenario, ValueEdit, describe, process_name,
 };
-use crate::ui::control::focused_text;
-use crate::ui::panel::click;
+use crate::ui::widgets::{click, focused_text};
 use leaseline::sim::id::ProcessId;
 use serde_json::Value;
 use web_sys::HtmlInputElement;

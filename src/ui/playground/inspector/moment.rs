@@ -2,7 +2,7 @@
 
 use crate::app::edit::{Moment, TypedTime};
 use crate::app::{Command, Edit, ShownScenario, describe};
-use crate::ui::control::{focused_text, restore_on_blur};
+use crate::ui::widgets::{focused_text, restore_on_blur};
 use leaseline::sim::time::{Duration, Instant};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

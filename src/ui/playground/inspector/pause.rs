@@ -3,7 +3,7 @@
 use super::{Fields, moment};
 use crate::app::edit::{MIN_PAUSE, Moment, Period};
 use crate::app::{Command, Edit, PauseEdit, PauseRef, ShownScenario, describe};
-use crate::ui::control::{Choice, TimeField, keyword_menu, menu, time_field};
+use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
 use leaseline::scenario::{PauseCause, PauseStart, step_names};
 use yew::prelude::*;
 

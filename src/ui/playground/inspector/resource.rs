@@ -2,8 +2,7 @@
 
 use super::{Fields, amount_field, name_field, toggle};
 use crate::app::{App, Command, Edit, Selection, ValueEdit, describe, form};
-use crate::ui::control::{filtered_keyword_menu, keyword_menu};
-use crate::ui::panel::click;
+use crate::ui::widgets::{click, filtered_keyword_menu, keyword_menu};
 use leaseline::Check;
 use leaseline::model::resource::Kind;
 use yew::prelude::*;

@@ -3,7 +3,7 @@
 use super::client::put_duration;
 use super::{Fields, leave_for};
 use crate::app::{App, Card, Command, Edit, Path, ShownScenario, ValueEdit, describe};
-use crate::ui::control::{Choice, TimeField, keyword_menu, menu, time_field};
+use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
 use leaseline::model::service::System;
 use leaseline::scenario::{Scenario, Service};
 use leaseline::sim::protocol::Ttl;

@@ -1,0 +1,163 @@
+//! The part of the Export dialog that saves the timeline as an image, or its story as several.
+//!
+//! This module renders the SVG; `www/export.js` adds the theme's style sheet and saves the file.
+//! The style sheets are separate build outputs to keep the WebAssembly binary small.
+
+use std::rc::Rc;
+
+use crate::app::{Command, ShownScenario};
+use crate::ui::widgets::{Choice, keyword_menu, menu};
+use crate::web::session;
+use leaseline_draw::part::part;
+use leaseline_draw::render::{TimelineProps, timeline};
+use leaseline_draw::view::{SceneOptions, Slide, ViewMode};
+use leaseline_draw::{Shared, Width};
+use serde::{Deserialize, Serialize};
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+/// Common widths and their uses. The first is the default, which is readable on any text page.
+const PRESETS: [(&str, &str); 4] = [
+    ("12 cm", "LaTeX article"),
+    ("16 cm", "Word processor"),
+    ("slide", "Slide (16:9)"),
+    ("1034 px", "Wide screen"),
+];
+
+/// The style sheets in `pictures/` and their labels. The first is the default.
+const THEMES: [(&str, &str); 3] =
+    [("light", "light"), ("dark", "dark"), ("print", "black and white, for print")];
+
+/// The choices that are remembered for the next figure.
+#[derive(Clone, Serialize, Deserialize)]
+struct Preferences {
+    /// The text in the width field.
+    width: String,
+    theme: String,
+    has_heading: bool,
+}
+
+impl Default for Preferences {
+    fn default() -> Self {
+        Self { width: PRESETS[0].0.to_owned(), theme: THEMES[0].0.to_owned(), has_heading: true }
+    }
+}
+
+#[derive(PartialEq, Properties)]
+pub(super) struct Props {
+    pub shown: Shared<ShownScenario>,
+    /// The start of the files' names.
+    pub name: AttrValue,
+    pub view: ViewMode,
+    pub dispatch: Callback<Command>,
+}
+
+/// Renders the settings of the image, its download buttons and a preview.
+#[component]
+pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Html {
+    let preferences =
+        use_state(|| session::figure_preferences::<Preferences>().unwrap_or_default());
+    // The slides are rendered only after a click, and only until their settings change.
+    let requested_story = use_state(|| None::<StorySettings>);
+    let width = preferences.width.parse::<Width>();
+    let story = width.ok().map(|width| StorySettings { shown: shown.clone(), view: *view, width });
+    let slides = story.clone().filter(|_| story == *requested_story);
+    let request_story = Callback::from(move |_| requested_story.set(story.clone()));
+    let has_heading = preferences.has_heading;
+    let (scene, problem) = match width {
+        Ok(width) => {
+            let run = shown.run();
+            let options = SceneOptions { shows_summary: has_heading, ..SceneOptions::default() };
+            let scene = width.lay_out_at(run, run.plan.until(), *view, options);
+            let warning = width.warning(&scene);
+            (Some(Rc::new(scene)), warning)
+        }
+        Err(reason) => (None, Some(format!("The width {reason}."))),
+    };
+    let disabled = scene.is_none();
+
+    let set_width = setter(&preferences, |preferences, width| preferences.width = width);
+    let set_theme = setter(&preferences, |preferences, theme| preferences.theme = theme);
+    let toggle_heading = setter(&preferences, |preferences, _: Event| {
+        preferences.has_heading = !preferences.has_heading;
+    });
+    let oninput = set_width
+        .reform(|event: InputEvent| event.target_unchecked_into::<HtmlInputElement>().value());
+    let presets = PRESETS.map(|(width, name)| {
+        html! {
+            <button type="button" class="button" aria-pressed={(preferences.width == width).to_string()}
+                onclick={set_width.reform(move |_| width.to_owned())}>{ name }</button>
+        }
+    });
+    let themes = THEMES.map(|(value, label)| Choice::new(value, label)).into();
+
+    let view_suffix = if *view == ViewMode::Detailed { "-detailed" } else { "" };
+    let slide_suffix = if width == Ok(Width::SLIDE) { "-slide" } else { "" };
+    let story_name = format!("{name}{view_suffix}{slide_suffix}");
+    let image_name = format!("{story_name}{}", if has_heading { "" } else { "-no-heading" });
+    html! {
+        <section class="figure-export" data-colors={preferences.theme.clone()} data-image-name={image_name} data-story-name={story_name}>
+            <h3>{ "Figure for a handout or slide" }</h3>
+            <p class="row">
+                <label class="menu"><span class="label">{ "Width" }</span>
+                    <input data-testid="export-width" value={preferences.width.clone()} {oninput}
+                        aria-invalid={disabled.to_string()} aria-describedby="width-problem" />
+                </label>
+                { for presets }
+            </p>
+            <p id="width-problem" data-testid="export-width-problem" aria-live="polite">{ problem }</p>
+            <p class="row">
+                { keyword_menu("View", "export-view", *view, |view| view.keyword().into(), dispatch.reform(Command::SetView)) }
+                { menu("Theme", "export-theme", &preferences.theme, themes, set_theme) }
+                <label class="check">
+                    <input type="checkbox" data-testid="export-heading" checked={has_heading} onchange={toggle_heading} />{ "Heading" }
+                </label>
+                <button type="button" class="button" data-picture="svg" {disabled}>{ "Image (SVG)" }</button>
+                <button type="button" class="button" data-picture="png" {disabled}>{ "Image (PNG)" }</button>
+            </p>
+            <p class="row">
+                <span>{ "One captioned image per event, for slides:" }</span>
+                <button type="button" class="button" data-story="svg" {disabled} onclick={&request_story}>{ "Story (SVG)" }</button>
+                <button type="button" class="button" data-story="png" {disabled} onclick={&request_story}>{ "Story (PNG)" }</button>
+            </p>
+            <p role="status" />
+            <div class="preview picture">
+                { for scene.map(|scene| part(TimelineProps::file(scene, "picture"), timeline)) }
+            </div>
+            <div hidden=true>{ for slides.map(|settings| part(settings, story_slides)) }</div>
+        </section>
+    }
+}
+
+/// Returns a callback that changes a preference and stores it.
+fn setter<T: 'static>(
+    state: &UseStateHandle<Preferences>,
+    change: fn(&mut Preferences, T),
+) -> Callback<T> {
+    let state = state.clone();
+    Callback::from(move |value| {
+        let mut preferences = Preferences::clone(&state);
+        change(&mut preferences, value);
+        session::save_figure_preferences(&preferences);
+        state.set(preferences);
+    })
+}
+
+/// The inputs of a story's images.
+#[derive(Clone, PartialEq)]
+struct StorySettings {
+    shown: Shared<ShownScenario>,
+    view: ViewMode,
+    width: Width,
+}
+
+/// Renders the images of a story for `www/export.js` to save.
+fn story_slides(StorySettings { shown, view, width }: &StorySettings) -> Html {
+    let slides = width.slides(shown.run(), *view).into_iter().zip(1..);
+    let render = |(slide, number): (Slide, u32)| {
+        let file = TimelineProps::file(slide.scene, format!("slide{number}"));
+        let props = TimelineProps { playhead: slide.playhead, ..file };
+        html! { <div data-caption={slide.caption}>{ part(props, timeline) }</div> }
+    };
+    slides.map(render).collect()
+}

@@ -1,0 +1,90 @@
+//! The JSON editor. While the text has errors, the page keeps showing the last valid scenario.
+
+use crate::app::{Command, Problem, SourceText};
+use crate::ui::widgets::click;
+use crate::web;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlTextAreaElement;
+use yew::prelude::*;
+
+pub(crate) const TEXT_FIELD_ID: &str = "source-text";
+
+/// Renders the editor and its error list.
+pub(crate) fn text_editor((source, dispatch): &(SourceText, Callback<Command>)) -> Html {
+    let SourceText { text, problems } = source;
+    let oninput = dispatch.reform(|event: InputEvent| {
+        Command::CheckText(event.target_unchecked_into::<HtmlTextAreaElement>().value())
+    });
+    let show = click(dispatch, Command::Load(text.clone()));
+
+    html! {
+        <section class="text-card" aria-label="Scenario as text" data-testid="text">
+            <div class="text-and-problems">
+                <textarea id={TEXT_FIELD_ID} rows="22" spellcheck="false" aria-label="Scenario as JSON"
+                    aria-invalid={(!problems.is_empty()).then_some("true")} value={text.clone()}
+                    {oninput} />
+                <div class="problems" role="region" aria-label="Errors in the text">
+                    if problems.is_empty() && source.mentions_lesson() {
+                        { exercise_guide() }
+                    } else if problems.is_empty() {
+                        <p>{ "No errors." }</p>
+                    } else {
+                        <ol>{ for problems.iter().map(problem_item) }</ol>
+                    }
+                </div>
+            </div>
+            <p class="row">
+                <button type="button" class="button" disabled={!problems.is_empty()} onclick={show}
+                    data-testid="text-show">{ "Run it" }</button>
+                </p>
+        </section>
+    }
+}
+
+/// Explains the keys of a task.
+fn exercise_guide() -> Html {
+    let keys = [
+        (
+            "clients",
+            "Each client’s program and pauses. Click “Run it” to see them on the timeline.",
+        ),
+        ("say", "What students should change and achieve."),
+        (
+            "expect",
+            "The goal, such as \"verdict\": \"violated\", \"stale_writes_accepted\": 0 or \"protected\": true.",
+        ),
+        (
+            "answer",
+            "Values that solve the task, such as \"/service/ttl\": \"20s\". Lists count from 0. \
+                    Students can edit only these values.",
+        ),
+        ("hint", "Shown when a student asks for it."),
+        ("done", "Shown when the task is solved."),
+    ];
+    html! {
+        <dl class="exercise-guide">
+            { for keys.map(|(key, meaning)| html! { <><dt>{ key }</dt><dd>{ meaning }</dd></> }) }
+        </dl>
+    }
+}
+
+/// Renders an error as a button that selects the offending text.
+pub(crate) fn problem_item(problem: &Problem) -> Html {
+    let range = problem.range.clone();
+    let onclick =
+        Callback::from(move |_: MouseEvent| select_range(range.start as u32, range.end as u32));
+    html! {
+        <li><button type="button" class="plain" {onclick}>
+            <b>{ format!("Line {}: ", problem.line) }</b>{ &problem.message }
+        </button></li>
+    }
+}
+
+fn select_range(from: u32, to: u32) {
+    let document = web::document();
+    let field = document.and_then(|document| document.get_element_by_id(TEXT_FIELD_ID));
+    if let Some(field) = field.and_then(|element| element.dyn_into::<HtmlTextAreaElement>().ok()) {
+        let _ = field.focus();
+        let _ = field.set_selection_range(from, to);
+    }
+}

@@ -1,0 +1,80 @@
+//! The event table, a text equivalent of the timeline.
+
+use crate::app::{Command, PanelState, Run, describe};
+use crate::ui::widgets::show_record;
+use leaseline_draw::Shared;
+use yew::prelude::*;
+
+/// The maximum number of rows to render.
+const MAX_ROWS: usize = 400;
+
+/// Properties of [`event_table`].
+#[derive(Clone, PartialEq)]
+pub(crate) struct EventTableProps {
+    pub run: Shared<Run>,
+    /// Whether repeated denials get one row each.
+    pub unfolded: bool,
+    /// The number of events at or before the playhead.
+    pub reached_count: usize,
+    /// Whether playback is running, which hides later events.
+    pub playing: bool,
+    pub panels: PanelState,
+    pub dispatch: Callback<Command>,
+}
+
+/// Renders the event table below its filter `controls`.
+pub(crate) fn event_table(props: &EventTableProps, controls: Html) -> Html {
+    let run = &props.run;
+    let events = props.run.visible_events(props.unfolded);
+    let current = props.reached_count.checked_sub(1).map(|index| events.steps[index].rows.clone());
+    let row_count = match (&current, props.playing) {
+        (_, false) => events.rows.len(),
+        (rows, true) => rows.as_ref().map_or(0, |rows| rows.end),
+    };
+    let matching = || {
+        let rows = events.rows.iter().take(row_count).enumerate();
+        rows.filter(|(_, row)| props.panels.filter.matches(row))
+    };
+    let match_count = matching().count();
+    let rows = matching().take(MAX_ROWS).map(|(index, row)| {
+        let onclick = show_record(&props.dispatch, row.at, Some(row.records.0));
+        let is_current = current.as_ref().is_some_and(|rows| rows.contains(&index));
+        let decision = row.decision.map(|decision| decision.keyword());
+        html! {
+            <tr key={index} {onclick} class={classes!(is_current.then_some("current"))}
+                aria-current={is_current.then_some("step")}>
+                <td class="time">{ run.plan.run_info.time.instant(row.at) }</td>
+                <td>{ describe::heading(&run.plan.run_info, row.process) }</td>
+                <td>{ describe::sentence_case(&run.plan.run_info, &row.text) }</td>
+                <td class="number">{ row.token.map(|token| token.to_string()) }</td>
+                <td class={classes!("decision", decision)}>{ decision }</td>
+            </tr>
+        }
+    });
+    let omitted = match_count.saturating_sub(MAX_ROWS);
+    let count = match row_count {
+        total if total == match_count => total.to_string(),
+        total => format!("{match_count} of {total}"),
+    };
+    html! {
+        <section class="card events" aria-labelledby="events-title">
+            <h2 id="events-title">{ "Events" }<span class="count">{ count }</span></h2>
+            { controls }
+            <div>
+                <table data-testid="event-table">
+                    <thead><tr>
+                        <th scope="col">{ "Time" }</th>
+                        <th scope="col">{ "Process" }</th>
+                        <th scope="col">{ "Event" }</th>
+                        <th scope="col">{ "Token" }</th>
+                        <th scope="col">{ "Decision" }</th>
+                    </tr></thead>
+                    <tbody>{ for rows }</tbody>
+                </table>
+                if omitted > 0 {
+                    <p class="none">{ format!("… and {omitted} more rows.") }</p>
+                }
+            </div>
+        </section>
+    }
+}

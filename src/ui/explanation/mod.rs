@@ -1,0 +1,13 @@
+//! The explanation of a run: its verdict, causal chain, findings, events and code.
+
+mod code;
+mod events;
+mod findings;
+mod state;
+mod verdict;
+
+pub(crate) use code::code_cards;
+pub(crate) use events::{EventTableProps, event_table};
+pub(crate) use findings::findings;
+pub(crate) use state::{StateCardProps, state_card};
+pub(crate) use verdict::{CausalChainProps, causal_chain, headline, verdict};

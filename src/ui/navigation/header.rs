@@ -1,0 +1,126 @@
+//! The page header: the four places, undo and redo, Share, and the menu with everything else.
+
+use crate::app::{App, Card, Command, ExerciseCommand, Path, Place};
+use crate::ui::navigation::places;
+use crate::ui::playground::compare_menu;
+use crate::ui::shell::open_selected_file;
+use crate::ui::widgets::{Icon, click, icon, icon_button, view_controls};
+use leaseline_draw::Shared;
+use yew::prelude::*;
+
+/// Properties of [`header`].
+#[derive(PartialEq)]
+pub(crate) struct HeaderProps {
+    pub app: Shared<App>,
+    /// Whether to use the phone layout, which moves more controls into the menu.
+    pub phone: bool,
+    /// Buttons that belong to the current place.
+    pub actions: Html,
+    pub dispatch: Callback<Command>,
+}
+
+/// Renders the header.
+pub(crate) fn header(props: &HeaderProps) -> Html {
+    let HeaderProps { app, phone, actions, dispatch } = props;
+    let has_document = app.place() != Place::Examples;
+    let can_edit = has_document && app.settings.edit;
+    let undo = app.document.can_undo().then(|| click(dispatch, Command::Undo));
+    let redo = app.document.can_redo().then(|| click(dispatch, Command::Redo));
+    html! {
+        <header class="top">
+            { places(app.place(), dispatch) }
+            if can_edit { { icon_button("undo", "Undo", "Undo (Ctrl+Z)", Icon::UNDO, undo) } }
+            if can_edit && !phone { { icon_button("redo", "Redo", "Redo (Ctrl+Shift+Z)", Icon::REDO, redo) } }
+            { actions.clone() }
+            if has_document && !phone {
+                <button type="button" class="button" data-testid="share"
+                    onclick={click(dispatch, open_card(app, Card::Share))}>{ "Share" }</button>
+            }
+            <button type="button" class="plain" popovertarget="more-menu" data-testid="more" aria-label="More" title="More">
+                { icon(Icon::MORE) }
+            </button>
+            <div id="more-menu" popover="auto" class="card drop-menu more-menu">
+                if app.settings.edit { <div>{ document_items(props) }</div> }
+                if has_document { <div>{ sharing_items(props) }</div> }
+                if app.place() == Place::Playground { <div>{ timeline_items(props) }</div> }
+                <div>{ page_items(props) }</div>
+            </div>
+        </header>
+    }
+}
+
+fn open_card(app: &App, card: Card) -> Command {
+    app.panels.layout.update(|panels| {
+        panels.card = Some(card);
+        panels.copied = None;
+    })
+}
+
+impl HeaderProps {
+    /// Renders an item of the menu, which closes the menu when it is chosen.
+    fn item(&self, testid: &'static str, label: &str, symbol: Icon, command: Command) -> Html {
+        html! {
+            <button type="button" class="plain" popovertarget="more-menu" data-testid={testid}
+                onclick={click(&self.dispatch, command)}>{ icon(symbol) }{ label }</button>
+        }
+    }
+}
+
+fn document_items(props: &HeaderProps) -> Html {
+    let HeaderProps { app, phone, dispatch, .. } = props;
+    let dispatch = dispatch.clone();
+    let onchange = Callback::from(move |event: Event| open_selected_file(&event, &dispatch));
+    let all_settings = app.panels.layout.update(|panels| panels.settings = Some(Path::default()));
+    html! {
+        <>
+            { props.item("new", "New scenario", Icon::PLUS, Command::New) }
+            { props.item("new-exercise", "New exercise", Icon::PLUS, Command::Exercise(ExerciseCommand::New)) }
+            <label class="plain" title="You can also drop a file on the page, or paste one.">
+                { icon(Icon::OPEN) }{ "Open a file…" }
+                <input type="file" accept=".json,application/json" data-testid="open-file" {onchange} />
+            </label>
+            if app.place() == Place::Playground {
+                { props.item("open-setup", "All settings", Icon::SETTINGS, all_settings) }
+                { props.item("open-text", "Edit as text", Icon::TEXT, Command::OpenText) }
+            }
+            if *phone && app.document.can_redo() { { props.item("redo", "Redo", Icon::REDO, Command::Redo) } }
+            if *phone && app.document.is_edited() { { props.item("reset", "Discard all edits", Icon::RESET, Command::Reset) } }
+        </>
+    }
+}
+
+fn sharing_items(props: &HeaderProps) -> Html {
+    let app = &props.app;
+    let present = app.panels.layout.update(|panels| panels.presenting = true);
+    html! {
+        <>
+            if props.phone { { props.item("share", "Share", Icon::SHARE, open_card(app, Card::Share)) } }
+            { props.item("embed", "Embed in course notes", Icon::EMBED, open_card(app, Card::Embed)) }
+            { props.item("export", "Export: HTML, JSON, image, CI check", Icon::EXPORT, open_card(app, Card::Export)) }
+            { props.item("present", "Present", Icon::PRESENT, present) }
+        </>
+    }
+}
+
+fn timeline_items(props: &HeaderProps) -> Html {
+    let HeaderProps { app, phone, dispatch, .. } = props;
+    let help = app.panels.layout.update(|panels| panels.help = true);
+    html! {
+        <>
+            { view_controls(app, dispatch) }
+            if *phone { { compare_menu(app, dispatch) } }
+            { props.item("key", "Legend", Icon::HELP, open_card(app, Card::Legend)) }
+            { props.item("keys", "Keyboard shortcuts", Icon::HELP, help) }
+        </>
+    }
+}
+
+fn page_items(props: &HeaderProps) -> Html {
+    let theme = props.app.settings.theme;
+    props.item(
+        "colors",
+        &format!("Theme: {}", theme.keyword()),
+        Icon::THEME,
+        Command::SetTheme(theme.next()),
+    )
+}

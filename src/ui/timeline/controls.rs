@@ -1,0 +1,74 @@
+//! The sliders and switches of the timeline.
+
+use super::StageProps;
+use crate::app::{Command, Switch, control};
+use crate::ui::widgets::option_switch;
+use leaseline_draw::view::control::{Emphasis, Slider};
+use leaseline_draw::view::{Area, Px, Scene, px};
+use yew::prelude::*;
+
+/// The controls of a lesson's task, or those of the playground.
+#[derive(Default, PartialEq)]
+pub(super) struct Controls {
+    pub(super) sliders: Vec<Slider>,
+    pub(super) emphasis: Emphasis,
+    switches: Vec<Switch>,
+}
+
+impl Controls {
+    pub(super) fn new(props: &StageProps) -> Self {
+        match &props.lesson {
+            Some(lesson) => {
+                let switches = lesson.switches.clone();
+                let emphasis =
+                    if lesson.shows_drag_hints { Emphasis::Inviting } else { Emphasis::Strong };
+                Self {
+                    sliders: control::sliders(&lesson.controls, &props.shown),
+                    emphasis,
+                    switches,
+                }
+            }
+            None if props.edit => Self {
+                sliders: control::playground_sliders(&props.shown, props.selection),
+                ..Self::default()
+            },
+            None => Self::default(),
+        }
+    }
+
+    /// Returns the lane and the width of a task's only switch. Several switches are easier to
+    /// compare side by side, so they all go above the drawing.
+    pub(super) fn lane_switch_slot(&self) -> Option<(&str, Px)> {
+        let [Switch { lane: Some(lane), label, options, .. }] = self.switches.as_slice() else {
+            return None;
+        };
+        let texts = options.iter().map(|(text, _)| text).chain([label]);
+        let width: usize = texts.map(|text| text.chars().count() * 13 / 2 + 17).sum();
+        Some((lane, px(width as i32)))
+    }
+
+    /// Renders the switches that do not fit on a lane.
+    pub(super) fn top_switches(&self, scene: &Scene, dispatch: &Callback<Command>) -> Html {
+        html! {
+            if !self.switches.is_empty() && scene.switch_area.is_none() {
+                <div class="switches">
+                    { for self.switches.iter().map(|switch| option_switch(switch, dispatch)) }
+                </div>
+            }
+        }
+    }
+
+    /// Renders the switch that sits on a lane, in an overlay that scales with the drawing.
+    pub(super) fn lane_overlay(&self, scene: &Scene, dispatch: &Callback<Command>) -> Option<Html> {
+        let Area { x, y, w, h } = scene.switch_area?;
+        let size = scene.frame.size;
+        let switch = option_switch(self.switches.first()?, dispatch);
+        Some(html! {
+            <svg class="lane-switch" viewBox={format!("0 0 {} {}", size.x, size.y)} role="presentation">
+                <foreignObject {x} {y} width={w} height={h}>
+                    <div xmlns="http://www.w3.org/1999/xhtml">{ switch }</div>
+                </foreignObject>
+            </svg>
+        })
+    }
+}

@@ -1,0 +1,214 @@
+//! The interactive timeline.
+//!
+//! Drag state is local to this component; the app receives previews and then one commit. Pointer
+//! moves are throttled to the frame rate, because each one reruns the scenario.
+
+mod causal_links;
+mod comparison;
+mod controls;
+mod drag;
+mod focus;
+mod ghost;
+mod hit;
+mod key_events;
+mod keys;
+mod pointer;
+mod scene;
+mod size;
+mod touch;
+
+pub(crate) use size::use_width;
+
+use crate::app::{Command, ComparedRun, Selection, ShownScenario, Tool};
+use crate::ui::lesson::LessonDrawing;
+use crate::ui::timeline::drag::Drag;
+use crate::ui::timeline::touch::use_touch_drag;
+use causal_links::use_causal_links;
+use comparison::{comparison_view, lay_out_comparison, use_outlines};
+use controls::Controls;
+use focus::{use_focus_recovery, use_gesture_cleanup};
+use leaseline::sim::id::RecordId;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline_draw::Shared;
+use leaseline_draw::part::part;
+use leaseline_draw::render::{TimelineProps, timeline};
+use leaseline_draw::view::gesture::TimelineItem;
+use leaseline_draw::view::{Folding, Layers, Layout, ViewMode, story_range};
+use pointer::{StageState, use_wheel};
+use scene::{use_handle_scene, use_scene};
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// Returns the width at which to lay out a presented drawing, which is then stretched to `width`.
+/// The smallest labels grow from 11 px to 18 px on a 1024 px screen and to 24 px on a 1920 px one.
+fn presented_width(width: u32) -> u32 {
+    let screen = web_sys::window().and_then(|window| window.inner_width().ok()?.as_f64());
+    let screen = screen.unwrap_or(f64::from(width));
+    let magnification = screen / (340.0 + 0.27 * screen);
+    (f64::from(width) / magnification) as u32
+}
+
+/// Properties of [`Stage`].
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct StageProps {
+    pub shown: Shared<ShownScenario>,
+    /// The playhead's position, or `None` at rest.
+    pub playhead: Option<Instant>,
+    /// The instant after which playback hides the run.
+    pub now: Option<Instant>,
+    #[prop_or_default]
+    pub selection: Option<Selection>,
+    /// The thing that a drag on a lane draws.
+    #[prop_or(Tool::Pause)]
+    pub tool: Tool,
+    /// The run to be drawn below on the same axis, and outlined where it differs.
+    #[prop_or_default]
+    pub compared: Rc<Option<ComparedRun>>,
+    #[prop_or_default]
+    pub highlighted: Option<RecordId>,
+    /// The visible time range. `None` shows the whole story.
+    #[prop_or_default]
+    pub window: Option<TimeRange>,
+    /// Whether long idle periods are compressed.
+    #[prop_or_default]
+    pub collapse: bool,
+    /// The folding of repeated requests into brackets.
+    #[prop_or_default]
+    pub folding: Folding,
+    /// A pause and the duration at which it becomes harmful.
+    #[prop_or_default]
+    pub limit: Option<(TimelineItem, Duration)>,
+    #[prop_or_default]
+    pub playing: bool,
+    /// Whether a gesture is in progress.
+    pub previewing: bool,
+    pub edit: bool,
+    /// Whether single-key shortcuts are enabled.
+    #[prop_or_default]
+    pub shortcuts: bool,
+    /// Whether to use the compact layout for embedding.
+    pub embedded: bool,
+    /// Whether the drawing is enlarged for a presentation.
+    #[prop_or_default]
+    pub magnified: bool,
+    /// The view, unless a lesson step chooses the view.
+    #[prop_or(ViewMode::Detailed)]
+    pub view: ViewMode,
+    /// The current lesson step's timeline options.
+    #[prop_or_default]
+    pub lesson: Option<Rc<LessonDrawing>>,
+    pub dispatch: Callback<Command>,
+    /// Opens the keyboard shortcuts dialog.
+    #[prop_or_default]
+    pub onhelp: Callback<()>,
+}
+
+impl StageProps {
+    /// Returns whether the user can move the playhead. In a lesson, the task decides.
+    fn can_scrub(&self) -> bool {
+        self.lesson.as_ref().is_none_or(|lesson| lesson.has_playhead)
+    }
+
+    /// Returns the playhead's position, or the instant at which a lesson step stops the run.
+    fn playhead_line(&self) -> Option<Instant> {
+        let at_rest = if self.can_scrub() { self.playhead } else { self.lesson.as_ref()?.now };
+        self.now.or(at_rest)
+    }
+
+    /// Returns the layout for a width. `pinned_range` is the range at the start of a drag.
+    fn layout(&self, width: u32, pinned_range: Option<TimeRange>) -> Layout {
+        // A presentation or a wide lesson page magnifies the drawing along with its labels.
+        let is_lesson_page = self.lesson.is_some() && !self.embedded;
+        let width = match (is_lesson_page, self.magnified) {
+            (_, true) => width.min(presented_width(width)),
+            (true, _) => width.min(LessonDrawing::WIDTH),
+            _ => width,
+        };
+        let common_range = self.compared.as_ref().as_ref().map(|other| {
+            TimeRange::new(Instant::ZERO, self.shown.axis_end().max(story_range(&other.run).to))
+        });
+        let base = if self.embedded { Layout::minimal(width) } else { Layout::full(width) };
+        // In a figure, tokens that nothing checks would only distract.
+        let is_checked = self.shown.plan().run_info.uses_tokens();
+        let tokens = is_checked || !self.embedded || self.view == ViewMode::Detailed;
+        let layout = Layout {
+            range: pinned_range.or(self.window).or(common_range),
+            collapse: self.collapse,
+            steady: self.lesson.is_none(),
+            layers: Layers { tokens, folds: self.folding, ..Layers::ALL },
+            ..base
+        };
+        layout.with_view(self.view)
+    }
+}
+
+/// The interactive timeline.
+#[component]
+pub(crate) fn Stage(props: &StageProps) -> Html {
+    let node = use_node_ref();
+    let pinned_range = use_state_eq(|| None::<TimeRange>);
+    let layout = props.layout(use_width(&node), *pinned_range);
+    let controls =
+        use_memo((props.shown.clone(), props.lesson.clone(), props.edit, props.selection), |_| {
+            Controls::new(props)
+        });
+    let scene = use_scene(&props.shown, &props.lesson, &controls, layout, props.now);
+    let before_drag = use_handle_scene(props.previewing && pinned_range.is_some(), &scene);
+    let drag = use_mut_ref(Drag::default);
+    use_touch_drag(&node, &drag);
+    let hover = use_state_eq(|| None);
+    let ghost = hover
+        .filter(|_| !props.previewing && !props.playing)
+        .and_then(|hover| ghost::ghost(&scene, hover, props));
+    let stage = Rc::new(StageState {
+        props: props.clone(),
+        scene: scene.clone(),
+        node: node.clone(),
+        drag,
+        pinned_range,
+        hover: hover.setter(),
+    });
+    use_wheel(&node, &stage);
+    use_causal_links(&node, props.shown.run(), props.highlighted);
+    let focused = use_focus_recovery(&node, &scene);
+    let onfocusin =
+        Callback::from(move |event: FocusEvent| *focused.borrow_mut() = event.target_dyn_into());
+    use_gesture_cleanup(&stage);
+    let outlines = use_outlines(props, &scene, layout);
+    let inputs = (props.shown.clone(), props.compared.clone(), layout, props.now);
+    let comparison = use_memo(inputs, |(shown, compared, layout, now)| {
+        Some(lay_out_comparison(shown.run(), compared.as_ref().as_ref()?, layout, *now))
+    });
+    let timeline_props = TimelineProps {
+        scene: scene.clone(),
+        before_drag,
+        playhead: props.playhead_line(),
+        selected: props.selection.and_then(Selection::item),
+        selected_lane: props.selection.and_then(|selection| selection.lane(&props.shown)),
+        limit: props.limit.filter(|_| props.now.is_none()),
+        original: if props.now.is_some() { Rc::default() } else { outlines },
+        differing: (*comparison).as_ref().map_or_else(Rc::default, |(_, ours, _)| ours.clone()),
+        editable: props.edit,
+        knobs_only: props.lesson.is_some(),
+        portable: false,
+        id: AttrValue::Static("ll"),
+    };
+    // Every child takes one slot even if it is absent. Otherwise Yew would recreate the drawing,
+    // which loses the focus and any touch in progress.
+    let drawing = html! {
+        <div ref={node} class={classes!("stage", props.playing.then_some("is-playing"))} tabindex="-1" onpointerdown={stage.callback(StageState::pointer_down)}
+            onpointermove={stage.callback(StageState::pointer_move)} onpointerup={stage.callback(StageState::pointer_up)}
+            onpointercancel={stage.callback(StageState::pointer_cancel)} onlostpointercapture={stage.callback(StageState::pointer_cancel)}
+            onpointerleave={stage.callback(StageState::pointer_leave)} onkeydown={stage.callback(StageState::key_down)}
+            {onfocusin} onfocusout={stage.callback(StageState::focus_out)}>
+            { part(timeline_props, timeline) }
+            { ghost.unwrap_or_default() }
+            { props.lesson.as_ref().filter(|_| props.now.is_none()).map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch)).unwrap_or_default() }
+            { controls.lane_overlay(&scene, &props.dispatch).unwrap_or_default() }
+            { Option::as_ref(&props.compared).zip(Option::as_ref(&comparison)).map(|(compared, comparison)| {
+                comparison_view(compared, comparison, props)
+            }).unwrap_or_default() }
+        </div>
+    };
+    html! { <>{ controls.top_switches(&scene, &props.dispatch) }{ drawing }</> }
+}

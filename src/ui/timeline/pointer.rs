@@ -1,0 +1,357 @@
+//! The timeline's pointer and wheel handlers.
+
+use crate::app::edit::Insertion;
+use crate::app::{Command, Edit, Selection, item_span, lease_check_instants};
+use crate::ui::timeline::StageProps;
+use crate::ui::timeline::drag::{Drag, Press, ScreenMap, Subject, Threshold};
+use crate::ui::timeline::ghost::Hover;
+use crate::ui::timeline::hit::{Hit, hit_test, lane_name, number_of};
+use crate::ui::timeline::touch::blocks_scrolling;
+use crate::web;
+use gloo_events::{EventListener, EventListenerOptions};
+use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline_draw::view::control::{Knob, KnobDrag};
+use leaseline_draw::view::gesture::{Gesture, Grip, Part, Precision, TimelineItem, default_tick};
+use leaseline_draw::view::{Bracket, Folding, Orientation, Point, Scene, StrokeDrag};
+use std::cell::RefCell;
+use std::rc::Rc;
+use wasm_bindgen::JsCast as _;
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+/// The distance in pixels that a finger must move before it drags. Less may be a tap or a scroll.
+const TOUCH_SLOP: f64 = 8.0;
+/// The distance in pixels that a mouse must move before it draws. Less is an unsteady click.
+const MOUSE_SLOP: f64 = 5.0;
+
+/// The state shared by the timeline's event handlers.
+pub(super) struct StageState {
+    pub(super) props: StageProps,
+    pub(super) scene: Rc<Scene>,
+    pub(super) node: NodeRef,
+    pub(super) drag: Rc<RefCell<Drag>>,
+    /// The time range on display when the drag began.
+    pub(super) pinned_range: UseStateHandle<Option<TimeRange>>,
+    pub(super) hover: UseStateSetter<Option<Hover>>,
+}
+
+/// The meaning of a press at some position.
+struct Intent {
+    subject: Subject,
+    on_click: Option<Command>,
+}
+
+impl Intent {
+    const SCRUB: Self = Self { subject: Subject::Playhead, on_click: None };
+
+    const fn click(command: Command) -> Self {
+        Self { subject: Subject::Nothing, on_click: Some(command) }
+    }
+}
+
+impl StageState {
+    /// Binds an event handler to this state.
+    pub(super) fn callback<E: 'static>(self: &Rc<Self>, handler: fn(&Self, &E)) -> Callback<E> {
+        let stage = self.clone();
+        Callback::from(move |event| handler(&stage, &event))
+    }
+
+    pub(super) fn element(&self) -> Option<HtmlElement> {
+        self.node.cast()
+    }
+
+    /// Returns the current mapping from screen to drawing coordinates.
+    pub(super) fn screen_map(&self, pointer: i32) -> Option<ScreenMap> {
+        let svg = self.element()?.query_selector("svg").ok().flatten()?;
+        let area = svg.get_bounding_client_rect();
+        let size = self.scene.frame.size;
+        // A presented drawing that is too tall shrinks, and is centered in its element.
+        let zoom =
+            (size.x.get() / area.width().max(1.0)).max(size.y.get() / area.height().max(1.0));
+        let margin = (area.width() - size.x.get() / zoom) / 2.0;
+        Some(ScreenMap {
+            pointer,
+            scale: self.scene.frame.scale,
+            orientation: self.scene.frame.orientation,
+            origin: (area.left() + margin, area.top()),
+            zoom,
+        })
+    }
+
+    pub(super) fn until(&self) -> Instant {
+        self.props.shown.plan().until()
+    }
+
+    /// Returns a grip on part of an item. The duration comes from the scenario, because the drawing
+    /// may clip the item.
+    pub(super) fn grip(&self, item: TimelineItem, part: Part) -> Option<Grip> {
+        let range = self.scene.handle(item)?.range;
+        let (start, duration) = item_span(&self.props.shown.scenario, item, range.from)?;
+        Some(Grip { item, part, start, duration, tick: self.tick() })
+    }
+
+    /// Returns the step by which drags and arrow keys change a time.
+    pub(super) fn tick(&self) -> Duration {
+        default_tick(self.props.shown.axis_end())
+    }
+
+    /// Returns the instants that a pause's start snaps to.
+    fn snap_points(&self, item: TimelineItem) -> Vec<Instant> {
+        match item {
+            TimelineItem::Pause { process, .. } => lease_check_instants(&self.props.shown, process),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Returns whether timeline items can be dragged. A lesson offers only its task's knobs.
+    pub(super) fn can_edit_items(&self) -> bool {
+        self.props.edit && self.props.lesson.is_none()
+    }
+
+    /// Returns the knob that contains `target`.
+    pub(super) fn knob(&self, target: &Element) -> Option<&Knob> {
+        self.scene.knobs.get(number_of::<usize>(target, "data-knob")?)
+    }
+
+    pub(super) fn pointer_down(&self, event: &PointerEvent) {
+        let Some(press) = self.press(event) else { return };
+        let dispatch = &self.props.dispatch;
+        web::leave_field();
+        self.drag.borrow_mut().commit_nudges(dispatch);
+        if self.closes_popover(&press) {
+            dispatch.emit(Command::Select(None));
+        }
+        if matches!(press.subject, Subject::Knob(_) | Subject::Item(..) | Subject::Stroke(..)) {
+            self.pinned_range.set(Some(press.screen_map.scale.range()));
+        }
+        let (x, y) = press.origin;
+        let hover = self.drawable_at(press.screen_map.point(x, y));
+        let set_hover = self.hover.clone();
+        Drag::start(&self.drag, press, move || set_hover.set(hover));
+
+        // Prevent text selection. That also stops the browser from moving focus, so move it here.
+        event.prevent_default();
+        if let Some(target) = event.target_dyn_into::<Element>() {
+            web::focus_closest(&target);
+        }
+        // Capture now, because the pointer may leave the drawing before the next event.
+        if let Some(element) = self.element() {
+            let _ = element.set_pointer_capture(event.pointer_id());
+        }
+    }
+
+    /// Interprets a press. Returns `None` if the timeline has no use for it.
+    fn press(&self, event: &PointerEvent) -> Option<Press> {
+        let target = event.target_dyn_into::<Element>()?;
+        if event.button() != 0 || self.drag.borrow().is_active() {
+            return None;
+        }
+        let screen_map = self.screen_map(event.pointer_id())?;
+        let (x, y) = position(event);
+        let Intent { subject, on_click } = self.intent(&target, &screen_map, x, y)?;
+        let may_scroll = event.pointer_type() == "touch" && !blocks_scrolling(&target);
+        let threshold = match subject {
+            _ if may_scroll && self.props.lesson.is_some() => return None,
+            _ if may_scroll && screen_map.orientation == Orientation::Vertical => {
+                Threshold::LongPress
+            }
+            _ if may_scroll => Threshold::Distance(TOUCH_SLOP),
+            Subject::Stroke(..) => Threshold::Distance(MOUSE_SLOP),
+            _ => Threshold::Passed,
+        };
+        Some(Press { screen_map, origin: (x, y), subject, threshold, on_click })
+    }
+
+    /// Returns what dragging and clicking do at a position on the screen.
+    fn intent(&self, target: &Element, screen_map: &ScreenMap, x: f64, y: f64) -> Option<Intent> {
+        let shown = &self.props.shown;
+        let along = screen_map.along(x, y);
+        let select = |selection| self.can_edit_items().then_some(Command::Select(Some(selection)));
+        if let Some(unfold) = self.unfold(target) {
+            return Some(Intent::click(unfold));
+        }
+        if let Some(knob) = self.knob(target) {
+            let subject = Subject::Knob(Box::new(KnobDrag::new(knob.clone(), along)));
+            return Some(Intent { subject, on_click: select(Selection::from_knob(shown, knob)) });
+        }
+        if !self.can_edit_items() {
+            let is_on_axis =
+                along >= screen_map.scale.start().get() || hit_test(target) == Some(Hit::Playhead);
+            return (self.props.can_scrub() && is_on_axis).then_some(Intent::SCRUB);
+        }
+        match hit_test(target) {
+            Some(Hit::Playhead) => Some(Intent::SCRUB),
+            Some(Hit::TimelineItem(item, part)) if let Some(grip) = self.grip(item, part) => {
+                let mut gesture = Gesture::default();
+                gesture.press(grip, along);
+                let subject = Subject::Item(gesture, self.snap_points(item));
+                Some(Intent { subject, on_click: select(Selection::from_click(shown, item)) })
+            }
+            _ => Some(self.lane_intent(target, screen_map.point(x, y), along)),
+        }
+    }
+
+    /// Returns what dragging and clicking do where there is no handle.
+    fn lane_intent(&self, target: &Element, point: Point, along: f64) -> Intent {
+        let StageProps { shown, tool, selection, embedded, .. } = &self.props;
+        let select =
+            |process| Intent::click(Command::Select(Some(Selection::from_lane(shown, process))));
+        if let Some(process) = lane_name(target) {
+            return select(process);
+        }
+        // A click that closes a popover does nothing else. In an embed, a click may be meant only
+        // to focus the frame.
+        let is_click_free = selection.is_none() && !embedded;
+        if let Some(Hover { process, .. }) = self.drawable_at(point) {
+            let drag = StrokeDrag::new(along, self.tick(), &self.scene.frame.scale);
+            let insertion = Insertion::new(shown, *tool, process, drag.stroke());
+            let on_click = is_click_free.then(|| Command::Edit(Edit::Insert(insertion.clone())));
+            return Intent { subject: Subject::Stroke(drag, insertion), on_click };
+        }
+        match self.scene.lane_at(point) {
+            Some(lane) if is_click_free => select(lane.process),
+            _ => Intent::click(Command::Rest),
+        }
+    }
+
+    /// Returns the position on a lane at `point`, if the current tool can draw there.
+    fn drawable_at(&self, point: Point) -> Option<Hover> {
+        let frame = &self.scene.frame;
+        let along = frame.orientation.along(point);
+        let lane = self.scene.lane_at(point)?;
+        let is_on_axis = (frame.scale.start()..=frame.scale.end()).contains(&along);
+        let accepts_tool = lane.can_pause || self.props.tool.works_on_any_lane();
+        (self.can_edit_items() && is_on_axis && accepts_tool)
+            .then_some(Hover { process: lane.process, along })
+    }
+
+    /// Returns whether a press is on something other than the selection. Some knobs exist only
+    /// while their lane is selected, so a knob never closes the popover.
+    fn closes_popover(&self, press: &Press) -> bool {
+        let selection = self.props.selection;
+        selection.is_some()
+            && !matches!(press.subject, Subject::Knob(_))
+            && press.on_click != Some(Command::Select(selection))
+    }
+
+    /// Returns the command that expands the bracket of repeated requests at `target`.
+    pub(super) fn unfold(&self, target: &Element) -> Option<Command> {
+        let fold = target.closest("[data-fold]").ok()??;
+        let bracket = Bracket::parse(&fold.get_attribute("data-fold")?)?;
+        self.props.lesson.is_none().then_some(Command::Fold(Folding::Except(bracket)))
+    }
+
+    pub(super) fn pointer_move(&self, event: &PointerEvent) {
+        if !self.drag.borrow().is_active() {
+            return self.hover.set(self.hovered(event));
+        }
+        let precision = match (event.shift_key(), event.alt_key()) {
+            (true, _) => Precision::Coarse,
+            (_, true) => Precision::Fine,
+            _ => Precision::Normal,
+        };
+        let dispatch = self.props.dispatch.clone();
+        Drag::pointer_moved(&self.drag, event.pointer_id(), position(event), precision, dispatch);
+    }
+
+    /// Returns the position of a mouse that is over an empty stretch of a lane.
+    fn hovered(&self, event: &PointerEvent) -> Option<Hover> {
+        if event.pointer_type() == "touch" || !self.can_edit_items() {
+            return None;
+        }
+        let target = event.target_dyn_into::<Element>()?;
+        let screen_map = self.screen_map(event.pointer_id())?;
+        let (x, y) = position(event);
+        match self.intent(&target, &screen_map, x, y)?.subject {
+            Subject::Stroke(..) => self.drawable_at(screen_map.point(x, y)),
+            _ => None,
+        }
+    }
+
+    pub(super) fn pointer_up(&self, event: &PointerEvent) {
+        if !self.drag.borrow_mut().release(event.pointer_id(), &self.props.dispatch) {
+            return;
+        }
+        // A lesson judges the playhead's position once the gesture is committed.
+        if self.props.lesson.is_some() && self.props.can_scrub() {
+            self.props.dispatch.emit(Command::Commit);
+        }
+        self.end_gesture();
+    }
+
+    pub(super) fn pointer_cancel(&self, event: &PointerEvent) {
+        if self.drag.borrow_mut().cancel(Some(event.pointer_id()), &self.props.dispatch) {
+            self.end_gesture();
+        }
+    }
+
+    /// Lets the axis fit the story again, and hides the preview.
+    pub(super) fn end_gesture(&self) {
+        self.pinned_range.set(None);
+        self.hover.set(None);
+    }
+
+    pub(super) fn pointer_leave(&self, _: &PointerEvent) {
+        self.hover.set(None);
+    }
+
+    /// Handles focus loss. `self.drag` may already be borrowed, because this handler also runs when
+    /// a gesture removes the focused element.
+    pub(super) fn focus_out(&self, _: &FocusEvent) {
+        if let Ok(mut drag) = self.drag.try_borrow_mut() {
+            drag.commit_nudges(&self.props.dispatch);
+        }
+    }
+
+    /// Zooms on Ctrl+wheel or a touchpad pinch, and pans on Shift+wheel or a horizontal scroll.
+    pub(super) fn wheel(&self, event: &WheelEvent) {
+        // In an embed, the wheel belongs to the host page.
+        if self.props.lesson.is_some() || self.props.embedded {
+            return;
+        }
+        let Some(screen_map) = self.screen_map(0) else { return };
+        let at = screen_map.along(f64::from(event.client_x()), f64::from(event.client_y()));
+        let full_range = TimeRange::new(Instant::ZERO, self.props.shown.axis_end());
+        if event.ctrl_key() {
+            event.prevent_default();
+            let factor = (-event.delta_y() / 200.0).exp().clamp(0.25, 4.0);
+            let range = screen_map.scale.zoomed(at, factor, full_range);
+            return self.props.dispatch.emit(Command::SetWindow(Some(range)));
+        }
+        let pan_delta = if event.shift_key() && event.delta_x() == 0.0 {
+            event.delta_y()
+        } else {
+            event.delta_x()
+        };
+        if self.props.window.is_some() && pan_delta != 0.0 {
+            event.prevent_default();
+            let range = screen_map.scale.panned(pan_delta * screen_map.zoom, full_range);
+            self.props.dispatch.emit(Command::SetWindow(Some(range)));
+        }
+    }
+}
+
+/// Returns the pointer's position on the screen.
+fn position(event: &MouseEvent) -> (f64, f64) {
+    (f64::from(event.client_x()), f64::from(event.client_y()))
+}
+
+/// Listens for wheel events. Yew's own listener is passive and cannot prevent scrolling.
+#[hook]
+pub(super) fn use_wheel(node: &NodeRef, stage: &Rc<StageState>) {
+    let latest = use_mut_ref(|| stage.clone());
+    *latest.borrow_mut() = stage.clone();
+    let node = node.clone();
+    use_effect_with((), move |()| {
+        let listener = node.cast::<Element>().map(|element| {
+            let options = EventListenerOptions::enable_prevent_default();
+            EventListener::new_with_options(&element, "wheel", options, move |event| {
+                if let Some(event) = event.dyn_ref::<WheelEvent>() {
+                    let stage = latest.borrow().clone();
+                    stage.wheel(event);
+                }
+            })
+        });
+        move || drop(listener)
+    });
+}

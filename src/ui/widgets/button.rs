@@ -1,0 +1,54 @@
+//! Buttons and click handlers.
+
+use crate::app::{Command, PanelState};
+use crate::ui::widgets::{Icon, icon};
+use leaseline::sim::id::RecordId;
+use leaseline::sim::time::Instant;
+use web_sys::Element;
+use yew::prelude::*;
+
+/// Returns a click handler that dispatches `command`.
+pub(crate) fn click(dispatch: &Callback<Command>, command: Command) -> Callback<MouseEvent> {
+    dispatch.reform(move |_| command.clone())
+}
+
+/// Returns a click handler that moves the playhead to a record and highlights it.
+pub(crate) fn show_record(
+    dispatch: &Callback<Command>,
+    at: Instant,
+    record: Option<RecordId>,
+) -> Callback<MouseEvent> {
+    let dispatch = dispatch.clone();
+    Callback::from(move |_| {
+        dispatch.emit(Command::SetPlayhead(at));
+        dispatch.emit(Command::Highlight(record));
+    })
+}
+
+/// Renders an icon-only button, which is disabled if `onclick` is `None`.
+pub(crate) fn icon_button(
+    testid: &'static str,
+    label: &'static str,
+    title: impl Into<Option<&'static str>>,
+    symbol: Icon,
+    onclick: impl Into<Option<Callback<MouseEvent>>>,
+) -> Html {
+    let onclick = onclick.into();
+    html! {
+        <button type="button" class="plain" data-testid={testid} aria-label={label} title={title.into()}
+            disabled={onclick.is_none()} {onclick}>{ icon(symbol) }</button>
+    }
+}
+
+/// Returns the `toggle` handler of a `<details>` element, which stores in `flag` whether it is open.
+pub(crate) fn on_toggle(
+    panels: &PanelState,
+    dispatch: &Callback<Command>,
+    flag: fn(&mut PanelState) -> &mut bool,
+) -> Callback<Event> {
+    let panels = panels.clone();
+    dispatch.reform(move |event: Event| {
+        let is_open = event.target_unchecked_into::<Element>().has_attribute("open");
+        panels.update(|panels| *flag(panels) = is_open)
+    })
+}

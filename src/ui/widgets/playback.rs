@@ -1,0 +1,130 @@
+//! Playback controls, and the event at the playhead.
+
+use crate::app::{App, Command, Direction, Run, Speed, describe};
+
+use crate::ui::widgets::{Choice, Icon, click, icon, icon_button, menu};
+use leaseline::sim::id::RecordId;
+use leaseline::sim::time::Instant;
+use leaseline_draw::Shared;
+use leaseline_draw::view::Folding;
+use yew::prelude::*;
+
+/// Properties of [`current_event`].
+#[derive(Clone, PartialEq)]
+pub(crate) struct CurrentEventProps {
+    pub run: Shared<Run>,
+    pub playhead: Instant,
+    /// The highlighted record, which takes precedence over the event at the playhead.
+    pub highlighted: Option<RecordId>,
+}
+
+/// Renders the play button, and the buttons that do what a clicker does.
+pub(crate) fn playback_controls(playing: bool, dispatch: &Callback<Command>) -> Html {
+    let go = |direction| click(dispatch, Command::GoToBeat(direction));
+    html! {
+        <div class="transport">
+            { play_button(playing, dispatch) }
+            { icon_button("previous-event", "Previous event", "Previous event", Icon::BACK, go(Direction::Back)) }
+            { icon_button("next-event", "Next event", "Next event", Icon::FORWARD, go(Direction::Forward)) }
+        </div>
+    }
+}
+
+/// Renders the sentence that says what is happening during playback. The element is there even at
+/// rest, because screen readers announce only changes to a live region that they already know.
+pub(crate) fn caption(app: &App) -> Html {
+    html! { <p class="verdict playback-caption" data-testid="caption" aria-live="polite">{ app.caption() }</p> }
+}
+
+/// Renders the buttons that move the playhead from event to event.
+pub(crate) fn step_buttons(dispatch: &Callback<Command>) -> Html {
+    let step = |direction| {
+        dispatch.reform(move |event: MouseEvent| match event.shift_key() {
+            true => Command::StepUnfolded(direction),
+            false => Command::StepEvent(direction),
+        })
+    };
+    html! {
+        <>
+            { icon_button("previous-event", "Previous event", "Previous event", Icon::BACK, step(Direction::Back)) }
+            { icon_button("next-event", "Next event", "Next event", Icon::FORWARD, step(Direction::Forward)) }
+        </>
+    }
+}
+
+/// Renders the event at the playhead.
+pub(crate) fn current_event(props: &CurrentEventProps) -> Html {
+    let events = props.run.events();
+    let at = props.playhead;
+    let highlighted = props.highlighted.and_then(|record| events.row_of(record));
+    // Describe the highlighted event if there is one, and the most recent event otherwise.
+    let reached_count = events.steps_until(highlighted.map_or(at, |row| row.at));
+    let last = reached_count.checked_sub(1).map(|index| events.steps[index].at);
+    let run_info = &props.run.plan.run_info;
+    let text = highlighted.map_or_else(|| events.describe_step(at), |row| row.text.clone());
+    html! {
+        <p class="now">
+            <b class="time">{ run_info.time.instant(last.unwrap_or(at)) }</b>
+            <span class="what" data-testid="current-event">
+                { describe::sentence_case(run_info, &text) }
+            </span>
+            <span class="count">{ format!("event {reached_count} of {}", events.steps.len()) }</span>
+        </p>
+    }
+}
+
+/// Renders the controls for zoom, pan and playback speed.
+pub(crate) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
+    let button = |testid: &'static str,
+                  label: &'static str,
+                  sign: &'static str,
+                  command: Command| {
+        html! {
+            <button type="button" class="plain" data-testid={testid} aria-label={label} title={label}
+                onclick={click(dispatch, command)}>{ sign }</button>
+        }
+    };
+    let speed = app.viewport.playback.speed;
+    let collapse = app.viewport.collapses_gaps;
+    let speeds: Vec<_> =
+        Speed::ALL.into_iter().map(|speed| Choice::new(speed.label(), speed.label())).collect();
+    let choose_speed = dispatch.reform(|label: String| {
+        let speed = Speed::ALL.into_iter().find(|speed| speed.label() == label);
+        Command::SetSpeed(speed.unwrap_or_default())
+    });
+    html! {
+        <div class="view-buttons" data-testid="view">
+            <span class="label">{ "Zoom" }</span>
+            { button("zoom-out", "Zoom out", "−", Command::Zoom(0.5)) }
+            { button("zoom-in", "Zoom in", "+", Command::Zoom(2.0)) }
+            if app.viewport.window().is_some() {
+                { button("pan-back", "Earlier", "‹", Command::Pan(-0.5)) }
+                { button("pan-forward", "Later", "›", Command::Pan(0.5)) }
+                { button("fit", "Show the whole run", "Fit", Command::SetWindow(None)) }
+            }
+            if app.shown().run().has_gaps() {
+                <button type="button" class="plain" data-testid="collapse"
+                    aria-pressed={if collapse { "true" } else { "false" }}
+                    title="Compress long periods with no events"
+                    onclick={click(dispatch, Command::CollapseGaps(!collapse))}>
+                    { "Skip idle time" }
+                </button>
+            }
+            if app.viewport.is_unfolded() {
+                { button("fold", "Fold repeated requests", "Fold requests", Command::Fold(Folding::Repeats)) }
+            }
+            { menu("Speed", "speed", speed.label(), speeds, choose_speed) }
+        </div>
+    }
+}
+
+/// Renders the button that starts and stops playback.
+pub(crate) fn play_button(playing: bool, dispatch: &Callback<Command>) -> Html {
+    let (label, symbol) = if playing { ("Stop", Icon::PAUSE) } else { ("Play", Icon::PLAY) };
+    html! {
+        <button type="button" class="button play" aria-label={label} title={label} data-testid="play"
+            onclick={click(dispatch, Command::Play(!playing))}>
+            { icon(symbol) }<span class="wide-only">{ label }</span>
+        </button>
+    }
+}

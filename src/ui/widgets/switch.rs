@@ -1,0 +1,49 @@
+//! Switches.
+
+use crate::app::{Command, Edit, Switch};
+use crate::ui::widgets::click;
+use leaseline_draw::view::ViewMode;
+use yew::prelude::*;
+
+/// Renders the fencing switch.
+pub(crate) fn fencing_switch(is_on: bool, dispatch: &Callback<Command>) -> Html {
+    html! {
+        <button type="button" class="switch" role="switch" data-testid="fencing" aria-checked={is_on.to_string()}
+            onclick={click(dispatch, Command::Edit(Edit::Fencing(!is_on)))}>
+            <span class="track" aria-hidden="true"><i /></span>
+            <span>{ "Fencing" }</span>
+        </button>
+    }
+}
+
+/// Renders the switch between the Simple and the Detailed view.
+pub(crate) fn view_switch(current: ViewMode, dispatch: &Callback<Command>) -> Html {
+    let views = [("Simple", ViewMode::Simple), ("Detailed", ViewMode::Detailed)];
+    html! {
+        <div class="segments view-switch" role="group" aria-label="Level of detail">
+            { for views.map(|(label, view)| html! {
+                <button type="button" class="button" data-testid={format!("view-{}", view.keyword())}
+                    aria-pressed={(view == current).to_string()}
+                    onclick={click(dispatch, Command::SetView(view))}>{ label }</button>
+            }) }
+        </div>
+    }
+}
+
+/// Renders a switch as a row of buttons, with the selected option pressed.
+pub(crate) fn option_switch(switch: &Switch, dispatch: &Callback<Command>) -> Html {
+    let buttons = switch.options.iter().enumerate().map(|(index, (label, command))| {
+        let pressed = if switch.selected == Some(index) { "true" } else { "false" };
+        html! {
+            <button type="button" aria-pressed={pressed} onclick={click(dispatch, command.clone())}>
+                { label }
+            </button>
+        }
+    });
+    html! {
+        <div class="option-switch" role="group" aria-label={switch.label.clone()} data-testid="switch">
+            <b aria-hidden="true">{ &switch.label }</b>
+            <span>{ for buttons }</span>
+        </div>
+    }
+}
