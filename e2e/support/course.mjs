@@ -6,8 +6,9 @@ const NAMES = ["two-holders", "crashed-holder", "renew-every-third", "check-then
   "stop-before-expiry", "billing-twice", "forgotten-counter", "old-leader", "challenges"];
 
 /** The lessons in teaching order, as `{ name, title, steps }`. */
-export const COURSE = NAMES.map((name) => {
-  const { title, lesson } = JSON.parse(readFileSync(new URL(`../../scenarios/course/${name}.json`, import.meta.url), "utf8"));
+export const COURSE = NAMES.map((name, index) => {
+  const file = `${String(index + 1).padStart(2, "0")}-${name}.json`;
+  const { title, lesson } = JSON.parse(readFileSync(new URL(`../../scenarios/course/${file}`, import.meta.url), "utf8"));
   return { name, title: title.replaceAll("'", "’"), steps: lesson.steps };
 });
 

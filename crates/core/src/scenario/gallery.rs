@@ -3,7 +3,7 @@
 /// A built-in scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// The file's path within `scenarios/`, without `.json`.
+    /// The file's path within `scenarios/`, without `.json` and without a lesson's number.
     pub name: &'static str,
     /// The menu heading under which the scenario is listed.
     pub group: &'static str,
@@ -25,31 +25,31 @@ macro_rules! entries {
 
 const ENTRIES: &[Entry] = include!(concat!("../../", env!("SCENARIO_DIR"), "/gallery.in"));
 
-/// Defines the course from the names of the files in `scenarios/course/`.
+/// Defines the course from the numbers and names of the files in `scenarios/course/`.
 macro_rules! course {
-    ($($name:literal),* $(,)?) => {
+    ($($number:literal $name:literal),* $(,)?) => {
         /// The names of the built-in lessons, in teaching order.
         pub const LESSONS: [&str; COURSE.len()] = [$($name),*];
 
         const COURSE: &[Entry] = &[$(Entry {
             name: concat!("course/", $name),
             group: "Lessons",
-            json: include_str!(concat!("../../", env!("SCENARIO_DIR"), "/course/", $name, ".json")),
+            json: include_str!(concat!("../../", env!("SCENARIO_DIR"), "/course/", $number, "-", $name, ".json")),
         }),*];
     };
 }
 
 course![
-    "two-holders",
-    "crashed-holder",
-    "renew-every-third",
-    "check-then-write",
-    "two-holders-fenced",
-    "stop-before-expiry",
-    "billing-twice",
-    "forgotten-counter",
-    "old-leader",
-    "challenges",
+    "01" "two-holders",
+    "02" "crashed-holder",
+    "03" "renew-every-third",
+    "04" "check-then-write",
+    "05" "two-holders-fenced",
+    "06" "stop-before-expiry",
+    "07" "billing-twice",
+    "08" "forgotten-counter",
+    "09" "old-leader",
+    "10" "challenges",
 ];
 
 /// Returns the built-in lessons, in teaching order.
