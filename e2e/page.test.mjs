@@ -13,7 +13,7 @@ async function fitViewport(page) {
   await page.setViewportSize({ ...page.viewportSize(), height });
 }
 
-// Others rely on these names, so they must not change; docs/decisions.md lists them.
+// Others rely on these names, so they must not change; docs/development/decisions.md lists them.
 const TEST_IDS = `timeline lane-A lane-service lane-storage pause-A-1 pause-A-1-start pause-A-1-end step-A-3
   message-A.write#1 grant-1 grant-2 write-A-1 control-service-ttl verdict answer findings fencing service ttl gallery
   check-design variant event-table storage-data reset undo redo share embed export`;

@@ -27,7 +27,7 @@ async function download(page, directory, contents) {
 test("a downloaded scenario works offline, and its exercise works in a sandbox", async (t) => {
   const directory = await mkdtemp(path.join(tmpdir(), "leaseline-"));
   t.after(() => rm(directory, { recursive: true }));
-  const guide = await readFile(new URL("../docs/exercises.md", import.meta.url), "utf8");
+  const guide = await readFile(new URL("../docs/guides/exercises.md", import.meta.url), "utf8");
   const exercise = { ...JSON.parse(/```json\n(.*?)```/s.exec(guide)[1]), title: TITLE };
   const page = await open(t);
   await page.getByTestId("open-file").setInputFiles({ name: "a.json", mimeType: "application/json", buffer: Buffer.from(JSON.stringify(exercise)) });

@@ -34,7 +34,7 @@ function checkHandout(converter, figure) {
 }
 
 try {
-  const [source] = captures(readFileSync("docs/embedding.md", "utf8"), /```latex\n([^`]+)```/g);
+  const [source] = captures(readFileSync("docs/guides/embedding.md", "utf8"), /```latex\n([^`]+)```/g);
   writeFileSync(path.join(dir, "handout.tex"), source);
   for (const converter of Object.keys(CONVERTERS)) {
     const points = Math.min(...FIGURES.map((figure) => checkHandout(converter, figure)));

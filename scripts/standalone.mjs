@@ -5,7 +5,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { pack } from "../www/standalone.js";
 
-/** The size that docs/sharing.md promises. */
+/** The size that docs/guides/sharing.md promises. */
 const MAX_BYTES = 2_500_000;
 
 const fail = (reason) => {

@@ -1,4 +1,4 @@
-// Makes a release build load sooner: see "Loading" in docs/decisions.md. Called by
+// Makes a release build load sooner: see "Loading" in docs/development/decisions.md. Called by
 // scripts/first-paint.mjs.
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";

@@ -1,5 +1,5 @@
 // <lease-timeline scenario="paused-holder" variant="fencing off"> embeds a timeline in any page; see
-// docs/embedding.md. Its content, or else the gallery's picture, is shown until the timeline runs
+// docs/guides/embedding.md. Its content, or else the gallery's picture, is shown until the timeline runs
 // and in print.
 (() => {
   const NAME = "lease-timeline";

@@ -1,5 +1,5 @@
 // A frame keeps the focus after a drag, so it receives the keys that a presenter's clicker sends.
-// This script passes those keys to the reveal.js deck around the frame; see docs/embedding.md.
+// This script passes those keys to the reveal.js deck around the frame; see docs/guides/embedding.md.
 (() => {
   if (parent === window) return;
   const PAGE_KEY = /^Page(Up|Down)$/;

@@ -1,4 +1,4 @@
-# Publishes the main branch if GitHub Pages is turned on. See docs/hosting.md.
+# Publishes the main branch if GitHub Pages is turned on. See docs/guides/hosting.md.
 name: pages
 on:
   push:

@@ -87,8 +87,8 @@ conformance() {
   cargo build --quiet --package leaseline-conformance
   start_step "Recording ${targets[*]}" "See the errors above."
   cargo run --quiet --package leaseline-conformance -- record "${targets[@]}"
-  start_step "Comparing the models, and writing docs/conformance.md" ""
+  start_step "Comparing the models, and writing docs/evidence/conformance.md" ""
   cargo run --quiet --package leaseline-conformance -- report
   end_step
-  heading "Look at the changes in crates/conformance/answers/ and docs/conformance.md"
+  heading "Look at the changes in crates/conformance/answers/ and docs/evidence/conformance.md"
 }

@@ -1,5 +1,5 @@
 //! Snippets that embed a timeline in course notes, for various publishing tools.
-//! A test keeps `docs/embedding.md` in sync with them.
+//! A test keeps `docs/guides/embedding.md` in sync with them.
 
 use crate::app::lesson::LessonPosition;
 use crate::app::route::{Settings, Theme, Ui};

@@ -1,4 +1,4 @@
-//! Checks that `docs/embedding.md` matches the generated snippets.
+//! Checks that `docs/guides/embedding.md` matches the generated snippets.
 
 use crate::app::snippet::{HEIGHT, LinkTarget, Snippet, Tool};
 use crate::app::{Settings, Ui};
@@ -15,12 +15,16 @@ fn docs_match_the_generated_snippets() {
         height: HEIGHT,
     };
     // The Quarto snippet is indented because it contains code fences.
-    let docs: String = files::read("docs/embedding.md")
+    let docs: String = files::read("docs/guides/embedding.md")
         .lines()
         .map(|line| format!("{}\n", line.strip_prefix("    ").unwrap_or(line)))
         .collect();
     for tool in Tool::ALL {
         let text = snippet.render(tool);
-        assert!(docs.contains(&text), "{}: docs/embedding.md is missing\n{text}", tool.keyword());
+        assert!(
+            docs.contains(&text),
+            "{}: docs/guides/embedding.md is missing\n{text}",
+            tool.keyword()
+        );
     }
 }

@@ -1,5 +1,5 @@
 // Works without the app: reports a failure to load it, and tells a host page how tall the content
-// of its frame is. docs/embedding.md describes the messages.
+// of its frame is. docs/guides/embedding.md describes the messages.
 (() => {
   /** How long the app may take to load before the user hears about it. */
   const PATIENCE_MS = 30_000;

@@ -47,7 +47,10 @@ fn main() -> Result<()> {
             for difference in conformance::model_differences() {
                 eprintln!("The model differs: {difference}");
             }
-            Ok(fs::write(files::root().join("docs/conformance.md"), conformance::document())?)
+            Ok(fs::write(
+                files::root().join("docs/evidence/conformance.md"),
+                conformance::document(),
+            )?)
         }
         _ => bail!("usage: record SYSTEM[/BEHAVIOR,…]… | snippets SYSTEM… | report"),
     }

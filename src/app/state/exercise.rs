@@ -8,7 +8,7 @@ use leaseline::scenario::json::pretty_print;
 use serde_json::Value;
 use std::rc::Rc;
 
-/// The exercise that a teacher starts from. `docs/exercises.md` shows the same text.
+/// The exercise that a teacher starts from. `docs/guides/exercises.md` shows the same text.
 pub(super) const TEMPLATE: &str = include_str!("exercise.json");
 
 /// A teacher's action.

@@ -14,7 +14,7 @@ use std::rc::Rc;
 const PAUSE: &str = "/clients/0/pauses/0/for";
 
 fn guide_example(index: usize) -> String {
-    let guide = files::read("docs/exercises.md");
+    let guide = files::read("docs/guides/exercises.md");
     guide.split("```json\n").nth(index + 1).unwrap().split("```").next().unwrap().to_owned()
 }
 

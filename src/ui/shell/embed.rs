@@ -1,4 +1,4 @@
-//! The `postMessage` protocol between a frame and its parent, as described in `docs/embedding.md`.
+//! The `postMessage` protocol between a frame and its parent, as described in `docs/guides/embedding.md`.
 
 use crate::app::{App, Command, OpenLesson, Theme};
 use crate::ui::shell::effects::use_window_event;

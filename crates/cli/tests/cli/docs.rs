@@ -108,7 +108,7 @@ fn readme_commands_succeed() {
     }
 }
 
-/// The script in docs/ci.md must pass at first, and fail once a scenario's outcome changes.
+/// The script in docs/guides/ci.md must pass at first, and fail once a scenario's outcome changes.
 #[cfg(unix)]
 #[test]
 fn documented_ci_script_works() {
@@ -116,7 +116,7 @@ fn documented_ci_script_works() {
     use std::process::Command;
     use std::{env, fs};
 
-    let text = files::read("docs/ci.md");
+    let text = files::read("docs/guides/ci.md");
     let (_, script) = text.split_once("```sh\n").expect("a script");
     let (script, _) = script.split_once("```").expect("a closing code fence");
     let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join("ci");

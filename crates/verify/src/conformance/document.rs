@@ -1,4 +1,4 @@
-//! Generates `docs/conformance.md` from the recordings and the models.
+//! Generates `docs/evidence/conformance.md` from the recordings and the models.
 
 use super::{EXEMPTIONS, Probe, Recording, Response, Snippet, recorded_systems};
 
@@ -54,7 +54,7 @@ pub fn document() -> String {
 
 fn exemptions() -> String {
     let mut text = "\nEvery client library is tested on the same \
-        [standard behaviors](../crates/conformance/libraries/README.md#behaviors),\n\
+        [standard behaviors](../../crates/conformance/libraries/README.md#behaviors),\n\
         except for these:\n\n| System | Behavior | Reason |\n|---|---|---|\n"
         .to_owned();
     for (key, id, reason) in EXEMPTIONS {

@@ -1,5 +1,5 @@
 //! Randomized checks of the answer "Protected". The tests run a sample, and `./dev guarantee-check`
-//! runs thousands of designs. See `docs/guarantees.md`.
+//! runs thousands of designs. See `docs/reference/guarantees.md`.
 
 mod design;
 mod oracle;

@@ -118,18 +118,18 @@ fn recordings_round_trip() {
 
 #[test]
 fn the_comparison_is_up_to_date() {
-    assert_up_to_date("docs/conformance.md", &document());
+    assert_up_to_date("docs/evidence/conformance.md", &document());
 }
 
 #[test]
 fn corrections_link_to_recorded_evidence() {
-    let table = files::read("docs/conformance.md");
-    let text = files::read("docs/corrections.md");
+    let table = files::read("docs/evidence/conformance.md");
+    let text = files::read("docs/evidence/corrections.md");
     let links: Vec<_> = text.split("(conformance.md#").skip(1).collect();
     for link in &links {
         let (id, _) = link.split_once(')').expect("a closing parenthesis");
         let anchor = format!("<a id=\"{id}\"></a>");
-        assert!(table.contains(&anchor), "docs/corrections.md: unknown anchor {id}");
+        assert!(table.contains(&anchor), "docs/evidence/corrections.md: unknown anchor {id}");
     }
     for correction in text.split("\n- *").skip(1) {
         assert!(

@@ -10,7 +10,7 @@ use leaseline::sim::setting::{self, Setting};
 use leaseline_verify::files;
 
 const SCHEMA: &str = "docs/scenario.schema.json";
-const FORMAT: &str = "docs/scenario-format.md";
+const FORMAT: &str = "docs/reference/scenario-format.md";
 
 /// Asserts that the contents of `file` equal `text`. With `UPDATE_DOCS=1`, overwrites the file.
 #[track_caller]

@@ -172,7 +172,7 @@ fn remedies_use_the_librarys_names() {
 
 #[test]
 fn the_reference_is_up_to_date() {
-    const FILE: &str = "docs/presets.md";
+    const FILE: &str = "docs/reference/presets.md";
     let sections: Vec<_> = Preset::all().iter().map(section).collect();
     assert_up_to_date(FILE, &replace_section(&files::read(FILE), "presets", &sections.join("\n")));
 }

@@ -40,7 +40,7 @@ pub(crate) fn vocabulary(include: impl Fn(&str) -> bool, keyword: &str) -> BTree
 
 #[test]
 fn reference_mentions_every_key_and_keyword() {
-    let text = files::read("docs/scenario-format.md");
+    let text = files::read("docs/reference/scenario-format.md");
     let is_mentioned = |term: &str| {
         [format!("`{term}`"), format!("\"{term}\"")].iter().any(|form| text.contains(form))
     };
@@ -48,12 +48,12 @@ fn reference_mentions_every_key_and_keyword() {
     terms.extend(schema()["properties"].as_object().unwrap().keys().cloned());
     terms.extend(vocabulary(|name| matches!(name, "Checks" | "ExpectedFindings"), "enum"));
     let missing: Vec<_> = terms.iter().filter(|term| !is_mentioned(term)).collect();
-    assert!(missing.is_empty(), "docs/scenario-format.md does not mention {missing:?}");
+    assert!(missing.is_empty(), "docs/reference/scenario-format.md does not mention {missing:?}");
 }
 
 #[test]
 fn reference_lists_every_finding_severity() {
-    let text = files::read("docs/scenario-format.md");
+    let text = files::read("docs/reference/scenario-format.md");
     for id in FindingId::ALL {
         let row = format!("| `{}` | {} |", id.keyword(), id.severity().keyword());
         assert!(text.contains(&row), "no row starts with {row}");
@@ -62,7 +62,7 @@ fn reference_lists_every_finding_severity() {
 
 #[test]
 fn reference_examples_are_valid() {
-    let text = files::read("docs/scenario-format.md");
+    let text = files::read("docs/reference/scenario-format.md");
     let examples = text.split("```json\n").skip(1).map(|rest| rest.split("```").next().unwrap());
     let complete: Vec<&str> = examples.filter(|example| example.starts_with('{')).collect();
     assert_eq!(complete.len(), 2);
@@ -73,7 +73,7 @@ fn reference_examples_are_valid() {
 
 #[test]
 fn the_guides_exercises_can_be_solved() {
-    let text = files::read("docs/exercises.md");
+    let text = files::read("docs/guides/exercises.md");
     let examples = text.split("```json\n").skip(1).filter_map(|rest| rest.split("```").next());
     let problems = examples.map(|example| verify_lesson(&Document::parse(example).unwrap()));
     assert_eq!(problems.collect::<Vec<_>>(), [[], []]);

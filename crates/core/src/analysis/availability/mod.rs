@@ -4,7 +4,7 @@
 //! the design, in which a holder suffers one fault while a successor waits. Every experiment is an
 //! ordinary scenario, so the worst experiment can be shown as the figure's schedule.
 //!
-//! `docs/availability.md` defines the figures.
+//! `docs/reference/availability.md` defines the figures.
 
 mod figure;
 mod lock;

@@ -1,6 +1,6 @@
 //! The report of one run: everything that `run --json` prints and the page shows.
 
-// docs/scenario-format.md defines the findings and metrics in full.
+// docs/reference/scenario-format.md defines the findings and metrics in full.
 
 mod cause;
 mod harm;

@@ -47,7 +47,7 @@ use crate::scenario::{Error, ErrorKind, Errors, Lesson, Operation, Scenario, Tim
 /// The version of the file format.
 const VERSION: u64 = 1;
 
-/// A scenario file, as described in docs/scenario-format.md. Leaseline also checks rules that a
+/// A scenario file, as described in docs/reference/scenario-format.md. Leaseline also checks rules that a
 /// schema cannot express, such as references between names.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]

@@ -214,7 +214,7 @@ pub struct Service {
     /// The system to simulate.
     #[serde(default, skip_serializing_if = "is_default")]
     pub system: System,
-    /// A client library and its own settings, as listed in docs/presets.md. Implies `system`.
+    /// A client library and its own settings, as listed in docs/reference/presets.md. Implies `system`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub preset: Option<Library>,
     /// The TTL of clients that do not set their own (default: depends on the system).

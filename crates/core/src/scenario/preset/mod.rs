@@ -1,6 +1,6 @@
 //! Presets, which translate a client library's own settings into general settings.
 //!
-//! Each preset is a file in this crate's `presets` directory; docs/presets.md describes the keys.
+//! Each preset is a file in this crate's `presets` directory; docs/reference/presets.md describes the keys.
 //! A preset overrides the defaults of its lock service. The general settings in a scenario override
 //! the preset.
 

@@ -1,4 +1,4 @@
-//! The designs in the table of `docs/guarantees.md`. Each row changes the same basic design, in
+//! The designs in the table of `docs/reference/guarantees.md`. Each row changes the same basic design, in
 //! which three clients acquire the lock, read and write.
 
 use leaseline::{Document, Scenario};

@@ -1,5 +1,5 @@
 //! Compares the guarantee analysis with an exhaustive model check, and generates the tables in
-//! `docs/guarantees.md`.
+//! `docs/reference/guarantees.md`.
 
 mod designs;
 mod model;
@@ -16,7 +16,7 @@ use crate::documents::{assert_up_to_date, replace_section};
 use designs::{Row, Usage};
 use model::{Fault, Finding, Lock, explore};
 
-const DOCUMENT: &str = "docs/guarantees.md";
+const DOCUMENT: &str = "docs/reference/guarantees.md";
 
 #[test]
 fn the_analysis_agrees_with_the_model_and_the_tables_are_up_to_date() {
