@@ -98,13 +98,15 @@ mod tests {
     }
 
     fn assert_lists(prefix: &str, entries: &[Entry]) {
+        let is_in_number = |c: char| c.is_ascii_digit() || c == '-';
         let directory =
             Path::new(env!("CARGO_MANIFEST_DIR")).join(env!("SCENARIO_DIR")).join(prefix);
         let files: BTreeSet<String> = std::fs::read_dir(directory)
             .expect("the directory exists")
             .map(|file| file.expect("the entry is readable").path())
             .filter(|path| path.extension().is_some_and(|extension| extension == "json"))
-            .map(|path| format!("{prefix}{}", path.file_stem().unwrap_or_default().display()))
+            .map(|path| path.file_stem().unwrap_or_default().display().to_string())
+            .map(|stem| format!("{prefix}{}", stem.trim_start_matches(is_in_number)))
             .collect();
         let listed: BTreeSet<String> = entries.iter().map(|e| e.name.to_owned()).collect();
         assert_eq!(files, listed);
