@@ -1,9 +1,11 @@
 // Measures load time in Chromium with and without throttling (1.6 Mbit/s, 150 ms round trip, 4x CPU
-// slowdown). Prints the timings without asserting on them. Build the page first.
+// slowdown). Without a QUERY, it also measures the memory of the chapter's figures. It prints the
+// results without asserting on them. Build the page first.
 //
 //   node scripts/loading.mjs [--baseline DIST] [QUERY]…      e.g. "?scenario=paused-holder"
 //
 // With a baseline, visits alternate between the two builds, so that both see the same machine load.
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { DESKTOP, launch } from "../e2e/support/browser.mjs";
@@ -36,6 +38,28 @@ async function visit(browser, url, slow) {
   return times;
 }
 
+/** Returns the proportional set size of the renderer processes in megabytes. Needs Linux. */
+async function memory(browser) {
+  const session = await browser.newBrowserCDPSession();
+  const { processInfo } = await session.send("SystemInfo.getProcessInfo");
+  const kilobytes = ({ id }) => Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${id}/smaps_rollup`, "utf8"))[1]);
+  return processInfo.filter(({ type }) => type === "renderer").reduce((sum, renderer) => sum + kilobytes(renderer), 0) / 1024;
+}
+
+/** Scrolls through the chapter, and returns the megabytes that each further figure adds. */
+async function memoryPerFigure(browser, url) {
+  const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
+  await page.goto(`${url}chapter.html`);
+  const live = page.locator("[live]");
+  await live.first().waitFor();
+  const before = { figures: await live.count(), megabytes: await memory(browser) };
+  for (const figure of await page.locator("lease-timeline").all()) {
+    await figure.scrollIntoViewIfNeeded();
+    await figure.and(live).waitFor();
+  }
+  return ((await memory(browser)) - before.megabytes) / ((await live.count()) - before.figures);
+}
+
 const median = (values) => [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)];
 const seconds = (milliseconds) => `${(milliseconds / 1000).toFixed(1)} s`;
 
@@ -53,6 +77,9 @@ for (const query of queries.length > 0 ? queries : QUERIES) {
     const comparison = baseline ? `, ${(ready / baseline).toFixed(2)} of the baseline's ${seconds(baseline)}` : "";
     console.log(`${query || "first visit"}, ${slow ? "slow" : "fast"}: first paint after ${seconds(seen)}, ready after ${seconds(ready)}${comparison}`);
   }
+}
+if (queries.length === 0 && process.platform === "linux") {
+  console.log(`chapter: ${(await memoryPerFigure(browser, servers[0].url)).toFixed(0)} MB for each figure`);
 }
 await browser.close();
 for (const server of servers) await server.close();
