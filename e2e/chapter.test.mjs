@@ -11,7 +11,10 @@ async function openChapter(t, options) {
   const page = await open(t, { query: "?lesson=two-holders", ...options });
   await page.addInitScript(() => {
     window.shifts = [];
-    new PerformanceObserver((list) => window.shifts.push(...list.getEntries())).observe({ type: "layout-shift", buffered: true });
+    new PerformanceObserver((list) => window.shifts.push(...list.getEntries())).observe({
+      type: "layout-shift",
+      buffered: true,
+    });
   });
   await press(page, "lessons");
   await page.getByTestId("chapter").click();
@@ -30,7 +33,11 @@ async function scrollTo(page, index) {
 test("figures load when they are near, without moving the text", async (t) => {
   const page = await openChapter(t, { viewport: PHONE, reducedMotion: "reduce" });
   assert.ok(page.frames().length <= 3, `${page.frames().length - 1} figures have loaded`);
-  const size = () => page.evaluate(() => [document.documentElement.scrollWidth, document.documentElement.scrollHeight]);
+  const size = () =>
+    page.evaluate(() => [
+      document.documentElement.scrollWidth,
+      document.documentElement.scrollHeight,
+    ]);
   const before = await size();
   assert.equal(before[0], PHONE.width);
   for (const index of [1, 8]) assert.equal(await verdict(await scrollTo(page, index)), "violated");

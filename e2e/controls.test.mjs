@@ -30,7 +30,11 @@ for (const view of ["detailed", "simple"]) {
     await swipe(page, await center(knob), earlier);
     assert.equal(await ttl(), "8s", "by touch");
 
-    for (const [key, value] of [["ArrowRight", "8.1s"], ["Shift+ArrowLeft", "7.1s"], ["End", "never"]]) {
+    for (const [key, value] of [
+      ["ArrowRight", "8.1s"],
+      ["Shift+ArrowLeft", "7.1s"],
+      ["End", "never"],
+    ]) {
       await page.keyboard.press(key);
       await idle(page);
       assert.equal(await ttl(), value, key);

@@ -3,10 +3,19 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DESKTOP, PHONE, idle, ready, useBrowser } from "./support/browser.mjs";
 import { mouse } from "./support/input.mjs";
-import { center, choose, drag, press, seconds, setPauseLength, verdict } from "./support/leaseline.mjs";
+import {
+  center,
+  choose,
+  drag,
+  press,
+  seconds,
+  setPauseLength,
+  verdict,
+} from "./support/leaseline.mjs";
 
 const open = useBrowser({ searches: true });
-const waitForAnswer = (page, answer) => page.locator(`[data-testid=answer][data-answer=${answer}]`).waitFor();
+const waitForAnswer = (page, answer) =>
+  page.locator(`[data-testid=answer][data-answer=${answer}]`).waitFor();
 const waitForRemedies = (page) => page.locator("[data-testid=results][aria-busy=false]").waitFor();
 const FENCED = "?scenario=paused-holder&page=check";
 const UNFENCED = `${FENCED}&variant=fencing%20off`;
@@ -68,7 +77,10 @@ test("a fix links to its tested code, and a protected design exports a check", a
   await waitForAnswer(page, "protected");
   await press(page, "to-ci");
   await page.getByTestId("about-check").getByText("must stay protected").waitFor();
-  assert.match(await page.getByTestId("about-check").innerText(), /leaseline check paused-holder\S*-check.json/);
+  assert.match(
+    await page.getByTestId("about-check").innerText(),
+    /leaseline check paused-holder\S*-check.json/,
+  );
 });
 
 test("the pause is not blamed for harm that also occurs without it", async (t) => {
@@ -89,7 +101,12 @@ test("a search that fails to start or crashes is reported and can be retried", a
   await retry.click();
   await waitForAnswer(page, "protected");
   assert.equal(await retry.count(), 0);
-  await page.workers()[0].evaluate(() => void setTimeout(() => { throw new Error("a crash"); }));
+  await page.workers()[0].evaluate(
+    () =>
+      void setTimeout(() => {
+        throw new Error("a crash");
+      }),
+  );
   await retry.click();
   await inPlayground(page, () => press(page, "fencing"));
   await waitForAnswer(page, "lucky");
@@ -101,7 +118,10 @@ test("dragging in the map moves the pause, and the marker follows", async (t) =>
   await waitForRemedies(page);
   await press(page, "open-map");
   const map = page.getByTestId("map");
-  const markerPosition = () => map.locator(".plot circle").evaluate((element) => [element.cx.baseVal.value, element.cy.baseVal.value]);
+  const markerPosition = () =>
+    map
+      .locator(".plot circle")
+      .evaluate((element) => [element.cx.baseVal.value, element.cy.baseVal.value]);
   const [x, y] = await markerPosition();
   await drag(page, map.locator(".plot circle"), { x: 0, y: 40 }, async () => {
     assert.match(await map.innerText(), /this run is harmless/, "a shorter pause, while dragging");
@@ -150,7 +170,10 @@ test("the checklist links to the events that support it", async (t) => {
 
 test("an assumption is one click away from the run that breaks it", async (t) => {
   const page = await open(t, { query: FENCED });
-  await page.getByTestId("tried").getByText(/[\d,]+ schedules: none does harm/).waitFor({ state: "attached" });
+  await page
+    .getByTestId("tried")
+    .getByText(/[\d,]+ schedules: none does harm/)
+    .waitFor({ state: "attached" });
   await page.getByTestId("assumption-durable-fence").getByRole("button").click();
   await waitForAnswer(page, "unsafe");
   assert.match(await page.getByTestId("timeline").textContent(), /restart/i);
@@ -160,23 +183,30 @@ test("an assumption is one click away from the run that breaks it", async (t) =>
 
 /** Init script that lists in `window.moved` the controls that move when a result is rendered. */
 function trackControls() {
-  const positions = () => new Map([...document.querySelectorAll("button, select, summary")].map((control) => {
-    const { x, y } = control.getBoundingClientRect();
-    return [control, `${x} ${y}`];
-  }));
+  const positions = () =>
+    new Map(
+      [...document.querySelectorAll("button, select, summary")].map((control) => {
+        const { x, y } = control.getBoundingClientRect();
+        return [control, `${x} ${y}`];
+      }),
+    );
   let start;
-  const track = (onResponse) => start(async (response) => {
-    const before = positions();
-    onResponse(response);
-    // Yew renders in a microtask, which is queued ahead of this one.
-    await Promise.resolve();
-    for (const [control, position] of positions()) {
-      if (!before.has(control)) window.appeared++;
-      else if (before.get(control) !== position) window.moved.push(control.textContent);
-    }
-  });
+  const track = (onResponse) =>
+    start(async (response) => {
+      const before = positions();
+      onResponse(response);
+      // Yew renders in a microtask, which is queued ahead of this one.
+      await Promise.resolve();
+      for (const [control, position] of positions()) {
+        if (!before.has(control)) window.appeared++;
+        else if (before.get(control) !== position) window.moved.push(control.textContent);
+      }
+    });
   Object.assign(window, { moved: [], appeared: 0 });
-  Object.defineProperty(window, "leaselineExplorer", { get: () => track, set: (value) => (start = value) });
+  Object.defineProperty(window, "leaselineExplorer", {
+    get: () => track,
+    set: (value) => (start = value),
+  });
 }
 
 for (const viewport of [DESKTOP, PHONE]) {

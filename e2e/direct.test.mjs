@@ -4,7 +4,19 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { idle, useBrowser } from "./support/browser.mjs";
 import { mouse } from "./support/input.mjs";
-import { center, choose, deselect, drag, fill, outcome, pixelsPerSecond, place, press, select, verdict } from "./support/leaseline.mjs";
+import {
+  center,
+  choose,
+  deselect,
+  drag,
+  fill,
+  outcome,
+  pixelsPerSecond,
+  place,
+  press,
+  select,
+  verdict,
+} from "./support/leaseline.mjs";
 
 const open = useBrowser();
 /** Returns the time at which a client's write was accepted or rejected, in seconds. */
@@ -103,7 +115,10 @@ test("dragging the circle at the start of a line moves the client's start", asyn
 
 test("writes and reads are added and removed on the timeline", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&variant=no%20pause" });
-  for (const [kind, added] of [["write", "head-A.write#2"], ["read", "head-A.read#1"]]) {
+  for (const [kind, added] of [
+    ["write", "head-A.write#2"],
+    ["read", "head-A.read#1"],
+  ]) {
     await place(page, kind, "A", 2);
     assert.equal(await page.getByTestId(added).count(), 1, kind);
     await select(page, `head-A.${kind}#1`);
@@ -119,7 +134,9 @@ test("adds, moves, resizes and deletes a partition", async (t) => {
   const bar = page.getByTestId("fault-1");
   const times = async () => {
     await select(page, "fault-1");
-    const values = await Promise.all(["fault-start", "fault-length"].map((id) => page.getByTestId(id).inputValue()));
+    const values = await Promise.all(
+      ["fault-start", "fault-length"].map((id) => page.getByTestId(id).inputValue()),
+    );
     await deselect(page);
     return values.map(Number);
   };
@@ -152,7 +169,10 @@ test("crashes and lock service faults appear on their lanes", async (t) => {
 test("a slow link and a clock jump are added, selected and removed", async (t) => {
   const page = await open(t);
   const drawing = () => page.getByTestId("timeline").textContent();
-  for (const [tool, field, label] of [["slow", "fault-start", /slow/i], ["clock-jump", "jump-at", /clock/i]]) {
+  for (const [tool, field, label] of [
+    ["slow", "fault-start", /slow/i],
+    ["clock-jump", "jump-at", /clock/i],
+  ]) {
     await place(page, tool, "B", 6);
     assert.equal(Number.parseFloat(await page.getByTestId(field).inputValue()), 6, tool);
     assert.match(await drawing(), label);
@@ -219,7 +239,10 @@ test("long idle periods can be collapsed", async (t) => {
   await idle(page);
   assert.equal(await page.getByTestId("collapse").count(), 1);
   const distance = async () => {
-    const [from, to] = [await center(page.getByTestId("hold-B-1")), await center(page.getByTestId("hold-B-3"))];
+    const [from, to] = [
+      await center(page.getByTestId("hold-B-1")),
+      await center(page.getByTestId("hold-B-3")),
+    ];
     return to.x - from.x;
   };
   const before = await distance();

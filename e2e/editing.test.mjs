@@ -3,7 +3,20 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { currentUrl, idle, ready, useBrowser } from "./support/browser.mjs";
-import { center, choose, drag, fill, openExample, outcome, period, press, seconds, select, setPauseLength, verdict } from "./support/leaseline.mjs";
+import {
+  center,
+  choose,
+  drag,
+  fill,
+  openExample,
+  outcome,
+  period,
+  press,
+  seconds,
+  select,
+  setPauseLength,
+  verdict,
+} from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const status = (page) => page.getByTestId("status").innerText();
@@ -31,7 +44,10 @@ test("an invalid number is flagged and ignored", async (t) => {
   await length.fill("0");
   await idle(page);
   assert.equal(await length.getAttribute("aria-invalid"), "true");
-  assert.ok(await page.getByTestId("selected").locator(".allowed:visible").isVisible(), "the allowed range");
+  assert.ok(
+    await page.getByTestId("selected").locator(".allowed:visible").isVisible(),
+    "the allowed range",
+  );
   assert.equal(await outcome(page, "A"), "rejected");
   await length.blur();
   await idle(page);
@@ -74,8 +90,14 @@ test("announces one status message per commit and none during a drag", async (t)
   const page = await open(t);
   await page.evaluate(() => {
     window.announcements = [];
-    const observer = new MutationObserver(() => window.announcements.push(document.querySelector("[data-testid=status]").textContent));
-    observer.observe(document.querySelector("[data-testid=status]"), { characterData: true, childList: true, subtree: true });
+    const observer = new MutationObserver(() =>
+      window.announcements.push(document.querySelector("[data-testid=status]").textContent),
+    );
+    observer.observe(document.querySelector("[data-testid=status]"), {
+      characterData: true,
+      childList: true,
+      subtree: true,
+    });
   });
   const from = await center(page.getByTestId("pause-A-1-end"));
   await page.mouse.move(from.x, from.y);
@@ -130,14 +152,17 @@ test("an edit survives a reload, and Reset restores the original", async (t) => 
 test("a scenario too large for a link survives a reload despite edits in another tab", async (t) => {
   const page = await open(t);
   const label = (n) => createHash("sha256").update(`${n}`).digest("base64url").slice(0, 40);
-  const steps = Array.from({ length: 900 }, (_, n) => ({ work: "1s", label: `s${label(n)}`.slice(0, 40) }));
+  const steps = Array.from({ length: 900 }, (_, n) => ({
+    work: "1s",
+    label: `s${label(n)}`.slice(0, 40),
+  }));
   const text = JSON.stringify({ leaseline: 1, title: "Large", clients: [{ name: "A", steps }] });
   await press(page, "open-text");
   await page.locator("#source-text").fill(text);
   await press(page, "text-show");
   assert.equal((await currentUrl(page)).hash, "", "no link can hold it");
   const other = await page.context().newPage();
-  await other.goto((await currentUrl(page)).origin + (await currentUrl(page)).pathname + "?scenario=any-ttl");
+  await other.goto(new URL("?scenario=any-ttl", await currentUrl(page)).href);
   await ready(other);
   await setPauseLength(other, "3");
   await other.close();
@@ -148,7 +173,8 @@ test("a scenario too large for a link survives a reload despite edits in another
 
 test("F6 cycles through regions, and closing a dialog restores focus", async (t) => {
   const page = await open(t);
-  const within = (selector) => page.evaluate((css) => Boolean(document.activeElement.closest(css)), selector);
+  const within = (selector) =>
+    page.evaluate((css) => Boolean(document.activeElement.closest(css)), selector);
   await page.getByTestId("undo").evaluate(() => document.activeElement.blur());
   for (const part of [".top", ".intro", ".toolbar", ".stage", ".tools", ".story"]) {
     await page.keyboard.press("F6");
@@ -171,7 +197,9 @@ test("Back works after pasting a link into the address bar", async (t) => {
   const { hash } = await currentUrl(page);
   await openExample(page, "tokens-33-34");
   await page.evaluate((link) => (location.hash = link), hash);
-  await page.waitForFunction(() => document.getElementById("title")?.textContent === "No TTL is long enough");
+  await page.waitForFunction(
+    () => document.getElementById("title")?.textContent === "No TTL is long enough",
+  );
   await idle(page);
   await page.goBack();
   await idle(page);
@@ -227,8 +255,14 @@ test("the event table matches the drawing", async (t) => {
   await press(page, "open-events");
   const rows = await page.getByTestId("event-table").locator("tbody tr").allInnerTexts();
   const grants = rows.filter((row) => row.includes("granted"));
-  assert.deepEqual(grants.map((row) => row.match(/\b3[34]\b/)[0]), ["33", "34"]);
-  assert.ok(rows.some((row) => /15\.3.*33 < 34.*rejected/s.test(row)), rows.join("\n"));
+  assert.deepEqual(
+    grants.map((row) => row.match(/\b3[34]\b/)[0]),
+    ["33", "34"],
+  );
+  assert.ok(
+    rows.some((row) => /15\.3.*33 < 34.*rejected/s.test(row)),
+    rows.join("\n"),
+  );
   const denials = await page.locator("[data-testid=timeline] .refusal").count();
   assert.equal(rows.filter((row) => /\tdenied$/.test(row.trimEnd())).length, denials);
 });
@@ -254,7 +288,9 @@ test("All settings opens at the selected item and leaves the timeline visible", 
   await length.press("Enter");
   await idle(page);
   assert.equal(await outcome(page, "A"), "accepted");
-  const [drawing, sheet] = await Promise.all(["timeline", "all-settings"].map((id) => page.getByTestId(id).boundingBox()));
+  const [drawing, sheet] = await Promise.all(
+    ["timeline", "all-settings"].map((id) => page.getByTestId(id).boundingBox()),
+  );
   assert.ok(drawing.x + drawing.width <= sheet.x, "the sheet covers the timeline");
   await press(page, "close-settings");
   assert.equal(await page.getByTestId("all-settings").count(), 0);

@@ -31,7 +31,8 @@ before(async () => {
     };
     if (pathname === "/v1/embed.js") return send("text/javascript", SCRIPT);
     if (pathname === "/favicon.ico") return response.writeHead(204).end();
-    if (pathname.endsWith(".svg")) return send("image/svg+xml", '<svg xmlns="http://www.w3.org/2000/svg"/>');
+    if (pathname.endsWith(".svg"))
+      return send("image/svg+xml", '<svg xmlns="http://www.w3.org/2000/svg"/>');
     if (pathname === "/v1/frame.html") return send("text/html", FRAME);
     const body = shared.bodies.get(pathname);
     if (body === undefined) return response.writeHead(404).end();
@@ -74,17 +75,24 @@ async function openHost(t, body, { html = "", ...context } = {}) {
 /** Waits until the element is live and returns its frame. */
 async function liveFrame(page, element = "lease-timeline") {
   await page.waitForFunction((name) => document.querySelector(name).hasAttribute("live"), element);
-  const frame = await page.evaluateHandle((name) => document.querySelector(name).shadowRoot.querySelector("iframe"), element);
+  const frame = await page.evaluateHandle(
+    (name) => document.querySelector(name).shadowRoot.querySelector("iframe"),
+    element,
+  );
   return (await frame.asElement()).contentFrame();
 }
 
 const height = (page) =>
-  page.evaluate(() => document.querySelector("lease-timeline").shadowRoot.querySelector("iframe").offsetHeight);
+  page.evaluate(
+    () => document.querySelector("lease-timeline").shadowRoot.querySelector("iframe").offsetHeight,
+  );
 
 /** Posts a message from the frame and waits for the host page to render. */
 async function postFromFrame(page, frame, payload) {
   await frame.evaluate((data) => window.send(data), payload);
-  await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
+  await page.evaluate(
+    () => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))),
+  );
 }
 
 test("embed.js is at most 5 kB gzipped", () => {
@@ -112,13 +120,22 @@ test("attributes map to the frame's query parameters", async (t) => {
 });
 
 test("a fragment in src is appended to the frame's URL", async (t) => {
-  const page = await openHost(t, `<lease-timeline src="#1.abc" ui="none" theme="light"></lease-timeline>`);
+  const page = await openHost(
+    t,
+    `<lease-timeline src="#1.abc" ui="none" theme="light"></lease-timeline>`,
+  );
   const url = new URL((await liveFrame(page)).url());
-  assert.equal(`${url.pathname}${url.search}${url.hash}`, "/v1/frame.html?ui=none&theme=light#1.abc");
+  assert.equal(
+    `${url.pathname}${url.search}${url.hash}`,
+    "/v1/frame.html?ui=none&theme=light#1.abc",
+  );
 });
 
 test("the placeholder shows until the frame responds, and in print", async (t) => {
-  const page = await openHost(t, `<lease-timeline scenario="x" loading="touch">${PLACEHOLDER}</lease-timeline>`);
+  const page = await openHost(
+    t,
+    `<lease-timeline scenario="x" loading="touch">${PLACEHOLDER}</lease-timeline>`,
+  );
   const placeholder = page.getByAltText("still");
   assert.ok(await placeholder.isVisible());
   assert.equal(page.frames().length, 1, "it waits to be touched");
@@ -130,15 +147,22 @@ test("the placeholder shows until the frame responds, and in print", async (t) =
 });
 
 test("the placeholder and its link show without JavaScript", async (t) => {
-  const page = await openHost(t, `<lease-timeline scenario="x">${PLACEHOLDER}</lease-timeline>`, { javaScriptEnabled: false });
+  const page = await openHost(t, `<lease-timeline scenario="x">${PLACEHOLDER}</lease-timeline>`, {
+    javaScriptEnabled: false,
+  });
   assert.ok(await page.getByAltText("still").isVisible());
   assert.ok(await page.getByRole("link").isVisible());
 });
 
 test("offscreen frames load lazily", async (t) => {
   const gap = `<svg width="10" height="9000"></svg>`;
-  const page = await openHost(t, `${gap}<lease-timeline scenario="x">${PLACEHOLDER}</lease-timeline>`);
-  await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
+  const page = await openHost(
+    t,
+    `${gap}<lease-timeline scenario="x">${PLACEHOLDER}</lease-timeline>`,
+  );
+  await page.evaluate(
+    () => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))),
+  );
   assert.equal(page.frames().length, 1);
   await page.evaluate(() => document.querySelector("lease-timeline").scrollIntoView());
   await liveFrame(page);
@@ -147,18 +171,33 @@ test("offscreen frames load lazily", async (t) => {
 test("the height is clamped and only follows valid messages from the frame", async (t) => {
   const page = await openHost(t, `<lease-timeline scenario="x" loading="eager"></lease-timeline>`);
   const frame = await liveFrame(page);
-  const resize = (height, v = 1) => postFromFrame(page, frame, { leaseline: { v, type: "resize", height } });
-  for (const [payload, expected] of [[640, 640], [5, 120], [99_999, 2000], [333.2, 334]]) {
+  const resize = (height, v = 1) =>
+    postFromFrame(page, frame, { leaseline: { v, type: "resize", height } });
+  for (const [payload, expected] of [
+    [640, 640],
+    [5, 120],
+    [99_999, 2000],
+    [333.2, 334],
+  ]) {
     await resize(payload);
     assert.equal(await height(page), expected);
   }
-  for (const [payload, v] of [["500", 1], [null, 1], [Number.NaN, 1], [Infinity, 1], [500, 2]]) {
+  for (const [payload, v] of [
+    ["500", 1],
+    [null, 1],
+    [Number.NaN, 1],
+    [Infinity, 1],
+    [500, 2],
+  ]) {
     await resize(payload, v);
     assert.equal(await height(page), 334, `${payload}, version ${v}`);
   }
-  for (const payload of [null, 7, "resize", {}, { leaseline: null }, { leaseline: { v: 1 } }]) await postFromFrame(page, frame, payload);
+  for (const payload of [null, 7, "resize", {}, { leaseline: null }, { leaseline: { v: 1 } }])
+    await postFromFrame(page, frame, payload);
   // The same message from the page itself must have no effect.
-  await page.evaluate(() => window.postMessage({ leaseline: { v: 1, type: "resize", height: 700 } }, "*"));
+  await page.evaluate(() =>
+    window.postMessage({ leaseline: { v: 1, type: "resize", height: 700 } }, "*"),
+  );
   await postFromFrame(page, frame, {});
   assert.equal(await height(page), 334);
 });
@@ -170,7 +209,8 @@ test("only well-formed change messages dispatch an event", async (t) => {
     window.changes = [];
     document.addEventListener("leaseline-change", ({ detail }) => window.changes.push(detail));
   });
-  const change = (fields) => postFromFrame(page, frame, { leaseline: { v: 1, type: "change", ...fields } });
+  const change = (fields) =>
+    postFromFrame(page, frame, { leaseline: { v: 1, type: "change", ...fields } });
   await change({ verdict: "violated", findings: ["overlap", 7, "stale-write-accepted"] });
   await change({ verdict: 3, findings: [] });
   await change({ verdict: "safe" });
@@ -180,17 +220,26 @@ test("only well-formed change messages dispatch an event", async (t) => {
 });
 
 test("the theme follows the color of the page's text, whatever the system prefers", async (t) => {
-  const page = await openHost(t, `<lease-timeline scenario="x" loading="eager"></lease-timeline>`, { colorScheme: "dark" });
+  const page = await openHost(t, `<lease-timeline scenario="x" loading="eager"></lease-timeline>`, {
+    colorScheme: "dark",
+  });
   const frame = await liveFrame(page);
   assert.equal(new URL(frame.url()).searchParams.get("theme"), "light");
-  for (const [color, theme] of [["#eee", "dark"], ["rgba(0, 0, 0, 0.87)", "light"], ["oklch(0.9 0.02 250)", "dark"]]) {
+  for (const [color, theme] of [
+    ["#eee", "dark"],
+    ["rgba(0, 0, 0, 0.87)", "light"],
+    ["oklch(0.9 0.02 250)", "dark"],
+  ]) {
     await page.evaluate((color) => (document.body.style.color = color), color);
     await frame.waitForFunction((theme) => window.received.at(-1).theme === theme, theme);
   }
 });
 
 test("a reserved height changes only if the figure is in use or would be unreadable", async (t) => {
-  const page = await openHost(t, `<lease-timeline scenario="x" height="400" loading="eager"></lease-timeline>`);
+  const page = await openHost(
+    t,
+    `<lease-timeline scenario="x" height="400" loading="eager"></lease-timeline>`,
+  );
   const frame = await liveFrame(page);
   const resize = async (wanted) => {
     await postFromFrame(page, frame, { leaseline: { v: 1, type: "resize", height: wanted } });
@@ -202,7 +251,10 @@ test("a reserved height changes only if the figure is in use or would be unreada
 });
 
 test("a failure keeps the picture, and says what to do", async (t) => {
-  const page = await openHost(t, `<lease-timeline scenario="x" label="still" loading="eager" src="missing.svg"></lease-timeline>`);
+  const page = await openHost(
+    t,
+    `<lease-timeline scenario="x" label="still" loading="eager" src="missing.svg"></lease-timeline>`,
+  );
   await page.getByRole("button", { name: "Try again" }).waitFor();
   assert.match(await page.getByRole("status").innerText(), /could not load/);
   assert.ok(await page.getByAltText("still").isVisible());

@@ -26,13 +26,21 @@ test("a teacher writes an exercise, hands it out and grades the solutions", asyn
   await teacher.getByTestId("not-ready").waitFor();
   assert.equal(await teacher.getByTestId("student-link").count(), 0);
   await teacher.keyboard.press("Escape");
-  await editor.fill(template.replace("from A", "my own value").replace('"lesson": {', '"lesson": { "lang": "en-GB",'));
+  await editor.fill(
+    template
+      .replace("from A", "my own value")
+      .replace('"lesson": {', '"lesson": { "lang": "en-GB",'),
+  );
   await bar.getByText("Your answers solve every task").waitFor();
   await press(teacher, "exercise-link");
   const { search, hash } = new URL(await teacher.getByTestId("student-link").inputValue());
   await teacher.keyboard.press("Escape");
 
-  const student = await open(t, { query: search, hash, permissions: ["clipboard-read", "clipboard-write"] });
+  const student = await open(t, {
+    query: search,
+    hash,
+    permissions: ["clipboard-read", "clipboard-write"],
+  });
   assert.equal(await student.getByTestId("show-me").count(), 0);
   assert.equal(await student.title(), "When does the storage reject A's write?");
   assert.equal(await student.locator("html").getAttribute("lang"), "en-GB");
@@ -47,8 +55,13 @@ test("a teacher writes an exercise, hands it out and grades the solutions", asyn
   const tampered = tamper(wrong, (json) => (json.resources[0].highest_token = 34));
 
   await press(teacher, "exercise-grade");
-  await teacher.getByTestId("grade-input").fill(`Bo ${wrong}\nCy, ${tampered}\nDee ${right.slice(0, -9)}\nZoë\t${right}`);
-  const [download] = await Promise.all([teacher.waitForEvent("download"), teacher.getByTestId("grade-csv").click()]);
+  await teacher
+    .getByTestId("grade-input")
+    .fill(`Bo ${wrong}\nCy, ${tampered}\nDee ${right.slice(0, -9)}\nZoë\t${right}`);
+  const [download] = await Promise.all([
+    teacher.waitForEvent("download"),
+    teacher.getByTestId("grade-csv").click(),
+  ]);
   const results = await teacher.getByTestId("grades").locator("td:nth-child(2)").allTextContents();
   assert.deepEqual(results, ["Not solved", "Tampered", "Damaged", "Solved"]);
   assert.match(await readFile(await download.path(), "utf8"), /^"Zoë",solved,1,1,/m);

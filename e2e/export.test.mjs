@@ -25,12 +25,21 @@ const flattenSvg = (page, svg) =>
     const error = parsed.querySelector("parsererror");
     if (error) throw new Error(error.textContent);
     const ids = [...parsed.querySelectorAll("[id]")].map((element) => element.id);
-    const normalizeIds = (value) => ids.reduce((rest, id, n) => (rest === id ? `id${n}` : rest.replace(`#${id})`, `#id${n})`)), value);
+    const normalizeIds = (value) =>
+      ids.reduce(
+        (rest, id, n) => (rest === id ? `id${n}` : rest.replace(`#${id})`, `#id${n})`)),
+        value,
+      );
     const tokens = [];
     const walk = (node) => {
       if (node.nodeType !== Node.ELEMENT_NODE) return tokens.push(node.nodeValue);
       const attributes = [...node.attributes].filter(({ value }) => value !== "");
-      tokens.push(`${node.localName} ${attributes.map(({ name, value }) => `${name}=${normalizeIds(value)}`).sort().join(" ")}`);
+      tokens.push(
+        `${node.localName} ${attributes
+          .map(({ name, value }) => `${name}=${normalizeIds(value)}`)
+          .sort()
+          .join(" ")}`,
+      );
       node.normalize();
       node.childNodes.forEach(walk);
       tokens.push(`/${node.localName}`);
@@ -52,7 +61,15 @@ for (const theme of ["light", "dark", "print"]) {
     const svg = bytes.toString("utf8");
     assert.match(svg, /^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg" /);
     assert.doesNotMatch(svg, /var\(/);
-    const expected = renderWithCli("paused-holder", "--variant", "fencing off", "--theme", theme, "--width", "12cm");
+    const expected = renderWithCli(
+      "paused-holder",
+      "--variant",
+      "fencing off",
+      "--theme",
+      theme,
+      "--width",
+      "12cm",
+    );
     assert.deepEqual(await flattenSvg(page, svg), await flattenSvg(page, expected));
   });
 }
@@ -64,7 +81,9 @@ test("the PNG is a magnified figure of the chosen width", async (t) => {
   assert.match(await page.getByTestId("export-width-problem").innerText(), /such as 12cm/);
   assert.equal(await page.locator("[data-picture=png]").isDisabled(), true);
   await page.getByTestId("export-width").fill("6.5 in");
-  const size = await page.locator(".picture svg").evaluate((svg) => [svg.width.baseVal.value, svg.height.baseVal.value]);
+  const size = await page
+    .locator(".picture svg")
+    .evaluate((svg) => [svg.width.baseVal.value, svg.height.baseVal.value]);
   const { name, bytes } = await clickAndDownload(page, page.locator("[data-picture=png]"));
   assert.equal(name, "tokens-33-34.png");
   assert.deepEqual([...bytes.subarray(0, 8)], PNG);
@@ -86,8 +105,18 @@ test("a slide is 16:9, and the dialog remembers its settings", async (t) => {
   await page.getByTestId("export-view").selectOption("detailed");
   const svg = await clickAndDownload(page, page.locator("[data-picture=svg]"));
   assert.equal(svg.name, "ddia-zombie-detailed-slide-no-heading.svg");
-  const expected = renderWithCli("ddia-zombie", "--width", "slide", "--no-heading", "--view", "detailed");
-  assert.deepEqual(await flattenSvg(page, svg.bytes.toString("utf8")), await flattenSvg(page, expected));
+  const expected = renderWithCli(
+    "ddia-zombie",
+    "--width",
+    "slide",
+    "--no-heading",
+    "--view",
+    "detailed",
+  );
+  assert.deepEqual(
+    await flattenSvg(page, svg.bytes.toString("utf8")),
+    await flattenSvg(page, expected),
+  );
 });
 
 /** Reads the files of a zip archive through its central directory. */
@@ -113,15 +142,25 @@ test("the story is a zip file of numbered images that match the CLI's", async (t
   await press(page, "export");
   await page.getByTestId("export-theme").selectOption("dark");
   await page.getByTestId("export-width").fill("720");
-  assert.equal(await page.locator("[data-caption]").count(), 0, "the images are rendered on demand");
+  assert.equal(
+    await page.locator("[data-caption]").count(),
+    0,
+    "the images are rendered on demand",
+  );
 
   const archive = await clickAndDownload(page, page.locator("[data-story=svg]"));
   assert.equal(archive.name, "paused-holder-story.zip");
   const files = unzip(archive.bytes);
-  assert.deepEqual(files.map(({ name }) => name), expected.map((name) => `paused-holder-${name}`));
+  assert.deepEqual(
+    files.map(({ name }) => name),
+    expected.map((name) => `paused-holder-${name}`),
+  );
   for (const index of [0, files.length - 1]) {
     const fromCli = await readFile(path.join(directory, expected[index]), "utf8");
-    assert.deepEqual(await flattenSvg(page, files[index].bytes.toString("utf8")), await flattenSvg(page, fromCli));
+    assert.deepEqual(
+      await flattenSvg(page, files[index].bytes.toString("utf8")),
+      await flattenSvg(page, fromCli),
+    );
   }
 
   const pngs = unzip((await clickAndDownload(page, page.locator("[data-story=png]"))).bytes);

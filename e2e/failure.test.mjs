@@ -34,8 +34,14 @@ test("an internal error preserves the scenario and offers a reload", async (t) =
 
 test("after an upgrade of the site, the search and the exports suggest a reload", async (t) => {
   const page = await open(t, { query: "?page=examples", searches: true, expectErrors: true });
-  await page.context().route(/explorer-.*\.wasm|standalone\.js$/, (route) => route.fulfill({ status: 404 }));
-  await page.context().route(/pictures\/.*\.css/, (route) => route.fulfill({ contentType: "text/html", body: "<p>Home" }));
+  await page
+    .context()
+    .route(/explorer-.*\.wasm|standalone\.js$/, (route) => route.fulfill({ status: 404 }));
+  await page
+    .context()
+    .route(/pictures\/.*\.css/, (route) =>
+      route.fulfill({ contentType: "text/html", body: "<p>Home" }),
+    );
   await press(page, "example-paused-holder");
   await page.getByTestId("answer").getByText("the search failed. Reload the page").waitFor();
   await press(page, "export");
@@ -62,18 +68,28 @@ async function mountSandbox(page, address, size) {
 
 test("a sandboxed frame does not claim to have copied or saved", async (t) => {
   const page = await open(t, { expectErrors: true });
-  const playground = await mountSandbox(page, "?scenario=paused-holder", { width: 1200, height: 900 });
+  const playground = await mountSandbox(page, "?scenario=paused-holder", {
+    width: 1200,
+    height: 900,
+  });
   await press(playground, "fencing");
   assert.ok(await playground.getByTestId("unsaved").isVisible());
   await press(playground, "export");
   assert.ok(await playground.getByTestId("download-notice").isVisible());
   await playground.locator("[data-picture=svg]").click();
-  await playground.locator(".figure-export [role=status]").getByText("If no file appears").waitFor();
+  await playground
+    .locator(".figure-export [role=status]")
+    .getByText("If no file appears")
+    .waitFor();
 
   const exercise = {
     leaseline: 1,
     clients: [{ name: "A", steps: [{ acquire: {} }] }],
-    lesson: { steps: [{ say: "Who has the lock?", ask: [{ answer: "A", right: true }, { answer: "Nobody" }] }] },
+    lesson: {
+      steps: [
+        { say: "Who has the lock?", ask: [{ answer: "A", right: true }, { answer: "Nobody" }] },
+      ],
+    },
   };
   const link = deflateRawSync(JSON.stringify(exercise)).toString("base64url");
   const height = 420;

@@ -12,23 +12,31 @@ const title = (page) => page.locator("#title").innerText();
 
 /** Dispatches a drop or paste event with the given text or file. */
 const dispatchData = (page, event, { text, file }) =>
-  page.evaluate(({ event, text, file }) => {
-    const data = new DataTransfer();
-    if (text) data.setData("text/plain", text);
-    if (file) data.items.add(new File([file], "mine.json", { type: "application/json" }));
-    const options = { bubbles: true, cancelable: true };
-    const domEvent = event === "drop"
-      ? new DragEvent("drop", { ...options, dataTransfer: data })
-      : new ClipboardEvent("paste", { ...options, clipboardData: data });
-    document.body.dispatchEvent(domEvent);
-  }, { event, text, file });
+  page.evaluate(
+    ({ event, text, file }) => {
+      const data = new DataTransfer();
+      if (text) data.setData("text/plain", text);
+      if (file) data.items.add(new File([file], "mine.json", { type: "application/json" }));
+      const options = { bubbles: true, cancelable: true };
+      const domEvent =
+        event === "drop"
+          ? new DragEvent("drop", { ...options, dataTransfer: data })
+          : new ClipboardEvent("paste", { ...options, clipboardData: data });
+      document.body.dispatchEvent(domEvent);
+    },
+    { event, text, file },
+  );
 
 test("rejects a file that is not UTF-8 and keeps the current scenario", async (t) => {
   const page = await open(t);
   const before = await page.locator("#title").textContent();
   const text = '{ "leaseline": 1, "title": "B\u00f6rse", "clients": [] }';
   await reveal(page, "open-file");
-  const file = { name: "latin1.json", mimeType: "application/json", buffer: Buffer.from(text, "latin1") };
+  const file = {
+    name: "latin1.json",
+    mimeType: "application/json",
+    buffer: Buffer.from(text, "latin1"),
+  };
   await page.getByTestId("open-file").setInputFiles(file);
   await page.getByText("is not UTF-8").waitFor();
   assert.equal(await page.locator("#title").textContent(), before);
@@ -39,7 +47,10 @@ test("opens a file from the picker, and undo restores the previous scenario", as
   const before = await title(page);
   await press(page, "more");
   await page.getByTestId("open-file").setInputFiles("scenarios/tokens-33-34.json");
-  await page.waitForFunction((previous) => document.querySelector("#title").innerText !== previous, before);
+  await page.waitForFunction(
+    (previous) => document.querySelector("#title").innerText !== previous,
+    before,
+  );
   assert.equal(await title(page), JSON.parse(TOKENS).title);
   await press(page, "undo");
   assert.equal(await title(page), before);
@@ -49,7 +60,10 @@ test("opens a dropped file, pasted text and a pasted link", async (t) => {
   const page = await open(t);
   const before = await title(page);
   await dispatchData(page, "drop", { file: TOKENS });
-  await page.waitForFunction((previous) => document.querySelector("#title").innerText !== previous, before);
+  await page.waitForFunction(
+    (previous) => document.querySelector("#title").innerText !== previous,
+    before,
+  );
   await press(page, "undo");
   await dispatchData(page, "paste", { text: TOKENS });
   await idle(page);
@@ -114,7 +128,9 @@ test("an invalid file opens in the editor with its errors, and the drawing is un
   const problem = page.getByTestId("text").locator("li button").first();
   assert.match(await problem.innerText(), /^Line \d+: resources\[0\]/);
   await problem.click();
-  const selected = await text.evaluate((element) => element.value.slice(element.selectionStart, element.selectionEnd));
+  const selected = await text.evaluate((element) =>
+    element.value.slice(element.selectionStart, element.selectionEnd),
+  );
   assert.equal(selected, '"tokens"');
   await page.keyboard.type('"none"');
   await idle(page);
@@ -167,7 +183,10 @@ test("clients, steps and resources are added, copied, moved and removed", async 
   assert.ok(await page.getByTestId("undo").isDisabled());
 });
 
-for (const [method, input, options] of [["keyboard", keyboard, {}], ["touch", touch, { hasTouch: true }]]) {
+for (const [method, input, options] of [
+  ["keyboard", keyboard, {}],
+  ["touch", touch, { hasTouch: true }],
+]) {
   test(`builds the flagship violation in the form by ${method}`, async (t) => {
     const page = await open(t, options);
     // Tabbing through the whole form would only be slow.
@@ -188,7 +207,10 @@ for (const [method, input, options] of [["keyboard", keyboard, {}], ["touch", to
     await unfold("clients[0].pauses");
     await activate(page.getByTestId("add-clients[0].pauses"));
     await unfold("clients[0].pauses[0]");
-    for (const [key, value] of [["at", "2"], ["for", "14"]]) {
+    for (const [key, value] of [
+      ["at", "2"],
+      ["for", "14"],
+    ]) {
       await field(`clients[0].pauses[0].${key}`).fill(value);
       await page.keyboard.press("Enter");
       await idle(page);

@@ -88,7 +88,10 @@ test("the pause's end is a slider that the keyboard moves", async (t) => {
   }
   assert.equal(await outcome(page, "A"), "accepted");
   assert.ok((await read()) < initial);
-  assert.ok(await end.evaluate((element) => element === document.activeElement), "focus stays on the handle");
+  assert.ok(
+    await end.evaluate((element) => element === document.activeElement),
+    "focus stays on the handle",
+  );
 });
 
 test("on a phone the pause is dragged by touch", async (t) => {

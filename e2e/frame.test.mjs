@@ -12,7 +12,8 @@ async function mountFrame(page, query, attributes = {}, hash = "") {
   await page.evaluate(
     ([url, more]) => {
       const frame = document.createElement("iframe");
-      for (const [name, value] of Object.entries({ width: "640", height: "560", ...more })) frame.setAttribute(name, value);
+      for (const [name, value] of Object.entries({ width: "640", height: "560", ...more }))
+        frame.setAttribute(name, value);
       frame.src = url;
       document.body.replaceChildren(frame);
     },
@@ -28,18 +29,30 @@ const settle = (frame) => frame.evaluate(() => window.leaseline.idle());
 for (const width of [320, 640, 900]) {
   test(`a bare frame of ${width} px shows scenario and verdict`, async (t) => {
     const page = await open(t);
-    const frame = await mountFrame(page, "?ui=min&scenario=paused-holder&variant=fencing%20off", { width: String(width) });
+    const frame = await mountFrame(page, "?ui=min&scenario=paused-holder&variant=fencing%20off", {
+      width: String(width),
+    });
     assert.equal(await verdict(frame), "violated");
     assert.ok(await frame.getByTestId("timeline").isVisible());
-    const overflow = await frame.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+    const overflow = await frame.evaluate(
+      () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
+    );
     assert.ok(overflow <= 0, `${overflow} px too wide`);
   });
 }
 
 test("a frame of any height shows the whole verdict and does not scroll", async (t) => {
   const page = await open(t);
-  for (const [scenario, width, height] of [["paused-holder", 760, 420], ["paused-holder", 320, 300], ["leader-paused", 390, 400], ["billing-twice", 900, 150]]) {
-    const frame = await mountFrame(page, `?ui=min&scenario=${scenario}`, { width: String(width), height: String(height) });
+  for (const [scenario, width, height] of [
+    ["paused-holder", 760, 420],
+    ["paused-holder", 320, 300],
+    ["leader-paused", 390, 400],
+    ["billing-twice", 900, 150],
+  ]) {
+    const frame = await mountFrame(page, `?ui=min&scenario=${scenario}`, {
+      width: String(width),
+      height: String(height),
+    });
     const hidden = await frame.evaluate(() => document.documentElement.scrollHeight - innerHeight);
     assert.ok(hidden <= 0, `${hidden} px of ${scenario} are below a frame of ${height} px`);
   }
@@ -47,7 +60,12 @@ test("a frame of any height shows the whole verdict and does not scroll", async 
 
 test("a frame asks a learning platform for the height that its drawing needs", async (t) => {
   const page = await open(t);
-  await page.evaluate(() => addEventListener("message", ({ data }) => data.subject === "lti.frameResize" && (window.wanted = data.height)));
+  await page.evaluate(() =>
+    addEventListener(
+      "message",
+      ({ data }) => data.subject === "lti.frameResize" && (window.wanted = data.height),
+    ),
+  );
   await mountFrame(page, "?ui=min&scenario=leader-paused", { height: "200" });
   await page.waitForFunction(() => window.wanted > 400);
 });
@@ -67,17 +85,26 @@ test("on a slide, clicker keys go to the deck instead of the handle that was jus
   const frame = await mountFrame(page, "?ui=min&scenario=paused-holder", { width: "900" });
   await page.evaluate(() => {
     window.calls = [];
-    addEventListener("message", ({ data }) => typeof data === "string" && calls.push(JSON.parse(data)));
+    addEventListener(
+      "message",
+      ({ data }) => typeof data === "string" && calls.push(JSON.parse(data)),
+    );
     frames[0].postMessage("slide:start", "*");
   });
   const handle = frame.getByTestId("pause-A-1-end");
   const value = () => settle(frame).then(() => handle.getAttribute("aria-valuenow"));
   const before = await value();
-  for (const [key, code] of [["PageDown", 34], ["ArrowLeft", 37]]) {
+  for (const [key, code] of [
+    ["PageDown", 34],
+    ["ArrowLeft", 37],
+  ]) {
     await handle.click();
     await page.keyboard.press(key);
     assert.equal(await value(), before, key);
-    await page.waitForFunction((code) => calls.some(({ method, args }) => method === "triggerKey" && args[0] === code), code);
+    await page.waitForFunction(
+      (code) => calls.some(({ method, args }) => method === "triggerKey" && args[0] === code),
+      code,
+    );
   }
   await handle.press("Tab");
   await handle.press("ArrowLeft");
@@ -86,7 +113,9 @@ test("on a slide, clicker keys go to the deck instead of the handle that was jus
 
 test("a frame in an opaque sandbox works, without storage", async (t) => {
   const page = await open(t);
-  const frame = await mountFrame(page, "?ui=min&scenario=paused-holder", { sandbox: "allow-scripts" });
+  const frame = await mountFrame(page, "?ui=min&scenario=paused-holder", {
+    sandbox: "allow-scripts",
+  });
   assert.equal(await verdict(frame), "safe");
   await frame.getByTestId("fencing").click();
   await settle(frame);
@@ -98,7 +127,10 @@ test("a frame in an opaque sandbox works, without storage", async (t) => {
 
 test("the search falls back to the main thread when workers are blocked", async (t) => {
   const page = await open(t, { searches: true });
-  const frame = await mountFrame(page, "?scenario=paused-holder&variant=fencing%20off", { sandbox: "allow-scripts", width: "1200" });
+  const frame = await mountFrame(page, "?scenario=paused-holder&variant=fencing%20off", {
+    sandbox: "allow-scripts",
+    width: "1200",
+  });
   await frame.locator("[data-testid=answer][data-answer=unsafe]").waitFor();
   await press(frame, "answer");
   await frame.locator("[data-testid^=remedy-][data-answer=protected]").first().waitFor();
@@ -134,7 +166,9 @@ async function mountElement(page, attributes) {
     document.head.append(script);
   }, attributes);
   await page.waitForFunction(() => document.querySelector("lease-timeline").hasAttribute("live"));
-  const inner = await page.evaluateHandle(() => document.querySelector("lease-timeline").shadowRoot.querySelector("iframe"));
+  const inner = await page.evaluateHandle(() =>
+    document.querySelector("lease-timeline").shadowRoot.querySelector("iframe"),
+  );
   const frame = await inner.asElement().contentFrame();
   await page.waitForFunction(() => window.changes.length > 0);
   await settle(frame);
@@ -143,7 +177,10 @@ async function mountElement(page, attributes) {
 
 test("an exercise fits in a frame and notifies the host page when solved", async (t) => {
   const page = await open(t, { viewport: { width: 760, height: 900 } });
-  const frame = await mountElement(page, 'lesson="two-holders" step="1" style="width: 760px; margin: -8px"');
+  const frame = await mountElement(
+    page,
+    'lesson="two-holders" step="1" style="width: 760px; margin: -8px"',
+  );
   const height = await frame.evaluate(() => document.documentElement.scrollHeight);
   assert.ok(height <= 520, `${height} px high`);
   assert.equal((await page.evaluate(() => window.changes.at(-1))).solved, false);
@@ -153,7 +190,11 @@ test("an exercise fits in a frame and notifies the host page when solved", async
   const solved = () => frame.getByTestId("task").getAttribute("data-solved");
   await drag(page, frame.getByTestId("pause-A-1-end"), { x: 6 * scale, y: 0 }, async () => {
     assert.equal(await solved(), "false", "judged once the pointer is up");
-    assert.equal((await page.evaluate(() => window.changes.at(-1))).solved, false, "not reported until the drag ends");
+    assert.equal(
+      (await page.evaluate(() => window.changes.at(-1))).solved,
+      false,
+      "not reported until the drag ends",
+    );
   });
   await page.waitForFunction(() => window.changes.at(-1).solved);
 });
@@ -193,11 +234,18 @@ async function loadingPlaceholder(page, query, hash = "") {
   const seen = {
     title: await first.locator("h1").allInnerTexts(),
     drawing: await first.locator("svg").count(),
-    picture: (await picture.count()) === 0 ? null : new URL(await picture.getAttribute("src"), page.home).href,
+    picture:
+      (await picture.count()) === 0
+        ? null
+        : new URL(await picture.getAttribute("src"), page.home).href,
   };
   if (seen.picture) {
     await picture.evaluate((image) => image.decode());
-    assert.ok(await picture.evaluate((image) => image.naturalWidth > 0 && image.getBoundingClientRect().height > 100));
+    assert.ok(
+      await picture.evaluate(
+        (image) => image.naturalWidth > 0 && image.getBoundingClientRect().height > 100,
+      ),
+    );
   }
   return seen;
 }
@@ -210,11 +258,21 @@ test("the loading placeholder shows the scenario named in the URL or nothing", a
   assert.deepEqual(await loadingPlaceholder(page, "?ui=min"), { ...flagship, title: [] });
   assert.deepEqual(await loadingPlaceholder(page, "?scenario=paused-holder"), flagship);
   const off = await loadingPlaceholder(page, "?scenario=paused-holder&variant=fencing%20off");
-  assert.deepEqual(off, { ...flagship, drawing: 0, picture: pictureOf("paused-holder.fencing-off.svg") });
+  assert.deepEqual(off, {
+    ...flagship,
+    drawing: 0,
+    picture: pictureOf("paused-holder.fencing-off.svg"),
+  });
   const other = await loadingPlaceholder(page, "?ui=none&scenario=write-in-flight");
   assert.deepEqual(other, { title: [], drawing: 0, picture: pictureOf("write-in-flight.svg") });
   const nothing = { title: [], drawing: 0, picture: null };
-  for (const [query, hash] of [["?scenario=nobody"], ["?scenario=toString"], ["?variant=nobody"], ["?scenario=any-ttl", "#1.abc"], ["", "#1.abc"]]) {
+  for (const [query, hash] of [
+    ["?scenario=nobody"],
+    ["?scenario=toString"],
+    ["?variant=nobody"],
+    ["?scenario=any-ttl", "#1.abc"],
+    ["", "#1.abc"],
+  ]) {
     assert.deepEqual(await loadingPlaceholder(page, query, hash), nothing, query + (hash ?? ""));
   }
 });

@@ -3,7 +3,19 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, PHONE, useBrowser } from "./support/browser.mjs";
 import { mouse, touch } from "./support/input.mjs";
-import { deselect, drag, fill, period, pixelsPerSecond, place, pointAt, press, seconds, select, verdict } from "./support/leaseline.mjs";
+import {
+  deselect,
+  drag,
+  fill,
+  period,
+  pixelsPerSecond,
+  place,
+  pointAt,
+  press,
+  seconds,
+  select,
+  verdict,
+} from "./support/leaseline.mjs";
 
 const open = useBrowser();
 
@@ -29,7 +41,12 @@ test("a shorter leader pause or a quorum read prevents the stale read", async (t
 });
 
 test("in the Detailed view on a phone, time runs down, and the leader's pause is dragged by touch", async (t) => {
-  const page = await openGroup(t, "leader-paused", { view: "detailed", viewport: PHONE, hasTouch: true, isMobile: true });
+  const page = await openGroup(t, "leader-paused", {
+    view: "detailed",
+    viewport: PHONE,
+    hasTouch: true,
+    isMobile: true,
+  });
   assert.equal(await verdict(page), "violated");
   const scale = await pixelsPerSecond(page, "pause-A-1", 1.3975);
   assert.ok(scale.y > 100 && Math.abs(scale.x) < 1, `a second is ${scale.x}, ${scale.y}`);
@@ -46,7 +63,11 @@ test("a faster follower clock makes the read stale", async (t) => {
   assert.equal(await verdict(page), "violated");
   await press(page, "check-design");
   await page.getByTestId("ways").waitFor();
-  assert.equal(await page.getByTestId("ways").getByTestId("way").count(), 5, "one row per read mode");
+  assert.equal(
+    await page.getByTestId("ways").getByTestId("way").count(),
+    5,
+    "one row per read mode",
+  );
 });
 
 test("a replica's pause is added by a click or a key, and removed", async (t) => {

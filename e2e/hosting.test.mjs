@@ -26,21 +26,31 @@ test("the policy allows inline scripts by hash only", () => {
 
 test("the policy allows the reload script of trunk serve", () => {
   const reload = "const address = '{{__TRUNK_ADDRESS__}}';";
-  const policy = /content="([^"]*)"/.exec(addContentSecurityPolicy(`<meta charset="utf-8"><script>${reload}</script>`))[1];
+  const policy = /content="([^"]*)"/.exec(
+    addContentSecurityPolicy(`<meta charset="utf-8"><script>${reload}</script>`),
+  )[1];
   // If there is a hash, browsers ignore 'unsafe-inline'.
   assert.match(policy, /script-src 'self' 'wasm-unsafe-eval' 'unsafe-inline';/);
 });
 
 test("a gallery title cannot close the inline script", () => {
-  const html = injectGallery("<script>const g = {/* gallery */};</script>", { x: { title: "</script>$&", pictures: {} } });
-  assert.equal(html, '<script>const g = {"x":{"title":"\\u003c/script>$&","pictures":{}}};</script>');
+  const html = injectGallery("<script>const g = {/* gallery */};</script>", {
+    x: { title: "</script>$&", pictures: {} },
+  });
+  assert.equal(
+    html,
+    '<script>const g = {"x":{"title":"\\u003c/script>$&","pictures":{}}};</script>',
+  );
   assert.throws(() => injectGallery("", {}), /gallery/);
 });
 
 test("preview URLs are absolute when the home URL is known", () => {
   const html = '<meta property="og:image" content="preview.png">';
   assert.equal(setPreviewUrls(html, undefined), html);
-  assert.match(setPreviewUrls(html, "https://a.example/v1/"), /og:url" content="https:\/\/a\.example\/v1\/"[\s\S]*og:image" content="https:\/\/a\.example\/v1\/preview\.png"/);
+  assert.match(
+    setPreviewUrls(html, "https://a.example/v1/"),
+    /og:url" content="https:\/\/a\.example\/v1\/"[\s\S]*og:image" content="https:\/\/a\.example\/v1\/preview\.png"/,
+  );
   assert.throws(() => setPreviewUrls(html, "https://a.example/v1"), /end in \//);
 });
 
@@ -56,7 +66,10 @@ test("the link preview and the touch icon exist and have their declared sizes", 
     return `${bytes.readUInt32BE(16)}x${bytes.readUInt32BE(20)}`;
   };
   assert.ok(meta("title") && meta("description"));
-  assert.equal(size(path.posix.basename(meta("image"))), `${meta("image:width")}x${meta("image:height")}`);
+  assert.equal(
+    size(path.posix.basename(meta("image"))),
+    `${meta("image:width")}x${meta("image:height")}`,
+  );
   assert.equal(size(/rel="apple-touch-icon" href="([^"]+)"/.exec(html)[1]), "192x192");
 });
 
@@ -70,7 +83,8 @@ test("publishing a version preserves older ones and redirects the root", (t) => 
     return path.join(dir, name);
   };
   const site = (name) => path.join(dir, name);
-  const assemble = (...args) => execFileSync(process.execPath, [SITE, ...args], { encoding: "utf8", stdio: "pipe" });
+  const assemble = (...args) =>
+    execFileSync(process.execPath, [SITE, ...args], { encoding: "utf8", stdio: "pipe" });
   const [one, two] = [build("v1", "first \0 bytes"), build("v2", "second")];
   assemble(site("before"), "v1", one);
   assemble(site("after"), "v2", one, two);

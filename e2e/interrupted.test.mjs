@@ -2,7 +2,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, useBrowser } from "./support/browser.mjs";
-import { center, drag, openExample, place, press, seconds, select, setPauseLength } from "./support/leaseline.mjs";
+import {
+  center,
+  drag,
+  openExample,
+  place,
+  press,
+  seconds,
+  select,
+  setPauseLength,
+} from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const focused = (page) => page.evaluate(() => document.activeElement?.dataset.testid);
@@ -45,7 +54,9 @@ test("a layout change cancels a drag", async (t) => {
   await page.mouse.move(at.x - 120, at.y);
   await idle(page);
   await page.setViewportSize({ width: 600, height: 900 });
-  await page.waitForFunction(() => document.querySelector('[data-testid="timeline"]').matches(".is-down"));
+  await page.waitForFunction(() =>
+    document.querySelector('[data-testid="timeline"]').matches(".is-down"),
+  );
   // The drag is canceled in an effect, which can run later than the render.
   await idle(page);
   await page.mouse.up();
@@ -145,7 +156,8 @@ test("Escape closes the shortcut list", async (t) => {
 
 test("delaying one message does not change the lane's latency label", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&view=detailed" });
-  const latencyLabel = async () => (await page.getByTestId("lane-B").textContent()).match(/[\d.]+\s\w+ one way/)?.[0];
+  const latencyLabel = async () =>
+    (await page.getByTestId("lane-B").textContent()).match(/[\d.]+\s\w+ one way/)?.[0];
   const before = await latencyLabel();
   assert.ok(before);
   await drag(page, page.getByTestId("head-B.acquire#1"), { x: 60, y: 0 });

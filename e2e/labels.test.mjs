@@ -13,9 +13,11 @@ async function findDefects() {
   await window.leaseline.idle();
   const TOLERANCE = 1;
   const svg = document.querySelector(".stage svg.ll");
-  const isRendered = (element) => !element || (getComputedStyle(element).display !== "none" && isRendered(element.parentElement));
+  const isRendered = (element) =>
+    !element || (getComputedStyle(element).display !== "none" && isRendered(element.parentElement));
   // `checkVisibility` overlooks `display: none` on SVG groups.
-  const isVisible = (element) => element.checkVisibility({ visibilityProperty: true }) && isRendered(element);
+  const isVisible = (element) =>
+    element.checkVisibility({ visibilityProperty: true }) && isRendered(element);
   const pen = document.createElement("canvas").getContext("2d");
 
   // A text element's own box includes the line spacing, so take the height from the glyphs.
@@ -37,35 +39,50 @@ async function findDefects() {
     height: Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top),
   });
 
-  const labels = [...svg.querySelectorAll("text")].filter(isVisible).map(measure).filter(({ name }) => name);
+  const labels = [...svg.querySelectorAll("text")]
+    .filter(isVisible)
+    .map(measure)
+    .filter(({ name }) => name);
   const covers = [...document.querySelectorAll(".stage :is(button:not(:empty), .knob-body)")]
     .filter(isVisible)
-    .map((element) => ({ name: element.textContent || "a knob", box: element.getBoundingClientRect() }));
+    .map((element) => ({
+      name: element.textContent || "a knob",
+      box: element.getBoundingClientRect(),
+    }));
   const defects = labels.length > 0 ? [] : ["there are no labels"];
   const frame = svg.getBoundingClientRect();
   labels.forEach(({ name, box }, index) => {
     const inside = intersection(box, frame);
     const lost = Math.max(Math.abs(box.width) - inside.width, Math.abs(box.height) - inside.height);
-    if (lost > TOLERANCE || box.right > innerWidth + TOLERANCE) defects.push(`“${name}” is clipped`);
+    if (lost > TOLERANCE || box.right > innerWidth + TOLERANCE)
+      defects.push(`“${name}” is clipped`);
     for (const other of [...labels.slice(0, index), ...covers]) {
       const { width, height } = intersection(box, other.box);
       if (Math.min(width, height) > TOLERANCE) defects.push(`“${name}” overlaps “${other.name}”`);
     }
   });
-  return defects.map((defect) => `${defect} (${svg.matches(".is-simple") ? "Simple" : "Detailed"})`);
+  return defects.map(
+    (defect) => `${defect} (${svg.matches(".is-simple") ? "Simple" : "Detailed"})`,
+  );
 }
 
 for (const [size, viewport] of Object.entries(SIZES)) {
   test(`no label overlaps or is clipped on a ${size}`, async (t) => {
     const page = await open(t, { query: "?page=examples", viewport, reducedMotion: "reduce" });
     const defects = [];
-    const check = async (name) => defects.push(...(await page.evaluate(findDefects)).map((defect) => `${name}: ${defect}`));
+    const check = async (name) =>
+      defects.push(...(await page.evaluate(findDefects)).map((defect) => `${name}: ${defect}`));
     // Other tests cover real input. A scripted click saves the waits for scrolling and hit testing.
-    const click = (selector) => page.evaluate((selector) => document.querySelector(selector).click(), selector);
+    const click = (selector) =>
+      page.evaluate((selector) => document.querySelector(selector).click(), selector);
 
-    const links = await page.locator("[data-testid^=example-]").evaluateAll((cards) => cards.map(({ search }) => search));
+    const links = await page
+      .locator("[data-testid^=example-]")
+      .evaluateAll((cards) => cards.map(({ search }) => search));
     // The incidents' links have a fragment instead.
-    const scenarios = links.filter(Boolean).map((search) => new URLSearchParams(search).get("scenario"));
+    const scenarios = links
+      .filter(Boolean)
+      .map((search) => new URLSearchParams(search).get("scenario"));
     assert.ok(scenarios.includes("leader-paused"));
     for (const scenario of scenarios) {
       await click("[data-testid=gallery]");

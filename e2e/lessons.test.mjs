@@ -24,11 +24,16 @@ for (const [method, input, screen] of INPUT_METHODS) {
       assert.equal(await title(page), question);
       for (const [index, current] of steps.entries()) {
         assert.equal(await step(page), index + 1, name);
-        if (current.task) await t.test(`${name}, step ${index + 1}`, () => solve(page, input, current));
+        if (current.task)
+          await t.test(`${name}, step ${index + 1}`, () => solve(page, input, current));
         await input.press(page, page.getByTestId("lesson-next"));
       }
     }
-    assert.equal(await page.getByTestId("lesson").count(), 0, "the last step leads to the playground");
+    assert.equal(
+      await page.getByTestId("lesson").count(),
+      0,
+      "the last step leads to the playground",
+    );
     await press(page, "learn");
     assert.equal(await page.locator(".score", { hasText: "finished" }).count(), COURSE.length);
   });
@@ -58,7 +63,11 @@ test("a gallery scenario that shares a lesson's name keeps its variants and link
 test("answers can be given in the drawing, and the menu remembers them", async (t) => {
   const page = await open(t, lesson("two-holders-fenced", 1));
   await mouse.drop(page, page.getByTestId("guard"), page.getByTestId("answer-1"));
-  await mouse.drop(page, page.getByTestId("placed-guard"), page.getByRole("button", { name: "Storage", exact: true }));
+  await mouse.drop(
+    page,
+    page.getByTestId("placed-guard"),
+    page.getByRole("button", { name: "Storage", exact: true }),
+  );
   assert.equal(await taskState(page), "solved", "a placed guard can be moved");
   await press(page, "lesson-next");
   await press(page, "instant-3");
@@ -72,7 +81,11 @@ test("the second half of a double-click on Next presses no other button", async 
   const page = await open(t, lesson("crashed-holder", 1));
   await press(page, "show-me");
   await press(page, "lesson-next");
-  await page.getByTestId("show-me").evaluate((button) => button.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 2 })));
+  await page
+    .getByTestId("show-me")
+    .evaluate((button) =>
+      button.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 2 })),
+    );
   await idle(page);
   assert.deepEqual([await step(page), await taskState(page)], [2, "open"]);
 });
@@ -80,7 +93,11 @@ test("the second half of a double-click on Next presses no other button", async 
 test("a double-click on an answer does not answer the question that replaces it", async (t) => {
   const page = await open(t, lesson("old-leader", 9));
   await press(page, "answer-3");
-  await page.getByTestId("answer-1").evaluate((button) => button.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 2 })));
+  await page
+    .getByTestId("answer-1")
+    .evaluate((button) =>
+      button.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 2 })),
+    );
   await idle(page);
   assert.equal(await taskState(page), "open");
 });

@@ -55,24 +55,41 @@ test("an early drag on an embed's picture moves the pause", async (t) => {
   const start = await reloadToPlaceholder(page);
   const middleOfPause = await page.locator("#first-paint img").evaluate(async (image) => {
     await image.decode();
-    const picture = new DOMParser().parseFromString(await (await fetch(image.src)).text(), "image/svg+xml").documentElement;
+    const picture = new DOMParser().parseFromString(
+      await (await fetch(image.src)).text(),
+      "image/svg+xml",
+    ).documentElement;
     const { x, y, width, height } = image.getBoundingClientRect();
     picture.style.cssText = `position: fixed; left: ${x}px; top: ${y}px; width: ${width}px; height: ${height}px`;
-    const box = document.body.appendChild(picture).querySelector("[data-testid=pause-A-1]").getBoundingClientRect();
+    const box = document.body
+      .appendChild(picture)
+      .querySelector("[data-testid=pause-A-1]")
+      .getBoundingClientRect();
     picture.remove();
     return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
   });
   await hold(page, middleOfPause, 100);
   await page.mouse.up();
   await start();
-  await page.waitForFunction(([end, before]) => Number(end.ariaValueNow) > Number(before) + 1, [await pauseEnd(page).elementHandle(), before]);
+  await page.waitForFunction(
+    ([end, before]) => Number(end.ariaValueNow) > Number(before) + 1,
+    [await pauseEnd(page).elementHandle(), before],
+  );
 });
 
 test("frames that start together download one module, once", async (t) => {
-  const queries = ["scenario=paused-holder", "scenario=write-in-flight", "scenario=leader-paused", "lesson=two-holders", "lesson=two-holders&step=2"];
+  const queries = [
+    "scenario=paused-holder",
+    "scenario=write-in-flight",
+    "scenario=leader-paused",
+    "lesson=two-holders",
+    "lesson=two-holders&step=2",
+  ];
   const frames = queries.map((query) => `<iframe src="./?ui=min&${query}"></iframe>`);
   // Playwright's routes turn the browser's cache off, so a server must provide the host page.
-  const server = await serve(undefined, { overrides: { "notes.html": `<!doctype html><link rel="icon" href="data:,">${frames.join("")}` } });
+  const server = await serve(undefined, {
+    overrides: { "notes.html": `<!doctype html><link rel="icon" href="data:,">${frames.join("")}` },
+  });
   const browser = await launch();
   t.after(async () => {
     await browser.close();

@@ -21,7 +21,8 @@ const TEST_IDS = `timeline lane-A lane-service lane-storage pause-A-1 pause-A-1-
 test("each public test id appears exactly once", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder", searches: true });
   const assertUnique = async (names) => {
-    for (const name of names.split(/\s+/)) assert.equal(await page.getByTestId(name).count(), 1, name);
+    for (const name of names.split(/\s+/))
+      assert.equal(await page.getByTestId(name).count(), 1, name);
   };
   // The playhead appears after a click on the axis. An edit puts it away, and brings "Reset".
   await press(page, "time-axis");
@@ -39,7 +40,10 @@ test("each public test id appears exactly once", async (t) => {
   await assertUnique("answer availability figure-failover questionnaire show-design");
 });
 
-for (const [device, viewport] of [["desktop", DESKTOP], ["phone", PHONE]]) {
+for (const [device, viewport] of [
+  ["desktop", DESKTOP],
+  ["phone", PHONE],
+]) {
   test(`axe reports no violations: ${device}`, async (t) => {
     const page = await open(t, { viewport, searches: true });
     const violations = async () => {
@@ -52,7 +56,9 @@ for (const [device, viewport] of [["desktop", DESKTOP], ["phone", PHONE]]) {
     assert.deepEqual(await violations(), [], "when unsafe");
     await press(page, "check-design");
     await page.locator("[data-testid=results][aria-busy=false]").waitFor();
-    await page.locator("details").evaluateAll((folds) => folds.forEach((fold) => (fold.open = true)));
+    await page.locator("details").evaluateAll((folds) => {
+      for (const fold of folds) fold.open = true;
+    });
     await idle(page);
     assert.deepEqual(await violations(), [], "the report");
   });
@@ -60,9 +66,12 @@ for (const [device, viewport] of [["desktop", DESKTOP], ["phone", PHONE]]) {
 
 test("axe reports no violations in any panel", async (t) => {
   const page = await open(t);
-  const assertAccessible = async (where) => assert.deepEqual(await axeViolationsInBothThemes(page), [], where);
+  const assertAccessible = async (where) =>
+    assert.deepEqual(await axeViolationsInBothThemes(page), [], where);
   await press(page, "open-setup");
-  await page.locator("details.fold").evaluateAll((folds) => folds.forEach((fold) => (fold.open = true)));
+  await page.locator("details.fold").evaluateAll((folds) => {
+    for (const fold of folds) fold.open = true;
+  });
   await assertAccessible("setup");
   await press(page, "close-settings");
   await press(page, "more");
@@ -87,7 +96,11 @@ test("axe reports no violations in any panel", async (t) => {
   await assertAccessible("presenting");
 
   await page.evaluate(() => (document.querySelector("[data-testid=leave]").style.color = "black"));
-  assert.match((await axeViolationsInBothThemes(page)).join(), /^dark theme: color-contrast/, "black on dark is detected");
+  assert.match(
+    (await axeViolationsInBothThemes(page)).join(),
+    /^dark theme: color-contrast/,
+    "black on dark is detected",
+  );
 });
 
 test("axe reports no violations in any tab on a phone", async (t) => {
@@ -103,7 +116,11 @@ test("axe reports no violations in any tab on a phone", async (t) => {
 for (const width of [1440, 1024, 390, 320]) {
   test(`nothing is wider than a window of ${width} px`, async (t) => {
     // Long names of variants and of a resource.
-    const page = await open(t, { viewport: { width, height: 900 }, query: "?scenario=external-api", searches: true });
+    const page = await open(t, {
+      viewport: { width, height: 900 },
+      query: "?scenario=external-api",
+      searches: true,
+    });
     const assertFits = async (where) => {
       const overflow = await page.evaluate(() => {
         const { scrollWidth, clientWidth } = document.documentElement;
@@ -121,7 +138,9 @@ for (const width of [1440, 1024, 390, 320]) {
       await assertFits(await tab.innerText());
     }
     await press(page, "open-setup");
-    await page.locator("details.fold").evaluateAll((folds) => folds.forEach((fold) => (fold.open = true)));
+    await page.locator("details.fold").evaluateAll((folds) => {
+      for (const fold of folds) fold.open = true;
+    });
     await assertFits("the whole setup");
     await press(page, "close-settings");
     await press(page, "check-design");
@@ -134,5 +153,9 @@ test("the HTML contains a prerendered timeline", () => {
   const html = readFileSync("dist/index.html", "utf8");
   assert.doesNotMatch(html, /<!-- first-paint -->/);
   assert.match(html, /<svg[\s\S]*?33[\s\S]*?34[\s\S]*?<\/svg>/);
-  assert.doesNotMatch(html, /\sstyle=/, "no inline style: a strict content security policy forbids it");
+  assert.doesNotMatch(
+    html,
+    /\sstyle=/,
+    "no inline style: a strict content security policy forbids it",
+  );
 });

@@ -8,8 +8,10 @@ import { openExample, period } from "./support/leaseline.mjs";
 const open = useBrowser();
 const GALLERY = { query: "?scenario=paused-holder" };
 const field = (page) => page.getByTestId("pause-length");
-const pauseLength = (page) => period(page, "pause-A-1").then(([start, end]) => String(+(end - start).toFixed(3)));
-const title = (page, text) => page.locator("#title", { hasText: text }).waitFor({ state: "attached" });
+const pauseLength = (page) =>
+  period(page, "pause-A-1").then(([start, end]) => String(+(end - start).toFixed(3)));
+const title = (page, text) =>
+  page.locator("#title", { hasText: text }).waitFor({ state: "attached" });
 
 /** Holds back timers until `releaseTimers()`. Zero delays still run, because Yew renders with them. */
 async function holdTimers(page) {

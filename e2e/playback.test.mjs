@@ -44,11 +44,18 @@ test("playback hides the ending, announces each event, and ends on the whole run
 
 for (const [name, interrupt] of [
   ["a key", (page) => page.keyboard.press("Shift")],
-  ["a press on the drawing", (page) => page.getByTestId("timeline").click({ position: { x: 5, y: 5 } })],
+  [
+    "a press on the drawing",
+    (page) => page.getByTestId("timeline").click({ position: { x: 5, y: 5 } }),
+  ],
 ]) {
   test(`a lesson step plays until ${name} ends it`, async (t) => {
     const page = await open(t, { query: "?lesson=two-holders&step=1" });
-    assert.equal(await page.getByTestId("play").getAttribute("aria-label"), "Play", "the first screen is ready");
+    assert.equal(
+      await page.getByTestId("play").getAttribute("aria-label"),
+      "Play",
+      "the first screen is ready",
+    );
     await slowDownFrames(page);
     await press(page, "play");
     assert.equal(await page.locator("[data-control]").count(), 0);
@@ -73,7 +80,10 @@ test("a clicker goes from event to event, and never edits", async (t) => {
   await drag(page, end, { x: -20, y: 0 });
   const [length, outcome] = [await end.getAttribute("aria-valuenow"), await verdict(page)];
   for (const key of ["PageDown", "ArrowRight", "ArrowDown"]) await click(page, key, 3);
-  assert.deepEqual([await end.getAttribute("aria-valuenow"), await verdict(page)], [length, outcome]);
+  assert.deepEqual(
+    [await end.getAttribute("aria-valuenow"), await verdict(page)],
+    [length, outcome],
+  );
 });
 
 const PRESENTED = [
@@ -84,11 +94,20 @@ const PRESENTED = [
 ];
 for (const { scenario, viewport, minimum } of PRESENTED) {
   test(`presented labels of ${scenario} measure at least ${minimum} px at ${viewport.width}×${viewport.height}`, async (t) => {
-    const page = await open(t, { query: `?scenario=${scenario}`, viewport, reducedMotion: "reduce" });
+    const page = await open(t, {
+      query: `?scenario=${scenario}`,
+      viewport,
+      reducedMotion: "reduce",
+    });
     await press(page, "present");
     await click(page, "PageDown", 8);
-    const sizes = await page.locator("[data-testid=timeline] text").evaluateAll((labels) =>
-      labels.map((label) => parseFloat(getComputedStyle(label).fontSize) * label.getScreenCTM().a));
+    const sizes = await page
+      .locator("[data-testid=timeline] text")
+      .evaluateAll((labels) =>
+        labels.map(
+          (label) => parseFloat(getComputedStyle(label).fontSize) * label.getScreenCTM().a,
+        ),
+      );
     assert.ok(Math.min(...sizes) >= minimum, `${Math.min(...sizes)} px`);
     const box = await page.getByTestId("timeline").boundingBox();
     const footer = await page.locator(".presenting > footer").boundingBox();

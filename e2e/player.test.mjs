@@ -7,13 +7,18 @@ import { COURSE, handle, taskState } from "./support/course.mjs";
 import { drag, press } from "./support/leaseline.mjs";
 
 const open = useBrowser();
-const lesson = (name, step = 1) => ({ query: `?lesson=${name}&step=${step}`, reducedMotion: "reduce" });
-const step = (page) => page.getByTestId("lesson").getAttribute("data-step").then(Number);
-const focused = (page) => page.evaluate(() => document.activeElement.dataset.testid ?? document.activeElement.id);
-const overflow = (page) => page.evaluate(() => {
-  const { scrollWidth, scrollHeight } = document.documentElement;
-  return { x: scrollWidth - innerWidth, y: scrollHeight - innerHeight };
+const lesson = (name, step = 1) => ({
+  query: `?lesson=${name}&step=${step}`,
+  reducedMotion: "reduce",
 });
+const step = (page) => page.getByTestId("lesson").getAttribute("data-step").then(Number);
+const focused = (page) =>
+  page.evaluate(() => document.activeElement.dataset.testid ?? document.activeElement.id);
+const overflow = (page) =>
+  page.evaluate(() => {
+    const { scrollWidth, scrollHeight } = document.documentElement;
+    return { x: scrollWidth - innerWidth, y: scrollHeight - innerHeight };
+  });
 
 async function key(page, name) {
   await page.keyboard.press(name);
@@ -29,7 +34,10 @@ test("the balance follows a drag, and the success text waits for the release", a
   assert.match(await page.getByRole("status").innerText(), /^Solved\. Both programs/);
 });
 
-for (const [button, number] of [["show-me", 1], ["attack", 4]]) {
+for (const [button, number] of [
+  ["show-me", 1],
+  ["attack", 4],
+]) {
   test(`${button} changes the pause frame by frame, unless motion is reduced`, async (t) => {
     for (const reducedMotion of ["no-preference", "reduce"]) {
       const page = await open(t, { ...lesson("two-holders", number), reducedMotion });
@@ -38,10 +46,11 @@ for (const [button, number] of [["show-me", 1], ["attack", 4]]) {
         const request = requestAnimationFrame;
         let now = 0;
         window.widths = new Set();
-        window.requestAnimationFrame = (callback) => request(() => {
-          window.widths.add(document.querySelector(".pause")?.getBBox().width);
-          callback((now += 200));
-        });
+        window.requestAnimationFrame = (callback) =>
+          request(() => {
+            window.widths.add(document.querySelector(".pause")?.getBBox().width);
+            callback((now += 200));
+          });
       });
       await press(page, button);
       assert.equal((await page.evaluate(() => window.widths.size)) > 2, reducedMotion !== "reduce");
@@ -51,7 +60,10 @@ for (const [button, number] of [["show-me", 1], ["attack", 4]]) {
 }
 
 test("a key or a press on the drawing ends an attack, and only its result is announced", async (t) => {
-  const skips = [(page) => page.keyboard.press("ArrowRight"), (page) => page.locator(".drawing-top").click({ position: { x: 8, y: 8 } })];
+  const skips = [
+    (page) => page.keyboard.press("ArrowRight"),
+    (page) => page.locator(".drawing-top").click({ position: { x: 8, y: 8 } }),
+  ];
   for (const skip of skips) {
     const page = await open(t, { ...lesson("two-holders", 4), reducedMotion: "no-preference" });
     await page.evaluate(() => {
@@ -73,7 +85,9 @@ test("hovering a word lights up its shape", async (t) => {
   const page = await open(t, lesson("two-holders"));
   await page.locator(".points", { hasText: "pause" }).hover();
   await idle(page);
-  const [light, pause] = await Promise.all([".spotlight", ".pause"].map((shape) => page.locator(shape).first().boundingBox()));
+  const [light, pause] = await Promise.all(
+    [".spotlight", ".pause"].map((shape) => page.locator(shape).first().boundingBox()),
+  );
   for (const side of ["x", "y", "width"]) assert.ok(Math.abs(light[side] - pause[side]) < 10, side);
   await page.mouse.move(0, 0);
   await idle(page);
@@ -87,8 +101,12 @@ test("arrow keys move between steps and answers, and only chosen answers are rev
   assert.deepEqual([await step(page), await focused(page)], [4, "lesson-text"]);
   await page.locator(".answer").first().focus();
   await key(page, "ArrowDown");
-  assert.equal(await focused(page), await page.locator(".answer").nth(1).getAttribute("data-testid"));
-  const revealed = () => Promise.all([/, wrong$/, /, right$/].map((name) => page.getByRole("button", { name }).count()));
+  assert.equal(
+    await focused(page),
+    await page.locator(".answer").nth(1).getAttribute("data-testid"),
+  );
+  const revealed = () =>
+    Promise.all([/, wrong$/, /, right$/].map((name) => page.getByRole("button", { name }).count()));
   await press(page, "answer-1");
   assert.deepEqual(await revealed(), [1, 0]);
   await press(page, "answer-3");
@@ -97,13 +115,21 @@ test("arrow keys move between steps and answers, and only chosen answers are rev
 
 test("a presented lesson has larger text, and a clicker plays each task before it goes on", async (t) => {
   const page = await open(t, lesson("two-holders"));
-  const size = () => page.getByTestId("lesson").evaluate((element) => parseFloat(getComputedStyle(element).fontSize));
+  const size = () =>
+    page
+      .getByTestId("lesson")
+      .evaluate((element) => parseFloat(getComputedStyle(element).fontSize));
   const before = await size();
   await press(page, "lessons");
   await press(page, "present-lesson");
   assert.ok((await size()) > 1.2 * before);
   await page.getByRole("slider").first().focus(); // as after a drag
-  for (const [name, ...expected] of [["PageDown", 1, "solved"], [" ", 2, "open"], ["ArrowRight", 2, "solved"], ["PageUp", 1, "solved"]]) {
+  for (const [name, ...expected] of [
+    ["PageDown", 1, "solved"],
+    [" ", 2, "open"],
+    ["ArrowRight", 2, "solved"],
+    ["PageUp", 1, "solved"],
+  ]) {
     await key(page, name);
     assert.deepEqual([await step(page), await taskState(page)], expected, name);
   }
@@ -117,13 +143,17 @@ test("a recap card opens its lesson", async (t) => {
   assert.equal(await page.getByRole("heading", { level: 1 }).innerText(), COURSE[2].title);
 });
 
-for (const [screen, ui, width, height] of [["a laptop", "full", 1366, 700], ["the embed snippet's frame", "min", 760, 660]]) {
+for (const [screen, ui, width, height] of [
+  ["a laptop", "full", 1366, 700],
+  ["the embed snippet's frame", "min", 760, 660],
+]) {
   test(`every step fits ${screen}, before and after Show me`, async (t) => {
     const page = await open(t, { ...lesson("two-holders"), viewport: { width, height } });
-    const pressIfPresent = (id) => page.evaluate((id) => {
-      document.querySelector(`[data-testid=${id}]`)?.click();
-      return window.leaseline.idle();
-    }, id);
+    const pressIfPresent = (id) =>
+      page.evaluate((id) => {
+        document.querySelector(`[data-testid=${id}]`)?.click();
+        return window.leaseline.idle();
+      }, id);
     for (const { name, steps } of COURSE) {
       await page.goto(new URL(`?ui=${ui}&lesson=${name}`, page.url()).href);
       await ready(page);
@@ -138,9 +168,15 @@ for (const [screen, ui, width, height] of [["a laptop", "full", 1366, 700], ["th
 }
 
 test("on a phone, the feedback scrolls into view above Next", async (t) => {
-  const page = await open(t, { ...lesson("two-holders", 2), viewport: { ...PHONE, height: 660 }, hasTouch: true });
+  const page = await open(t, {
+    ...lesson("two-holders", 2),
+    viewport: { ...PHONE, height: 660 },
+    hasTouch: true,
+  });
   await press(page, "show-me");
-  const [text, next] = await Promise.all(["result", "lesson-next"].map((id) => page.getByTestId(id).boundingBox()));
+  const [text, next] = await Promise.all(
+    ["result", "lesson-next"].map((id) => page.getByTestId(id).boundingBox()),
+  );
   assert.ok(text.y > 0 && text.y + text.height <= next.y && next.y + next.height <= 660);
 });
 

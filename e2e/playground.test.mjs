@@ -5,14 +5,29 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PHONE, currentUrl, idle, ready, useBrowser } from "./support/browser.mjs";
 import { holdFinger, keyboard, mouse, swipe, touch } from "./support/input.mjs";
-import { center, deselect, fill, outcome, period, place, pointAt, press, seconds, select, verdict } from "./support/leaseline.mjs";
+import {
+  center,
+  deselect,
+  fill,
+  outcome,
+  period,
+  place,
+  pointAt,
+  press,
+  seconds,
+  select,
+  verdict,
+} from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const OPENING = "?scenario=paused-holder";
 const NO_PAUSE = `${OPENING}&variant=no%20pause`;
 const LAPTOP = { viewport: { width: 1366, height: 650 } };
 const TOUCH_PHONE = { viewport: PHONE, hasTouch: true, isMobile: true };
-const POINTERS = [["by mouse", mouse, LAPTOP], ["by touch", touch, TOUCH_PHONE]];
+const POINTERS = [
+  ["by mouse", mouse, LAPTOP],
+  ["by touch", touch, TOUCH_PHONE],
+];
 
 const pauseCount = (page) => page.locator("[data-testid^=pause-][data-testid$=-body]").count();
 const isUnedited = (page) => page.getByTestId("undo").isDisabled();
@@ -22,31 +37,51 @@ const writes = (page) => page.getByTestId("writes").getByRole("listitem").allInn
 /** Asserts a pause's start and end to within `tolerance` seconds, which is a pixel or two on a phone. */
 async function assertPeriod(page, pause, expected, tolerance = 0.25) {
   const actual = await period(page, pause);
-  assert.ok(actual.every((time, index) => Math.abs(time - expected[index]) <= tolerance), `${pause} is at ${actual}, not ${expected}`);
+  assert.ok(
+    actual.every((time, index) => Math.abs(time - expected[index]) <= tolerance),
+    `${pause} is at ${actual}, not ${expected}`,
+  );
 }
 
 /** Runs in the page. Counts the words and controls in the window, and the areas that scroll. */
 function measureClutter() {
   const isInWindow = (element) => {
     const { top, bottom, width, height } = element.getBoundingClientRect();
-    return Math.min(width, height) > 1 && bottom > 0 && top < innerHeight && element.checkVisibility({ visibilityProperty: true });
+    return (
+      Math.min(width, height) > 1 &&
+      bottom > 0 &&
+      top < innerHeight &&
+      element.checkVisibility({ visibilityProperty: true })
+    );
   };
   const elements = [...document.querySelectorAll("body *")].filter(isInWindow);
-  const ownText = (element) => [...element.childNodes].filter((node) => node instanceof Text).map((node) => node.data);
+  const ownText = (element) =>
+    [...element.childNodes].filter((node) => node instanceof Text).map((node) => node.data);
   const scrolls = (element) => {
     const { overflowX, overflowY } = getComputedStyle(element);
     const overflows = (mode, excess) => ["auto", "scroll"].includes(mode) && excess > 1;
-    return overflows(overflowX, element.scrollWidth - element.clientWidth) || overflows(overflowY, element.scrollHeight - element.clientHeight);
+    return (
+      overflows(overflowX, element.scrollWidth - element.clientWidth) ||
+      overflows(overflowY, element.scrollHeight - element.clientHeight)
+    );
   };
   return {
-    words: elements.flatMap(ownText).join(" ").match(/\p{L}[\p{L}’'-]*/gu).length,
-    controls: elements.filter((element) => element.matches("a, button, input, select, summary")).length,
+    words: elements
+      .flatMap(ownText)
+      .join(" ")
+      .match(/\p{L}[\p{L}’'-]*/gu).length,
+    controls: elements.filter((element) => element.matches("a, button, input, select, summary"))
+      .length,
     scrolling: elements.filter(scrolls).map((element) => element.className),
   };
 }
 
 test("the first screen has at most 130 words and 25 controls, and nothing in it scrolls", async (t) => {
-  const page = await open(t, { query: OPENING, viewport: { width: 1366, height: 768 }, searches: true });
+  const page = await open(t, {
+    query: OPENING,
+    viewport: { width: 1366, height: 768 },
+    searches: true,
+  });
   await page.locator("[data-testid=answer][data-answer=protected]").waitFor();
   const { words, controls, scrolling } = await page.evaluate(measureClutter);
   assert.ok(words > 50 && words <= 130, `${words} words`);
@@ -64,15 +99,33 @@ for (const [method, input, screen] of POINTERS) {
     const page = await open(t, { query: OPENING, ...screen });
     for (const part of ["[data-testid=verdict]", "[data-testid=timeline]", ".tools"]) {
       const box = await page.locator(part).boundingBox();
-      assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height, `${part}: ${JSON.stringify(box)}`);
+      assert.ok(
+        box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height,
+        `${part}: ${JSON.stringify(box)}`,
+      );
     }
-    const parts = page.locator(".toolbar :is(select, input, button), .tools button, [data-testid=timeline], [data-testid^=line-]").filter({ visible: true });
-    const positions = () => parts.evaluateAll((all) => all.map((part) => {
-      const { x, y, width, height } = part.getBoundingClientRect();
-      return `${part.dataset.testid}: ${[x + scrollX, y + scrollY, width, height].map(Math.round)}`;
-    }));
+    const parts = page
+      .locator(
+        ".toolbar :is(select, input, button), .tools button, [data-testid=timeline], [data-testid^=line-]",
+      )
+      .filter({ visible: true });
+    const positions = () =>
+      parts.evaluateAll((all) =>
+        all.map((part) => {
+          const { x, y, width, height } = part.getBoundingClientRect();
+          return `${part.dataset.testid}: ${[x + scrollX, y + scrollY, width, height].map(Math.round)}`;
+        }),
+      );
     const before = await positions();
-    for (const testId of ["fencing", "pause-A-1-body", "remove", "name-B", "close-popover", "fencing", "tool-crash"]) {
+    for (const testId of [
+      "fencing",
+      "pause-A-1-body",
+      "remove",
+      "name-B",
+      "close-popover",
+      "fencing",
+      "tool-crash",
+    ]) {
       await tap(page, testId);
       assert.deepEqual(await positions(), before, `after ${testId}`);
     }
@@ -80,12 +133,19 @@ for (const [method, input, screen] of POINTERS) {
 
   for (const view of ["simple", "detailed"]) {
     // A phone's Detailed view runs downward, and has its own test.
-    const options = { ...screen, ...(view === "detailed" && { viewport: { width: 1180, height: 820 } }) };
+    const options = {
+      ...screen,
+      ...(view === "detailed" && { viewport: { width: 1180, height: 820 } }),
+    };
 
     test(`pause B, and delay its write, ${method} in the ${view} view`, async (t) => {
       const page = await open(t, { query: `${OPENING}&view=${view}`, ...options });
       await input.draw(page, "B", 6, 18, async () => {
-        assert.equal(await outcome(page, "A"), "accepted", "the run updates while the pause is drawn");
+        assert.equal(
+          await outcome(page, "A"),
+          "accepted",
+          "the run updates while the pause is drawn",
+        );
       });
       await assertPeriod(page, "pause-B-1", [6, 18]);
       await tap(page, "undo");
@@ -163,8 +223,14 @@ for (const [method, input, screen] of POINTERS) {
       () => type("Client 1"),
     ];
     for (const action of actions) await action();
-    assert.deepEqual([await outcome(page, "Client 1"), await outcome(page, "Клиент 2")], ["rejected", "accepted"]);
-    assert.match(await page.getByTestId("verdict").innerText(), /^File store rejected Client 1’s .*33.*34/);
+    assert.deepEqual(
+      [await outcome(page, "Client 1"), await outcome(page, "Клиент 2")],
+      ["rejected", "accepted"],
+    );
+    assert.match(
+      await page.getByTestId("verdict").innerText(),
+      /^File store rejected Client 1’s .*33.*34/,
+    );
   });
 
   test(`pause a Raft replica and add a client ${method}`, async (t) => {
@@ -219,7 +285,10 @@ test("hovering a lane says what a drag will do, and Escape cancels the drag", as
 /** Swipes upward from a point, and asserts that this scrolls the page and does nothing else. */
 async function assertSwipeScrolls(page, from) {
   const before = await page.evaluate(() => scrollY);
-  await page.evaluate(() => void (window.scrollEnded = new Promise((resolve) => addEventListener("scrollend", resolve))));
+  await page.evaluate(
+    () =>
+      void (window.scrollEnded = new Promise((resolve) => addEventListener("scrollend", resolve))),
+  );
   await swipe(page, from, { x: 0, y: -60 });
   assert.ok(await isUnedited(page));
   assert.equal(await page.getByTestId("selected").count(), 0);
@@ -228,7 +297,11 @@ async function assertSwipeScrolls(page, from) {
 }
 
 test("a vertical swipe over a lane or a pause scrolls the page", async (t) => {
-  const page = await open(t, { query: OPENING, ...TOUCH_PHONE, viewport: { ...PHONE, height: 600 } });
+  const page = await open(t, {
+    query: OPENING,
+    ...TOUCH_PHONE,
+    viewport: { ...PHONE, height: 600 },
+  });
   await assertSwipeScrolls(page, await pointAt(page, "B", 6));
   await assertSwipeScrolls(page, await center(page.getByTestId("pause-A-1-body")));
 });
@@ -257,8 +330,10 @@ test("every gesture has a keyboard equivalent, and its result is announced", asy
     assert.match(await status(page), pattern);
   };
   const activate = (testId) => () => keyboard.press(page, page.getByTestId(testId));
-  const moveBy = (testId, change) => async () => keyboard.slide(page, page.getByTestId(testId), (await seconds(page, testId)) + change);
-  const isFocused = (selector) => page.evaluate((selector) => Boolean(document.activeElement.closest(selector)), selector);
+  const moveBy = (testId, change) => async () =>
+    keyboard.slide(page, page.getByTestId(testId), (await seconds(page, testId)) + change);
+  const isFocused = (selector) =>
+    page.evaluate((selector) => Boolean(document.activeElement.closest(selector)), selector);
 
   await announces(/B.*pause|pause.*B/i, activate("line-B"));
   assert.equal(await pauseCount(page), 2);
@@ -315,8 +390,14 @@ test("the popover opens next to its item without covering it", async (t) => {
   const page = await open(t, { query: OPENING });
   for (const testId of ["pause-A-1-body", "head-B.write#1", "name-B"]) {
     await select(page, testId);
-    const [item, popover] = await Promise.all([testId, "selected"].map((id) => page.getByTestId(id).boundingBox()));
-    const gap = (start, size) => Math.max(item[start] - popover[start] - popover[size], popover[start] - item[start] - item[size]);
+    const [item, popover] = await Promise.all(
+      [testId, "selected"].map((id) => page.getByTestId(id).boundingBox()),
+    );
+    const gap = (start, size) =>
+      Math.max(
+        item[start] - popover[start] - popover[size],
+        popover[start] - item[start] - item[size],
+      );
     const distance = Math.max(gap("x", "width"), gap("y", "height"));
     assert.ok(distance >= 0 && distance < 40, `${testId}: ${distance} px`);
   }
@@ -330,7 +411,12 @@ test("an entry in the list of writes opens that write's popover", async (t) => {
 
 test("each of the four places has a URL, Back works, and edits are kept", async (t) => {
   const page = await open(t, { query: OPENING });
-  const LANDMARKS = { playground: "writes", "check-design": "results", gallery: "examples", learn: "lesson" };
+  const LANDMARKS = {
+    playground: "writes",
+    "check-design": "results",
+    gallery: "examples",
+    learn: "lesson",
+  };
   const assertAt = async (link) => {
     await page.getByTestId(LANDMARKS[link]).waitFor();
     await idle(page);

@@ -8,7 +8,10 @@ const open = useBrowser({ searches: true });
 const finished = (page) => page.locator("[data-testid=results][aria-busy=false]").waitFor();
 
 test("a new visitor gets settings that survive a 60 s outage, and hands the report on", async (t) => {
-  const page = await open(t, { firstVisit: true, permissions: ["clipboard-read", "clipboard-write"] });
+  const page = await open(t, {
+    firstVisit: true,
+    permissions: ["clipboard-read", "clipboard-write"],
+  });
   await press(page, "check-design");
   const outage = page.getByTestId("figure-outage_tolerance");
   await outage.getByRole("textbox").pressSequentially("60");
@@ -31,7 +34,10 @@ test("a new visitor gets both answers for their own settings, and the schedule b
   await press(page, "check-design");
   await page.getByTestId("design-lock").selectOption("controller-runtime");
   await page.getByLabel("RenewDeadline").fill("107");
-  await page.getByTestId("design-error").getByText("leaseDuration must be greater than renewDeadline").waitFor();
+  await page
+    .getByTestId("design-error")
+    .getByText("leaseDuration must be greater than renewDeadline")
+    .waitFor();
   await page.getByLabel("LeaseDuration").fill("137s");
   await page.getByLabel("RetryPeriod").fill("26 s");
   await page.getByTestId("design-guard").selectOption("version");

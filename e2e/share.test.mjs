@@ -57,7 +57,9 @@ test("opens a link pasted into the address bar", async (t) => {
   await press(page, "undo");
   assert.equal(await verdict(page), "safe");
   await page.evaluate((hash) => location.assign(hash), link);
-  await page.waitForFunction(() => document.querySelector('[data-testid="verdict"]').dataset.verdict === "violated");
+  await page.waitForFunction(
+    () => document.querySelector('[data-testid="verdict"]').dataset.verdict === "violated",
+  );
 });
 
 test("malicious links show an error and leave the page usable", async (t) => {
@@ -76,14 +78,18 @@ test("malicious links show an error and leave the page usable", async (t) => {
     assert.match(await page.getByRole("alert").first().innerText(), /could not be opened/, name);
     assert.equal(await verdict(page), "safe", name);
   }
-  console.log(`the slowest response, to ${slowest[1]}: ${slowest[0].toFixed(0)} ms, two frames included`);
+  console.log(
+    `the slowest response, to ${slowest[1]}: ${slowest[0].toFixed(0)} ms, two frames included`,
+  );
   await press(page, "fencing");
   assert.equal(await verdict(page), "violated");
   await idle(page);
 });
 
 test("a run that is too long to draw shows its beginning and a part of its writes", async (t) => {
-  const file = JSON.parse(readFileSync(new URL("../crates/verify/hostile/endless-rejected-writes.json", import.meta.url)));
+  const file = JSON.parse(
+    readFileSync(new URL("../crates/verify/hostile/endless-rejected-writes.json", import.meta.url)),
+  );
   const link = deflateRawSync(JSON.stringify({ ...file, until: "2s" })).toString("base64url");
   const page = await open(t, { hash: `#1.${link}` });
   assert.match(await page.getByTestId("too-long").textContent(), /too long to draw/);

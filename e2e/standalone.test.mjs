@@ -16,7 +16,10 @@ const TITLE = `</title></script><!-- "Zoë" $& \${x}`;
 async function download(page, directory, contents) {
   await page.getByTestId("export-contents").selectOption(contents);
   await idle(page);
-  const [saved] = await Promise.all([page.waitForEvent("download"), page.getByTestId("export-html").click()]);
+  const [saved] = await Promise.all([
+    page.waitForEvent("download"),
+    page.getByTestId("export-html").click(),
+  ]);
   const file = path.join(directory, `${contents}.html`);
   await saved.saveAs(file);
   const { size } = await stat(file);
@@ -30,7 +33,11 @@ test("a downloaded scenario works offline, and its exercise works in a sandbox",
   const guide = await readFile(new URL("../docs/guides/exercises.md", import.meta.url), "utf8");
   const exercise = { ...JSON.parse(/```json\n(.*?)```/s.exec(guide)[1]), title: TITLE };
   const page = await open(t);
-  await page.getByTestId("open-file").setInputFiles({ name: "a.json", mimeType: "application/json", buffer: Buffer.from(JSON.stringify(exercise)) });
+  await page.getByTestId("open-file").setInputFiles({
+    name: "a.json",
+    mimeType: "application/json",
+    buffer: Buffer.from(JSON.stringify(exercise)),
+  });
   await press(page, "export");
   const url = await download(page, directory, "scenario");
 
@@ -46,7 +53,10 @@ test("a downloaded scenario works offline, and its exercise works in a sandbox",
   await download(page, directory, "lesson");
 
   const platform = path.join(directory, "platform.html");
-  await writeFile(platform, '<iframe sandbox="allow-scripts" allow="clipboard-write *" src="lesson.html?lesson=42" width="1300" height="900"></iframe>');
+  await writeFile(
+    platform,
+    '<iframe sandbox="allow-scripts" allow="clipboard-write *" src="lesson.html?lesson=42" width="1300" height="900"></iframe>',
+  );
   await page.goto(pathToFileURL(platform).href);
   const frame = page.frames()[1];
   await ready(frame);

@@ -19,7 +19,10 @@ test("switching lock service keeps clients and pauses and lists other changes", 
   const page = await open(t);
   const pause = await period(page, "pause-A-1");
   await choose(page, "service", "dynamodb");
-  assert.match(await page.getByTestId("changed").innerText(), /DynamoDB issues no tokens, so storage has nothing to check\./);
+  assert.match(
+    await page.getByTestId("changed").innerText(),
+    /DynamoDB issues no tokens, so storage has nothing to check\./,
+  );
   assert.deepEqual(await period(page, "pause-A-1"), pause);
   await press(page, "undo");
   assert.equal(await page.getByTestId("changed").count(), 0);
@@ -35,19 +38,30 @@ test("an unset field shows its default", async (t) => {
   assert.equal(await page.getByTestId("all-renew").getAttribute("placeholder"), "default 2 s");
   await page.getByTestId("all-renew").press("Escape");
   assert.equal(await page.getByTestId("all-renew").isVisible(), false);
-  assert.equal(await page.evaluate(() => document.activeElement.dataset.testid), "name-service", "focus returns to the lane's name");
+  assert.equal(
+    await page.evaluate(() => document.activeElement.dataset.testid),
+    "name-service",
+    "focus returns to the lane's name",
+  );
 });
 
 test("the card describes the token and marks untested code", async (t) => {
   const page = await open(t);
   await openCard(page, "kubernetes");
   const card = page.getByTestId("system");
-  const close = () => card.getByRole("button", { name: "Close" }).click().then(() => idle(page));
+  const close = () =>
+    card
+      .getByRole("button", { name: "Close" })
+      .click()
+      .then(() => idle(page));
   await card.getByText("leaseTransitions of the Lease").waitFor();
   await card.getByRole("heading", { name: /^Checked against kube-apiserver \d/ }).waitFor();
   await close();
   await openCard(page, "raft-term");
-  await card.getByText(/^Not run/).first().waitFor();
+  await card
+    .getByText(/^Not run/)
+    .first()
+    .waitFor();
   await card.getByRole("tab", { name: "Python" }).click();
   await card.getByText("Not written in Python yet. In Go:").first().waitFor();
   await close();
@@ -60,9 +74,21 @@ test("the card describes the token and marks untested code", async (t) => {
 
 test("every lock service has a card that can be loaded", async (t) => {
   const page = await open(t);
-  const tokens = await page.evaluate(async (cards) => Promise.all(cards.map(async (item) => (await (await fetch(`cards/${item}.json`)).json()).token)), cards);
-  assert.ok(tokens.every((text) => text.length > 3), tokens);
-  const offered = await page.getByTestId("service").locator("option").evaluateAll((all) => all.map((item) => item.value));
+  const tokens = await page.evaluate(
+    async (cards) =>
+      Promise.all(
+        cards.map(async (item) => (await (await fetch(`cards/${item}.json`)).json()).token),
+      ),
+    cards,
+  );
+  assert.ok(
+    tokens.every((text) => text.length > 3),
+    tokens,
+  );
+  const offered = await page
+    .getByTestId("service")
+    .locator("option")
+    .evaluateAll((all) => all.map((item) => item.value));
   assert.deepEqual([...offered].sort(), [...cards].sort());
 });
 
@@ -88,7 +114,10 @@ test("the card fits a phone", async (t) => {
   const page = await open(t, { viewport: PHONE, hasTouch: true });
   await openCard(page, "redis");
   const card = page.getByTestId("system");
-  await card.getByRole("heading", { name: /^Checked against/ }).first().waitFor();
+  await card
+    .getByRole("heading", { name: /^Checked against/ })
+    .first()
+    .waitFor();
   const box = await card.boundingBox();
   assert.ok(box.x >= 0 && box.x + box.width <= PHONE.width, "it fits");
 });

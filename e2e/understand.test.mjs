@@ -2,7 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, useBrowser } from "./support/browser.mjs";
-import { choose, fill, outcome, press, seconds, select, setPauseLength } from "./support/leaseline.mjs";
+import {
+  choose,
+  fill,
+  outcome,
+  press,
+  seconds,
+  select,
+  setPauseLength,
+} from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const highlighted = (page, role) => page.locator(`.stage [data-light="${role}"]`);
@@ -17,7 +25,9 @@ test("hovering over a mark fades nothing", async (t) => {
 test("a click expands grouped requests, and Escape collapses them", async (t) => {
   const page = await open(t, { query: "?scenario=stop-before-expiry&view=detailed" });
   const shown = async () => {
-    const names = await page.locator(".fold").evaluateAll((folds) => folds.map((element) => element.dataset.testid));
+    const names = await page
+      .locator(".fold")
+      .evaluateAll((folds) => folds.map((element) => element.dataset.testid));
     return names.sort().join(" ");
   };
   assert.equal(await shown(), "fold-A fold-B fold-storage");
@@ -77,7 +87,10 @@ test("a truncated run is flagged and can be extended", async (t) => {
   const editor = page.locator("#source-text");
   await editor.fill((await editor.inputValue()).replace('"22s"', '"11s"'));
   await press(page, "text-show");
-  assert.match(await page.getByTestId("cut-off").innerText(), /cut off at 11(\.0)?\ss, before A and B/);
+  assert.match(
+    await page.getByTestId("cut-off").innerText(),
+    /cut off at 11(\.0)?\ss, before A and B/,
+  );
   await press(page, "run-on");
   assert.equal(await page.getByTestId("cut-off").count(), 0);
   assert.equal(await outcome(page, "A"), "rejected");
@@ -87,11 +100,17 @@ test("the code of each process shows the executing line with its values", async 
   const page = await open(t, { query: "?scenario=paused-holder&t=15.3s" });
   await press(page, "open-code");
   const lines = await page.locator(".code .lit").allInnerTexts();
-  assert.ok(lines.some((line) => /token < highest/.test(line) && /33 < 34/.test(line)), lines.join("\n"));
+  assert.ok(
+    lines.some((line) => /token < highest/.test(line) && /33 < 34/.test(line)),
+    lines.join("\n"),
+  );
   await page.locator(".chain button").first().click();
   await idle(page);
   const now = await page.locator(".code .lit").allInnerTexts();
-  assert.ok(now.some((line) => /token 33, holder A/.test(line)), now.join("\n"));
+  assert.ok(
+    now.some((line) => /token 33, holder A/.test(line)),
+    now.join("\n"),
+  );
 });
 
 test("the event table can be filtered", async (t) => {
@@ -106,7 +125,10 @@ test("the event table can be filtered", async (t) => {
   assert.ok(storage.every((row) => /accepted|rejected/.test(row)));
   await page.getByTestId("filter-kind").selectOption("pauses and faults");
   await idle(page);
-  assert.deepEqual((await rows()).map((row) => /is paused|resumes/.test(row)), [true, true]);
+  assert.deepEqual(
+    (await rows()).map((row) => /is paused|resumes/.test(row)),
+    [true, true],
+  );
   await page.getByTestId("filter-kind").selectOption("");
   await page.getByTestId("filter-process").selectOption("1");
   await idle(page);
@@ -114,7 +136,10 @@ test("the event table can be filtered", async (t) => {
   await page.getByTestId("filter-process").selectOption("");
   await page.getByTestId("filter-text").fill("RESUMES");
   await idle(page);
-  assert.deepEqual((await rows()).map((row) => /resumes/.test(row)), [true]);
+  assert.deepEqual(
+    (await rows()).map((row) => /resumes/.test(row)),
+    [true],
+  );
   await page.getByTestId("filter-text").fill("");
   await idle(page);
   assert.deepEqual(await rows(), all);
@@ -133,7 +158,9 @@ test("compared runs share an axis, and their differences are marked", async (t) 
   const timelines = page.getByTestId("timeline");
   assert.equal(await timelines.count(), 2);
   assert.equal(await page.locator(".differs").count(), 2, "A's write, in both");
-  const left = await timelines.evaluateAll((all) => all.map((element) => element.querySelector(".axis").getBoundingClientRect().left));
+  const left = await timelines.evaluateAll((all) =>
+    all.map((element) => element.querySelector(".axis").getBoundingClientRect().left),
+  );
   assert.equal(left[0], left[1]);
   await setPauseLength(page, "3");
   await compare(/previous/);
@@ -146,7 +173,7 @@ test("compared runs share an axis, and their differences are marked", async (t) 
   assert.ok(previous.width > 3 * now.width);
   assert.ok((await outlines.locator("circle").count()) > 0, "and A's rejected write");
   await compare(/^Compare$/);
-  assert.equal(await beside.count() + (await outlines.count()), 0);
+  assert.equal((await beside.count()) + (await outlines.count()), 0);
 });
 
 test("shows each process's clocks at the playhead", async (t) => {
@@ -159,8 +186,13 @@ test("shows each process's clocks at the playhead", async (t) => {
   await select(page, "pause-A-1-body");
   await choose(page, "pause-clock", "stops");
   // An edit puts the playhead away.
-  for (const key of ["Home", ...Array(10).fill("PageUp")]) await page.getByTestId("time-axis").press(key);
+  for (const key of ["Home", ...Array(10).fill("PageUp")])
+    await page.getByTestId("time-axis").press(key);
   await idle(page);
-  assert.match(await clockText("A"), /4\.2\ss\s*5\.8\ss behind\s+10\.0\ss$/, "the monotonic clock stands still");
+  assert.match(
+    await clockText("A"),
+    /4\.2\ss\s*5\.8\ss behind\s+10\.0\ss$/,
+    "the monotonic clock stands still",
+  );
   assert.match(await clockText("B"), /10\.0\ss\s+10\.0\ss$/);
 });

@@ -5,7 +5,11 @@ import { PHONE, currentUrl, ready, useBrowser } from "./support/browser.mjs";
 import { press } from "./support/leaseline.mjs";
 
 const open = useBrowser();
-const isSimple = (scope) => scope.getByTestId("timeline").first().evaluate((svg) => svg.classList.contains("is-simple"));
+const isSimple = (scope) =>
+  scope
+    .getByTestId("timeline")
+    .first()
+    .evaluate((svg) => svg.classList.contains("is-simple"));
 
 test("the view survives a reload and carries over to links, images and embeds", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder" });
@@ -23,7 +27,10 @@ test("the view survives a reload and carries over to links, images and embeds", 
   assert.match(await page.getByTestId("picture-summary").textContent(), /1 rejected/);
   await page.keyboard.press("Escape");
   await press(page, "embed");
-  assert.equal(await isSimple(page.getByTestId("embed-preview").contentFrame().locator("#app")), false);
+  assert.equal(
+    await isSimple(page.getByTestId("embed-preview").contentFrame().locator("#app")),
+    false,
+  );
   await page.keyboard.press("Escape");
 
   await press(page, "view-simple");
@@ -33,7 +40,10 @@ test("the view survives a reload and carries over to links, images and embeds", 
 test("the summary follows an edit", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder" });
   await press(page, "open-story");
-  assert.match(await page.getByTestId("data-summary").textContent(), /1 write accepted, 1 rejected/);
+  assert.match(
+    await page.getByTestId("data-summary").textContent(),
+    /1 write accepted, 1 rejected/,
+  );
   await press(page, "fencing");
   assert.equal(await page.getByTestId("data-cost").count(), 1);
 });

@@ -31,7 +31,11 @@ test("the first visit opens lesson 1, and later visits resume where the user lef
 test("the first lesson step is prerendered without a layout shift", async (t) => {
   const page = await open(t, { firstVisit: true });
   const text = page.locator(".lesson-text > p").first();
-  const snapshot = async () => [await heading(page), await text.innerText(), await text.boundingBox()];
+  const snapshot = async () => [
+    await heading(page),
+    await text.innerText(),
+    await text.boundingBox(),
+  ];
   const drawn = await snapshot();
   await page.route(/\.wasm/, () => {}); // never responds
   await page.reload({ waitUntil: "domcontentloaded" });

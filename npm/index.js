@@ -11,7 +11,10 @@ export async function define(site = packagedSite()) {
   script.dataset.page = "index.html";
   await new Promise((resolve, reject) => {
     script.onload = resolve;
-    script.onerror = () => reject(new Error(`Could not load ${script.src}. Pass define() the URL of your Leaseline site.`));
+    script.onerror = () =>
+      reject(
+        new Error(`Could not load ${script.src}. Pass define() the URL of your Leaseline site.`),
+      );
     document.head.append(script);
   });
   await customElements.whenDefined(NAME);

@@ -18,7 +18,8 @@ const PAUSE = [5, 15];
 /** Draws a mouse pointer in the page, because screenshots omit the real pointer. */
 function showPointer() {
   const pointer = document.createElement("div");
-  pointer.innerHTML = '<svg width="20" height="28"><path d="M1 1v21l5-5 4 9 4-2-4-8h7z" stroke="#fff" stroke-width="1.5"/></svg>';
+  pointer.innerHTML =
+    '<svg width="20" height="28"><path d="M1 1v21l5-5 4 9 4-2-4-8h7z" stroke="#fff" stroke-width="1.5"/></svg>';
   pointer.style.cssText = "position: fixed; top: 0; left: 0; z-index: 1000; pointer-events: none";
   document.documentElement.append(pointer);
   addEventListener("pointermove", ({ x, y }) => (pointer.style.translate = `${x}px ${y}px`), true);
@@ -26,14 +27,25 @@ function showPointer() {
 
 const [server, browser] = await Promise.all([serve(), launch()]);
 try {
-  const page = await browser.newPage({ viewport: VIEWPORT, deviceScaleFactor: 1.5, reducedMotion: "reduce" });
+  const page = await browser.newPage({
+    viewport: VIEWPORT,
+    deviceScaleFactor: 1.5,
+    reducedMotion: "reduce",
+  });
   await page.goto(`${server.url}?scenario=paused-holder&variant=no%20pause&theme=light`);
   await ready(page);
   await page.evaluate(showPointer);
 
   // From the headline to the tools.
-  const [headline, card] = await Promise.all([".headline", "#timeline"].map((part) => page.locator(part).boundingBox()));
-  const clip = { x: 0, y: headline.y, width: VIEWPORT.width, height: card.y + card.height + 12 - headline.y };
+  const [headline, card] = await Promise.all(
+    [".headline", "#timeline"].map((part) => page.locator(part).boundingBox()),
+  );
+  const clip = {
+    x: 0,
+    y: headline.y,
+    width: VIEWPORT.width,
+    height: card.y + card.height + 12 - headline.y,
+  };
   const [frames, delay] = [[], []];
   const record = async (milliseconds) => {
     await idle(page);
@@ -43,7 +55,10 @@ try {
   let at = await pointAt(page, "A", PAUSE[0]);
   const glide = async (to, frameCount, milliseconds) => {
     for (let frame = 1; frame <= frameCount; frame++) {
-      await page.mouse.move(at.x + ((to.x - at.x) * frame) / frameCount, at.y + ((to.y - at.y) * frame) / frameCount);
+      await page.mouse.move(
+        at.x + ((to.x - at.x) * frame) / frameCount,
+        at.y + ((to.y - at.y) * frame) / frameCount,
+      );
       await record(milliseconds);
     }
     at = to;
@@ -64,7 +79,9 @@ try {
   await record(3500);
   assert.equal(await verdict(page), "violated", "without fencing, the write must do harm");
 
-  const { size } = await sharp(frames, { join: { animated: true } }).gif({ delay, colors: 64, dither: 0 }).toFile(FILE);
+  const { size } = await sharp(frames, { join: { animated: true } })
+    .gif({ delay, colors: 64, dither: 0 })
+    .toFile(FILE);
   console.log(`${FILE}: ${frames.length} frames, ${Math.round(size / 1000)} kB`);
 } finally {
   await Promise.all([browser.close(), server.close()]);

@@ -20,12 +20,16 @@ const OUTPUT = path.resolve("target/browsers");
 const TIMEOUT_MS = 120_000;
 const POLL_MS = 1000;
 const ENGINES = {
-  firefox: { command: "geckodriver", capabilities: { browserName: "firefox", "moz:firefoxOptions": { args: ["-headless"] } } },
+  firefox: {
+    command: "geckodriver",
+    capabilities: { browserName: "firefox", "moz:firefoxOptions": { args: ["-headless"] } },
+  },
   webkit: { command: "WebKitWebDriver", capabilities: { browserName: "MiniBrowser" } },
 };
 
 const testId = (id) => `[data-testid=${id}]`;
-const find = (driver, css) => driver.wait(until.elementLocated({ css }), TIMEOUT_MS, undefined, POLL_MS);
+const find = (driver, css) =>
+  driver.wait(until.elementLocated({ css }), TIMEOUT_MS, undefined, POLL_MS);
 const idle = (driver) => driver.executeScript(() => window.leaseline.idle());
 const verdict = (driver) => find(driver, testId("verdict")).getAttribute("data-verdict");
 
@@ -40,7 +44,10 @@ async function open(driver, url) {
 /** Clicks an element, after opening the menu that contains the element. */
 async function press(driver, css) {
   const element = await find(driver, css);
-  const menu = await driver.executeScript((element) => element.closest("[popover]:not(:popover-open)")?.id, element);
+  const menu = await driver.executeScript(
+    (element) => element.closest("[popover]:not(:popover-open)")?.id,
+    element,
+  );
   if (menu) await find(driver, `[popovertarget=${menu}]`).click();
   await element.click();
   await idle(driver);
@@ -57,7 +64,14 @@ const measure = (driver, element) =>
 async function drag(driver, css, distance, offset = 0) {
   const step = { origin: "pointer", x: Math.round(distance / 2), y: 0 };
   const { x, y } = await measure(driver, find(driver, css));
-  await driver.actions().move({ x: x + offset, y }).press().move(step).move(step).release().perform();
+  await driver
+    .actions()
+    .move({ x: x + offset, y })
+    .press()
+    .move(step)
+    .move(step)
+    .release()
+    .perform();
   await idle(driver);
 }
 
@@ -137,7 +151,10 @@ const layoutChecks = (driver, home) => ({
   async switch() {
     await open(driver, `${home}?lesson=challenges&step=1`);
     const option = await find(driver, ".lane-switch [aria-pressed=false]");
-    const [button, slot] = [await measure(driver, option), await measure(driver, find(driver, ".lane-switch foreignObject"))];
+    const [button, slot] = [
+      await measure(driver, option),
+      await measure(driver, find(driver, ".lane-switch foreignObject")),
+    ];
     assert.ok(Math.abs(button.y - slot.y) < slot.height / 2, "the switch is not on its lane");
     await driver.actions().move({ x: button.x, y: button.y }).click().perform();
     await idle(driver);
@@ -150,7 +167,11 @@ async function runChecks(driver, group, checks) {
   for (const [name, check] of Object.entries(checks)) {
     const error = await check().catch((error) => error);
     console.log(`${group}, ${name}: ${error ? `FAILED: ${error}` : "ok"}`);
-    writeFileSync(path.join(OUTPUT, `${group}-${name}.png`), await driver.takeScreenshot(), "base64");
+    writeFileSync(
+      path.join(OUTPUT, `${group}-${name}.png`),
+      await driver.takeScreenshot(),
+      "base64",
+    );
     if (error) {
       process.exitCode = 1;
       return;
@@ -161,10 +182,17 @@ async function runChecks(driver, group, checks) {
 async function testEngine(name, home) {
   const { command, capabilities } = ENGINES[name];
   const port = await require("selenium-webdriver/net/portprober").findFreePort("127.0.0.1");
-  const service = new DriverService(command, { hostname: "127.0.0.1", port, args: [`--port=${port}`] });
+  const service = new DriverService(command, {
+    hostname: "127.0.0.1",
+    port,
+    args: [`--port=${port}`],
+  });
   let driver;
   try {
-    driver = await new Builder().usingServer(await service.start()).withCapabilities(capabilities).build();
+    driver = await new Builder()
+      .usingServer(await service.start())
+      .withCapabilities(capabilities)
+      .build();
     console.log(`${name} ${(await driver.getCapabilities()).getBrowserVersion()}`);
     await driver.manage().setTimeouts({ script: TIMEOUT_MS });
     await driver.manage().window().setRect({ width: 1440, height: 1000 });
@@ -187,7 +215,8 @@ async function testEngine(name, home) {
 }
 
 const chosen = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(ENGINES);
-for (const name of chosen) assert.ok(Object.hasOwn(ENGINES, name), `unknown browser ${name}; expected firefox or webkit`);
+for (const name of chosen)
+  assert.ok(Object.hasOwn(ENGINES, name), `unknown browser ${name}; expected firefox or webkit`);
 rmSync(OUTPUT, { recursive: true, force: true });
 mkdirSync(OUTPUT, { recursive: true });
 const server = await serve();

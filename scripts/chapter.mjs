@@ -10,7 +10,8 @@ export const CHAPTER = "www/chapter/leases-and-fencing.md";
 export function chapterFor(home) {
   const markdown = readFileSync(CHAPTER, "utf8");
   const script = '<script src="embed.js">';
-  if (markdown.split(script).length !== 2) throw new Error(`${CHAPTER} must contain ${script} exactly once`);
+  if (markdown.split(script).length !== 2)
+    throw new Error(`${CHAPTER} must contain ${script} exactly once`);
   return markdown.replace(script, () => `<script src="${home}embed.js">`);
 }
 
@@ -30,7 +31,9 @@ function addPictures(html) {
  */
 export function writeChapter(dir, { converter, home = "" }) {
   const body = execFileSync(converter, { input: chapterFor(""), encoding: "utf8" });
-  const styles = ["www/tokens.css", "www/chapter/chapter.css"].map((file) => readFileSync(file, "utf8")).join("");
+  const styles = ["www/tokens.css", "www/chapter/chapter.css"]
+    .map((file) => readFileSync(file, "utf8"))
+    .join("");
   const html = readFileSync("www/chapter/page.html", "utf8")
     .replace("/* styles */", () => styles)
     .replace("<!-- chapter -->", () => addPictures(body));

@@ -6,7 +6,15 @@
 // The snippet for Docusaurus is not covered.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
@@ -30,7 +38,8 @@ const AFTER = "\nAnd this after.\n";
 /** Runs a command asynchronously, because MyST fetches an image from this process's server. */
 async function run(command, args, cwd) {
   try {
-    return (await promisify(execFile)(command, args, { cwd, encoding: "utf8", maxBuffer: 1 << 26 })).stdout;
+    return (await promisify(execFile)(command, args, { cwd, encoding: "utf8", maxBuffer: 1 << 26 }))
+      .stdout;
   } catch (error) {
     throw new Error(`${error.message}\n${error.stdout ?? ""}`);
   }
@@ -55,7 +64,12 @@ async function mdbook(dir, snippets, home) {
   });
   const command = path.join(TOOLS, "bin/mdbook");
   await run(command, ["build"], dir);
-  return { site: "book", pages: ["leases.html"], chapter: "chapter.html", by: await run(command, ["--version"]) };
+  return {
+    site: "book",
+    pages: ["leases.html"],
+    chapter: "chapter.html",
+    by: await run(command, ["--version"]),
+  };
 }
 
 async function mkdocs(dir, snippets, home) {
@@ -66,12 +80,19 @@ async function mkdocs(dir, snippets, home) {
   });
   const command = path.join(TOOLS, "mkdocs/bin/mkdocs");
   await run(command, ["build", "--strict", "--quiet"], dir);
-  return { site: "site", pages: ["index.html"], chapter: "chapter/index.html", by: (await run(command, ["--version"])).replace(/ from .*/, "").replace(", version", "") };
+  return {
+    site: "site",
+    pages: ["index.html"],
+    chapter: "chapter/index.html",
+    by: (await run(command, ["--version"])).replace(/ from .*/, "").replace(", version", ""),
+  };
 }
 
 async function hugo(dir, snippets) {
   // The snippet has two parts: a shortcode file and the page content.
-  const parts = /^(layouts\S+), once:\n\n([\s\S]*?)\nIn the page:\n\n([\s\S]*)$/.exec(snippets.Hugo);
+  const parts = /^(layouts\S+), once:\n\n([\s\S]*?)\nIn the page:\n\n([\s\S]*)$/.exec(
+    snippets.Hugo,
+  );
   assert.ok(parts, `unexpected Hugo snippet format:\n${snippets.Hugo}`);
   const [, file, shortcode, inPage] = parts;
   write(dir, {
@@ -81,7 +102,11 @@ async function hugo(dir, snippets) {
     [file]: shortcode,
   });
   await run("hugo", ["--quiet", "--disableKinds", "taxonomy,term,RSS,sitemap"], dir);
-  return { site: "public", pages: ["index.html"], by: /^hugo v[\d.]+/.exec(await run("hugo", ["version"]))[0] };
+  return {
+    site: "public",
+    pages: ["index.html"],
+    by: /^hugo v[\d.]+/.exec(await run("hugo", ["version"]))[0],
+  };
 }
 
 /**
@@ -90,32 +115,48 @@ async function hugo(dir, snippets) {
  */
 async function myst(dir, snippets) {
   write(dir, {
-    "myst.yml": "version: 1\nproject:\n  title: Notes\n  toc:\n    - file: leases.md\nsite:\n  template: ./theme\n",
-    "theme/template.yml": "myst: v1\nkind: site\ntitle: None\nversion: 1.0.0\nbuild:\n  install: node --version\n  start: node --version\n",
+    "myst.yml":
+      "version: 1\nproject:\n  title: Notes\n  toc:\n    - file: leases.md\nsite:\n  template: ./theme\n",
+    "theme/template.yml":
+      "myst: v1\nkind: site\ntitle: None\nversion: 1.0.0\nbuild:\n  install: node --version\n  start: node --version\n",
     "leases.md": `# Leases\n\n${BEFORE}${snippets["MyST, Jupyter Book"]}${AFTER}`,
   });
   const command = path.join(TOOLS, "myst/node_modules/.bin/myst");
   await run(command, ["build", "--site", "--strict"], dir);
-  const content = JSON.parse(readFileSync(path.join(dir, "_build/site/content/index.json"), "utf8"));
-  const escape = (text) => text.replace(/&/g, "&amp;").replace(/"/g, "&quot;").replace(/</g, "&lt;");
+  const content = JSON.parse(
+    readFileSync(path.join(dir, "_build/site/content/index.json"), "utf8"),
+  );
+  const escapeHtml = (text) =>
+    text.replace(/&/g, "&amp;").replace(/"/g, "&quot;").replace(/</g, "&lt;");
   const html = (node) => {
     const inside = () => (node.children ?? []).map(html).join("");
     switch (node.type) {
-      case "text": return escape(node.value);
-      case "paragraph": return `<p>${inside()}</p>`;
-      case "container": return `<figure>${inside()}</figure>`;
-      case "caption": return `<figcaption>${inside()}</figcaption>`;
+      case "text":
+        return escapeHtml(node.value);
+      case "paragraph":
+        return `<p>${inside()}</p>`;
+      case "container":
+        return `<figure>${inside()}</figure>`;
+      case "caption":
+        return `<figcaption>${inside()}</figcaption>`;
       case "iframe": {
         const [placeholder] = node.children ?? [];
         assert.match(placeholder?.url ?? "", /\.svg$/, "MyST did not take the placeholder");
-        return `<iframe src="${escape(node.src)}" style="width: ${escape(node.width)}; aspect-ratio: 5 / 3"></iframe>`;
+        return `<iframe src="${escapeHtml(node.src)}" style="width: ${escapeHtml(node.width)}; aspect-ratio: 5 / 3"></iframe>`;
       }
-      default: return inside();
+      default:
+        return inside();
     }
   };
-  write(dir, { "site/index.html": `<!doctype html><meta charset="utf-8"><title>Notes</title>${html(content.mdast)}` });
+  write(dir, {
+    "site/index.html": `<!doctype html><meta charset="utf-8"><title>Notes</title>${html(content.mdast)}`,
+  });
   const version = await run(command, ["--version"]);
-  return { site: "site", pages: ["index.html"], by: `MyST ${version.trim()}, content only, without its theme` };
+  return {
+    site: "site",
+    pages: ["index.html"],
+    by: `MyST ${version.trim()}, content only, without its theme`,
+  };
 }
 
 async function quarto(dir, snippets) {
@@ -124,18 +165,36 @@ async function quarto(dir, snippets) {
     "slides.qmd": `---\nformat: revealjs\n---\n\n## Leases\n\n${snippets.Quarto}\n## Tokens\n\n## Fences\n`,
   });
   // Quarto finds Pandoc and Deno through variables that its environment sets.
-  const runQuarto = (...args) => run("micromamba", ["run", "--prefix", path.join(TOOLS, "quarto"), "quarto", ...args], dir);
+  const runQuarto = (...args) =>
+    run("micromamba", ["run", "--prefix", path.join(TOOLS, "quarto"), "quarto", ...args], dir);
   for (const file of ["notes.qmd", "slides.qmd"]) await runQuarto("render", file);
-  return { site: ".", pages: ["notes.html", "slides.html"], by: `Quarto ${await runQuarto("--version")}` };
+  return {
+    site: ".",
+    pages: ["notes.html", "slides.html"],
+    by: `Quarto ${await runQuarto("--version")}`,
+  };
 }
 
 /** Runs the cell in a Python kernel and exports the notebook with its output. */
 async function jupyter(dir, snippets) {
-  const cell = { id: "timeline", cell_type: "code", source: snippets["Jupyter notebook"], metadata: {}, outputs: [], execution_count: null };
-  write(dir, { "leases.ipynb": JSON.stringify({ nbformat: 4, nbformat_minor: 5, metadata: {}, cells: [cell] }) });
+  const cell = {
+    id: "timeline",
+    cell_type: "code",
+    source: snippets["Jupyter notebook"],
+    metadata: {},
+    outputs: [],
+    execution_count: null,
+  };
+  write(dir, {
+    "leases.ipynb": JSON.stringify({ nbformat: 4, nbformat_minor: 5, metadata: {}, cells: [cell] }),
+  });
   const command = path.join(TOOLS, "jupyter/bin/jupyter-nbconvert");
   await run(command, ["--execute", "--to", "html", "leases.ipynb"], dir);
-  return { site: ".", pages: ["leases.html"], by: `nbconvert ${await run(command, ["--version"])}` };
+  return {
+    site: ".",
+    pages: ["leases.html"],
+    by: `nbconvert ${await run(command, ["--version"])}`,
+  };
 }
 
 /** Builds decks with the iframe and with the element, loaded from the same origin and from another. */
@@ -147,11 +206,16 @@ async function reveal(dir, snippets, home) {
     <link rel="stylesheet" href="reveal/reveal.css"><link rel="stylesheet" href="reveal/theme/white.css">
     <div class="reveal"><div class="slides">${slide}<section>Tokens</section><section>Fences</section></div></div>
     <script src="reveal/reveal.js"></script><script>Reveal.initialize({ transition: "none" })</script>`;
-  const slides = { iframe: `<section>${snippets["Plain HTML: iframe"]}</section>`, element: snippets["reveal.js"] };
-  const files = Object.fromEntries(Object.entries(slides).flatMap(([name, slide]) => [
-    [`${name}-cross-origin.html`, deck(slide)],
-    [`${name}-same-origin.html`, deck(slide.replaceAll(home, "leaseline/"))],
-  ]));
+  const slides = {
+    iframe: `<section>${snippets["Plain HTML: iframe"]}</section>`,
+    element: snippets["reveal.js"],
+  };
+  const files = Object.fromEntries(
+    Object.entries(slides).flatMap(([name, slide]) => [
+      [`${name}-cross-origin.html`, deck(slide)],
+      [`${name}-same-origin.html`, deck(slide.replaceAll(home, "leaseline/"))],
+    ]),
+  );
   write(dir, files);
   const { version } = JSON.parse(readFileSync(path.join(library, "package.json"), "utf8"));
   return { site: ".", pages: Object.keys(files), by: `reveal.js ${version}` };
@@ -161,7 +225,12 @@ const BUILDS = { mdbook, mkdocs, myst, hugo, quarto, jupyter, reveal };
 
 /** Goes from the first slide to the third and back. */
 async function clickThrough(page, next, previous) {
-  for (const [key, slide] of [[next, 1], [next, 2], [previous, 1], [previous, 0]]) {
+  for (const [key, slide] of [
+    [next, 1],
+    [next, 2],
+    [previous, 1],
+    [previous, 0],
+  ]) {
     await page.keyboard.press(key);
     await page.waitForFunction((slide) => Reveal.getIndices().h === slide, slide);
   }
@@ -191,7 +260,11 @@ async function testEmbed(browser, url) {
     if (!(await page.evaluate(() => "Reveal" in window))) return "the drag works";
 
     const dragged = await handle.getAttribute("aria-valuenow");
-    for (const keys of [["ArrowRight", "ArrowLeft"], ["PageDown", "PageUp"], ["Space", "PageUp"]]) {
+    for (const keys of [
+      ["ArrowRight", "ArrowLeft"],
+      ["PageDown", "PageUp"],
+      ["Space", "PageUp"],
+    ]) {
       await clickThrough(page, ...keys);
       await handle.click();
       assert.equal(await handle.getAttribute("aria-valuenow"), dragged, `${keys} edited the pause`);
@@ -223,7 +296,10 @@ async function testChapter(browser, url, tool) {
       await figure.and(page.locator("[live]")).waitFor();
       assert.equal(await figure.evaluate((element) => element.theme), screen.colorScheme);
     }
-    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), screen.viewport.width);
+    assert.equal(
+      await page.evaluate(() => document.documentElement.scrollWidth),
+      screen.viewport.width,
+    );
     await page.screenshot({ path: `target/embeds/${tool}-${name}.png` });
     await page.close();
   }
@@ -231,21 +307,42 @@ async function testChapter(browser, url, tool) {
 }
 
 const chosen = process.argv.slice(2);
-for (const name of chosen) assert.ok(Object.hasOwn(BUILDS, name), `unknown tool ${name}; expected one of ${Object.keys(BUILDS).join(", ")}`);
+for (const name of chosen)
+  assert.ok(
+    Object.hasOwn(BUILDS, name),
+    `unknown tool ${name}; expected one of ${Object.keys(BUILDS).join(", ")}`,
+  );
 const leaseline = await serve();
 const browser = await launch();
 const dir = mkdtempSync(path.join(tmpdir(), "leaseline-embeds-"));
 let failed = 0;
 try {
-  const written = await run("cargo", ["run", "--quiet", "--example", "embeds", "--", leaseline.url]);
+  const written = await run("cargo", [
+    "run",
+    "--quiet",
+    "--example",
+    "embeds",
+    "--",
+    leaseline.url,
+  ]);
   const snippets = JSON.parse(written);
   for (const name of chosen.length > 0 ? chosen : Object.keys(BUILDS)) {
     let notes;
     try {
-      const { site, pages, chapter, by } = await BUILDS[name](path.join(dir, name), snippets, leaseline.url);
+      const { site, pages, chapter, by } = await BUILDS[name](
+        path.join(dir, name),
+        snippets,
+        leaseline.url,
+      );
       notes = await serve(path.join(dir, name, site) + path.sep);
-      for (const page of pages) console.log(`${name}, ${page}: ${await testEmbed(browser, notes.url + page)} (${by.trim()})`);
-      if (chapter) console.log(`${name}, ${chapter}: ${await testChapter(browser, notes.url + chapter, name)}`);
+      for (const page of pages)
+        console.log(
+          `${name}, ${page}: ${await testEmbed(browser, notes.url + page)} (${by.trim()})`,
+        );
+      if (chapter)
+        console.log(
+          `${name}, ${chapter}: ${await testChapter(browser, notes.url + chapter, name)}`,
+        );
     } catch (error) {
       failed += 1;
       console.error(`${name}: FAILED: ${error.message}`);

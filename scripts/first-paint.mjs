@@ -6,7 +6,14 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { writeCards } from "./cards.mjs";
 import { writeChapter } from "./chapter.mjs";
-import { setPreviewUrls, hashExplorerFiles, injectGallery, addContentSecurityPolicy, writeIncidents, writeStandaloneManifest } from "./hosting.mjs";
+import {
+  setPreviewUrls,
+  hashExplorerFiles,
+  injectGallery,
+  addContentSecurityPolicy,
+  writeIncidents,
+  writeStandaloneManifest,
+} from "./hosting.mjs";
 
 const SCENARIO = "paused-holder";
 const IS_RELEASE = process.env.TRUNK_PROFILE === "release";
@@ -16,7 +23,8 @@ const fail = (reason) => {
   process.exit(1);
 };
 
-const staging = process.env.TRUNK_STAGING_DIR ?? fail("TRUNK_STAGING_DIR is not set; trunk sets it");
+const staging =
+  process.env.TRUNK_STAGING_DIR ?? fail("TRUNK_STAGING_DIR is not set; trunk sets it");
 const file = path.join(staging, "index.html");
 let html = readFileSync(file, "utf8");
 const inject = (name, text) => {
@@ -38,15 +46,33 @@ const run = (program, args) => {
 /** Builds the native programs that render the pictures, and returns their directory. */
 function buildPrograms() {
   const profile = IS_RELEASE ? "dev" : "serve";
-  const messages = run("cargo", ["build", "--bin", "leaseline", "--bin", "first-lesson", "--bin", "chapter", "--profile", profile, "--message-format", "json-render-diagnostics"]);
-  const artifact = messages.trim().split("\n").map((line) => JSON.parse(line)).find((message) => message.executable);
+  const messages = run("cargo", [
+    "build",
+    "--bin",
+    "leaseline",
+    "--bin",
+    "first-lesson",
+    "--bin",
+    "chapter",
+    "--profile",
+    profile,
+    "--message-format",
+    "json-render-diagnostics",
+  ]);
+  const artifact = messages
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line))
+    .find((message) => message.executable);
   return path.dirname(artifact?.executable ?? fail("cargo built no program"));
 }
 
 /** Checks for xz and installs missing npm packages. Only a release build needs them. */
 function prepareReleaseTools() {
   if (spawnSync("xz", ["--version"]).error) {
-    fail("a release build needs xz. Debian, Ubuntu: apt-get install xz-utils. macOS: brew install xz.");
+    fail(
+      "a release build needs xz. Debian, Ubuntu: apt-get install xz-utils. macOS: brew install xz.",
+    );
   }
   const hasPackages = spawnSync("npm ls --include=dev", { shell: true }).status === 0;
   if (!hasPackages) execSync("npm ci --include=dev --no-audit --no-fund", { stdio: "inherit" });
@@ -65,25 +91,41 @@ const draw = (width) => {
   const start = svg.indexOf("<svg");
   if (start < 0) fail("the command line printed no picture");
   // Strip the embedded styles, which the page already has.
-  return svg.slice(start).replace(/<style\b[^>]*>[\s\S]*?<\/style>/g, "").trim();
+  return svg
+    .slice(start)
+    .replace(/<style\b[^>]*>[\s\S]*?<\/style>/g, "")
+    .trim();
 };
-inject("first-paint", `<div class="ll-wide">${draw(1284)}</div><div class="ll-narrow">${draw(390)}</div>`);
+inject(
+  "first-paint",
+  `<div class="ll-wide">${draw(1284)}</div><div class="ll-narrow">${draw(390)}</div>`,
+);
 
 inject("first-lesson", run(executable("first-lesson"), []).trim());
 
 const gallery = JSON.parse(leaseline("pictures", path.join(staging, "pictures")));
 html = hashExplorerFiles(injectGallery(html, gallery), staging);
 
-const wasm = readdirSync(staging).find((name) => /^leaseline-web-\w+_bg\.wasm$/.test(name)) ?? fail("trunk built no page module");
+const wasm =
+  readdirSync(staging).find((name) => /^leaseline-web-\w+_bg\.wasm$/.test(name)) ??
+  fail("trunk built no page module");
 const bindings = wasm.replace("_bg.wasm", ".js");
 if (IS_RELEASE) {
   // A static import would make `trunk serve` need the npm packages.
-  const { bundleLoader, compressModules, minifyPage, startDownloadEarly } = await import("./startup.mjs");
+  const { bundleLoader, compressModules, minifyPage, startDownloadEarly } = await import(
+    "./startup.mjs"
+  );
   compressModules(staging);
-  inject("startup", `<script type="module" src="${bundleLoader(staging, { bindings, wasm })}"></script>`);
+  inject(
+    "startup",
+    `<script type="module" src="${bundleLoader(staging, { bindings, wasm })}"></script>`,
+  );
   html = minifyPage(startDownloadEarly(html, wasm), staging);
 } else {
-  inject("startup", `<script type="module">import init from "./${bindings}"; init({ module_or_path: "${wasm}" }).catch(window.leaselineFailed);</script>`);
+  inject(
+    "startup",
+    `<script type="module">import init from "./${bindings}"; init({ module_or_path: "${wasm}" }).catch(window.leaselineFailed);</script>`,
+  );
 }
 
 // Only link previews need the public URL.

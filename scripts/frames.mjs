@@ -34,7 +34,11 @@ function watchFrames(handle) {
   // A message posted in a frame's callbacks is handled when that frame has finished.
   port1.onmessage = () => {
     const now = performance.now();
-    times.push({ script: pending.changed - pending.received, work: now - pending.received, fromInput: now - pending.stamped });
+    times.push({
+      script: pending.changed - pending.received,
+      work: now - pending.received,
+      fromInput: now - pending.stamped,
+    });
     pending = null;
     window.handlePositions.add(handle.getAttribute("aria-valuenow"));
   };
@@ -60,21 +64,29 @@ const isAnimationFrame = (event) => event.name === "FireAnimationFrame";
 /** Returns the main thread's CPU time for each frame that handled a matching event, in milliseconds. */
 function mainThreadTimes(trace, isCause = isMove) {
   const { traceEvents } = JSON.parse(trace);
-  const threads = traceEvents.filter((event) => event.name === "thread_name" && event.args.name === "CrRendererMain");
+  const threads = traceEvents.filter(
+    (event) => event.name === "thread_name" && event.args.name === "CrRendererMain",
+  );
   const threadIds = new Set(threads.map((event) => `${event.pid} ${event.tid}`));
-  const events = traceEvents.filter((event) => event.ph === "X" && threadIds.has(`${event.pid} ${event.tid}`));
+  const events = traceEvents.filter(
+    (event) => event.ph === "X" && threadIds.has(`${event.pid} ${event.tid}`),
+  );
   const causes = events.filter(isCause);
   const frames = events.filter((event) => event.name === "ProxyMain::BeginMainFrame");
-  const hasCause = (frame) => causes.some((cause) => cause.ts >= frame.ts && cause.ts < frame.ts + frame.dur);
+  const hasCause = (frame) =>
+    causes.some((cause) => cause.ts >= frame.ts && cause.ts < frame.ts + frame.dur);
   return frames.filter(hasCause).map((frame) => frame.tdur / 1000);
 }
 
-const quantile = (values, part) => values.toSorted((a, b) => a - b)[Math.min(values.length - 1, Math.floor(values.length * part))];
+const quantile = (values, part) =>
+  values.toSorted((a, b) => a - b)[Math.min(values.length - 1, Math.floor(values.length * part))];
 
 function report(timings) {
   for (const [name, values] of Object.entries(timings)) {
     const at = (part) => quantile(values, part).toFixed(2);
-    console.log(`  ${name}: median ${at(0.5)} ms, 95th percentile ${at(0.95)} ms, max ${at(1)} ms (${values.length} frames)`);
+    console.log(
+      `  ${name}: median ${at(0.5)} ms, 95th percentile ${at(0.95)} ms, max ${at(1)} ms (${values.length} frames)`,
+    );
   }
 }
 
@@ -95,7 +107,13 @@ function contendedScenario(clients, rounds) {
         {
           repeat: {
             times: rounds,
-            steps: [{ acquire: {} }, { work: "200ms" }, { write: `by ${name}` }, { release: {} }, { work: "400ms" }],
+            steps: [
+              { acquire: {} },
+              { work: "200ms" },
+              { write: `by ${name}` },
+              { release: {} },
+              { work: "400ms" },
+            ],
           },
         },
       ],
@@ -114,7 +132,11 @@ async function show(page, scenario) {
   }, scenario);
   const file = path.join(mkdtempSync(path.join(tmpdir(), "leaseline-")), "crowd.json");
   writeFileSync(file, scenario);
-  const trace = execFileSync("cargo", ["run", "--quiet", "--bin", "leaseline", "--", "run", file, "--trace"], { encoding: "utf8", maxBuffer: 1e9 });
+  const trace = execFileSync(
+    "cargo",
+    ["run", "--quiet", "--bin", "leaseline", "--", "run", file, "--trace"],
+    { encoding: "utf8", maxBuffer: 1e9 },
+  );
   return trace.split("\n").filter((line) => /^ *\d+ /.test(line)).length;
 }
 
@@ -141,16 +163,25 @@ async function measure(browser, url, scenario) {
   await page.mouse.move(x, y);
   await page.mouse.down();
   await sweep(page, x, y);
-  const { times, positions } = await page.evaluate(() => ({ times: window.frameTimes, positions: window.handlePositions.size }));
+  const { times, positions } = await page.evaluate(() => ({
+    times: window.frameTimes,
+    positions: window.handlePositions.size,
+  }));
   // Trace in a separate pass, because tracing adds overhead.
   await browser.startTracing(page, { categories: ["cc", "devtools.timeline"] });
   await sweep(page, x, y);
   const cpuTimes = mainThreadTimes((await browser.stopTracing()).toString());
   await page.mouse.up();
   await context.close();
-  if (positions < MOVES / 10) throw new Error("the handle hardly moved, so these times mean nothing");
+  if (positions < MOVES / 10)
+    throw new Error("the handle hardly moved, so these times mean nothing");
   const pick = (key) => times.map((time) => time[key]);
-  return { script: pick("script"), work: pick("work"), "from input": pick("fromInput"), "main thread": cpuTimes };
+  return {
+    script: pick("script"),
+    work: pick("work"),
+    "from input": pick("fromInput"),
+    "main thread": cpuTimes,
+  };
 }
 
 /** Plays the whole story, and returns the main thread's CPU time for each frame. */
@@ -170,21 +201,33 @@ async function measurePlayback(browser, url) {
 /** Measures two URLs in turn, and prints the ratio of their median times. */
 async function compare(browser, url, baselineUrl) {
   const [ours, theirs] = [[], []];
-  const builds = [[url, ours], [baselineUrl, theirs]];
+  const builds = [
+    [url, ours],
+    [baselineUrl, theirs],
+  ];
   for (let round = 0; round < ROUNDS; round++) {
     for (const [address, results] of builds) results.push(await measure(browser, address));
     builds.reverse();
   }
   for (const name of Object.keys(ours[0])) {
-    const median = (...results) => quantile(results.flatMap((timings) => timings[name]), 0.5);
+    const median = (...results) =>
+      quantile(
+        results.flatMap((timings) => timings[name]),
+        0.5,
+      );
     const [time, baseline] = [median(...ours), median(...theirs)];
     const ratios = ours.map((timings, round) => median(timings) / median(theirs[round]));
     const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)} in ${ROUNDS} rounds`;
-    console.log(`  ${name}: median ${time.toFixed(2)} ms, ${(time / baseline).toFixed(2)} of the baseline's ${baseline.toFixed(2)} ms (${range})`);
+    console.log(
+      `  ${name}: median ${time.toFixed(2)} ms, ${(time / baseline).toFixed(2)} of the baseline's ${baseline.toFixed(2)} ms (${range})`,
+    );
   }
 }
 
-const { values: options, positionals: queries } = parseArgs({ options: { baseline: { type: "string" } }, allowPositionals: true });
+const { values: options, positionals: queries } = parseArgs({
+  options: { baseline: { type: "string" } },
+  allowPositionals: true,
+});
 const server = await serve();
 const baseline = options.baseline && (await serve(path.resolve(options.baseline)));
 const browser = await launch();
@@ -197,7 +240,10 @@ try {
     report(await measurePlayback(browser, server.url + query));
   }
   if (queries.length === 0 && !baseline) {
-    for (const [clients, rounds] of [[4, 2], [16, 4]]) {
+    for (const [clients, rounds] of [
+      [4, 2],
+      [16, 4],
+    ]) {
       console.log(`${clients} clients`);
       report(await measure(browser, server.url + OPENING, contendedScenario(clients, rounds)));
     }

@@ -6,7 +6,8 @@ import path from "node:path";
 /** Inserts the index of placeholder images into the page's inline script. */
 export function injectGallery(html, gallery) {
   const marker = "{/* gallery */}";
-  if (html.split(marker).length !== 2) throw new Error(`index.html must contain ${marker} exactly once`);
+  if (html.split(marker).length !== 2)
+    throw new Error(`index.html must contain ${marker} exactly once`);
   // Escape `<` so that the data cannot close the script element.
   return html.replace(marker, () => JSON.stringify(gallery).replace(/</g, "\\u003c"));
 }
@@ -39,15 +40,23 @@ export function hashExplorerFiles(html, dir) {
 export function setPreviewUrls(html, home) {
   if (!home) return html;
   const url = new URL(home);
-  if (!url.pathname.endsWith("/")) throw new Error(`the page's URL must end in /, and ${home} does not`);
+  if (!url.pathname.endsWith("/"))
+    throw new Error(`the page's URL must end in /, and ${home} does not`);
   const image = '<meta property="og:image" content="';
   if (!html.includes(image)) throw new Error("index.html has no og:image");
-  return html.replace(image, () => `<meta property="og:url" content="${url.href}">\n  ${image}${url.href}`);
+  return html.replace(
+    image,
+    () => `<meta property="og:url" content="${url.href}">\n  ${image}${url.href}`,
+  );
 }
 
 /** Collects the incidents' scenario files for the Examples page, which downloads them on demand. */
 export function writeIncidents(dir) {
-  const files = ["scenarios/cases", "scenarios/group"].flatMap((folder) => readdirSync(folder).sort().map((file) => `${folder}/${file}`));
+  const files = ["scenarios/cases", "scenarios/group"].flatMap((folder) =>
+    readdirSync(folder)
+      .sort()
+      .map((file) => `${folder}/${file}`),
+  );
   const documents = files.map((file) => JSON.parse(readFileSync(file, "utf8")));
   writeFileSync(path.join(dir, "incidents.json"), JSON.stringify(documents));
 }
@@ -55,7 +64,8 @@ export function writeIncidents(dir) {
 /** Lists the files that www/standalone.js packs into a single HTML file. */
 export function writeStandaloneManifest(dir) {
   const html = readFileSync(path.join(dir, "index.html"), "utf8");
-  const linked = (pattern) => [...html.matchAll(pattern)].map(([, url]) => path.posix.basename(url));
+  const linked = (pattern) =>
+    [...html.matchAll(pattern)].map(([, url]) => path.posix.basename(url));
   const files = listFiles(dir);
   const find = (pattern) => {
     const found = files.filter((file) => pattern.test(file));
@@ -67,7 +77,10 @@ export function writeStandaloneManifest(dir) {
     styles: linked(/<link rel="stylesheet" href="([^"]+)"/g),
     scripts: ["slides.js", ...linked(/<script src="([^"]+)"/g)],
     // Each program is its script followed by its WebAssembly.
-    programs: { page: find(/^leaseline-web-\w+\.(js|wasm)$/), explorer: find(/^explorer-\w+_bg\.(js|wasm)$/) },
+    programs: {
+      page: find(/^leaseline-web-\w+\.(js|wasm)$/),
+      explorer: find(/^explorer-\w+_bg\.(js|wasm)$/),
+    },
     xzDecoder: files.find((file) => file === "xz.js"),
     data: [/^icon.*\.svg$/, /^standalone\.js$/, /^cards\//, /^pictures\/.*\.css$/].flatMap(find),
   };
@@ -78,7 +91,9 @@ export function writeStandaloneManifest(dir) {
 function listFiles(dir) {
   return readdirSync(dir, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => path.relative(dir, path.join(entry.parentPath, entry.name)).replaceAll(path.sep, "/"))
+    .map((entry) =>
+      path.relative(dir, path.join(entry.parentPath, entry.name)).replaceAll(path.sep, "/"),
+    )
     .sort();
 }
 
@@ -89,7 +104,9 @@ function listFiles(dir) {
  */
 export function addContentSecurityPolicy(html) {
   const scripts = [...html.matchAll(/<script\b(?![^>]*\ssrc=)[^>]*>([\s\S]*?)<\/script>/g)];
-  const hashes = scripts.map(([, text]) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`);
+  const hashes = scripts.map(
+    ([, text]) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`,
+  );
   const inlineSources = html.includes("{{__TRUNK_") ? "'unsafe-inline'" : hashes.join(" ");
   const policy = [
     "default-src 'none'",

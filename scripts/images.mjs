@@ -22,7 +22,12 @@ try {
   };
   // Pad the logo, because some platforms crop icons to a circle.
   await draw("www/icon-192.png", ICON, "width: 64%", "www/icon.svg");
-  await draw("www/preview.png", PREVIEW, "width: 96%; height: 96%; object-fit: contain", "docs/paused-holder.svg");
+  await draw(
+    "www/preview.png",
+    PREVIEW,
+    "width: 96%; height: 96%; object-fit: contain",
+    "docs/paused-holder.svg",
+  );
 } finally {
   await browser.close();
 }

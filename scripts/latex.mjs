@@ -12,7 +12,9 @@ const MIN_POINTS = 8;
 const ZOOM = 3;
 const [SVG, PDF] = ["paused-holder.svg", "paused-holder.pdf"];
 const CONVERTERS = { "rsvg-convert": ["-f", "pdf", "-o", PDF, SVG], cairosvg: [SVG, "-o", PDF] };
-const FIGURES = ["paused-holder", "leader-paused"].flatMap((name) => ["simple", "detailed"].map((view) => [name, "--view", view]));
+const FIGURES = ["paused-holder", "leader-paused"].flatMap((name) =>
+  ["simple", "detailed"].map((view) => [name, "--view", view]),
+);
 
 const dir = mkdtempSync(path.join(tmpdir(), "leaseline-latex-"));
 const run = (command, ...args) => execFileSync(command, args, { cwd: dir, encoding: "utf8" });
@@ -27,19 +29,29 @@ function checkHandout(converter, figure) {
   run(converter, ...CONVERTERS[converter]);
   assert.doesNotMatch(run("pdflatex", "-interaction=nonstopmode", "handout"), /Overfull|too large/);
   const text = letters(run("pdftotext", "-raw", "handout.pdf", "-"));
-  const missing = captures(svg, /<text [^>]*>([^<]+)/g).filter((label) => !text.includes(letters(label)));
+  const missing = captures(svg, /<text [^>]*>([^<]+)/g).filter(
+    (label) => !text.includes(letters(label)),
+  );
   assert.deepEqual(missing, [], `${converter} lost labels of ${figure.join(" ")}`);
   const xml = run("pdftohtml", "-xml", "-stdout", "-i", "-zoom", String(ZOOM), "handout.pdf");
   return Math.min(...captures(xml, /<fontspec [^>]*size="(\d+)"/g)) / ZOOM;
 }
 
 try {
-  const [source] = captures(readFileSync("docs/guides/embedding.md", "utf8"), /```latex\n([^`]+)```/g);
+  const [source] = captures(
+    readFileSync("docs/guides/embedding.md", "utf8"),
+    /```latex\n([^`]+)```/g,
+  );
   writeFileSync(path.join(dir, "handout.tex"), source);
   for (const converter of Object.keys(CONVERTERS)) {
     const points = Math.min(...FIGURES.map((figure) => checkHandout(converter, figure)));
-    assert.ok(Number.isFinite(points) && points >= MIN_POINTS, `${converter}: the smallest label is ${points} pt`);
-    console.log(`latex: ${FIGURES.length} figures, smallest label ${points.toFixed(1)} pt (${converter}, pdflatex)`);
+    assert.ok(
+      Number.isFinite(points) && points >= MIN_POINTS,
+      `${converter}: the smallest label is ${points} pt`,
+    );
+    console.log(
+      `latex: ${FIGURES.length} figures, smallest label ${points.toFixed(1)} pt (${converter}, pdflatex)`,
+    );
   }
 } finally {
   rmSync(dir, { recursive: true });

@@ -12,8 +12,18 @@ import { DESKTOP, launch } from "../e2e/support/browser.mjs";
 import { serve } from "../e2e/support/server.mjs";
 
 const VISITS = 5;
-const QUERIES = ["", "?scenario=paused-holder&ui=min", "?scenario=paused-holder", "?lesson=two-holders&step=2&ui=min"];
-const SLOW = { offline: false, latency: 150, downloadThroughput: 1_638_400 / 8, uploadThroughput: 750_000 / 8 };
+const QUERIES = [
+  "",
+  "?scenario=paused-holder&ui=min",
+  "?scenario=paused-holder",
+  "?lesson=two-holders&step=2&ui=min",
+];
+const SLOW = {
+  offline: false,
+  latency: 150,
+  downloadThroughput: 1_638_400 / 8,
+  uploadThroughput: 750_000 / 8,
+};
 
 /** Loads the page uncached and returns the milliseconds until first paint and until ready. */
 async function visit(browser, url, slow) {
@@ -42,8 +52,13 @@ async function visit(browser, url, slow) {
 async function memory(browser) {
   const session = await browser.newBrowserCDPSession();
   const { processInfo } = await session.send("SystemInfo.getProcessInfo");
-  const kilobytes = ({ id }) => Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${id}/smaps_rollup`, "utf8"))[1]);
-  return processInfo.filter(({ type }) => type === "renderer").reduce((sum, renderer) => sum + kilobytes(renderer), 0) / 1024;
+  const kilobytes = ({ id }) =>
+    Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${id}/smaps_rollup`, "utf8"))[1]);
+  return (
+    processInfo
+      .filter(({ type }) => type === "renderer")
+      .reduce((sum, renderer) => sum + kilobytes(renderer), 0) / 1024
+  );
 }
 
 /** Scrolls through the chapter, and returns the megabytes that each further figure adds. */
@@ -63,7 +78,10 @@ async function memoryPerFigure(browser, url) {
 const median = (values) => [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)];
 const seconds = (milliseconds) => `${(milliseconds / 1000).toFixed(1)} s`;
 
-const { values: options, positionals: queries } = parseArgs({ options: { baseline: { type: "string" } }, allowPositionals: true });
+const { values: options, positionals: queries } = parseArgs({
+  options: { baseline: { type: "string" } },
+  allowPositionals: true,
+});
 const servers = [await serve(undefined, { gzip: true })];
 if (options.baseline) servers.push(await serve(path.resolve(options.baseline), { gzip: true }));
 const browser = await launch();
@@ -71,15 +89,24 @@ for (const query of queries.length > 0 ? queries : QUERIES) {
   for (const slow of [true, false]) {
     const visits = servers.map(() => []);
     for (let n = 0; n < VISITS; n++) {
-      for (const [index, { url }] of servers.entries()) visits[index].push(await visit(browser, url + query, slow));
+      for (const [index, { url }] of servers.entries())
+        visits[index].push(await visit(browser, url + query, slow));
     }
-    const [[seen], [ready, baseline]] = ["seen", "ready"].map((key) => visits.map((all) => median(all.map((times) => times[key]))));
-    const comparison = baseline ? `, ${(ready / baseline).toFixed(2)} of the baseline's ${seconds(baseline)}` : "";
-    console.log(`${query || "first visit"}, ${slow ? "slow" : "fast"}: first paint after ${seconds(seen)}, ready after ${seconds(ready)}${comparison}`);
+    const [[seen], [ready, baseline]] = ["seen", "ready"].map((key) =>
+      visits.map((all) => median(all.map((times) => times[key]))),
+    );
+    const comparison = baseline
+      ? `, ${(ready / baseline).toFixed(2)} of the baseline's ${seconds(baseline)}`
+      : "";
+    console.log(
+      `${query || "first visit"}, ${slow ? "slow" : "fast"}: first paint after ${seconds(seen)}, ready after ${seconds(ready)}${comparison}`,
+    );
   }
 }
 if (queries.length === 0 && process.platform === "linux") {
-  console.log(`chapter: ${(await memoryPerFigure(browser, servers[0].url)).toFixed(0)} MB for each figure`);
+  console.log(
+    `chapter: ${(await memoryPerFigure(browser, servers[0].url)).toFixed(0)} MB for each figure`,
+  );
 }
 await browser.close();
 for (const server of servers) await server.close();

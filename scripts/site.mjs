@@ -13,14 +13,17 @@ const fail = (reason) => {
 };
 
 const [site, current, ...builds] = process.argv.slice(2);
-if (!site || !current || builds.length === 0) fail("usage: node scripts/site.mjs SITE CURRENT BUILD…");
+if (!site || !current || builds.length === 0)
+  fail("usage: node scripts/site.mjs SITE CURRENT BUILD…");
 if (existsSync(site)) fail(`${site} already exists`);
 const names = builds.map((build) => path.basename(build));
-for (const name of names) if (!/^v\d+$/.test(name)) fail(`a build directory must be named v1, v2, …, not ${name}`);
+for (const name of names)
+  if (!/^v\d+$/.test(name)) fail(`a build directory must be named v1, v2, …, not ${name}`);
 if (!names.includes(current)) fail(`there is no build for ${current} among ${names.join(", ")}`);
 
 mkdirSync(site, { recursive: true });
-for (const build of builds) cpSync(build, path.join(site, path.basename(build)), { recursive: true });
+for (const build of builds)
+  cpSync(build, path.join(site, path.basename(build)), { recursive: true });
 
 // The redirect preserves the query and fragment, except in the no-script fallback.
 writeFileSync(
@@ -37,7 +40,8 @@ writeFileSync(
 `,
 );
 const notFoundPage = path.join(builds[names.indexOf(current)], "404.html");
-if (existsSync(notFoundPage)) writeFileSync(path.join(site, "404.html"), readFileSync(notFoundPage));
+if (existsSync(notFoundPage))
+  writeFileSync(path.join(site, "404.html"), readFileSync(notFoundPage));
 // Without this file, GitHub Pages omits files whose names begin with an underscore.
 writeFileSync(path.join(site, ".nojekyll"), "");
 console.log(`${site}: ${names.join(", ")}; the root redirects to ${current}`);

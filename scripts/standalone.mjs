@@ -18,5 +18,6 @@ if (!dist || !output) fail("usage: node scripts/standalone.mjs DIST OUT.html");
 const read = async (name) => new Blob([await readFile(path.join(dist, name))]);
 const file = await pack(read).catch((error) => fail(error.message));
 await writeFile(output, file.stream());
-if (file.size >= MAX_BYTES) fail(`${output} has ${file.size} bytes, but a release build must stay under ${MAX_BYTES}`);
+if (file.size >= MAX_BYTES)
+  fail(`${output} has ${file.size} bytes, but a release build must stay under ${MAX_BYTES}`);
 console.log(`${output}: ${file.size} bytes`);

@@ -22,7 +22,9 @@ export function compressModules(dir) {
 
 /** Minifies the style sheets and scripts that `html` links to. Returns it with minified inline scripts. */
 export function minifyPage(html, dir) {
-  for (const [, url, type] of html.matchAll(/<(?:link rel="stylesheet" href|script src)="([^"]+\.(css|js))"/g)) {
+  for (const [, url, type] of html.matchAll(
+    /<(?:link rel="stylesheet" href|script src)="([^"]+\.(css|js))"/g,
+  )) {
     const file = path.join(dir, path.posix.basename(url));
     writeFileSync(file, minify(readFileSync(file), type));
   }

@@ -5,7 +5,17 @@
   const NAME = "lease-timeline";
   const script = document.currentScript ?? document.querySelector('script[src*="embed.js"]');
   const BASE_URL = new URL(script?.dataset.page ?? ".", script?.src ?? location.href);
-  const SETTINGS = ["scenario", "variant", "lesson", "step", "ui", "edit", "view", "t", "workbench"];
+  const SETTINGS = [
+    "scenario",
+    "variant",
+    "lesson",
+    "step",
+    "ui",
+    "edit",
+    "view",
+    "t",
+    "workbench",
+  ];
   const MIN_HEIGHT = 120;
   const MAX_HEIGHT = 2000;
   /** A figure whose content is this many times taller than its reserved height grows anyway. */
@@ -66,11 +76,15 @@
       (entries) => entries.some((entry) => entry.isIntersecting) && this.load(),
       { rootMargin: "50% 0px" },
     );
-    #viewObserver = new IntersectionObserver((entries) => {
-      const { intersectionRect, boundingClientRect } = entries.at(-1);
-      this.#isInView = intersectionRect.height > IN_VIEW * Math.min(boundingClientRect.height, innerHeight);
-      this.#playIfSeen();
-    }, { threshold: Array.from({ length: 11 }, (_, tenths) => tenths / 10) });
+    #viewObserver = new IntersectionObserver(
+      (entries) => {
+        const { intersectionRect, boundingClientRect } = entries.at(-1);
+        this.#isInView =
+          intersectionRect.height > IN_VIEW * Math.min(boundingClientRect.height, innerHeight);
+        this.#playIfSeen();
+      },
+      { threshold: Array.from({ length: 11 }, (_, tenths) => tenths / 10) },
+    );
 
     constructor() {
       super();
@@ -87,9 +101,11 @@
 
     connectedCallback() {
       instances.add(this);
-      if (this.hasAttribute("height")) this.style.height = `${parseInt(this.getAttribute("height"))}px`;
+      if (this.hasAttribute("height"))
+        this.style.height = `${parseInt(this.getAttribute("height"), 10)}px`;
       this.#isSized ??= Boolean(this.style.height);
-      this.#isCued = this.hasAttribute("autoplay") && !matchMedia("(prefers-reduced-motion: reduce)").matches;
+      this.#isCued =
+        this.hasAttribute("autoplay") && !matchMedia("(prefers-reduced-motion: reduce)").matches;
       if (this.#isCued) this.#viewObserver.observe(this);
       this.#showPicture();
       const loading = this.getAttribute("loading");
@@ -121,7 +137,8 @@
     /** The frame's URL. */
     get url() {
       const url = new URL(this.getAttribute("src") ?? "", BASE_URL);
-      if (url.origin === BASE_URL.origin && url.pathname === BASE_URL.pathname) url.pathname += "frame.html";
+      if (url.origin === BASE_URL.origin && url.pathname === BASE_URL.pathname)
+        url.pathname += "frame.html";
       for (const name of SETTINGS) {
         if (this.hasAttribute(name)) url.searchParams.set(name, this.getAttribute(name));
       }
@@ -132,7 +149,9 @@
     }
 
     get #label() {
-      return this.getAttribute("label") ?? `Lease timeline ${this.getAttribute("scenario") ?? ""}`.trim();
+      return (
+        this.getAttribute("label") ?? `Lease timeline ${this.getAttribute("scenario") ?? ""}`.trim()
+      );
     }
 
     /** Shows the gallery's picture, unless the element has content. Keep in sync with `picture_name`. */
@@ -140,15 +159,24 @@
       const { searchParams, hash } = this.url;
       const scenario = searchParams.get("scenario");
       // A figure that is about to play must not show its ending first.
-      this.#fallback.classList.toggle("spoiler", this.#isCued && this.getAttribute("loading") !== "touch");
+      this.#fallback.classList.toggle(
+        "spoiler",
+        this.#isCued && this.getAttribute("loading") !== "touch",
+      );
       const hasPicture = Boolean(scenario) && !hash && !searchParams.has("lesson");
       const hasContent = this.childElementCount > 0;
-      this.toggleAttribute("still", hasContent ? Boolean(this.querySelector("img, svg")) : hasPicture);
+      this.toggleAttribute(
+        "still",
+        hasContent ? Boolean(this.querySelector("img, svg")) : hasPicture,
+      );
       if (hasContent || !hasPicture) return this.#picture.remove();
       const variant = searchParams.get("variant")?.replace(/[^a-z\d]/giu, "-");
       this.#picture.alt = this.#label;
       this.#picture.style.colorScheme = this.theme;
-      this.#picture.src = new URL(`pictures/${scenario}${variant ? `.${variant}` : ""}.svg`, BASE_URL);
+      this.#picture.src = new URL(
+        `pictures/${scenario}${variant ? `.${variant}` : ""}.svg`,
+        BASE_URL,
+      );
       this.#fallback.append(this.#picture);
     }
 
@@ -156,15 +184,22 @@
     load() {
       if (this.#frame || !this.isConnected) return;
       this.#nearObserver.disconnect();
-      if (this.#isCued || !this.hasAttribute("still")) this.#note.textContent = "Loading the timeline…";
-      this.#frame = create("iframe", { src: this.url, title: this.#label, allow: "clipboard-write" });
+      if (this.#isCued || !this.hasAttribute("still"))
+        this.#note.textContent = "Loading the timeline…";
+      this.#frame = create("iframe", {
+        src: this.url,
+        title: this.#label,
+        allow: "clipboard-write",
+      });
       // Messages are lost until the frame starts listening, so ping until it is ready.
       this.#frame.addEventListener("load", () => {
         this.#unansweredPings = 0;
         clearInterval(this.#timer);
         this.#timer = setInterval(() => {
           if (this.#unansweredPings++ < MAX_PINGS) return this.#post({ type: "ping" });
-          this.#fail(`The interactive timeline could not load from ${BASE_URL}. Check your connection.`);
+          this.#fail(
+            `The interactive timeline could not load from ${BASE_URL}. Check your connection.`,
+          );
         }, PING_INTERVAL_MS);
       });
       this.shadowRoot.prepend(this.#frame);
@@ -187,7 +222,10 @@
         this.#unload();
         this.load();
       };
-      this.#note.replaceChildren(`${message} `, create("button", { textContent: "Try again", onclick: retry }));
+      this.#note.replaceChildren(
+        `${message} `,
+        create("button", { textContent: "Try again", onclick: retry }),
+      );
     }
 
     #playIfSeen() {
@@ -236,25 +274,41 @@
         this.#fail(String(data.message));
       } else if (data.type === "resize" && Number.isFinite(data.height)) {
         this.#resize(data.height);
-      } else if (data.type === "change" && typeof data.verdict === "string" && Array.isArray(data.findings)) {
+      } else if (
+        data.type === "change" &&
+        typeof data.verdict === "string" &&
+        Array.isArray(data.findings)
+      ) {
         const findings = data.findings.filter((id) => typeof id === "string");
         const detail = { verdict: data.verdict, findings };
         if (typeof data.solved === "boolean") detail.solved = data.solved;
-        this.dispatchEvent(new CustomEvent("leaseline-change", { bubbles: true, composed: true, detail }));
+        this.dispatchEvent(
+          new CustomEvent("leaseline-change", { bubbles: true, composed: true, detail }),
+        );
       }
       return true;
     }
   }
 
   if (customElements.get(NAME)) return;
-  const syncTheme = () => instances.forEach((element) => element.syncTheme());
+  const syncTheme = () => {
+    for (const element of instances) element.syncTheme();
+  };
   const watchTheme = () => {
     const changes = new MutationObserver(syncTheme);
-    for (const element of [document.documentElement, document.body]) changes.observe(element, { attributes: true });
+    for (const element of [document.documentElement, document.body])
+      changes.observe(element, { attributes: true });
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", syncTheme);
     // A page may fade to its new colors, or load its style sheet late.
-    addEventListener("transitionend", ({ propertyName }) => propertyName === "color" && syncTheme());
-    document.addEventListener("load", ({ target }) => target.localName === "link" && syncTheme(), true);
+    addEventListener(
+      "transitionend",
+      ({ propertyName }) => propertyName === "color" && syncTheme(),
+    );
+    document.addEventListener(
+      "load",
+      ({ target }) => target.localName === "link" && syncTheme(),
+      true,
+    );
     syncTheme();
   };
   addEventListener("message", (event) => [...instances].some((element) => element.handle(event)));

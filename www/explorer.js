@@ -2,7 +2,8 @@
 // Returns a function that sends a request. `onResponse` receives each response, or null if the
 // search crashes or fails to load.
 window.leaselineExplorer = (onResponse) => {
-  const scriptUrl = () => new URL(document.querySelector("meta[name=explorer]").content, document.baseURI).href;
+  const scriptUrl = () =>
+    new URL(document.querySelector("meta[name=explorer]").content, document.baseURI).href;
   // A single HTML file starts the search from its archive (standalone.js).
   const explorer = window.leaselineFile?.explorer ?? {
     spawn: () => new Worker(scriptUrl(), { type: "module" }),

@@ -7,12 +7,14 @@
   const MIN_PNG_WIDTH = 2000;
   // XML 1.0 forbids these characters (section 2.2), but XMLSerializer passes them through.
   const NOT_XML = /[^\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu;
-  const RELOAD_ADVICE = "Check your connection and reload the page, because the site may have been updated.";
+  const RELOAD_ADVICE =
+    "Check your connection and reload the page, because the site may have been updated.";
   let objectUrl = "";
 
   // A sandbox without allow-downloads discards a download, and the page cannot tell. A tab can be
   // sandboxed too, which gives it the same origin, "null", that a local file has.
-  const mayBlockDownloads = window.top !== window || (window.origin === "null" && location.protocol !== "file:");
+  const mayBlockDownloads =
+    window.top !== window || (window.origin === "null" && location.protocol !== "file:");
   window.leaselineMayBlockDownloads = mayBlockDownloads;
 
   /** A failure to load a file of the site. */
@@ -62,7 +64,10 @@
     canvas.getContext("2d").drawImage(image, 0, 0, canvas.width, canvas.height);
     URL.revokeObjectURL(source);
     return new Promise((resolve, reject) => {
-      canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new Error("it is too large"))), "image/png");
+      canvas.toBlob(
+        (blob) => (blob ? resolve(blob) : reject(new Error("it is too large"))),
+        "image/png",
+      );
     });
   }
 
@@ -90,7 +95,10 @@
     for (const slide of slides) {
       const parts = { title: card.dataset.title, desc: slide.dataset.caption, style };
       const number = String(files.length + 1).padStart(2, "0");
-      files.push({ name: `${name}-${number}.${kind}`, blob: await toImage(slide.firstElementChild, kind, parts) });
+      files.push({
+        name: `${name}-${number}.${kind}`,
+        blob: await toImage(slide.firstElementChild, kind, parts),
+      });
     }
     const success = `Saved ${files.length} ${files.length === 1 ? "image" : "images"} in ${name}-story.zip.`;
     return download(await zip(files), `${name}-story.zip`, success);
@@ -108,16 +116,36 @@
     let entries = new Blob();
     let directory = new Blob();
     for (const file of files) {
-      const gzip = await new Response(file.blob.stream().pipeThrough(new CompressionStream("gzip"))).blob();
+      const gzip = await new Response(
+        file.blob.stream().pipeThrough(new CompressionStream("gzip")),
+      ).blob();
       const data = gzip.slice(GZIP_HEADER, -GZIP_TRAILER);
       const crc = gzip.slice(-GZIP_TRAILER, -GZIP_TRAILER + 4);
       const name = new Blob([file.name]);
-      const header = [u16(VERSION, UTF8_NAMES, DEFLATE, 0, JANUARY_1_1980), crc, u32(data.size, file.blob.size), u16(name.size, 0)];
+      const header = [
+        u16(VERSION, UTF8_NAMES, DEFLATE, 0, JANUARY_1_1980),
+        crc,
+        u32(data.size, file.blob.size),
+        u16(name.size, 0),
+      ];
       // The zeros are the comment's length, the disk number and the file attributes.
-      directory = new Blob([directory, "PK\x01\x02", u16(VERSION), ...header, u16(0, 0, 0), u32(0, entries.size), name]);
+      directory = new Blob([
+        directory,
+        "PK\x01\x02",
+        u16(VERSION),
+        ...header,
+        u16(0, 0, 0),
+        u32(0, entries.size),
+        name,
+      ]);
       entries = new Blob([entries, "PK\x03\x04", ...header, name, data]);
     }
-    const end = ["PK\x05\x06", u16(0, 0, files.length, files.length), u32(directory.size, entries.size), u16(0)];
+    const end = [
+      "PK\x05\x06",
+      u16(0, 0, files.length, files.length),
+      u32(directory.size, entries.size),
+      u16(0),
+    ];
     return new Blob([entries, directory, ...end], { type: "application/zip" });
   }
 
@@ -129,14 +157,17 @@
     link.href = objectUrl;
     link.download = name;
     link.click();
-    return mayBlockDownloads ? `Asked the browser to download ${name}. If no file appears, open Leaseline in its own tab and export it there.` : success;
+    return mayBlockDownloads
+      ? `Asked the browser to download ${name}. If no file appears, open Leaseline in its own tab and export it there.`
+      : success;
   }
 
   async function readSiteFile(name) {
     try {
       const response = await fetch(name);
       // Some hosts answer a request for a missing file with their home page.
-      if (response.ok && !response.headers.get("content-type")?.startsWith("text/html")) return await response.blob();
+      if (response.ok && !response.headers.get("content-type")?.startsWith("text/html"))
+        return await response.blob();
     } catch {
       // The browser's own message, such as "Failed to fetch", does not name the file.
     }
@@ -145,11 +176,16 @@
 
   /** Saves the single HTML file that a button's data describes, and returns a message for the user. */
   async function saveHtml({ standalone: contents, title, query, scenario }) {
-    const { pack } = await import(window.leaselineFile?.moduleUrl("standalone.js") ?? "./standalone.js").catch(() => {
+    const { pack } = await import(
+      window.leaselineFile?.moduleUrl("standalone.js") ?? "./standalone.js"
+    ).catch(() => {
       throw new LoadError("standalone.js");
     });
     const file = await pack(readSiteFile, { title: title || undefined, query, scenario });
-    const words = title.toLowerCase().slice(0, 60).match(/[\p{L}\p{M}\p{N}]+/gu) ?? ["leaseline", contents];
+    const words = title
+      .toLowerCase()
+      .slice(0, 60)
+      .match(/[\p{L}\p{M}\p{N}]+/gu) ?? ["leaseline", contents];
     const name = `${words.join("-")}.html`;
     return download(file, name, `Saved ${name} (${(file.size / 1e6).toFixed(1)}\u00a0MB).`);
   }
@@ -160,7 +196,9 @@
     const status = button.closest(".standalone").querySelector("[aria-live]");
     status.textContent = "Preparing the file…";
     button.setAttribute("aria-busy", "true");
-    status.textContent = await saveHtml(button.dataset).catch((error) => explain("Could not create the file", error));
+    status.textContent = await saveHtml(button.dataset).catch((error) =>
+      explain("Could not create the file", error),
+    );
     button.removeAttribute("aria-busy");
   });
 
@@ -173,6 +211,8 @@
     const { picture, story } = button.dataset;
     if (story) status.textContent = "Preparing the images…";
     const saved = story ? saveStory(card, figure, story) : savePicture(card, figure, picture);
-    status.textContent = await saved.catch((error) => explain(`Could not export the ${story ? "story" : "image"}`, error));
+    status.textContent = await saved.catch((error) =>
+      explain(`Could not export the ${story ? "story" : "image"}`, error),
+    );
   });
 })();

@@ -16,19 +16,30 @@
   addEventListener("pointerdown", () => (usesPointer = true), true);
 
   const belongsToHost = ({ key, target, ctrlKey, metaKey, altKey, shiftKey }) => {
-    if (ctrlKey || metaKey || altKey || shiftKey || document.querySelector(".is-presented")) return false;
-    if (PAGE_KEY.test(key)) return isOnSlide || (usesPointer && !document.querySelector(".lesson-page"));
-    return isOnSlide && usesPointer && OTHER_CLICKER_KEY.test(key) && !target.matches("input, select, textarea");
+    if (ctrlKey || metaKey || altKey || shiftKey || document.querySelector(".is-presented"))
+      return false;
+    if (PAGE_KEY.test(key))
+      return isOnSlide || (usesPointer && !document.querySelector(".lesson-page"));
+    return (
+      isOnSlide &&
+      usesPointer &&
+      OTHER_CLICKER_KEY.test(key) &&
+      !target.matches("input, select, textarea")
+    );
   };
 
-  addEventListener("keydown", (event) => {
-    if (event.key === "Tab") usesPointer = false;
-    if (!belongsToHost(event)) return;
-    event.stopImmediatePropagation();
-    callDeck("triggerKey", event.keyCode);
-    // Any other host ignores the message, and the key scrolls as usual.
-    if (!isOnSlide) return;
-    event.preventDefault();
-    parent.focus();
-  }, true);
+  addEventListener(
+    "keydown",
+    (event) => {
+      if (event.key === "Tab") usesPointer = false;
+      if (!belongsToHost(event)) return;
+      event.stopImmediatePropagation();
+      callDeck("triggerKey", event.keyCode);
+      // Any other host ignores the message, and the key scrolls as usual.
+      if (!isOnSlide) return;
+      event.preventDefault();
+      parent.focus();
+    },
+    true,
+  );
 })();

@@ -9,10 +9,12 @@
 const MANIFEST = "standalone.json";
 
 /** The digits of base 85. They exclude characters that are special in HTML or in page templates. */
-const DIGITS = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ!#$%()*+,-./:;=?@[]^_|~";
+const DIGITS =
+  "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ!#$%()*+,-./:;=?@[]^_|~";
 
 /** The file never uses the network. */
-const POLICY = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob: data:; style-src 'unsafe-inline'; img-src blob: data:; base-uri 'none'; form-action 'none'";
+const POLICY =
+  "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob: data:; style-src 'unsafe-inline'; img-src blob: data:; base-uri 'none'; form-action 'none'";
 
 /** Encodes every four bytes as five digits. The last group is padded with zeros. */
 function encode(bytes) {
@@ -29,7 +31,8 @@ function encode(bytes) {
 }
 
 /** Escapes text as ASCII, so that it survives a server that declares the wrong character set. */
-const escapeHtml = (text) => text.replace(/[^\w ]/gu, (character) => `&#${character.codePointAt(0)};`);
+const escapeHtml = (text) =>
+  text.replace(/[^\w ]/gu, (character) => `&#${character.codePointAt(0)};`);
 
 /**
  * Returns the HTML file as a Blob. `read` resolves a path in the site to a Blob.
@@ -43,11 +46,18 @@ export async function pack(read, { title = "Leaseline", query = "", scenario = "
   const names = [MANIFEST, ...styles, ...scripts, ...Object.values(programs).flat(), ...data];
   if (xzDecoder) names.push(xzDecoder);
   // Some hosts refuse to serve .xz files.
-  const readSmallest = (name) => (xzDecoder && name.endsWith(".wasm") ? read(`${name}.xz`).catch(() => read(name)) : read(name));
+  const readSmallest = (name) =>
+    xzDecoder && name.endsWith(".wasm") ? read(`${name}.xz`).catch(() => read(name)) : read(name);
   const contents = await Promise.all(names.map(readSmallest));
   const sizes = names.map((name, i) => [name, contents[i].size]);
-  const archive = new Blob([JSON.stringify({ manifest, query, scenario, sizes }), "\n", ...contents]);
-  const compressed = await new Response(archive.stream().pipeThrough(new CompressionStream("gzip"))).arrayBuffer();
+  const archive = new Blob([
+    JSON.stringify({ manifest, query, scenario, sizes }),
+    "\n",
+    ...contents,
+  ]);
+  const compressed = await new Response(
+    archive.stream().pipeThrough(new CompressionStream("gzip")),
+  ).arrayBuffer();
   const head = `<!doctype html>
 <html lang="en">
 <head>
@@ -82,20 +92,26 @@ export async function pack(read, { title = "Leaseline", query = "", scenario = "
 async function unpack(digits, length) {
   const text = document.getElementById("archive").textContent;
   const values = new Uint8Array(128);
-  [...digits].forEach((digit, value) => (values[digit.charCodeAt(0)] = value));
+  for (const [value, digit] of [...digits].entries()) values[digit.charCodeAt(0)] = value;
   const decoded = new DataView(new ArrayBuffer(Math.ceil(length / 4) * 4));
   for (let group = 0; group * 4 < length; group++) {
     let value = 0;
     for (let i = 0; i < 5; i++) value = value * 85 + values[text.charCodeAt(group * 5 + i)];
     decoded.setUint32(group * 4, value);
   }
-  const stream = new Response(decoded.buffer.slice(0, length)).body.pipeThrough(new DecompressionStream("gzip"));
-  const archive = new Uint8Array(await new Response(stream).arrayBuffer().catch(() => {
-    throw new Error("the file is damaged");
-  }));
+  const stream = new Response(decoded.buffer.slice(0, length)).body.pipeThrough(
+    new DecompressionStream("gzip"),
+  );
+  const archive = new Uint8Array(
+    await new Response(stream).arrayBuffer().catch(() => {
+      throw new Error("the file is damaged");
+    }),
+  );
   let offset = archive.indexOf("\n".charCodeAt(0)) + 1;
   const { sizes, ...index } = JSON.parse(new TextDecoder().decode(archive.subarray(0, offset)));
-  const files = new Map(sizes.map(([name, size]) => [name, archive.slice(offset, (offset += size))]));
+  const files = new Map(
+    sizes.map(([name, size]) => [name, archive.slice(offset, (offset += size))]),
+  );
   return { ...index, files };
 }
 
@@ -110,12 +126,16 @@ async function start({ manifest, query, scenario, files }) {
     const { XzReadableStream } = await import(moduleUrl(manifest.xzDecoder));
     return new Response(new XzReadableStream(new Response(bytes).body)).arrayBuffer();
   };
-  const load = async ([script, wasm]) => ({ url: moduleUrl(script), wasm: await decompress(files.get(wasm)) });
+  const load = async ([script, wasm]) => ({
+    url: moduleUrl(script),
+    wasm: await decompress(files.get(wasm)),
+  });
   const page = await load(manifest.programs.page);
   const explorer = await load(manifest.programs.explorer);
   const run = async ({ url, wasm }) => (await import(url)).default({ module_or_path: wasm });
 
-  window.fetch = async (name) => new Response(files.get(name), { status: files.has(name) ? 200 : 404 });
+  window.fetch = async (name) =>
+    new Response(files.get(name), { status: files.has(name) ? 200 : 404 });
   window.leaselineFile = {
     query,
     scenario,
@@ -124,13 +144,16 @@ async function start({ manifest, query, scenario, files }) {
       runHere: () => run(explorer),
       spawn() {
         const source = `onmessage = ({ data }) => (${run})(data).catch((error) => reportError(error));`;
-        const worker = new Worker(URL.createObjectURL(new Blob([source], { type: "text/javascript" })));
+        const worker = new Worker(
+          URL.createObjectURL(new Blob([source], { type: "text/javascript" })),
+        );
         worker.postMessage(explorer);
         return worker;
       },
     },
   };
-  const add = (tag, name) => document.head.append(Object.assign(document.createElement(tag), { textContent: text(name) }));
+  const add = (tag, name) =>
+    document.head.append(Object.assign(document.createElement(tag), { textContent: text(name) }));
   for (const name of manifest.styles) add("style", name);
   for (const name of manifest.scripts) add("script", name);
   await run(page);

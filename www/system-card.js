@@ -16,7 +16,12 @@ const typeset = (text) => text.replaceAll("`", "").replace(/(\d) (?=(?:m?s|row)\
 
 const statusIcon = (ran) => make("span", { class: ran ? "ran" : "not-run", "aria-hidden": "true" });
 const result = (ran, text) => make("li", {}, statusIcon(ran), make("span", {}, typeset(text)));
-const list = (results, ran = true) => make("ul", { class: "results" }, results.map((text) => result(ran, text)));
+const list = (results, ran = true) =>
+  make(
+    "ul",
+    { class: "results" },
+    results.map((text) => result(ran, text)),
+  );
 
 function facts(card) {
   const rows = [
@@ -26,34 +31,62 @@ function facts(card) {
     ["At expiry", card.at_expiry],
     ["The loser", card.loser],
   ];
-  return make("dl", {}, rows.map(([name, text]) => [make("dt", {}, name), make("dd", {}, typeset(text))]));
+  return make(
+    "dl",
+    {},
+    rows.map(([name, text]) => [make("dt", {}, name), make("dd", {}, typeset(text))]),
+  );
 }
 
 function conformance(card) {
   if (card.checked.length === 0) {
-    const text = "Not run: the simulation is based on the sources and was not tested against a real server.";
+    const text =
+      "Not run: the simulation is based on the sources and was not tested against a real server.";
     return [make("section", {}, make("h3", {}, "Checked"), list([text], false))];
   }
   const visible = Math.ceil(VISIBLE_RESULTS / card.checked.length);
   return card.checked.map(({ against, results, not_modeled: differences }) => {
     const others = results.slice(visible);
-    const more = others.length > 0 && make("details", {}, make("summary", {}, `${others.length} more`), list(others));
-    const notModeled = differences.length > 0 && make("details", {}, make("summary", {}, `${differences.length} not modeled`), list(differences, false));
-    return make("section", {}, make("h3", {}, `Checked against ${against}`), list(results.slice(0, visible)), more, notModeled);
+    const more =
+      others.length > 0 &&
+      make("details", {}, make("summary", {}, `${others.length} more`), list(others));
+    const notModeled =
+      differences.length > 0 &&
+      make(
+        "details",
+        {},
+        make("summary", {}, `${differences.length} not modeled`),
+        list(differences, false),
+      );
+    return make(
+      "section",
+      {},
+      make("h3", {}, `Checked against ${against}`),
+      list(results.slice(0, visible)),
+      more,
+      notModeled,
+    );
   });
 }
 
 /** Renders a snippet and its test result. `selected` is the language of the active tab. */
 const snippet = ({ code, client, language, result: outcome }, selected) => [
-  language !== selected && make("p", { class: "other-language" }, `Not written in ${selected} yet. In ${language}:`),
+  language !== selected &&
+    make("p", { class: "other-language" }, `Not written in ${selected} yet. In ${language}:`),
   make("pre", { tabindex: "0" }, make("code", {}, code)),
-  make("ul", { class: "results" }, result(Boolean(outcome), outcome ? `${outcome} Run with ${client}.` : "Not run.")),
+  make(
+    "ul",
+    { class: "results" },
+    result(Boolean(outcome), outcome ? `${outcome} Run with ${client}.` : "Not run."),
+  ),
 ];
 
 /** Renders tabs with arrow-key navigation. `render` returns the content for a tab index. */
 function tabs(label, id, names, first, render) {
   const panel = make("div", { role: "tabpanel", id });
-  const buttons = names.map((name) => make("button", { type: "button", role: "tab", class: "plain", "aria-controls": id }, name));
+  const buttons = names.map((name) =>
+    make("button", { type: "button", role: "tab", class: "plain", "aria-controls": id }, name),
+  );
   const show = (selected) => {
     buttons.forEach((button, n) => {
       button.setAttribute("aria-selected", String(n === selected));
@@ -79,7 +112,11 @@ function tabs(label, id, names, first, render) {
 
 /** Shortens a title to a tab label: "Check it in a database" becomes "Database". */
 function tabLabel(title) {
-  const [, article, name] = /^(?:Check it in|Without tokens:) (an? )?(.*)$/.exec(title) ?? [null, "", title];
+  const [, article, name] = /^(?:Check it in|Without tokens:) (an? )?(.*)$/.exec(title) ?? [
+    null,
+    "",
+    title,
+  ];
   return article ? name[0].toUpperCase() + name.slice(1) : name;
 }
 
@@ -89,16 +126,28 @@ let language = "Go";
 function code(snippets) {
   const inLanguage = (selected) => {
     // Fall back to any language if the snippet is missing in the selected language.
-    const findSnippet = (title) => snippets.find((sample) => sample.title === title && sample.language === selected) ?? snippets.find((sample) => sample.title === title);
+    const findSnippet = (title) =>
+      snippets.find((sample) => sample.title === title && sample.language === selected) ??
+      snippets.find((sample) => sample.title === title);
     const all = [...new Set(snippets.map((sample) => sample.title))].map(findSnippet);
-    const [get, check] = [true, false].map((getsToken) => all.filter((sample) => (sample.title === "Get the token") === getsToken));
+    const [get, check] = [true, false].map((getsToken) =>
+      all.filter((sample) => (sample.title === "Get the token") === getsToken),
+    );
     return [
       get.length > 0 && [make("h3", {}, "Get the token"), snippet(get[0], selected)],
       check.length > 0 && [
         make("h3", {}, "Check it where you write"),
-        tabs("Where you write", "card-check", check.map((sample) => tabLabel(sample.title)), 0, (n) => snippet(check[n], selected).filter(Boolean)),
+        tabs(
+          "Where you write",
+          "card-check",
+          check.map((sample) => tabLabel(sample.title)),
+          0,
+          (n) => snippet(check[n], selected).filter(Boolean),
+        ),
       ],
-    ].flat(Infinity).filter(Boolean);
+    ]
+      .flat(Infinity)
+      .filter(Boolean);
   };
   const languages = [...new Set(snippets.map((sample) => sample.language))].sort();
   if (languages.length < 2) return languages.map((only) => make("section", {}, inLanguage(only)));
@@ -108,8 +157,22 @@ function code(snippets) {
 }
 
 function sources(card) {
-  const link = (url) => make("li", {}, make("a", { href: url, target: "_blank", rel: "noopener" }, new URL(url).host.replace(/^www\./, "")));
-  return make("details", { class: "sources" }, make("summary", {}, "Sources"), make("ul", {}, card.sources.map(link)));
+  const link = (url) =>
+    make(
+      "li",
+      {},
+      make(
+        "a",
+        { href: url, target: "_blank", rel: "noopener" },
+        new URL(url).host.replace(/^www\./, ""),
+      ),
+    );
+  return make(
+    "details",
+    { class: "sources" },
+    make("summary", {}, "Sources"),
+    make("ul", {}, card.sources.map(link)),
+  );
 }
 
 customElements.define(
@@ -131,7 +194,14 @@ customElements.define(
           : [facts(card), ...conformance(card), ...code(card.snippets), sources(card)];
         this.replaceChildren(...parts.filter(Boolean));
       } catch {
-        if (this.getAttribute("system") === system) this.replaceChildren(make("p", {}, "This card could not be loaded. Check your connection and reload the page, because the site may have been updated."));
+        if (this.getAttribute("system") === system)
+          this.replaceChildren(
+            make(
+              "p",
+              {},
+              "This card could not be loaded. Check your connection and reload the page, because the site may have been updated.",
+            ),
+          );
       }
     }
   },

@@ -12,8 +12,13 @@ export async function axeViolations(page, tagsOrRules = TAGS) {
   if (await page.evaluate(() => !window.axe)) await page.evaluate(`${SOURCE};null`);
   return page.evaluate(async (runOnly) => {
     // Describing the elements that pass would take longer than checking them.
-    const { violations } = await window.axe.run({ exclude: "iframe" }, { runOnly, resultTypes: ["violations"] });
-    return violations.map(({ id, help, nodes }) => `${id}: ${help} (${nodes.map((node) => node.target).join(", ")})`);
+    const { violations } = await window.axe.run(
+      { exclude: "iframe" },
+      { runOnly, resultTypes: ["violations"] },
+    );
+    return violations.map(
+      ({ id, help, nodes }) => `${id}: ${help} (${nodes.map((node) => node.target).join(", ")})`,
+    );
   }, tagsOrRules);
 }
 

@@ -45,10 +45,27 @@ export function useBrowser(defaults = {}) {
   });
   /** Opens the page for one test. Errors and cross-origin requests fail the test unless
       `expectErrors` is set. Simulates a returning visitor unless `firstVisit` is set. */
-  return async function open(t, { query = "", hash = "", expectErrors = false, firstVisit = false, searches = defaults.searches, ...context } = {}) {
+  return async function open(
+    t,
+    {
+      query = "",
+      hash = "",
+      expectErrors = false,
+      firstVisit = false,
+      searches = defaults.searches,
+      ...context
+    } = {},
+  ) {
     const { origin } = new URL(shared.server.url);
-    const storageState = { cookies: [], origins: firstVisit ? [] : [{ origin, localStorage: [SAVED_DRAFT] }] };
-    const browserContext = await shared.browser.newContext({ viewport: DESKTOP, storageState, ...context });
+    const storageState = {
+      cookies: [],
+      origins: firstVisit ? [] : [{ origin, localStorage: [SAVED_DRAFT] }],
+    };
+    const browserContext = await shared.browser.newContext({
+      viewport: DESKTOP,
+      storageState,
+      ...context,
+    });
     const page = await browserContext.newPage();
     const errors = collectErrors(page, origin);
     if (!searches) await browserContext.addInitScript(disableSearch);
@@ -67,12 +84,14 @@ export function useBrowser(defaults = {}) {
 function collectErrors(page, origin) {
   const errors = [];
   page.on("console", (message) => {
-    if (["error", "warning"].includes(message.type())) errors.push(`${message.type()}: ${message.text()}`);
+    if (["error", "warning"].includes(message.type()))
+      errors.push(`${message.type()}: ${message.text()}`);
   });
   page.on("pageerror", (error) => errors.push(`uncaught: ${error}`));
   page.on("request", (request) => {
     const url = new URL(request.url());
-    if (url.origin !== origin && !["blob:", "data:", "file:"].includes(url.protocol)) errors.push(`request to ${url}`);
+    if (url.origin !== origin && !["blob:", "data:", "file:"].includes(url.protocol))
+      errors.push(`request to ${url}`);
   });
   page.on("response", (response) => {
     if (response.status() >= 400) errors.push(`${response.status()} for ${response.url()}`);

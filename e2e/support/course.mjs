@@ -2,13 +2,25 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 
-const NAMES = ["two-holders", "crashed-holder", "renew-every-third", "check-then-write", "two-holders-fenced",
-  "stop-before-expiry", "billing-twice", "forgotten-counter", "old-leader", "challenges"];
+const NAMES = [
+  "two-holders",
+  "crashed-holder",
+  "renew-every-third",
+  "check-then-write",
+  "two-holders-fenced",
+  "stop-before-expiry",
+  "billing-twice",
+  "forgotten-counter",
+  "old-leader",
+  "challenges",
+];
 
 /** The lessons in teaching order, as `{ name, title, steps }`. */
 export const COURSE = NAMES.map((name, index) => {
   const file = `${String(index + 1).padStart(2, "0")}-${name}.json`;
-  const { title, lesson } = JSON.parse(readFileSync(new URL(`../../scenarios/course/${file}`, import.meta.url), "utf8"));
+  const { title, lesson } = JSON.parse(
+    readFileSync(new URL(`../../scenarios/course/${file}`, import.meta.url), "utf8"),
+  );
   return { name, title: title.replaceAll("'", "’"), steps: lesson.steps };
 });
 
@@ -33,7 +45,10 @@ async function answerQuestion(page, input, { ask, label }) {
   };
   for (const choice of ask.filter(({ right }) => !right)) {
     await give(choice);
-    assert.equal(await page.getByTestId("result").innerText(), `Not yet. ${choice.reply.replaceAll("'", "’")}`);
+    assert.equal(
+      await page.getByTestId("result").innerText(),
+      `Not yet. ${choice.reply.replaceAll("'", "’")}`,
+    );
   }
   await give(ask.find(({ right }) => right));
 }
@@ -42,7 +57,9 @@ async function answerQuestion(page, input, { ask, label }) {
 async function setControls(page, input, { controls, answer }) {
   const isInAnswer = ([pointer, value]) => (answer[pointer] ?? null) === value;
   for (const { path, label, options } of controls) {
-    const chosen = options?.find(({ value, set }) => Object.entries(set ?? { [path]: value }).every(isInAnswer));
+    const chosen = options?.find(({ value, set }) =>
+      Object.entries(set ?? { [path]: value }).every(isInAnswer),
+    );
     if (chosen) await input.press(page, option(page, label, chosen.label));
     // Two controls can share one handle, which has the pointer of only one of them.
     if (!options && path in answer && (await handle(page, path).count())) {
@@ -56,10 +73,15 @@ export async function solve(page, input, { task: first, then = [] }) {
   for (const [index, task] of [first, ...then].entries()) {
     assert.equal(await page.getByTestId("task").getAttribute("data-stage"), String(index + 1));
     assert.notEqual(await taskState(page), "solved");
-    assert.equal(await page.getByTestId("task-field").count(), 0, "every control is in the drawing");
+    assert.equal(
+      await page.getByTestId("task-field").count(),
+      0,
+      "every control is in the drawing",
+    );
     if (task.ask) await answerQuestion(page, input, task);
     if (task.answer) await setControls(page, input, task);
-    if (task.playhead) await input.slide(page, page.getByTestId("playhead"), sliderValue(task.playhead.min));
+    if (task.playhead)
+      await input.slide(page, page.getByTestId("playhead"), sliderValue(task.playhead.min));
     if (task.attack || task.expect?.protected) await input.press(page, page.getByTestId("attack"));
   }
   assert.equal(await taskState(page), "solved", await page.getByTestId("task").innerText());

@@ -7,12 +7,15 @@ import { center, pointAt } from "./leaseline.mjs";
 /** Calls `nudge` with 1 (right) or -1 (left) until a slider reaches or passes `target`. The second
     argument of `nudge` estimates how many more of the previous nudge it takes to get there. */
 async function approach(slider, target, nudge) {
-  const read = () => slider.evaluateAll(async ([element]) => {
-    // Waiting until the page is idle would also wait for each key press to be committed.
-    await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
-    if (!element?.isConnected) return [];
-    return [element.ariaValueNow, element.ariaValueMax, element.dataset.direction ?? 1].map(Number);
-  });
+  const read = () =>
+    slider.evaluateAll(async ([element]) => {
+      // Waiting until the page is idle would also wait for each key press to be committed.
+      await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
+      if (!element?.isConnected) return [];
+      return [element.ariaValueNow, element.ariaValueMax, element.dataset.direction ?? 1].map(
+        Number,
+      );
+    });
   let [value, max, direction] = await read();
   const goal = Math.min(target, max);
   const sign = Math.sign(goal - value);
@@ -43,7 +46,11 @@ const gestures = (hold) => ({
   /** Drags between two points; `during` runs before the release. */
   async stroke(page, from, to, during = async () => {}) {
     const pointer = await hold(page, from);
-    for (const part of [0.2, 0.5, 1]) await pointer.move({ x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part });
+    for (const part of [0.2, 0.5, 1])
+      await pointer.move({
+        x: from.x + (to.x - from.x) * part,
+        y: from.y + (to.y - from.y) * part,
+      });
     await idle(page);
     await during();
     await pointer.release();
@@ -90,10 +97,11 @@ export const mouse = {
 /** Presses Tab or Shift+Tab until the element has focus. Fails if it is unreachable. */
 async function tabTo(page, locator) {
   const element = await locator.elementHandle();
-  const nextKey = () => element.evaluate((element) => {
-    const position = document.activeElement.compareDocumentPosition(element);
-    return position && (position & Node.DOCUMENT_POSITION_PRECEDING ? "Shift+Tab" : "Tab");
-  });
+  const nextKey = () =>
+    element.evaluate((element) => {
+      const position = document.activeElement.compareDocumentPosition(element);
+      return position && (position & Node.DOCUMENT_POSITION_PRECEDING ? "Shift+Tab" : "Tab");
+    });
   for (let n = 0, key; (key = await nextKey()); n++) {
     assert.ok(n < 60, `the Tab key does not reach ${locator}`);
     await page.keyboard.press(key);
@@ -111,7 +119,9 @@ export const keyboard = {
     let steps = 1;
     await approach(slider, target, (side, remaining) => {
       steps = remaining * steps >= 10 ? 10 : 1;
-      return page.keyboard.press(`${steps > 1 ? "Shift+" : ""}${side > 0 ? "ArrowRight" : "ArrowLeft"}`);
+      return page.keyboard.press(
+        `${steps > 1 ? "Shift+" : ""}${side > 0 ? "ArrowRight" : "ArrowLeft"}`,
+      );
     });
     await idle(page);
   },
@@ -121,9 +131,13 @@ export const keyboard = {
 /** Puts a finger on the screen and returns `{ move, release }`. */
 export async function holdFinger(page, from) {
   const session = await page.context().newCDPSession(page);
-  const send = (type, at) => session.send("Input.dispatchTouchEvent", { type, touchPoints: at ? [at] : [] });
+  const send = (type, at) =>
+    session.send("Input.dispatchTouchEvent", { type, touchPoints: at ? [at] : [] });
   await send("touchStart", from);
-  return { move: (to) => send("touchMove", to), release: () => send("touchEnd").then(() => session.detach()) };
+  return {
+    move: (to) => send("touchMove", to),
+    release: () => send("touchEnd").then(() => session.detach()),
+  };
 }
 
 /** Drags on the screen with a finger. */

@@ -21,10 +21,12 @@ export async function center(locator) {
 export async function pixelsPerSecond(page, pause, duration) {
   // Avoid `center`, which could scroll between the two measurements.
   const [start, end] = await Promise.all(
-    ["start", "end"].map((which) => page.getByTestId(`${pause}-${which}`).evaluate((element) => {
-      const { left, right, top, bottom } = element.getBoundingClientRect();
-      return { x: (left + right) / 2, y: (top + bottom) / 2 };
-    })),
+    ["start", "end"].map((which) =>
+      page.getByTestId(`${pause}-${which}`).evaluate((element) => {
+        const { left, right, top, bottom } = element.getBoundingClientRect();
+        return { x: (left + right) / 2, y: (top + bottom) / 2 };
+      }),
+    ),
   );
   return { x: (end.x - start.x) / duration, y: (end.y - start.y) / duration };
 }
@@ -35,7 +37,8 @@ export async function drag(page, locator, by, during = async () => {}) {
   await page.mouse.move(from.x, from.y);
   await page.mouse.down();
   // Every move costs a frame, so three moves stand for the start, the middle and the end.
-  for (const part of [0.1, 0.5, 1]) await page.mouse.move(from.x + by.x * part, from.y + by.y * part);
+  for (const part of [0.1, 0.5, 1])
+    await page.mouse.move(from.x + by.x * part, from.y + by.y * part);
   await idle(page);
   await during();
   await page.mouse.up();
@@ -43,10 +46,12 @@ export async function drag(page, locator, by, during = async () => {}) {
 }
 
 /** Returns the value of a handle in the drawing, in seconds. */
-export const seconds = async (page, testId) => Number(await page.getByTestId(testId).first().getAttribute("aria-valuenow"));
+export const seconds = async (page, testId) =>
+  Number(await page.getByTestId(testId).first().getAttribute("aria-valuenow"));
 
 /** Returns the times at which a pause starts and ends. */
-export const period = (page, pause) => Promise.all(["start", "end"].map((edge) => seconds(page, `${pause}-${edge}`)));
+export const period = (page, pause) =>
+  Promise.all(["start", "end"].map((edge) => seconds(page, `${pause}-${edge}`)));
 
 /** Returns the point on a lane's line at a time. The time axis must show the whole run. */
 export async function pointAt(page, lane, time) {
@@ -54,17 +59,24 @@ export async function pointAt(page, lane, time) {
   await line.scrollIntoViewIfNeeded();
   const { x, y, width, height } = await line.boundingBox();
   const part = time / Number(await page.getByTestId("time-axis").getAttribute("aria-valuemax"));
-  return width > height ? { x: x + part * width, y: y + height / 2 } : { x: x + width / 2, y: y + part * height };
+  return width > height
+    ? { x: x + part * width, y: y + height / 2 }
+    : { x: x + width / 2, y: y + part * height };
 }
 
 /** Opens the menu or `<details>` that contains the element. */
 export async function reveal(page, testId) {
-  const opener = await page.getByTestId(testId).first().evaluateHandle((element) => {
-    const menu = element.closest("[popover]:not(:popover-open)");
-    if (menu) return document.querySelector(`[popovertarget=${menu.id}]`);
-    const fold = (element.closest("summary")?.parentElement ?? element).parentElement.closest("details:not([open])");
-    return fold?.querySelector("summary");
-  });
+  const opener = await page
+    .getByTestId(testId)
+    .first()
+    .evaluateHandle((element) => {
+      const menu = element.closest("[popover]:not(:popover-open)");
+      if (menu) return document.querySelector(`[popovertarget=${menu.id}]`);
+      const fold = (element.closest("summary")?.parentElement ?? element).parentElement.closest(
+        "details:not([open])",
+      );
+      return fold?.querySelector("summary");
+    });
   if (!opener.asElement()) return;
   await opener.click();
   await idle(page);

@@ -29,8 +29,16 @@ export async function serve(root = DIST, { gzip = false, overrides = {} } = {}) 
   const server = createServer(async (request, response) => {
     const { pathname } = new URL(request.url, "http://localhost");
     requests.push(pathname);
-    const relativePath = pathname.startsWith(BASE_PATH) ? decodeURIComponent(pathname.slice(BASE_PATH.length)) : null;
-    const file = relativePath === null ? null : path.join(root, /(^|\/)$/.test(relativePath) ? `${relativePath}index.html` : relativePath);
+    const relativePath = pathname.startsWith(BASE_PATH)
+      ? decodeURIComponent(pathname.slice(BASE_PATH.length))
+      : null;
+    const file =
+      relativePath === null
+        ? null
+        : path.join(
+            root,
+            /(^|\/)$/.test(relativePath) ? `${relativePath}index.html` : relativePath,
+          );
     try {
       if (!file?.startsWith(root)) throw new Error("outside");
       const plain = overrides[relativePath] ?? (await readFile(file));
@@ -38,7 +46,11 @@ export async function serve(root = DIST, { gzip = false, overrides = {} } = {}) 
       const body = compressed.get(file) ?? plain;
       // Send the same CORS header as GitHub Pages. A sandboxed frame has an opaque origin, so all
       // of its requests are cross-origin.
-      response.writeHead(200, { "access-control-allow-origin": "*", "content-type": TYPES[path.extname(file)] ?? "application/octet-stream", ...(gzip && { "content-encoding": "gzip" }) });
+      response.writeHead(200, {
+        "access-control-allow-origin": "*",
+        "content-type": TYPES[path.extname(file)] ?? "application/octet-stream",
+        ...(gzip && { "content-encoding": "gzip" }),
+      });
       response.end(body);
     } catch {
       response.writeHead(404, { "content-type": "text/plain" });

@@ -56,6 +56,7 @@ run_tests() {
   : >"$LOG"
   trap 'stop_page_build; summary' EXIT
   step "Formatting" cargo fmt --all --check
+  step "Formatting and lints of JavaScript and CSS" biome ci --error-on-warnings
   # Includes the page, which also compiles natively.
   local cargo=(env "RUSTC_WORKSPACE_WRAPPER=$PWD/scripts/dev/rustc-with-lints" cargo)
   step "Native build and lints" "${cargo[@]}" build --workspace --all-targets

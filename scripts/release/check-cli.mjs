@@ -3,7 +3,17 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { test } from "node:test";
-import { CLI_FOLDER, EXECUTABLE, FILES, RELEASE_DIR, TAR, VERSION, emptyDirectory, run, sha256 } from "./files.mjs";
+import {
+  CLI_FOLDER,
+  EXECUTABLE,
+  FILES,
+  RELEASE_DIR,
+  TAR,
+  VERSION,
+  emptyDirectory,
+  run,
+  sha256,
+} from "./files.mjs";
 
 test("the command line tool runs, searches and draws with nothing on PATH", () => {
   const cwd = emptyDirectory();
@@ -19,7 +29,13 @@ test("the command line tool runs, searches and draws with nothing on PATH", () =
 });
 
 test("every file matches its checksum", () => {
-  const lines = readFileSync(FILES.checksums, "utf8").trim().split("\n").map((line) => line.split("  "));
+  const lines = readFileSync(FILES.checksums, "utf8")
+    .trim()
+    .split("\n")
+    .map((line) => line.split("  "));
   const names = readdirSync(RELEASE_DIR).filter((name) => name !== path.basename(FILES.checksums));
-  assert.deepEqual(lines, names.sort().map((name) => [sha256(path.join(RELEASE_DIR, name)), name]));
+  assert.deepEqual(
+    lines,
+    names.sort().map((name) => [sha256(path.join(RELEASE_DIR, name)), name]),
+  );
 });

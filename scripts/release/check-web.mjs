@@ -18,7 +18,8 @@ after(() => browser.close());
 // Leave only these programs on PATH.
 const programs = emptyDirectory();
 symlinkSync(process.execPath, path.join(programs, "node"));
-for (const name of ["npm", "unzip"]) symlinkSync(run("sh", ["-c", `command -v ${name}`]).trim(), path.join(programs, name));
+for (const name of ["npm", "unzip"])
+  symlinkSync(run("sh", ["-c", `command -v ${name}`]).trim(), path.join(programs, name));
 process.env.PATH = programs;
 
 async function host(t, directory) {
@@ -49,7 +50,8 @@ async function learnAndSearch(url) {
     }
   });
   await visit(`${url}?scenario=paused-holder&variant=fencing%20off&page=check`, (page) =>
-    page.locator("[data-testid^=remedy-][data-answer=protected]").first().waitFor());
+    page.locator("[data-testid^=remedy-][data-answer=protected]").first().waitFor(),
+  );
 }
 
 function installPackage() {
@@ -62,7 +64,10 @@ function installPackage() {
 test("the site works on a static server", async (t) => {
   const cwd = emptyDirectory();
   run("unzip", ["-q", FILES.site], { cwd });
-  assert.match(readFileSync(path.join(cwd, "leaseline/THIRD-PARTY-LICENSES.txt"), "utf8"), /^yew v/m);
+  assert.match(
+    readFileSync(path.join(cwd, "leaseline/THIRD-PARTY-LICENSES.txt"), "utf8"),
+    /^yew v/m,
+  );
   await learnAndSearch(`${await host(t, cwd)}leaseline/`);
 });
 
@@ -73,22 +78,39 @@ test("the course works offline from a file", async () => {
 });
 
 test("the npm package can be imported on a server", () => {
-  run("node", ["--input-type=module", "--eval", 'import { define } from "lease-timeline"; await define();'], { cwd: installPackage() });
+  run(
+    "node",
+    ["--input-type=module", "--eval", 'import { define } from "lease-timeline"; await define();'],
+    { cwd: installPackage() },
+  );
 });
 
 test("a TypeScript program that uses the npm package compiles and runs", async (t) => {
   const cwd = installPackage();
   cpSync("scripts/release/consumer.ts", path.join(cwd, "consumer.ts"));
-  run(TSC, ["--strict", "--module", "nodenext", "--target", "es2022", "consumer.ts"], { cwd, stdio: "inherit" });
-  writeFileSync(path.join(cwd, "index.html"), `<!doctype html>
+  run(TSC, ["--strict", "--module", "nodenext", "--target", "es2022", "consumer.ts"], {
+    cwd,
+    stdio: "inherit",
+  });
+  writeFileSync(
+    path.join(cwd, "index.html"),
+    `<!doctype html>
     <link rel="icon" href="data:,">
     <script type="importmap">{ "imports": { "lease-timeline": "./node_modules/lease-timeline/index.js" } }</script>
-    <script type="module" src="consumer.js"></script>`);
+    <script type="module" src="consumer.js"></script>`,
+  );
   await visit(await host(t, cwd), async (page) => {
     // Like a bundler's development server, refuse to serve the site's directory URL.
-    await page.route(({ pathname }) => pathname.endsWith("/site/"), (route) => route.abort());
+    await page.route(
+      ({ pathname }) => pathname.endsWith("/site/"),
+      (route) => route.abort(),
+    );
     await page.reload();
-    await page.locator("lease-timeline[live]").frameLocator("iframe").getByTestId("fencing").click();
+    await page
+      .locator("lease-timeline[live]")
+      .frameLocator("iframe")
+      .getByTestId("fencing")
+      .click();
     await page.waitForFunction(() => document.title === "violated");
   });
 });

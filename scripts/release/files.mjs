@@ -8,7 +8,9 @@ import path from "node:path";
 const IS_WINDOWS = process.platform === "win32";
 const SYSTEM = { darwin: "macos", win32: "windows" }[process.platform] ?? process.platform;
 
-export const VERSION = readFileSync("Cargo.toml", "utf8").match(/^\[workspace\.package\]\s+version = "(.+)"/m)[1];
+export const VERSION = readFileSync("Cargo.toml", "utf8").match(
+  /^\[workspace\.package\]\s+version = "(.+)"/m,
+)[1];
 export const RELEASE_DIR = path.resolve("release");
 export const CLI_FOLDER = `leaseline-${VERSION}-${SYSTEM}-${process.arch}`;
 export const EXECUTABLE = IS_WINDOWS ? "leaseline.exe" : "leaseline";
@@ -28,7 +30,12 @@ export const FILES = {
 
 /** Runs a program and returns its output. Throws if the program fails. */
 export const run = (program, args, options) =>
-  execFileSync(program, args, { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"], maxBuffer: 1e8, ...options });
+  execFileSync(program, args, {
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "inherit"],
+    maxBuffer: 1e8,
+    ...options,
+  });
 
 export const sha256 = (file) => createHash("sha256").update(readFileSync(file)).digest("hex");
 

@@ -9,7 +9,9 @@ function licenseTexts({ manifest_path, license, authors, repository }) {
     .filter((entry) => entry.isFile() && /^(licen[cs]e|copying|copyright|notice)/i.test(entry.name))
     .map((entry) => readFileSync(path.join(directory, entry.name), "utf8").trim());
   // Some crates are published without their license files.
-  return texts.length > 0 ? texts : [[`Licensed under ${license}.`, ...authors, repository].join("\n")];
+  return texts.length > 0
+    ? texts
+    : [[`Licensed under ${license}.`, ...authors, repository].join("\n")];
 }
 
 /**
@@ -17,7 +19,13 @@ function licenseTexts({ manifest_path, license, authors, repository }) {
  * `packages` comes from `cargo metadata`.
  */
 export function thirdPartyNotices(packages, selection) {
-  const tree = run("cargo", ["tree", "--locked", "--edges=normal,no-proc-macro", "--prefix=none", ...selection]);
+  const tree = run("cargo", [
+    "tree",
+    "--locked",
+    "--edges=normal,no-proc-macro",
+    "--prefix=none",
+    ...selection,
+  ]);
   const linked = new Set(tree.match(/^\S+ v\S+/gm));
   const cratesByText = new Map();
   for (const crate of packages) {
@@ -28,7 +36,8 @@ export function thirdPartyNotices(packages, selection) {
     }
   }
   const sections = [...cratesByText].map(([text, crates]) => `${crates.join("\n")}\n\n${text}\n`);
-  const heading = "Leaseline includes Rust's standard library (MIT OR Apache-2.0) and the following crates.\n";
+  const heading =
+    "Leaseline includes Rust's standard library (MIT OR Apache-2.0) and the following crates.\n";
   return [heading, ...sections].join(`\n${"=".repeat(80)}\n`);
 }
 
@@ -36,7 +45,9 @@ export function thirdPartyNotices(packages, selection) {
 export function xzDecoderNotice() {
   const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), "utf8");
   const { version, license, author } = JSON.parse(read("node_modules/xz-decompress/package.json"));
-  const [credits] = read("node_modules/xz-decompress/dist/package/xz-decompress.js").match(/\/\*![^]*?\*\//);
-  const [terms] = read("LICENSE-MIT").match(/Permission is hereby granted[^]*/);
+  const [credits] = read("node_modules/xz-decompress/dist/package/xz-decompress.js").match(
+    /\/\*![\s\S]*?\*\//,
+  );
+  const [terms] = read("LICENSE-MIT").match(/Permission is hereby granted[\s\S]*/);
   return `\n${"=".repeat(80)}\nxz-decompress v${version} (${license}), an npm package by ${author}\n\n${credits}\n\n${terms}`;
 }

@@ -1,14 +1,34 @@
 // Packs finished builds into release/, replacing its contents. See `./dev release`.
 //
 //   node scripts/release/pack.mjs [--cli-only]
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { CLI_FOLDER, EXECUTABLE, FILES, RELEASE_DIR, TAR, VERSION, emptyDirectory, run, sha256 } from "./files.mjs";
+import {
+  CLI_FOLDER,
+  EXECUTABLE,
+  FILES,
+  RELEASE_DIR,
+  TAR,
+  VERSION,
+  emptyDirectory,
+  run,
+  sha256,
+} from "./files.mjs";
 import { thirdPartyNotices, xzDecoderNotice } from "./notices.mjs";
 
 const { values: options } = parseArgs({ options: { "cli-only": { type: "boolean" } } });
-const { packages, target_directory: targetDirectory } = JSON.parse(run("cargo", ["metadata", "--locked", "--format-version=1"]));
+const { packages, target_directory: targetDirectory } = JSON.parse(
+  run("cargo", ["metadata", "--locked", "--format-version=1"]),
+);
 const staging = emptyDirectory();
 
 /** Fills a staging folder with the licenses and with `contents`, which maps names to source paths. */
@@ -24,12 +44,19 @@ function stage(folder, notices, contents) {
 
 function packCli() {
   const notices = thirdPartyNotices(packages, ["--package=leaseline-cli"]);
-  stage(CLI_FOLDER, notices, { [EXECUTABLE]: path.join(targetDirectory, "release", EXECUTABLE), docs: "docs" });
+  stage(CLI_FOLDER, notices, {
+    [EXECUTABLE]: path.join(targetDirectory, "release", EXECUTABLE),
+    docs: "docs",
+  });
   run(TAR, ["-acf", FILES.cli, CLI_FOLDER], { cwd: staging });
 }
 
 function packSite(notices) {
-  stage("leaseline", notices, { ".": "dist", docs: "docs", "README.txt": "scripts/release/site-readme.txt" });
+  stage("leaseline", notices, {
+    ".": "dist",
+    docs: "docs",
+    "README.txt": "scripts/release/site-readme.txt",
+  });
   run("zip", ["-qrX9", FILES.site, "leaseline"], { cwd: staging });
 }
 
@@ -44,7 +71,9 @@ rmSync(RELEASE_DIR, { recursive: true, force: true });
 mkdirSync(RELEASE_DIR);
 packCli();
 if (!options["cli-only"]) {
-  const notices = thirdPartyNotices(packages, ["--package=leaseline-web", "--target=wasm32-unknown-unknown"]) + xzDecoderNotice();
+  const notices =
+    thirdPartyNotices(packages, ["--package=leaseline-web", "--target=wasm32-unknown-unknown"]) +
+    xzDecoderNotice();
   packSite(notices);
   packNpm(notices);
   run(process.execPath, ["scripts/standalone.mjs", "dist", FILES.course]);

@@ -6,12 +6,14 @@
   const root = document.documentElement;
   const isFramed = parent !== window;
   const isReady = () => root.dataset.leaseline === "ready";
-  const post = (message) => isFramed && parent.postMessage({ leaseline: { v: 1, ...message } }, "*");
+  const post = (message) =>
+    isFramed && parent.postMessage({ leaseline: { v: 1, ...message } }, "*");
 
   let failure = null;
 
   function explainFailure() {
-    if (!window.WebAssembly) return "This browser has WebAssembly turned off. Turn it on, or use another browser.";
+    if (!window.WebAssembly)
+      return "This browser has WebAssembly turned off. Turn it on, or use another browser.";
     if (window.origin === "null") {
       return "This frame is sandboxed. Its author can add allow-same-origin to the sandbox, or host Leaseline with CORS.";
     }
@@ -24,9 +26,17 @@
     failure = message;
     root.dataset.failed = "";
     document.getElementById("load-failure")?.remove();
-    const alert = Object.assign(document.createElement("p"), { id: "load-failure", textContent: `${message} ` });
+    const alert = Object.assign(document.createElement("p"), {
+      id: "load-failure",
+      textContent: `${message} `,
+    });
     alert.setAttribute("role", "alert");
-    alert.append(Object.assign(document.createElement("button"), { textContent: "Try again", onclick: () => location.reload() }));
+    alert.append(
+      Object.assign(document.createElement("button"), {
+        textContent: "Try again",
+        onclick: () => location.reload(),
+      }),
+    );
     document.body.prepend(alert);
     // Nothing in the placeholder can be dragged now.
     for (const label of document.querySelectorAll("#first-paint text")) {
@@ -43,7 +53,12 @@
   };
   window.leaselineFailed = reportLoadFailure;
   addEventListener("error", ({ target }) => target.type === "module" && reportLoadFailure(), true);
-  setTimeout(() => failure ?? showFailure("The interactive timeline is still loading. Your connection may be slow."), PATIENCE_MS);
+  setTimeout(
+    () =>
+      failure ??
+      showFailure("The interactive timeline is still loading. Your connection may be slow."),
+    PATIENCE_MS,
+  );
   new MutationObserver(() => {
     delete root.dataset.failed;
     document.getElementById("load-failure")?.remove();
@@ -54,7 +69,9 @@
   function naturalHeight() {
     const frame = document.querySelector("#app > .frame");
     if (!frame) return Math.ceil(document.getElementById("app").offsetHeight);
-    const rows = [...frame.children].filter((row) => !["absolute", "fixed"].includes(getComputedStyle(row).position));
+    const rows = [...frame.children].filter(
+      (row) => !["absolute", "fixed"].includes(getComputedStyle(row).position),
+    );
     let height = rows.reduce((sum, row) => sum + row.getBoundingClientRect().height, 0);
     for (const drawing of frame.querySelectorAll(".stage > svg.ll")) {
       const { width, height: drawnHeight } = drawing.getBoundingClientRect();
@@ -81,7 +98,12 @@
       cancelAnimationFrame(nextMeasurement);
       nextMeasurement = requestAnimationFrame(reportHeight);
     };
-    const changes = { subtree: true, childList: true, characterData: true, attributeFilter: ["viewBox", "open"] };
+    const changes = {
+      subtree: true,
+      childList: true,
+      characterData: true,
+      attributeFilter: ["viewBox", "open"],
+    };
     new MutationObserver(measureSoon).observe(document.getElementById("app"), changes);
     addEventListener("resize", measureSoon);
     reportHeight();
@@ -89,7 +111,8 @@
 
   addEventListener("message", ({ source, data }) => {
     if (!isFramed || source !== parent || data?.leaseline?.type !== "ping") return;
-    if (!isReady()) return post(failure ? { type: "failed", message: failure } : { type: "loading" });
+    if (!isReady())
+      return post(failure ? { type: "failed", message: failure } : { type: "loading" });
     reportedHeight = null;
     reportHeight();
   });

@@ -9,9 +9,13 @@
 
   const recording = new AbortController();
   const listen = (type, { signal }, listener) =>
-    addEventListener(type, (event) => event.isTrusted && listener(event), { capture: true, signal });
+    addEventListener(type, (event) => event.isTrusted && listener(event), {
+      capture: true,
+      signal,
+    });
   const nextFrame = () => new Promise(requestAnimationFrame);
-  const counterpart = (element) => document.querySelector(`#app [data-testid="${CSS.escape(element?.dataset.testid)}"]`);
+  const counterpart = (element) =>
+    document.querySelector(`#app [data-testid="${CSS.escape(element?.dataset.testid)}"]`);
 
   let queue = new Promise((resolve) => {
     new MutationObserver(() => {
@@ -24,15 +28,21 @@
 
   /** Returns an element's position and size along the time axis, and its center across that axis. */
   function measure(element) {
-    const { x, y, width, height } = (element.querySelector(".hit, .knob-target") ?? element).getBoundingClientRect();
+    const { x, y, width, height } = (
+      element.querySelector(".hit, .knob-target") ?? element
+    ).getBoundingClientRect();
     const isVertical = Boolean(element.closest(".is-down"));
-    const [start, length, center] = isVertical ? [y, height, x + width / 2] : [x, width, y + height / 2];
+    const [start, length, center] = isVertical
+      ? [y, height, x + width / 2]
+      : [x, width, y + height / 2];
     return { element, isVertical, start, length, center };
   }
 
   /** Measures the pause or playhead under a press. */
   function findHandle(drawing, { x, y }) {
-    const handle = [...drawing.querySelectorAll("[data-testid^=pause-], [data-testid=playhead]")].findLast((element) => {
+    const handle = [
+      ...drawing.querySelectorAll("[data-testid^=pause-], [data-testid=playhead]"),
+    ].findLast((element) => {
       const { left, right, top, bottom } = element.getBoundingClientRect();
       return left - REACH <= x && x <= right + REACH && top - REACH <= y && y <= bottom + REACH;
     });
@@ -43,7 +53,9 @@
   async function findHandleInImage(image, press) {
     const { x, y, width, height } = image.getBoundingClientRect();
     const text = await (await fetch(image.src)).text();
-    const copy = document.body.appendChild(new DOMParser().parseFromString(text, "image/svg+xml").documentElement);
+    const copy = document.body.appendChild(
+      new DOMParser().parseFromString(text, "image/svg+xml").documentElement,
+    );
     copy.style.cssText = `position: fixed; left: ${x}px; top: ${y}px; width: ${width}px; height: ${height}px`;
     const handle = findHandle(copy, press);
     copy.remove();
@@ -56,12 +68,20 @@
     if (!element) return null;
     const [to, stage] = [measure(element), element.closest(".stage")];
     const offset = (event) => (from.isVertical ? event.y : event.x) - from.start;
-    const part = offset(press) > from.length - REACH ? "end" : offset(press) < REACH ? "start" : "body";
+    const part =
+      offset(press) > from.length - REACH ? "end" : offset(press) < REACH ? "start" : "body";
     const grip = element.querySelector(`[data-grip=${part}]`) ?? element;
     return (event) => {
       const along = to.start + (offset(event) * to.length) / from.length;
       const [clientX, clientY] = to.isVertical ? [to.center, along] : [along, to.center];
-      const init = { clientX, clientY, buttons: event.buttons, pointerId: POINTER_ID, pointerType: "mouse", bubbles: true };
+      const init = {
+        clientX,
+        clientY,
+        buttons: event.buttons,
+        pointerId: POINTER_ID,
+        pointerType: "mouse",
+        bubbles: true,
+      };
       (event === press ? grip : stage).dispatchEvent(new PointerEvent(event.type, init));
     };
   }
@@ -96,7 +116,11 @@
   });
 
   listen("click", recording, ({ target }) => {
-    replay(() => counterpart(target.closest(BUTTONS))?.dispatchEvent(new MouseEvent("click", { bubbles: true })));
+    replay(() =>
+      counterpart(target.closest(BUTTONS))?.dispatchEvent(
+        new MouseEvent("click", { bubbles: true }),
+      ),
+    );
   });
 
   listen("focusin", recording, ({ target }) => replay(() => counterpart(target)?.focus()));

@@ -134,15 +134,12 @@ fn resolve_variables(rules: &str, block: &str, colors_only: bool) -> String {
         .map(|(name, value)| (name, value.trim()))
         .collect();
     let mut css = String::new();
-    for line in rules.lines() {
-        // Skip comments and rules for interactive elements.
-        let skipped = [".grip", ".ring", ".hit {", "@media", "/*", ".ll-"];
-        if skipped.iter().any(|pattern| line.contains(pattern))
-            || (colors_only && !line.contains("var("))
-        {
+    for rule in split_rules(rules) {
+        let is_interactive = [".grip", ".ring", ".hit {"].iter().any(|name| rule.contains(name));
+        if is_interactive || (colors_only && !rule.contains("var(")) {
             continue;
         }
-        let mut rest = line;
+        let mut rest = rule.as_str();
         while let Some((before, after)) = rest.split_once("var(") {
             let (name, after) = after.split_once(')').unwrap_or((after, ""));
             css.push_str(before);
@@ -154,6 +151,16 @@ fn resolve_variables(rules: &str, block: &str, colors_only: bool) -> String {
     }
     css.push_str(".ll .hit{fill:none}");
     css
+}
+
+/// Returns the rules of a style sheet that has no nested blocks, each on one line and without
+/// comments.
+fn split_rules(css: &str) -> Vec<String> {
+    let rule = |text: &str| {
+        let code = text.rsplit("*/").next().unwrap_or(text);
+        code.split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    css.split_inclusive('}').map(rule).filter(|rule| !rule.is_empty()).collect()
 }
 
 #[cfg(test)]
@@ -213,8 +220,16 @@ mod tests {
     }
 
     #[test]
+    fn drawing_rules_are_flat_and_have_no_comments_inside() {
+        for rule in split_rules(DRAWING_CSS) {
+            assert!(rule.starts_with(".ll") && rule.matches('{').count() == 1, "{rule}");
+        }
+    }
+
+    #[test]
     fn no_label_depends_on_paint_order() {
-        let rules = DRAWING_CSS.lines().filter(|rule| rule.contains("paint-order"));
+        let rules = split_rules(DRAWING_CSS);
+        let rules = rules.iter().filter(|rule| rule.contains("paint-order"));
         let halos: Vec<_> = rules.map(|rule| &rule.split(' ').nth(1).unwrap()[1..]).collect();
         for run in [paused_holder(true), gallery_run("leader-paused")] {
             let svg = picture(&run, Layout::full(1034), Theme::Light);

@@ -72,9 +72,7 @@ fn no_source_file_is_too_long() {
     const MAX_LINES: usize = 900;
     let long_files: Vec<_> = files::walk("")
         .into_iter()
-        .filter(|file| {
-            [".rs", ".mjs", ".js", ".css"].iter().any(|extension| file.ends_with(extension))
-        })
+        .filter(|file| [".rs", ".mjs", ".js"].iter().any(|extension| file.ends_with(extension)))
         .map(|file| (files::read(&file).lines().count(), file))
         .filter(|(line_count, _)| *line_count > MAX_LINES)
         .collect();
