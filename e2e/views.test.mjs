@@ -1,7 +1,7 @@
 // The Simple and Detailed views, and the summary of the data.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { PHONE, currentUrl, ready, useBrowser } from "./support/browser.mjs";
+import { currentUrl, ready, useBrowser } from "./support/browser.mjs";
 import { press } from "./support/leaseline.mjs";
 
 const open = useBrowser();
@@ -49,7 +49,10 @@ test("the summary follows an edit", async (t) => {
 });
 
 test("an embed switches views, and its link to the full page follows", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder&ui=min", viewport: PHONE });
+  const page = await open(t, {
+    query: "?scenario=paused-holder&ui=min",
+    viewport: { width: 640, height: 600 },
+  });
   await press(page, "view-detailed");
   assert.equal(await isSimple(page), false);
   assert.match(await page.getByTestId("open").getAttribute("href"), /view=detailed/);
