@@ -137,7 +137,7 @@ impl Job {
 
 impl From<&Explorer> for DesignState {
     fn from(explorer: &Explorer) -> Self {
-        let Conclusion { answer, sentence, assumes, counterexample, coverage } =
+        let Conclusion { answer, sentence, assumes, counterexample, coverage, .. } =
             explorer.conclusion();
         let is_searching = explorer.phase() == Phase::Search;
         // Protected comes from the analysis. Every other explanation depends on the search.

@@ -18,6 +18,7 @@ pub(super) const MAX_COPIED_BYTES: usize = 1 << 20;
 
 /// A valid scenario file.
 #[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
 pub struct Document {
     /// The JSON of the file.
     pub value: Value,
@@ -53,6 +54,17 @@ impl Document {
     ///
     /// Returns the first syntax error, unknown key or type error. If there is none, returns all
     /// validation errors. Each error has a path and a byte range in `text`.
+    ///
+    /// # Examples
+    ///
+    /// ```
+    /// use leaseline::Document;
+    /// use leaseline::scenario::ErrorKind;
+    ///
+    /// let text = r#"{ "leaseline": 1, "service": { "tll": "10s" }, "clients": [] }"#;
+    /// let errors = Document::parse(text).unwrap_err();
+    /// assert_eq!(errors.0[0].kind, ErrorKind::UnknownKey);
+    /// ```
     pub fn parse(text: &str) -> Result<Self, Errors> {
         let json::Parsed { value, position, errors } = json::parse(text)?;
         Self::decode_and_validate(value, errors).map_err(|mut errors| {

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 /// An error such as `clients[1].pauses[0].for: must be longer than 0s (found "0s")`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct Error {
     /// The kind of problem. Match on this rather than on the message, whose wording may change.
     pub kind: ErrorKind,

@@ -36,6 +36,20 @@ impl Scenario {
     /// Returns every validation error, each with its path. A scenario that comes unchanged from
     /// [`Document::parse`](crate::Document::parse) fails only if it omits `until` and would run for
     /// more than 30 days.
+    ///
+    /// # Examples
+    ///
+    /// ```
+    /// use leaseline::scenario::gallery_entry;
+    /// use leaseline::{Document, Verdict};
+    ///
+    /// let entry = gallery_entry("paused-holder").expect("a built-in scenario");
+    /// let document = Document::parse(entry.json)?;
+    /// let run = document.scenario.run()?;
+    /// assert_eq!(run.report.verdict, Verdict::Safe);
+    /// assert_eq!(run.report.headline.outcome, "Storage rejected A's late write.");
+    /// # Ok::<(), leaseline::Errors>(())
+    /// ```
     pub fn run(&self) -> Result<Run, Errors> {
         let Compiled { plan, warnings, simulated_records } = compile(self)?;
         let mut run = Run { warnings, ..plan.run() };

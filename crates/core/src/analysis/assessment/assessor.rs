@@ -18,6 +18,23 @@ impl Scenario {
     /// # Errors
     ///
     /// Returns the validation errors of an invalid scenario.
+    ///
+    /// # Examples
+    ///
+    /// ```
+    /// use leaseline::analysis::assessment::Detail;
+    /// use leaseline::analysis::explore::Rating;
+    /// use leaseline::scenario::gallery_entry;
+    /// use leaseline::{Document, Options};
+    ///
+    /// let entry = gallery_entry("two-deposits").expect("a built-in scenario");
+    /// let scenario = Document::parse(entry.json)?.scenario;
+    /// let report = scenario.assess(Options { moves: 1, ..Options::default() }, Detail::Brief)?;
+    /// assert_eq!(report.safety.rating, Rating::Lucky);
+    /// let fixes = report.advice.expect("a finished report").fixes;
+    /// assert_eq!(fixes[0].rating, Rating::Protected);
+    /// # Ok::<(), leaseline::Errors>(())
+    /// ```
     pub fn assess(&self, options: Options, detail: Detail) -> Result<DesignReport, Errors> {
         let mut assessor = Assessor::new(self, options, detail)?;
         while assessor.step(1_000_000) {}

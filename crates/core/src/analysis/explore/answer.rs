@@ -11,6 +11,7 @@ use crate::trace::describe;
 
 /// The result of exploring a scenario.
 #[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
 pub struct Conclusion {
     /// Whether the design is protected.
     pub answer: Answer,

@@ -19,6 +19,22 @@ impl Scenario {
     /// # Errors
     ///
     /// Returns the validation errors of an invalid scenario.
+    ///
+    /// # Examples
+    ///
+    /// ```
+    /// use leaseline::scenario::gallery_entry;
+    /// use leaseline::{Answer, Check, Document, Options};
+    ///
+    /// let entry = gallery_entry("paused-holder").expect("a built-in scenario");
+    /// let document = Document::parse(entry.json)?;
+    /// // Without the pause and the fence, this run does no harm, but another schedule would.
+    /// let mut scenario = document.variant("no pause")?.scenario;
+    /// scenario.resources[0].check = Some(Check::None.into());
+    /// let conclusion = scenario.explore(Options { moves: 1, ..Options::default() })?;
+    /// assert_eq!(conclusion.answer, Answer::Lucky);
+    /// # Ok::<(), leaseline::Errors>(())
+    /// ```
     pub fn explore(&self, options: Options) -> Result<Conclusion, Errors> {
         let mut explorer = Explorer::new(self, options)?;
         while explorer.step(1_000_000) {}

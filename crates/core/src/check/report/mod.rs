@@ -149,6 +149,7 @@ impl FindingId {
 
 /// A finding, with its explanation and evidence.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Finding {
     /// The kind of finding.
     pub id: FindingId,
@@ -217,6 +218,7 @@ pub struct Metrics {
 
 /// The result of checking and explaining one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Report {
     /// The overall result.
     pub verdict: Verdict,
