@@ -3,7 +3,8 @@
 use crate::app::edit::fencing::is_fenced;
 use crate::app::edit::{Edit, Path, ValueEdit, fault_time};
 use crate::app::run::{Run, ShownScenario};
-use leaseline::scenario::{Scenario, compile};
+use leaseline::run::compile;
+use leaseline::scenario::Scenario;
 use leaseline::sim::time::{HORIZON, Instant};
 use leaseline::trace::describe;
 use leaseline_draw::Shared;
@@ -89,7 +90,8 @@ mod tests {
     use super::*;
     use crate::app::{App, Command, PauseEdit, PauseRef, Route};
     use leaseline::check::Verdict;
-    use leaseline::scenario::{Document, gallery};
+    use leaseline::course::gallery::gallery;
+    use leaseline::scenario::Document;
     use leaseline::sim::protocol::Ttl;
     use leaseline::sim::time::Duration;
     use std::rc::Rc;

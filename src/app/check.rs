@@ -3,9 +3,10 @@
 use crate::app::Version;
 use crate::app::edit::fencing::is_fenced;
 use crate::app::lesson::stable_hash;
-use leaseline::check::Protection;
+use leaseline::report::Protection;
+use leaseline::run::write_outcome;
 use leaseline::scenario::json::pretty_print;
-use leaseline::scenario::{print, write_outcome};
+use leaseline::scenario::print;
 use leaseline::sim::sort::SortCompact as _;
 use serde_json::Value;
 

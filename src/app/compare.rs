@@ -5,7 +5,7 @@ use crate::app::edit::fencing::is_fenced;
 use crate::app::panels::Compare;
 use crate::app::run::Run;
 use crate::app::version::Version;
-use leaseline::check::Report;
+use leaseline::report::Report;
 use leaseline::trace::describe::capitalized;
 use leaseline::trace::history::Operation;
 use leaseline_draw::Shared;

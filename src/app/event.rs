@@ -1,7 +1,7 @@
 //! Groups trace records into event table rows and playhead steps.
 
 use crate::app::describe;
-use leaseline::check::Report;
+use leaseline::report::Report;
 use leaseline::sim::id::{FencingToken, ProcessId, RecordId};
 use leaseline::sim::protocol::{
     BeliefEnd, MessageName, Note, Outcome, Payload, RaftMessage, RaftNote, RequestKind,

@@ -1,7 +1,8 @@
 //! The entries of the Examples page: the gallery, and the incidents that the site lists.
 
 use crate::app::Command;
-use leaseline::scenario::{Document, Scenario, gallery, link};
+use leaseline::course::gallery::gallery;
+use leaseline::scenario::{Document, Scenario, link};
 use leaseline::sim::sort::SortCompact as _;
 use serde_json::Value;
 use std::rc::Rc;

@@ -16,7 +16,7 @@ use leaseline_worker::DesignState;
 use serde_json::Value;
 use std::rc::Rc;
 
-pub(crate) use leaseline::scenario::LESSONS;
+pub(crate) use leaseline::course::gallery::LESSONS;
 
 /// A user action in a lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]

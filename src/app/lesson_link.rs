@@ -87,7 +87,7 @@ mod tests {
 
     #[test]
     fn stripping_the_answer_preserves_the_rest_of_a_task() {
-        for entry in leaseline::scenario::course() {
+        for entry in leaseline::course::gallery::course() {
             let source = built_in(entry.name).source;
             let steps = &source.document.lesson.as_ref().unwrap().steps;
             for (index, step) in steps.iter().enumerate().filter(|(_, step)| step.task.is_some()) {

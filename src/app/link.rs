@@ -8,7 +8,7 @@ use crate::app::snippet::LinkTarget;
 use crate::app::state::App;
 use crate::app::version::{Source, Version};
 use leaseline::scenario::link::{self, LinkError};
-use leaseline::scenario::{self, Document, Errors};
+use leaseline::scenario::{Document, Errors};
 use std::rc::Rc;
 
 impl Version {
@@ -20,7 +20,9 @@ impl Version {
         }
         // Parsing and running the whole gallery would delay the first render.
         let title = serde_json::Value::from(document.scenario.title.as_str()).to_string();
-        for entry in scenario::gallery().iter().filter(|entry| entry.json.contains(&title)) {
+        for entry in
+            leaseline::course::gallery::gallery().iter().filter(|entry| entry.json.contains(&title))
+        {
             let Ok(version) = Self::gallery(entry.name) else { continue };
             let source = version.source;
             if source.document.scenario == document.scenario {

@@ -2,7 +2,8 @@
 
 use crate::app::alternative_runs::CutOff;
 use crate::app::event::Events;
-use leaseline::scenario::{self, Errors, Plan, Scenario};
+use leaseline::run::Plan;
+use leaseline::scenario::{Errors, Scenario};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{RequestKind, Ttl};
 use leaseline::sim::time::Instant;
@@ -74,7 +75,7 @@ impl Run {
 impl ShownScenario {
     /// Compiles a scenario without running it.
     pub(crate) fn new(scenario: Rc<Scenario>) -> Result<Self, Errors> {
-        let scenario::Compiled { plan, warnings, .. } = scenario::compile(&scenario)?;
+        let leaseline::run::Compiled { plan, warnings, .. } = leaseline::run::compile(&scenario)?;
         Ok(Self::from_plan(scenario, plan, warnings))
     }
 

@@ -4,7 +4,7 @@
 use crate::app::lesson::LessonPosition;
 use crate::app::route::{Settings, Theme, Ui};
 use leaseline::Run;
-use leaseline::scenario::picture_name;
+use leaseline::course::gallery::picture_name;
 use leaseline::sim::setting::keyword_enums;
 use leaseline_draw::view::{Layout, Scene};
 use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, utf8_percent_encode};

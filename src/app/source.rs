@@ -115,6 +115,6 @@ mod tests {
 
     #[test]
     fn valid_scenario_has_no_problems() {
-        assert!(SourceText::new(leaseline::scenario::gallery()[0].json).problems.is_empty());
+        assert!(SourceText::new(leaseline::course::gallery::gallery()[0].json).problems.is_empty());
     }
 }

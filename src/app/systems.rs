@@ -172,7 +172,8 @@ fn dropped_settings(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
 mod tests {
     use super::*;
     use crate::app::{Command, page};
-    use leaseline::scenario::{Document, gallery};
+    use leaseline::course::gallery::gallery;
+    use leaseline::scenario::Document;
     use leaseline::sim::setting::Value;
     use leaseline_draw::view::{Layout, Scene};
 

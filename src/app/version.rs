@@ -30,8 +30,9 @@ impl Source {
     /// Returns the name that opens the document as a lesson, if it is part of the course.
     pub(crate) fn lesson_name(&self) -> Option<&'static str> {
         let name = self.name.as_deref()?;
-        let index = scenario::course().iter().position(|entry| entry.name == name)?;
-        Some(scenario::LESSONS[index])
+        let index =
+            leaseline::course::gallery::course().iter().position(|entry| entry.name == name)?;
+        Some(leaseline::course::gallery::LESSONS[index])
     }
 }
 
@@ -140,14 +141,14 @@ impl Version {
 
     /// Loads a lesson of the course by name.
     pub(crate) fn lesson(name: &str) -> Result<Self, String> {
-        let entry =
-            scenario::course_lesson(name).ok_or_else(|| format!("There is no lesson “{name}”."))?;
+        let entry = leaseline::course::gallery::course_lesson(name)
+            .ok_or_else(|| format!("There is no lesson “{name}”."))?;
         Self::gallery(entry.name)
     }
 
     /// Loads a gallery scenario by name.
     pub(crate) fn gallery(name: &str) -> Result<Self, String> {
-        let entry = scenario::gallery_entry(name)
+        let entry = leaseline::course::gallery::gallery_entry(name)
             .ok_or_else(|| format!("There is no scenario “{name}” in the gallery."))?;
         let document = Document::parse(entry.json).map_err(|errors| errors.to_string())?;
         let source = Source::new(Some(entry.name.to_owned()), document);
@@ -156,7 +157,7 @@ impl Version {
 }
 
 /// Returns the title of a built-in scenario or lesson without validating its file.
-pub(crate) fn entry_title(entry: &scenario::Entry) -> String {
+pub(crate) fn entry_title(entry: &leaseline::course::gallery::Entry) -> String {
     #[derive(serde::Deserialize)]
     struct Titled {
         title: String,

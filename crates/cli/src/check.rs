@@ -10,9 +10,10 @@ use crate::progress::Progress;
 use crate::{Error, Result, try_map_all};
 use leaseline::analysis::explore::{Explorer, Phase, format_count};
 use leaseline::analysis::guarantee::assumption_ids;
-use leaseline::check::{Expectation, FindingId, Protection, compare};
+use leaseline::check::FindingId;
 use leaseline::course::judge::verify_lesson;
-use leaseline::scenario::write_outcome;
+use leaseline::report::{Expectation, Protection, compare};
+use leaseline::run::write_outcome;
 use leaseline::trace::describe;
 use leaseline::{Answer, Conclusion, Options, Scenario};
 

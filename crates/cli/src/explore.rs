@@ -13,7 +13,7 @@ use crate::{Error, Result};
 use leaseline::analysis::assessment::{Assessor, DesignReport, Detail, Fix, Stage};
 use leaseline::analysis::availability::{Design, Figure, Metric, Proposal, Tuning};
 use leaseline::analysis::explore::{Budget, Clocks, Coverage, Rating, Safety, Task};
-use leaseline::check::AvailabilityLimits;
+use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::{Keyword as _, parse_duration};
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;

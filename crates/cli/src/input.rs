@@ -65,7 +65,7 @@ impl<'a> Input<'a> {
     /// Runs one of the document's scenarios, and warns about faults that matched no message.
     pub(crate) fn run(&self, scenario: &Scenario) -> Result<Run> {
         let mut run = scenario.explain().map_err(|errors| self.invalid(&errors))?;
-        run.warnings.extend(scenario::unmatched_faults(&run.plan, &run.trace));
+        run.warnings.extend(leaseline::run::unmatched_faults(&run.plan, &run.trace));
         Ok(run)
     }
 
@@ -90,7 +90,9 @@ pub(crate) fn open_link(link: &str) -> Result<Document> {
     match (link::decode(link), query_value(link, "scenario")) {
         (Ok(document), _) => Ok(document),
         // A link must not be able to name a local file.
-        (Err(LinkError::NoScenario), Some(name)) if scenario::gallery_entry(&name).is_none() => {
+        (Err(LinkError::NoScenario), Some(name))
+            if leaseline::course::gallery::gallery_entry(&name).is_none() =>
+        {
             Err(Error(format!("the link: {}", not_in_gallery(&name))))
         }
         (Err(LinkError::NoScenario), Some(name)) => {
@@ -117,7 +119,7 @@ fn display_name(name: &str) -> &str {
 }
 
 fn read_source(name: &str) -> Result<String> {
-    if let Some(entry) = scenario::gallery_entry(name) {
+    if let Some(entry) = leaseline::course::gallery::gallery_entry(name) {
         return Ok(entry.json.to_owned());
     }
     if name == "-" {
@@ -134,7 +136,7 @@ fn read_source(name: &str) -> Result<String> {
 
 /// Reads a source that will be overwritten, and therefore must be a file.
 pub(crate) fn read_editable(name: &str) -> Result<String> {
-    let is_in_gallery = scenario::gallery_entry(name).is_some();
+    let is_in_gallery = leaseline::course::gallery::gallery_entry(name).is_some();
     if name == "-" || is_in_gallery || link::is_link(name) {
         let name = display_name(name);
         return Err(Error(format!("{name}: not a file, so it cannot be updated")));
@@ -164,7 +166,8 @@ pub(crate) fn read_submissions(name: &str) -> Result<String> {
 }
 
 fn not_in_gallery(name: &str) -> String {
-    let names: Vec<&str> = scenario::gallery().iter().map(|entry| entry.name).collect();
+    let names: Vec<&str> =
+        leaseline::course::gallery::gallery().iter().map(|entry| entry.name).collect();
     let suggestion = scenario::closest(name, &names);
     let hint = suggestion.map_or_else(
         || format!("available: {}", names.join(", ")),

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use leaseline::scenario::gallery;
+use leaseline::course::gallery::gallery;
 use serde::Serialize;
 
 use crate::Result;

@@ -9,7 +9,7 @@ use serde::Serialize;
 use crate::input::Input;
 use crate::output::{Output, write_file};
 use crate::{Error, Result, svg};
-use leaseline::scenario::{gallery, picture_name};
+use leaseline::course::gallery::{gallery, picture_name};
 use leaseline_draw::pictures::{Theme, style};
 
 #[derive(Debug, clap::Args)]

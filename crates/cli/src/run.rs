@@ -4,7 +4,7 @@ use crate::Result;
 use crate::input::{Input, ScenarioArgs};
 use crate::output::Output;
 use crate::text::report_text;
-use leaseline::check::ReportHeader;
+use leaseline::report::ReportHeader;
 use leaseline::trace::describe::plain;
 use leaseline::trace::{ascii, listing};
 

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use leaseline::Run;
-use leaseline::check::ReportHeader;
+use leaseline::report::ReportHeader;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe;

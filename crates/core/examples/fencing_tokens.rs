@@ -3,7 +3,7 @@
 //!
 //! Run it with `cargo run --example fencing_tokens`.
 
-use leaseline::scenario::gallery_entry;
+use leaseline::course::gallery::gallery_entry;
 use leaseline::sim::protocol::Outcome;
 use leaseline::trace::history::Operation;
 use leaseline::{Document, Errors};

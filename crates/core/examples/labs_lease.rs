@@ -3,7 +3,7 @@
 //!
 //! Run it with `cargo run --example labs_lease`.
 
-use leaseline::scenario::gallery_entry;
+use leaseline::course::gallery::gallery_entry;
 use leaseline::sim::id::ResourceId;
 use leaseline::sim::protocol::{Outcome, Reason};
 use leaseline::sim::time::Instant;

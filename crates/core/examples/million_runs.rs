@@ -7,7 +7,8 @@
 //! of runs in thousands, which is useful under a profiler.
 
 use leaseline::check::Monitors;
-use leaseline::scenario::{Plan, Simulator, compile, gallery_entry};
+use leaseline::course::gallery::gallery_entry;
+use leaseline::run::{Plan, Simulator, compile};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Document, Errors};
 use std::num::NonZero;

@@ -53,11 +53,15 @@ pub mod check;
 mod codec;
 pub mod course;
 pub mod model;
+pub mod report;
+pub mod run;
 pub mod scenario;
 pub mod sim;
 pub mod trace;
 
 pub use analysis::explore::{Answer, Conclusion, Options};
-pub use check::{Headline, Report, Verdict};
+pub use check::Verdict;
 pub use model::resource::Check;
-pub use scenario::{Document, Errors, Run, Scenario};
+pub use report::{Headline, Report};
+pub use run::Run;
+pub use scenario::{Document, Errors, Scenario};

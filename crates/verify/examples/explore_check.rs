@@ -9,7 +9,8 @@ use leaseline_verify::brute_force;
 
 use brute_force::{BruteForce, ChangeSpace, Grid, MutablePlan, without_faults};
 use leaseline::analysis::explore::{Budget, Options};
-use leaseline::scenario::{Document, Errors, Scenario, gallery};
+use leaseline::course::gallery::gallery;
+use leaseline::scenario::{Document, Errors, Scenario};
 use leaseline::sim::time::Duration;
 
 /// The number of random pairs to try, both with and without the scenario's own faults.

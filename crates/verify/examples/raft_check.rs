@@ -5,7 +5,8 @@
 
 use leaseline_verify::raft_schedules;
 
-use leaseline::scenario::{Scenario, Simulator, json, print};
+use leaseline::run::Simulator;
+use leaseline::scenario::{Scenario, json, print};
 use leaseline::sim::protocol::{ReadMode, SafetyRule};
 use leaseline::sim::setting::Keyword as _;
 use leaseline::sim::time::{Duration, Instant};

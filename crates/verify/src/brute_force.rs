@@ -2,7 +2,8 @@
 //! simulator and the monitors.
 
 use leaseline::check::{Monitors, Verdict};
-use leaseline::scenario::{Plan, Scenario, Simulator, compile, simulate};
+use leaseline::run::{Plan, Simulator, compile, simulate};
+use leaseline::scenario::Scenario;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thread};
 use leaseline::sim::protocol::{MessageName, RequestKind};

@@ -2,8 +2,9 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use leaseline::course::gallery::{DEFAULT_SCENARIO, gallery_entry};
+use leaseline::scenario::Document;
 use leaseline::scenario::link::encode;
-use leaseline::scenario::{DEFAULT_SCENARIO, Document, gallery_entry};
 use miniz_oxide::deflate::compress_to_vec;
 use serde_json::{Value, json};
 

@@ -3,10 +3,12 @@
 use std::ops::Range;
 
 use fastrand::Rng;
-use leaseline::check::{FindingId, Report, is_linearizable};
+use leaseline::check::{FindingId, is_linearizable};
+use leaseline::report::Report;
+use leaseline::run::{Plan, Simulator, compile};
 use leaseline::scenario::{
-    Action, Client, Clock, Cut, Fault, Group, GroupStart, Network, Node, Pause, PauseStart, Plan,
-    Scenario, Simulator, Step, Transfer, Write, compile,
+    Action, Client, Clock, Cut, Fault, Group, GroupStart, Network, Node, Pause, PauseStart,
+    Scenario, Step, Transfer, Write,
 };
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::MessageFault;

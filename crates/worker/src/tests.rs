@@ -1,6 +1,6 @@
 use leaseline::analysis::assessment::Detail;
 use leaseline::analysis::explore::{Cell, MapTarget};
-use leaseline::scenario::{self, gallery_entry};
+use leaseline::course::gallery::gallery_entry;
 use leaseline::sim::time::Duration;
 use leaseline::{Document, Scenario, Verdict};
 
@@ -118,7 +118,7 @@ fn the_page_agrees_with_the_command_line_on_the_whole_gallery() {
     assert_eq!(Worker::default().options, Options::default());
     let budget = Options::default().budget.divided_by(40);
     let options = Options { budget, ..Options::default() };
-    for name in scenario::gallery().iter().map(|entry| entry.name) {
+    for name in leaseline::course::gallery::gallery().iter().map(|entry| entry.name) {
         let scenario = gallery(name, None);
         let cli = scenario.explore(options).unwrap();
         let mut page = Page { worker: Worker { options, ..Worker::default() } };

@@ -48,7 +48,7 @@ pub(crate) fn pause_limit(
 mod tests {
     use super::*;
     use leaseline::analysis::explore::Explorer;
-    use leaseline::scenario::gallery_entry;
+    use leaseline::course::gallery::gallery_entry;
     use leaseline::{Document, Options, Verdict};
 
     #[test]

@@ -6,7 +6,8 @@
 use crate::app::edit::{MessageEdit, message_faults};
 use crate::app::{App, Edit, PauseEdit, PauseRef, Run, Selection, describe};
 use leaseline::analysis::explore::MapTarget;
-use leaseline::scenario::{PauseStart, Scenario, compile};
+use leaseline::run::compile;
+use leaseline::scenario::{PauseStart, Scenario};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{MessageName, RequestKind, Ttl};
 use leaseline::sim::setting::keyword_enums;

@@ -283,8 +283,9 @@ pub(crate) fn side_effects(before: &Scenario, after: &Scenario) -> Option<String
 mod tests {
     use super::*;
     use crate::app::page;
+    use leaseline::course::gallery::gallery;
     use leaseline::model::service::System;
-    use leaseline::scenario::{Document, gallery};
+    use leaseline::scenario::Document;
 
     fn with_checks(checks: &[Check]) -> Scenario {
         let mut scenario = Scenario::clone(page("paused-holder").scenario());

@@ -53,7 +53,8 @@ fn replace(value: &mut Value, field: Field, old: &str, new: &str) {
 #[cfg(test)]
 mod tests {
     use crate::app::{App, Command, Edit, Path, Route, ValueEdit};
-    use leaseline::scenario::{Document, gallery, print};
+    use leaseline::course::gallery::gallery;
+    use leaseline::scenario::{Document, print};
 
     const SCENARIO: &str = r#"{
         "leaseline": 1, "title": "t",

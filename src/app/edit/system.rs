@@ -4,7 +4,8 @@ use crate::app::edit::fencing;
 use crate::app::run::Run;
 use leaseline::model::resource::Check;
 use leaseline::model::service::System;
-use leaseline::scenario::{Fault, Library, Preset, Resource, Scenario, compile, settings_error};
+use leaseline::run::compile;
+use leaseline::scenario::{Fault, Library, Preset, Resource, Scenario, settings_error};
 use leaseline::sim::protocol::LeaseOverrides;
 use leaseline::sim::setting::{Kind, Value};
 

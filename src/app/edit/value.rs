@@ -271,7 +271,7 @@ fn make_object(node: &mut Value, field: Field) -> Option<&mut Map<String, Value>
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::scenario::{DEFAULT_SCENARIO, gallery_entry};
+    use leaseline::course::gallery::{DEFAULT_SCENARIO, gallery_entry};
     use serde_json::json;
 
     fn default_scenario() -> Scenario {

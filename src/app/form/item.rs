@@ -183,7 +183,8 @@ mod tests {
     use super::*;
     use crate::app::form::Field;
     use crate::app::{Path, ValueEdit};
-    use leaseline::scenario::{Document, gallery_entry};
+    use leaseline::course::gallery::gallery_entry;
+    use leaseline::scenario::Document;
 
     fn gallery(name: &str) -> Scenario {
         Document::parse(gallery_entry(name).unwrap().json).unwrap().scenario

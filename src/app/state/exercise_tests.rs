@@ -4,9 +4,10 @@ use crate::app::{
     App, Command, Edit, ExerciseCommand, LESSONS, LessonCommand, Problem, Route, TaskCommand,
     TaskStatus, plain_text,
 };
+use leaseline::course::gallery::course;
 use leaseline::course::judge::{Grade, GradeStatus, Grader, parse_submissions, verify_lesson};
 use leaseline::scenario::link::{Attempt, Solution, encode_solution};
-use leaseline::scenario::{Changes, Document, Lesson, LessonStep, Task, course};
+use leaseline::scenario::{Changes, Document, Lesson, LessonStep, Task};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 use std::rc::Rc;

@@ -25,7 +25,8 @@ use crate::app::selection::Selection;
 use crate::app::source::SourceText;
 use crate::app::version::{Version, built_in};
 use crate::app::viewport::Viewport;
-use leaseline::scenario::{DEFAULT_SCENARIO, Scenario};
+use leaseline::course::gallery::DEFAULT_SCENARIO;
+use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
 use std::rc::Rc;
 

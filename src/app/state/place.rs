@@ -4,8 +4,9 @@
 use std::rc::Rc;
 
 use leaseline::analysis::availability::Metric;
+use leaseline::course::gallery::DEFAULT_SCENARIO;
 use leaseline::model::client::OpKind;
-use leaseline::scenario::{self, DEFAULT_SCENARIO, Scenario};
+use leaseline::scenario::{self, Scenario};
 use leaseline::sim::time::Duration;
 
 use crate::app::document::OpenDocument;
@@ -158,5 +159,5 @@ fn with_schedule_of(mut design: Scenario, old: &Scenario) -> Scenario {
     for (client, old) in scheduled.clients.iter_mut().zip(&old.clients) {
         client.pauses.clone_from(&old.pauses);
     }
-    if scenario::compile(&scheduled).is_ok() { scheduled } else { design }
+    if leaseline::run::compile(&scheduled).is_ok() { scheduled } else { design }
 }

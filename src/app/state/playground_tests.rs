@@ -6,7 +6,7 @@ use crate::app::{
     editable_processes, page, write_entries,
 };
 use leaseline::Verdict;
-use leaseline::scenario::gallery;
+use leaseline::course::gallery::gallery;
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::time::Instant;
 use leaseline_draw::view::Stroke;

@@ -282,7 +282,8 @@ fn a_won_attack_ends_on_a_rejected_write_and_counts_the_schedules() {
 
 #[test]
 fn an_attack_on_a_raft_group_shows_several_schedules() {
-    let entry = leaseline::scenario::gallery().iter().find(|entry| entry.name == "leader-paused");
+    let entry =
+        leaseline::course::gallery::gallery().iter().find(|entry| entry.name == "leader-paused");
     let mut file: Value = serde_json::from_str(entry.unwrap().json).unwrap();
     file["lesson"] = json!({ "steps": [{ "say": "Attack it.", "task": { "attack": [] } }] });
     let mut app = App::new(&Route::default());

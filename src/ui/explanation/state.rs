@@ -261,7 +261,7 @@ mod tests {
     }
 
     fn gallery(name: &str) -> &'static str {
-        leaseline::scenario::gallery()
+        leaseline::course::gallery::gallery()
             .iter()
             .find(|entry| entry.name == name)
             .expect("gallery entry should exist")

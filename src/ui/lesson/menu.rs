@@ -6,7 +6,7 @@ use crate::app::{
 };
 use crate::ui::widgets::{Icon, icon};
 use crate::web;
-use leaseline::scenario::course;
+use leaseline::course::gallery::course;
 use leaseline_draw::part::part;
 use yew::prelude::*;
 

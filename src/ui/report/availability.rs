@@ -6,7 +6,7 @@ use crate::ui::dialogs::with_code;
 use crate::ui::shell::ShownReport;
 use crate::ui::widgets::{TimeField, click, time_field};
 use leaseline::analysis::availability::{Figure, Metric, Proposal, Tuning};
-use leaseline::check::AvailabilityLimits;
+use leaseline::report::AvailabilityLimits;
 use leaseline::sim::time::Duration;
 use leaseline_draw::Shared;
 use std::rc::Rc;

@@ -2,7 +2,7 @@
 
 use super::{Decisions, plan};
 use criterion::{BenchmarkId, Criterion, Throughput};
-use leaseline::scenario::{Plan, Simulator};
+use leaseline::run::{Plan, Simulator};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::Trace;
 use std::hint::black_box;

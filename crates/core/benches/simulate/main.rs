@@ -6,7 +6,7 @@ mod hand_written;
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use hand_written::HandWritten;
 use leaseline::check::Monitors;
-use leaseline::scenario::{Plan, Simulator, compile};
+use leaseline::run::{Plan, Simulator, compile};
 use leaseline::sim::kernel::{Observer, Record, RecordKind};
 use leaseline::sim::protocol::{Note, Outcome, Payload};
 use leaseline::trace::Trace;

@@ -1,12 +1,14 @@
 //! Builds a scenario from three answers: the lock, the holder's work, and the target's check.
 
 use crate::analysis::explore::{Explorer, Options, without_faults};
-use crate::check::{Answer, AvailabilityLimits, Verdict};
+use crate::check::Verdict;
 use crate::model::resource::{Check, Kind};
 use crate::model::service::System;
+use crate::report::{Answer, AvailabilityLimits};
+use crate::run::Run;
 use crate::scenario::{
-    Action, Client, Errors, Fault, FenceOn, Pause, PauseStart, Preset, Resource, Run, Scenario,
-    Service, Step, Write, print,
+    Action, Client, Errors, Fault, FenceOn, Pause, PauseStart, Preset, Resource, Scenario, Service,
+    Step, Write, print,
 };
 use crate::sim::id::ProcessId;
 use crate::sim::setting::keyword_enums;
@@ -191,7 +193,7 @@ impl Questionnaire {
                 assign_orders(&mut design, 2);
             }
         }
-        crate::scenario::compile(&design)?;
+        crate::run::compile(&design)?;
         if let Some(answers) = self.with_check_of(&design) {
             design.summary = answers.summary();
         }

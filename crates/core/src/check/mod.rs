@@ -1,29 +1,14 @@
-//! Checks a run and explains the result.
+//! Decides what went wrong in a run.
 //!
-//! [`Monitors`] check records as they are produced and are the only source of findings. The
-//! `explain` module turns findings into sentences. A [`Report`] combines the two, and [`compare`]
-//! checks it against an [`Expectation`].
+//! [`Monitors`] check records as they are produced and are the only source of findings.
 
-mod answer;
-mod expectation;
-mod explain;
-mod monitors;
-#[cfg(test)]
-mod parity_tests;
-mod report;
+mod finding;
+mod metrics;
+pub(crate) mod monitors;
 #[cfg(test)]
 pub(crate) mod trace_builder;
 
-pub use answer::Answer;
-pub use expectation::{
-    AvailabilityLimits, Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader,
-    ExpectedRead, ExpectedWrite, Mismatch, Protection, compare,
-};
-pub use explain::LeaderChange;
+pub use finding::{FindingId, Severity, Verdict};
+pub use metrics::{Metric, Metrics};
 pub(crate) use monitors::ClientSet;
 pub use monitors::{Monitors, RawFinding, is_linearizable};
-pub use report::{
-    Cause, CauseKind, ChainLink, Finding, FindingId, Harm, Headline, Metric, Metrics, Overlap,
-    Report, ReportHeader, Severity, Verdict,
-};
-pub(crate) use report::{Problem, Topic};

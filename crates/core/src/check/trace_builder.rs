@@ -1,10 +1,10 @@
 //! Handwritten traces for testing monitors and reports without the simulator.
 
-use crate::check::{Monitors, Report};
+use crate::check::Monitors;
 use crate::model::resource::{Check, Kind};
+use crate::report::Report;
 use crate::sim::id::{FencingToken, GrantId, KeyId, ProcessId, RecordId, ResourceId, ValueId};
-use crate::sim::kernel::Label;
-use crate::sim::kernel::Thread;
+use crate::sim::kernel::{Label, Thread};
 use crate::sim::protocol::{
     BeliefEnd, Decision, ErrorNames, GrantEnd, Membership, MessageName, Note, Outcome, Payload,
     Reason, RequestKind, WriteRequest,

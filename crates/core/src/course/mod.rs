@@ -1,4 +1,5 @@
-//! Judging attempts at a lesson's tasks, verifying lessons, and grading solutions.
+//! The built-in scenarios and lessons, and the judging and grading of their tasks.
 
 pub mod csv;
+pub mod gallery;
 pub mod judge;

@@ -2,8 +2,8 @@
 
 use serde_json::Value;
 
-use crate::check::Expectation;
 use crate::codec::quoted;
+use crate::report::Expectation;
 use crate::scenario::error::Path;
 use crate::scenario::format::{File, VariantKeys, decode};
 use crate::scenario::{

@@ -64,12 +64,12 @@ impl Errors {
     }
 
     /// Returns whether further errors are dropped. The cap bounds the work on a hostile file.
-    pub(super) const fn is_full(&self) -> bool {
+    pub(crate) const fn is_full(&self) -> bool {
         self.0.len() >= 100
     }
 
     /// Returns the value of `result`, or appends its errors to `self` and returns `None`.
-    pub(super) fn ok_or_append<T>(&mut self, result: Result<T, Self>) -> Option<T> {
+    pub(crate) fn ok_or_append<T>(&mut self, result: Result<T, Self>) -> Option<T> {
         result.map_err(|errors| self.0.extend(errors.0)).ok()
     }
 }
@@ -113,7 +113,7 @@ impl fmt::Display for Errors {
 
 /// The path of a value in a file. It is formatted only when an error is reported.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Path<'a> {
+pub(crate) enum Path<'a> {
     /// The whole file.
     Root,
     /// The value of a key.
@@ -124,12 +124,12 @@ pub(super) enum Path<'a> {
 
 impl<'a> Path<'a> {
     /// Returns the path of the value of `key`.
-    pub(super) const fn key(&'a self, key: &'a str) -> Self {
+    pub(crate) const fn key(&'a self, key: &'a str) -> Self {
         Self::Key(self, key)
     }
 
     /// Returns the last segment of the path: `name`, `["fencing off"]` or `[3]`.
-    pub(super) fn last_segment(&self) -> String {
+    pub(crate) fn last_segment(&self) -> String {
         match self {
             Self::Root => String::new(),
             Self::Key(_, key) => Path::Root.key(key).to_string(),
@@ -138,7 +138,7 @@ impl<'a> Path<'a> {
     }
 
     /// Returns the path of item `i`.
-    pub(super) const fn item(&'a self, i: usize) -> Self {
+    pub(crate) const fn item(&'a self, i: usize) -> Self {
         Self::Item(self, i)
     }
 }

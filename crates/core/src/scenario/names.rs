@@ -63,11 +63,11 @@ impl fmt::Display for ProcessName {
 pub(crate) const SERVICE: &str = "service";
 
 /// The default node names, used when a scenario gives only a count.
-pub(super) const NODE_NAMES: [&str; 9] =
+pub(crate) const NODE_NAMES: [&str; 9] =
     ["node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7", "node-8", "node-9"];
 
 /// Returns `n` nodes with default names.
-pub(super) fn default_nodes(n: usize) -> Vec<Node> {
+pub(crate) fn default_nodes(n: usize) -> Vec<Node> {
     let names = if n == 1 { &[SERVICE][..] } else { &NODE_NAMES[..n] };
     names.iter().map(|&name| Node { name: name.into(), ..Node::default() }).collect()
 }
@@ -83,18 +83,18 @@ impl<'a> Names<'a> {
         Self { scenario }
     }
 
-    pub(super) fn client(self, name: &str) -> Option<ProcessId> {
+    pub(crate) fn client(self, name: &str) -> Option<ProcessId> {
         let index = self.scenario.clients.iter().position(|client| client.name == name)?;
         Some(ProcessId(index as u8))
     }
 
-    pub(super) fn resource(self, name: &str) -> Option<ResourceId> {
+    pub(crate) fn resource(self, name: &str) -> Option<ResourceId> {
         let index = self.scenario.resources.iter().position(|resource| resource.name == name)?;
         Some(ResourceId(index as u8))
     }
 
     /// Looks up a process. `service` resolves to the lock service's first node.
-    pub(super) fn process(self, name: &str) -> Option<ProcessId> {
+    pub(crate) fn process(self, name: &str) -> Option<ProcessId> {
         let index = match name {
             SERVICE if self.scenario.group.is_none() => Some(self.scenario.clients.len()),
             _ => self.processes().position(|known| known == name),
@@ -102,7 +102,7 @@ impl<'a> Names<'a> {
         index.map(|index| ProcessId(index as u8))
     }
 
-    pub(super) fn node(self, name: &str) -> Option<ProcessId> {
+    pub(crate) fn node(self, name: &str) -> Option<ProcessId> {
         let client_count = self.scenario.clients.len();
         let nodes = client_count..client_count + self.nodes().count();
         self.process(name).filter(|process| nodes.contains(&process.index()))
@@ -143,16 +143,16 @@ impl<'a> Names<'a> {
         Ok(MessageName { client, kind, n, attempt, reply })
     }
 
-    pub(super) fn clients(self) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn clients(self) -> impl Iterator<Item = &'a str> {
         self.scenario.clients.iter().map(|client| client.name.as_str())
     }
 
-    pub(super) fn resources(self) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn resources(self) -> impl Iterator<Item = &'a str> {
         self.scenario.resources.iter().map(|resource| resource.name.as_str())
     }
 
     /// Returns the names of the nodes or replicas. A single unnamed node is called `service`.
-    pub(super) fn nodes(self) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn nodes(self) -> impl Iterator<Item = &'a str> {
         let nodes = self.scenario.nodes();
         let system = self.scenario.service.system;
         let defaults = match (nodes.len(), system.nodes.0) {
@@ -164,7 +164,7 @@ impl<'a> Names<'a> {
         nodes.iter().map(|node| node.name.as_str()).chain(defaults.iter().copied())
     }
 
-    pub(super) fn processes(self) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn processes(self) -> impl Iterator<Item = &'a str> {
         self.clients().chain(self.nodes()).chain(self.resources())
     }
 }
@@ -176,7 +176,7 @@ pub fn message_client(message: &str) -> Option<&str> {
 }
 
 /// Parses a positive integer with no sign or leading zeros.
-pub(super) fn parse_ordinal(text: &str) -> Option<u16> {
+pub(crate) fn parse_ordinal(text: &str) -> Option<u16> {
     let plain = text.bytes().all(|b| b.is_ascii_digit()) && !text.starts_with('0');
     text.parse().ok().filter(|_| plain)
 }

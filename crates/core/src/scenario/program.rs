@@ -8,16 +8,16 @@ use crate::sim::time::Duration;
 
 /// One operation of an unrolled program.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct FlatOp<'a> {
-    pub(super) kind: FlatKind<'a>,
+pub(crate) struct FlatOp<'a> {
+    pub(crate) kind: FlatKind<'a>,
     /// The 1-based number among requests of the same kind, or 0 if this is not a request.
-    pub(super) n: u16,
+    pub(crate) n: u16,
     /// The index of the top-level step that produced the operation.
-    pub(super) source: u16,
+    pub(crate) source: u16,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) enum FlatKind<'a> {
+pub(crate) enum FlatKind<'a> {
     Step(&'a Step),
     /// Records the start time of a repeat that has `every`.
     RepeatStart {
@@ -49,7 +49,7 @@ impl Action {
         }
     }
 
-    pub(super) const fn needs_lock_service(&self) -> bool {
+    pub(crate) const fn needs_lock_service(&self) -> bool {
         match self {
             Self::Acquire { .. } | Self::TryAcquire { .. } | Self::Check(_) | Self::Release => true,
             Self::Work(_)
@@ -80,7 +80,7 @@ impl Action {
 /// Counts the steps of a program with its repeats unrolled.
 ///
 /// An empty round counts as one step, so that the count also bounds the work of [`flatten`].
-pub(super) fn step_count(steps: &[Step]) -> u64 {
+pub(crate) fn step_count(steps: &[Step]) -> u64 {
     steps.iter().fold(0, |sum: u64, step| {
         sum.saturating_add(match &step.action {
             Action::Repeat { times, steps, .. } => {
@@ -92,7 +92,7 @@ pub(super) fn step_count(steps: &[Step]) -> u64 {
 }
 
 /// Unrolls a client's program. The caller must first check that [`step_count`] is within limits.
-pub(super) fn flatten(client: &Client) -> Vec<FlatOp<'_>> {
+pub(crate) fn flatten(client: &Client) -> Vec<FlatOp<'_>> {
     let mut flat = Vec::new();
     for (source, step) in client.steps.iter().enumerate() {
         unroll_step(&mut flat, step, source as u16, 0);
@@ -160,7 +160,7 @@ fn find_path(steps: &[Step], remaining: &mut usize) -> Option<Vec<usize>> {
 
 /// Returns the index of the step that `reference` names by label or kind, as in `write#2`. The
 /// number defaults to 1.
-pub(super) fn find_step(program: &[FlatOp<'_>], reference: &str) -> Option<usize> {
+pub(crate) fn find_step(program: &[FlatOp<'_>], reference: &str) -> Option<usize> {
     let (name, n) = match reference.rsplit_once('#') {
         Some((name, n)) => (name, parse_ordinal(n)),
         None => (reference, Some(1)),

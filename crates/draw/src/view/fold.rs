@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::check::Report;
+use leaseline::report::Report;
 use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::kernel::LossCause;
 use leaseline::sim::protocol::{Outcome, Payload, RequestKind};

@@ -1,7 +1,7 @@
 //! The properties of a drawing that is edited in place.
 
 use leaseline::Run;
-use leaseline::scenario::{gallery, gallery_entry};
+use leaseline::course::gallery::{gallery, gallery_entry};
 use serde_json::{Value, json};
 
 use super::gesture::TimelineItem;

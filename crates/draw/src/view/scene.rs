@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use leaseline::Run;
-use leaseline::check::Report;
+use leaseline::report::Report;
 use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::protocol::MessageName;
 use leaseline::sim::time::{Duration, Instant, TimeRange};

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use leaseline::check::Report;
+use leaseline::report::Report;
 use leaseline::sim::id::{FencingToken, GrantId, ProcessId, RecordId};
 use leaseline::sim::protocol::{MessageName, Outcome};
 use leaseline::sim::time::Instant;

@@ -3,7 +3,8 @@
 use std::rc::Rc;
 
 use leaseline::Run;
-use leaseline::scenario::{Document, gallery, gallery_entry};
+use leaseline::course::gallery::{gallery, gallery_entry};
+use leaseline::scenario::Document;
 use leaseline::sim::time::Instant;
 
 use super::{Area, Class, Depth, Lane, Layout, Point, Scene, Shape, ViewMode, px};

@@ -10,8 +10,8 @@ use std::rc::Rc;
 
 use fastrand::Rng;
 use leaseline::analysis::explore::{Budget, Options};
-use leaseline::check::{ReportHeader, compare};
 use leaseline::course::judge::{WorkBudget, judge_with_budget, verify_lesson_with_budget};
+use leaseline::report::{ReportHeader, compare};
 use leaseline::scenario::{link, print};
 use leaseline::trace::{ascii, listing};
 use leaseline::{Document, Run, Scenario};

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use leaseline::model::client::OpKind;
 use leaseline::model::resource::Kind;
-use leaseline::scenario::Plan;
+use leaseline::run::Plan;
 use leaseline::sim::id::{KeyId, ProcessId};
 use leaseline::sim::kernel::Observer;
 use leaseline::sim::protocol::{Decision, MessageName, Note, Outcome, Payload};

@@ -8,9 +8,9 @@ use fastrand::Rng;
 use leaseline::analysis::guarantee::Breach;
 use leaseline::check::Monitors;
 use leaseline::model::service::FaultEffect;
+use leaseline::run::{Plan, Simulator, compile};
 use leaseline::scenario::{
-    ClockStep, Cut, Fault, Pause, PauseStart, Plan, ProcessName, Simulator, Transfer, compile,
-    step_names,
+    ClockStep, Cut, Fault, Pause, PauseStart, ProcessName, Transfer, step_names,
 };
 use leaseline::sim::id::{ProcessId, ResourceId, StepId};
 use leaseline::sim::kernel::{Observer, Thread};

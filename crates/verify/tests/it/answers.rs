@@ -1,8 +1,10 @@
 //! Tests that the answer describes the design rather than one timeline.
 
 use leaseline::analysis::explore::{Answer, Budget, Conclusion, Explorer, Options};
-use leaseline::check::{FindingId, Report, Verdict};
-use leaseline::scenario::{Document, Fault, Scenario, gallery, gallery_entry, print};
+use leaseline::check::{FindingId, Verdict};
+use leaseline::course::gallery::{gallery, gallery_entry};
+use leaseline::report::Report;
+use leaseline::scenario::{Document, Fault, Scenario, print};
 use leaseline::sim::time::Instant;
 
 use leaseline_verify::files;

@@ -7,8 +7,9 @@ use leaseline::analysis::assessment::{DesignReport, Detail, Fix, MAX_FIXES, Ques
 use leaseline::analysis::availability::{Design, Metric, Tuning, Value};
 use leaseline::analysis::explore::{Budget, Options, Rating};
 use leaseline::analysis::questionnaire::{Guard, Questionnaire, Work};
-use leaseline::check::AvailabilityLimits;
-use leaseline::scenario::{Document, Library, Preset, Scenario, gallery_entry, parse_duration};
+use leaseline::course::gallery::gallery_entry;
+use leaseline::report::AvailabilityLimits;
+use leaseline::scenario::{Document, Library, Preset, Scenario, parse_duration};
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;

@@ -2,7 +2,8 @@
 
 use leaseline::analysis::availability::{Design, Figure, Metric, Value};
 use leaseline::model::service::System;
-use leaseline::scenario::{Preset, compile, parse_duration, print, simulate};
+use leaseline::run::{compile, simulate};
+use leaseline::scenario::{Preset, parse_duration, print};
 use leaseline::sim::protocol::{BeliefEnd, Note, RaftNote, ReplicaRole};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::{Record, RecordKind};

@@ -1,7 +1,8 @@
 //! Explanations name the faults and settings that the outcome depends on, and no others.
 
-use leaseline::check::{CauseKind, FindingId};
-use leaseline::scenario::gallery;
+use leaseline::check::FindingId;
+use leaseline::course::gallery::gallery;
+use leaseline::report::CauseKind;
 use leaseline::trace::ascii;
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Run, Verdict};

@@ -3,7 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::scenario::{Document, gallery_entry, print};
+use leaseline::course::gallery::gallery_entry;
+use leaseline::scenario::{Document, print};
 use serde_json::Value;
 
 use leaseline_verify::files;

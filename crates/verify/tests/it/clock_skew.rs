@@ -1,9 +1,10 @@
 //! Tests leases whose expiry is stamped with one machine's clock and compared with another's.
 
 use fastrand::Rng;
+use leaseline::course::gallery::gallery_entry;
 use leaseline::model::service::System;
-use leaseline::scenario::{Changes, gallery_entry};
-use leaseline::scenario::{Clock, compile, simulate};
+use leaseline::run::{compile, simulate};
+use leaseline::scenario::{Changes, Clock};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
 use leaseline::trace::describe::plain;

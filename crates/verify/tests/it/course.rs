@@ -6,8 +6,9 @@
 use std::sync::LazyLock;
 
 use leaseline::analysis::explore::{Budget, Options};
+use leaseline::course::gallery::course;
 use leaseline::course::judge::{attack, judge};
-use leaseline::scenario::{Changes, Document, LessonStep, Scenario, Span, Task, course};
+use leaseline::scenario::{Changes, Document, LessonStep, Scenario, Span, Task};
 use serde_json::{Value, json};
 
 const PAUSE: &str = "/clients/0/pauses/0/for";

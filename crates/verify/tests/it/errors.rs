@@ -1,7 +1,8 @@
 //! Checks the error messages for invalid files: path, allowed values, actual value and suggestion.
 
 use leaseline::model::service::System;
-use leaseline::scenario::{Document, compile};
+use leaseline::run::compile;
+use leaseline::scenario::Document;
 use serde_json::{Value, json};
 
 /// Returns a valid file that uses most features of the format.

@@ -1,8 +1,11 @@
 //! Tests the explorer's conclusions and remedies for lock service scenarios.
 
 use leaseline::analysis::explore::{Answer, Budget, Conclusion, Explorer, Options};
-use leaseline::check::{FindingId, Report, Verdict};
-use leaseline::scenario::{Document, Fault, Pause, PauseStart, Scenario, compile, gallery_entry};
+use leaseline::check::{FindingId, Verdict};
+use leaseline::course::gallery::gallery_entry;
+use leaseline::report::Report;
+use leaseline::run::compile;
+use leaseline::scenario::{Document, Fault, Pause, PauseStart, Scenario};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::MessageFault;
 use leaseline::sim::time::Duration;
@@ -176,7 +179,7 @@ fn enabling_token_resets_defeats_fencing() {
     assert_eq!(conclusion.answer, Answer::Lucky, "{}", conclusion.sentence);
     let report = round_trip_report(&conclusion.counterexample.expect("a counterexample"));
     let is_stale =
-        |finding: &leaseline::check::Finding| finding.id == FindingId::StaleWriteAccepted;
+        |finding: &leaseline::report::Finding| finding.id == FindingId::StaleWriteAccepted;
     assert!(report.findings.iter().any(is_stale), "{}", conclusion.sentence);
 }
 

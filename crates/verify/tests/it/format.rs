@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::scenario::{
-    DEFAULT_SCENARIO, Document, Scenario, compile, gallery, gallery_entry, print,
-};
+use leaseline::course::gallery::{DEFAULT_SCENARIO, gallery, gallery_entry};
+use leaseline::run::compile;
+use leaseline::scenario::{Document, Scenario, print};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
@@ -71,7 +71,7 @@ fn an_expected_token_may_be_a_range() {
         let document = Document::from_value(file).unwrap();
         let run = document.scenario.run().unwrap();
         let mismatches =
-            leaseline::check::compare(&document.expect.unwrap(), &run.report, &run.plan.run_info);
+            leaseline::report::compare(&document.expect.unwrap(), &run.report, &run.plan.run_info);
         assert_eq!(mismatches.len(), mismatch_count);
     }
 }

@@ -1,9 +1,12 @@
 //! Checks that every gallery scenario and variant meets its expectations.
 
 use leaseline::Run;
-use leaseline::check::{Expectation, Severity, compare};
+use leaseline::check::Severity;
+use leaseline::course::gallery::gallery;
 use leaseline::model::resource::Check;
-use leaseline::scenario::{Document, Scenario, compile, gallery, unmatched_faults, write_outcome};
+use leaseline::report::{Expectation, compare};
+use leaseline::run::{compile, unmatched_faults, write_outcome};
+use leaseline::scenario::{Document, Scenario};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline_verify::files;
 

@@ -3,8 +3,8 @@
 //! To update, run `INSTA_UPDATE=always cargo test --test it golden` and review `git diff`.
 
 use leaseline::Run;
-use leaseline::check::Report;
-use leaseline::scenario::{self, Document, Scenario};
+use leaseline::report::Report;
+use leaseline::scenario::{Document, Scenario};
 use leaseline::trace::ascii;
 
 /// The scenarios whose list of events is part of the snapshot. They pin its wording; the
@@ -42,7 +42,7 @@ fn golden_timelines_of_the_gallery() {
     settings.set_snapshot_path("golden");
     settings.set_prepend_module_to_snapshot(false);
     settings.set_omit_expression(true);
-    for entry in scenario::gallery() {
+    for entry in leaseline::course::gallery::gallery() {
         let document = Document::parse(entry.json).expect("a gallery scenario is valid");
         let base = run(&document.scenario);
         let timeline = match WITH_EVENTS.contains(&entry.name) {
@@ -65,7 +65,7 @@ fn golden_timelines_of_the_gallery() {
 
 #[test]
 fn timelines_stay_within_100_columns() {
-    for entry in scenario::gallery() {
+    for entry in leaseline::course::gallery::gallery() {
         let document = Document::parse(entry.json).expect("a gallery scenario is valid");
         for scenario in
             document.variants.iter().map(|variant| &variant.scenario).chain([&document.scenario])
@@ -80,7 +80,7 @@ fn timelines_stay_within_100_columns() {
 
 #[test]
 fn a_band_shows_a_whole_token_or_none() {
-    for entry in scenario::gallery() {
+    for entry in leaseline::course::gallery::gallery() {
         let document = Document::parse(entry.json).expect("a gallery scenario is valid");
         if document.scenario.group.is_some() {
             continue;

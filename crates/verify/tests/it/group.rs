@@ -1,11 +1,12 @@
 //! Tests Raft groups with scenario files, hand-computed schedules and random schedules.
 
-use leaseline::Run;
-use leaseline::check::compare;
-use leaseline::scenario::{Document, Scenario, Simulator, gallery, print};
+use leaseline::course::gallery::gallery;
+use leaseline::report::compare;
+use leaseline::run::Simulator;
+use leaseline::scenario::{Document, Scenario, print};
 use leaseline::sim::protocol::{ReadMode, ReplicaRole};
 use leaseline::sim::time::Instant;
-use leaseline::trace::{self};
+use leaseline::{Run, trace};
 use leaseline_draw::view::{Layout, Scene, px};
 
 use leaseline_verify::files;

@@ -1,8 +1,10 @@
 //! Tests the explorer on Raft groups, with a counterexample for each leader lease assumption.
 
 use leaseline::analysis::explore::{Answer, Budget, Clocks, Conclusion, Options};
-use leaseline::check::{FindingId, Report, Verdict};
-use leaseline::scenario::{Document, Scenario, gallery_entry, print};
+use leaseline::check::{FindingId, Verdict};
+use leaseline::course::gallery::gallery_entry;
+use leaseline::report::Report;
+use leaseline::scenario::{Document, Scenario, print};
 use leaseline::sim::protocol::ReadMode;
 use leaseline_verify::advice::changes;
 

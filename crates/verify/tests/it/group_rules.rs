@@ -1,6 +1,7 @@
 //! Raft edge cases that the gallery does not cover.
 
-use leaseline::check::{FindingId, Report};
+use leaseline::check::FindingId;
+use leaseline::report::Report;
 use leaseline::scenario::Document;
 use leaseline::sim::time::Instant;
 

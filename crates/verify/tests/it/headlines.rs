@@ -1,6 +1,6 @@
 //! Headlines are short, and keep names as the user typed them.
 
-use leaseline::scenario::gallery_entry;
+use leaseline::course::gallery::gallery_entry;
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Headline, Scenario, Verdict};
 use leaseline_verify::files;

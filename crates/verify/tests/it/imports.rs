@@ -26,7 +26,10 @@ fn may_use(module: &str, dependency: &str) -> bool {
         "trace" => BASE.contains(&dependency) || dependency == "resource",
         // Findings come from the trace, never from the state of a process.
         "check" => may_use("trace", dependency) || dependency == "trace",
-        "scenario" => !["availability", "cause", "guarantee", "explore"].contains(&dependency),
+        "report" => may_use("check", dependency) || dependency == "check",
+        "gallery" => false,
+        "scenario" => may_use("run", dependency) && dependency != "run",
+        "run" => !["availability", "cause", "guarantee", "explore"].contains(&dependency),
         "availability" | "cause" | "guarantee" => dependency != "explore",
         "explore" => true,
         _ => panic!("add the module `{module}` to the layers in {}", file!()),
@@ -46,7 +49,7 @@ impl Scanner {
         let regex = |pattern| Regex::new(pattern).expect("a valid pattern");
         Self {
             ignored: regex(
-                r#"(?m)//.*|^ +use super::|'\\?"'|(?s:"(\\.|[^"\\])*")|^#\[cfg\(test\)\]\n(.*;$|(?s:.*?)^\})"#,
+                r#"(?m)//.*|^ +use super::|'\\?"'|(?s:"(\\.|[^"\\])*")|^#\[cfg\((all\()?test\b.*\n(.*;$|(?s:.*?)^\})"#,
             ),
             prefix: regex(r"\bcrate::|\b(super::)+"),
             token: regex(r"\w+|\S"),
@@ -91,8 +94,9 @@ fn assert_layers(src: &str, may_use: impl Fn(&str, &str) -> bool) {
         }
         let source = files::read(&file);
         let source = group.replace_all(&source, "");
-        if path.is_empty() || path == ["lib"] || path.iter().any(|module| module.ends_with("tests"))
-        {
+        let is_test =
+            path.iter().any(|module| module.ends_with("tests") || *module == "trace_builder");
+        if path.is_empty() || path == ["lib"] || is_test {
             continue;
         }
         for dependency in scanner.imports(&source, path.len()) {

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use leaseline::course::gallery::gallery;
+use leaseline::scenario::Document;
 use leaseline::scenario::link::{LinkError, MAX_LINK_LEN, decode, encode};
-use leaseline::scenario::{Document, gallery};
 use proptest::prelude::*;
 
 use leaseline_verify::hostile_links;

@@ -1,8 +1,10 @@
 //! Property tests for the metrics, intervals, token order and expectations of random runs.
 
 use leaseline::Run;
-use leaseline::check::{Finding, FindingId, Metric, Report, compare};
-use leaseline::scenario::{self, Document, Plan, Scenario};
+use leaseline::check::{FindingId, Metric};
+use leaseline::report::{Finding, Report, compare};
+use leaseline::run::Plan;
+use leaseline::scenario::{self, Document, Scenario};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Instant;
@@ -165,7 +167,7 @@ proptest! {
 
 /// Builds an `expect` block that describes the run as fully as possible.
 fn expectation(plan: &Plan, trace: &Trace, report: &Report) -> Value {
-    let header = leaseline::check::ReportHeader { title: "", variant: None, warnings: &[] };
+    let header = leaseline::report::ReportHeader { title: "", variant: None, warnings: &[] };
     let object = report.to_json(&plan.run_info, trace, &header);
     let time = |micros: &Value| format!("{}us", micros.as_u64().expect("a number"));
     let array = |key: &str| object[key].as_array().expect("a list").clone();

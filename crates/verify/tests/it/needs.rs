@@ -1,7 +1,7 @@
 //! Checks the settings that are proposed for limits on availability.
 
 use leaseline::analysis::availability::{Availability, Design, Metric, Proposal, Tuning, Value};
-use leaseline::check::AvailabilityLimits;
+use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::{Preset, print};
 use leaseline::{Document, Scenario};
 use serde_json::{Value as Json, json};

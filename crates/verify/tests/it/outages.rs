@@ -2,7 +2,8 @@
 
 use leaseline::analysis::assessment::Fix;
 use leaseline::analysis::explore::Rating;
-use leaseline::check::{FindingId, Report, Verdict};
+use leaseline::check::{FindingId, Verdict};
+use leaseline::report::Report;
 use leaseline::scenario::{Document, Scenario};
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::files;

@@ -1,6 +1,7 @@
 //! Tests the preset files and their translation into general settings.
 
-use leaseline::scenario::{Preset, PresetSetting, compile, print};
+use leaseline::run::compile;
+use leaseline::scenario::{Preset, PresetSetting, print};
 use leaseline::sim::protocol::{LeaseOverrides, OnDoubt, Ttl};
 use leaseline::sim::setting::Value as Setting;
 use leaseline::sim::time::Duration;

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use leaseline::check::{Metrics, Verdict};
 use leaseline::model::client::OpKind;
 use leaseline::model::resource::{Check, Kind};
-use leaseline::scenario::{Coordinator, Plan};
+use leaseline::run::{Coordinator, Plan};
 use leaseline::sim::id::{GrantId, KeyId, ProcessId, RecordId, ValueId};
 use leaseline::sim::kernel::Thread;
 use leaseline::sim::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind};

@@ -2,8 +2,9 @@
 
 use leaseline::analysis::assessment::{Detail, Fix};
 use leaseline::analysis::explore::{Budget, Options, Rating};
+use leaseline::course::gallery::gallery_entry;
 use leaseline::model::service::System;
-use leaseline::scenario::{Document, gallery_entry};
+use leaseline::scenario::Document;
 use leaseline::trace::describe::plain;
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use serde_json::{Value, json};

@@ -1,6 +1,6 @@
 //! Runs the public bug reports in `reports/`, each with the reporter's settings and the real fix.
 
-use leaseline::check::compare;
+use leaseline::report::compare;
 use leaseline::scenario::Document;
 use leaseline::trace::describe::plain;
 use leaseline_verify::files;

@@ -5,8 +5,9 @@ use std::sync::LazyLock;
 
 use jsonschema::Validator;
 use leaseline::check::FindingId;
+use leaseline::course::gallery::gallery;
 use leaseline::course::judge::verify_lesson;
-use leaseline::scenario::{Document, gallery, print, schema};
+use leaseline::scenario::{Document, print, schema};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 

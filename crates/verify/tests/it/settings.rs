@@ -7,7 +7,8 @@
 use std::sync::LazyLock;
 
 use leaseline::model::service::System;
-use leaseline::scenario::{Compiled, compile, schema, simulate};
+use leaseline::run::{Compiled, compile, simulate};
+use leaseline::scenario::schema;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{LeaseOverrides, Note};
 use leaseline::sim::setting::{Kind, Setting};

@@ -8,7 +8,8 @@ use crate::analysis::explore::remedy::{
 };
 use crate::analysis::explore::{Explorer, Options, Rating, Safety, Task};
 use crate::analysis::questionnaire::Questionnaire;
-use crate::check::{AvailabilityLimits, Verdict};
+use crate::check::Verdict;
+use crate::report::AvailabilityLimits;
 use crate::scenario::{Fault, Preset, ProcessName, Scenario};
 use crate::sim::time::Duration;
 

@@ -7,8 +7,9 @@ use crate::analysis::availability::{Availability, Design, Metric, Tuning};
 
 use crate::analysis::explore::{Explorer, Options, Phase, Task};
 use crate::analysis::questionnaire::Questionnaire;
-use crate::check::AvailabilityLimits;
-use crate::scenario::{Errors, Scenario, compile};
+use crate::report::AvailabilityLimits;
+use crate::run::compile;
+use crate::scenario::{Errors, Scenario};
 
 impl Scenario {
     /// Judges the scenario's design, and looks for fixes and for settings that meet its needs.
@@ -24,7 +25,7 @@ impl Scenario {
     /// ```
     /// use leaseline::analysis::assessment::Detail;
     /// use leaseline::analysis::explore::Rating;
-    /// use leaseline::scenario::gallery_entry;
+    /// use leaseline::course::gallery::gallery_entry;
     /// use leaseline::{Document, Options};
     ///
     /// let entry = gallery_entry("two-deposits").expect("a built-in scenario");

@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::scenario::{Plan, Scenario};
+use crate::run::Plan;
+use crate::scenario::Scenario;
 use crate::sim::time::Duration;
 use crate::trace::describe;
 

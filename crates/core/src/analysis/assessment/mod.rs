@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::analysis::availability::{Figure, Metric, Tuning};
 use crate::analysis::explore::{Rating, Safety};
-use crate::check::AvailabilityLimits;
+use crate::report::AvailabilityLimits;
 
 pub use crate::analysis::explore::remedy::READ_FIRST_ID;
 pub use assessor::{Assessor, Detail, Stage};

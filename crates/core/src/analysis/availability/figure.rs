@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::check::AvailabilityLimits;
+use crate::report::AvailabilityLimits;
 use crate::scenario::Scenario;
 use crate::sim::setting::keyword_enums;
 use crate::sim::time::Duration;

@@ -17,7 +17,8 @@ mod watch;
 pub use figure::{Availability, Figure, Metric, TtlPoint, Value};
 pub use tune::{Proposal, Tuning};
 
-use crate::scenario::{Errors, Node, Scenario, compile};
+use crate::run::compile;
+use crate::scenario::{Errors, Node, Scenario};
 use crate::sim::time::{Duration, Instant};
 
 use lock::LockDesign;

@@ -7,9 +7,10 @@ use crate::analysis::availability::search::{
 use crate::analysis::availability::watch::Watch;
 use crate::analysis::availability::{Figure, Metric, Value, clear_faults, scaled};
 use crate::model::raft::Settings;
+use crate::run::compile;
 use crate::scenario::{
     Client, Cut, Fault, FollowerStart, Group, GroupStart, Network, Pause, PauseStart, ProcessName,
-    SERVICE, Scenario, Transfer, compile,
+    SERVICE, Scenario, Transfer,
 };
 use crate::sim::time::{Duration, Instant};
 

@@ -1,7 +1,8 @@
 //! Runs experiments within a budget, and searches for their worst timing.
 
 use crate::analysis::availability::watch::Watch;
-use crate::scenario::{Scenario, Simulator, compile};
+use crate::run::{Simulator, compile};
+use crate::scenario::Scenario;
 use crate::sim::time::{Duration, Instant};
 
 /// The distance at which a fault is placed just before or just after an event.

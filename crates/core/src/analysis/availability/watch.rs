@@ -1,6 +1,6 @@
 //! Observes one experiment: when the holder gets, renews and loses its lease, and who is next.
 
-use crate::scenario::Plan;
+use crate::run::Plan;
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::Observer;
 use crate::sim::protocol::{

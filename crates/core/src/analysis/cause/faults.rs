@@ -1,9 +1,10 @@
 //! A scenario's faults, pauses and clock errors as possible causes.
 
 use crate::analysis::cause::Suspect;
-use crate::check::{Cause, CauseKind, Topic};
 use crate::model::service::FaultEffect;
-use crate::scenario::{Clock, Cut, Fault, Names, Run, SERVICE, Scenario};
+use crate::report::{Cause, CauseKind, Topic};
+use crate::run::Run;
+use crate::scenario::{Clock, Cut, Fault, Names, SERVICE, Scenario};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::Thread;
 use crate::sim::sort::SortCompact as _;

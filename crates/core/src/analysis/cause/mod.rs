@@ -14,8 +14,10 @@ mod settings;
 
 use std::cmp::Reverse;
 
-use crate::check::{Cause, CauseKind, FindingId, Headline, Monitors, RawFinding, Topic};
-use crate::scenario::{Errors, Run, Scenario, Simulator, compile};
+use crate::check::{FindingId, Monitors, RawFinding};
+use crate::report::{Cause, CauseKind, Headline, Topic};
+use crate::run::{Run, Simulator, compile};
+use crate::scenario::{Errors, Scenario};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::describe;

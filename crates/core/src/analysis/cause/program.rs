@@ -1,8 +1,9 @@
 //! Flaws in a client's program. They are read from the trace, without a rerun.
 
 use crate::analysis::cause::settings::NEVER_NOTICED;
-use crate::check::{Cause, CauseKind, FindingId, RawFinding, Report, Topic};
-use crate::scenario::Plan;
+use crate::check::{FindingId, RawFinding};
+use crate::report::{Cause, CauseKind, Report, Topic};
+use crate::run::Plan;
 use crate::sim::protocol::{BeliefEnd, LossDetection, Note};
 use crate::trace::history::Operation;
 

@@ -5,9 +5,11 @@
 
 use crate::analysis::cause::Suspect;
 use crate::analysis::cause::faults::process_name;
-use crate::check::{Cause, CauseKind, FindingId, RawFinding, Topic};
+use crate::check::{FindingId, RawFinding};
 use crate::model::service::Tokens;
-use crate::scenario::{FenceOn, Plan, Run, Scenario, compile};
+use crate::report::{Cause, CauseKind, Topic};
+use crate::run::{Plan, Run, compile};
+use crate::scenario::{FenceOn, Scenario};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{
     AfterRestart, AutoRelease, ClockKind, CountedFrom, GrantEnd, InFlight, LeaseSettings,

@@ -5,7 +5,8 @@ use crate::analysis::explore::describe::Describer;
 use crate::analysis::explore::search::{Baseline, Search};
 use crate::analysis::explore::{Coverage, Task as _, TestedAssumption};
 use crate::analysis::guarantee::{Assumption, Breach, Gap};
-use crate::check::{Answer, FindingId, RawFinding};
+use crate::check::{FindingId, RawFinding};
+use crate::report::Answer;
 use crate::scenario::Scenario;
 use crate::trace::describe;
 

@@ -23,7 +23,7 @@ impl Scenario {
     /// # Examples
     ///
     /// ```
-    /// use leaseline::scenario::gallery_entry;
+    /// use leaseline::course::gallery::gallery_entry;
     /// use leaseline::{Answer, Check, Document, Options};
     ///
     /// let entry = gallery_entry("paused-holder").expect("a built-in scenario");

@@ -4,10 +4,11 @@
 use crate::analysis::explore::moves::{Move, Start, cut_links};
 use crate::analysis::explore::runner::PendingGoals;
 use crate::analysis::explore::strategy::Strategy;
-use crate::check::Report;
 use crate::model::client::OpKind;
 use crate::model::raft::ReplicaSettings;
-use crate::scenario::{Coordinator, Errors, Plan, Quiescence, Scenario, compile, service_fault};
+use crate::report::Report;
+use crate::run::{Coordinator, Plan, Quiescence, compile, service_fault};
+use crate::scenario::{Errors, Scenario};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thread};
 use crate::sim::time::{Duration, HORIZON, Instant};
@@ -341,7 +342,9 @@ mod tests {
     use crate::analysis::explore::families::{Family, families};
     use crate::analysis::explore::runner::Runner;
     use crate::analysis::explore::{Clocks, Options};
-    use crate::scenario::{Document, gallery, simulate};
+    use crate::course::gallery::gallery;
+    use crate::run::simulate;
+    use crate::scenario::Document;
 
     #[test]
     fn applying_moves_to_the_plan_matches_editing_the_scenario() {

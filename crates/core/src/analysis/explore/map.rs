@@ -109,7 +109,8 @@ fn cell_center(max: Duration, count: usize, index: usize) -> Duration {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{Document, gallery_entry};
+    use crate::course::gallery::gallery_entry;
+    use crate::scenario::Document;
     use crate::sim::protocol::RequestKind;
 
     const COLUMNS: usize = 12;

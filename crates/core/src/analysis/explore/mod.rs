@@ -35,7 +35,7 @@ mod staging;
 mod strategy;
 mod sweep;
 
-pub use crate::check::Answer;
+pub use crate::report::Answer;
 pub use answer::Conclusion;
 pub use assumption::TestedAssumption;
 pub use coverage::{Coverage, format_count};

@@ -2,7 +2,8 @@
 
 use crate::analysis::explore::harness::takeover_time;
 use crate::analysis::explore::strategy::Strategy;
-use crate::scenario::{Errors, Fault, Plan, Scenario, compile};
+use crate::run::{Plan, compile};
+use crate::scenario::{Errors, Fault, Scenario};
 use crate::sim::time::{Duration, HORIZON};
 
 /// Options for [`Scenario::explore`]. The defaults are those of the page and the command line.

@@ -2,7 +2,8 @@
 
 use crate::analysis::explore::Clocks;
 use crate::analysis::explore::moves::Move;
-use crate::scenario::{MAX_RATE_PPM, Plan};
+use crate::run::Plan;
+use crate::scenario::MAX_RATE_PPM;
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{MessageName, Note, RaftNote, RequestKind};
 use crate::sim::time::{Duration, Instant};
@@ -85,7 +86,8 @@ pub(super) fn rate_limits(plan: &Plan, replica: ProcessId, drift_ppm: u32) -> [i
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{Document, compile};
+    use crate::run::compile;
+    use crate::scenario::Document;
 
     #[test]
     fn drift_uses_the_whole_allowance() {

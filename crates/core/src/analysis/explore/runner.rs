@@ -5,7 +5,7 @@ use crate::analysis::explore::moves::Move;
 use crate::analysis::explore::order::EventOrder;
 use crate::analysis::guarantee::{Breach, Guarantee, duplicates_request};
 use crate::check::{ClientSet, FindingId, Monitors, RawFinding};
-use crate::scenario::Simulator;
+use crate::run::Simulator;
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::Observer;
@@ -276,7 +276,8 @@ mod tests {
     use super::*;
     use crate::analysis::explore::Options;
     use crate::analysis::explore::families::families;
-    use crate::scenario::{Document, gallery};
+    use crate::course::gallery::gallery;
+    use crate::scenario::Document;
 
     #[test]
     fn resuming_from_a_checkpoint_matches_a_full_run() {

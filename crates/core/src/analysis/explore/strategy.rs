@@ -1,6 +1,6 @@
 //! The search parameters that differ between lock services and Raft groups.
 
-use crate::scenario::{Coordinator, Plan};
+use crate::run::{Coordinator, Plan};
 use crate::sim::time::Duration;
 
 /// Search parameters suited to the system under test.

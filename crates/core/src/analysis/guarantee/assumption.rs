@@ -2,7 +2,8 @@
 
 use crate::analysis::guarantee::{Gap, add_distinct};
 use crate::model::service::{Precondition, System, TokenReset};
-use crate::scenario::{Fault, Plan, Scenario};
+use crate::run::Plan;
+use crate::scenario::{Fault, Scenario};
 use crate::sim::id::ResourceId;
 use crate::sim::kernel::MessageFault;
 use crate::sim::protocol::{MessageName, RequestKind};

@@ -19,7 +19,8 @@ pub use assumption::{Assumption, Breach, assumption_ids};
 
 pub(crate) use reason::store_caveat;
 
-use crate::scenario::{Errors, Plan, Scenario, compile};
+use crate::run::{Plan, compile};
+use crate::scenario::{Errors, Scenario};
 use crate::sim::id::{ProcessId, ResourceId, StepId};
 use crate::sim::protocol::{MessageName, SafetyRule};
 use crate::sim::time::{HORIZON, Instant};

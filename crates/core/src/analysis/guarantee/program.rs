@@ -5,7 +5,7 @@
 
 use crate::analysis::guarantee::settings::Library;
 use crate::model::client::{Else, Op, OpKind, WriteElse, WriteOp};
-use crate::scenario::Plan;
+use crate::run::Plan;
 use crate::sim::id::{ProcessId, ResourceId, StepId};
 use crate::sim::protocol::{MessageName, RequestKind};
 

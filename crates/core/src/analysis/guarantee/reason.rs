@@ -1,7 +1,8 @@
 //! Puts the result of the analysis into words.
 
 use crate::analysis::guarantee::{Access, Breach, Gap, Guard, Pattern, add_distinct};
-use crate::scenario::{Keyword as _, Plan, Scenario};
+use crate::run::Plan;
+use crate::scenario::{Keyword as _, Scenario};
 use crate::sim::id::ResourceId;
 use crate::trace::describe::{capitalized, duration, list, percent};
 

@@ -17,7 +17,8 @@ use crate::analysis::guarantee::{Breach, Gap, Guard, Pattern, group};
 use crate::model::client::{TokenChoice, WriteElse, WriteOp};
 use crate::model::resource::{self, Check, Kind};
 use crate::model::service::{self, ComparedValue, Owner, Tokens};
-use crate::scenario::{Plan, Scenario};
+use crate::run::Plan;
+use crate::scenario::Scenario;
 use crate::sim::id::{KeyId, ValueId};
 
 /// The claim that a guard covers an access unless one of the listed breaches occurs.

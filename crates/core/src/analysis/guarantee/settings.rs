@@ -7,7 +7,7 @@
 
 use crate::model::client;
 use crate::model::service::Owner;
-use crate::scenario::Coordinator;
+use crate::run::Coordinator;
 use crate::sim::protocol::{
     AfterLoss, AfterRestart, CountedFrom, Deadline, LeaseSettings, LocalCheck, Loss, OnDoubt,
     OnLoss, OnRejection, OnUnansweredAcquire, Ownership, Renewal, RenewalMode, Retry,

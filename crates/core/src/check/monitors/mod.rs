@@ -36,7 +36,7 @@ use interval::Interval;
 use resources::{Classification, Resources};
 
 pub(crate) use client_set::ClientSet;
-pub(super) use linearizable::counterexample;
+pub(crate) use linearizable::counterexample;
 pub use linearizable::is_linearizable;
 
 /// The records that prove a finding: an earlier event, and the offending one.

@@ -3,7 +3,8 @@
 use crate::analysis::explore::{Answer, Conclusion, Options};
 use crate::check::{FindingId, Verdict};
 use crate::course::judge::WorkBudget;
-use crate::scenario::{Errors, Run, Scenario, Task};
+use crate::run::Run;
+use crate::scenario::{Errors, Scenario, Task};
 use crate::sim::protocol::Outcome;
 use crate::trace::describe::quoted;
 

@@ -2,7 +2,8 @@
 //! thread.
 
 use crate::course::judge::UnmetGoal;
-use crate::scenario::{Run, Scenario};
+use crate::run::Run;
+use crate::scenario::Scenario;
 
 /// The work that judging may still do, in simulated records.
 ///

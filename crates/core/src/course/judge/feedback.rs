@@ -1,10 +1,12 @@
 //! Puts a task's goals into words, and says how a run misses them.
 
-use crate::check::{
+use crate::check::{Metric, Verdict};
+use crate::report::{
     Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader, ExpectedRead,
-    ExpectedWrite, Metric, Verdict, compare,
+    ExpectedWrite, compare,
 };
-use crate::scenario::{Goal, Run};
+use crate::run::Run;
+use crate::scenario::Goal;
 use crate::sim::protocol::Outcome;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::describe::{TimeFormat, count, duration, list};

@@ -3,7 +3,8 @@
 use crate::analysis::explore::without_faults;
 use crate::check::FindingId;
 use crate::course::judge::{UnmetGoal, WorkBudget};
-use crate::scenario::{Changes, Run, Scenario, Task};
+use crate::run::Run;
+use crate::scenario::{Changes, Scenario, Task};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{ExitCause, Note, Outcome};
 

@@ -1,6 +1,7 @@
 //! Finds the parts of a task that a student could not see or reach in the step's drawing.
 
-use crate::scenario::{Control, LessonStep, Run, Scenario, Task, ViewMode, print};
+use crate::run::Run;
+use crate::scenario::{Control, LessonStep, Scenario, Task, ViewMode, print};
 use crate::sim::time::Instant;
 
 /// Returns each unreachable part of a task, as its key within the task and the reason. `run` is the

@@ -4,13 +4,16 @@ use std::fmt::Display;
 
 use crate::analysis::explore::{self, Budget, Explorer, Options, Phase};
 use crate::analysis::guarantee::assumption_ids;
-use crate::check::{Verdict, compare};
+use crate::check::Verdict;
+use crate::course::gallery::course_lesson;
 use crate::course::judge::attack::attack_with_budget;
 use crate::course::judge::reach::unreachable_parts;
 use crate::course::judge::{SearchResult, WorkBudget, judge_with_budget};
+use crate::report::compare;
+use crate::run::Run;
 use crate::scenario::{
     Answer, Changes, Claim, Control, Document, Error, ErrorKind, Errors, LessonStep, Mark, Recap,
-    Run, Scenario, Span, Task, course_lesson, print,
+    Scenario, Span, Task, print,
 };
 use crate::sim::time::Instant;
 use crate::trace::RecordKind;

@@ -7,7 +7,8 @@
 use crate::analysis::explore::without_faults;
 use crate::check::Verdict;
 use crate::course::judge::WorkBudget;
-use crate::scenario::{Fault, LessonStep, Names, Pause, PauseStart, Run, Scenario, Task};
+use crate::run::Run;
+use crate::scenario::{Fault, LessonStep, Names, Pause, PauseStart, Scenario, Task};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::splitmix64;
 use crate::sim::protocol::{Outcome, RequestKind};

@@ -118,7 +118,8 @@ mod tests {
     use serde_json::json;
 
     use crate::model::service::tests::{decisions, holder};
-    use crate::scenario::{Document, compile, simulate};
+    use crate::run::{compile, simulate};
+    use crate::scenario::Document;
     use crate::sim::protocol::{GrantEnd, Note};
     use crate::sim::time::Instant;
     use crate::trace::RecordKind;

@@ -2,7 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::scenario::{Document, compile, simulate};
+use crate::run::{compile, simulate};
+use crate::scenario::Document;
 use crate::sim::protocol::{Note, Payload};
 use crate::sim::time::Instant;
 use crate::trace::RecordKind;

@@ -36,8 +36,8 @@ pub(super) use adapters::{EmptyObject, Integer, RunsOrStops, Shorthand};
 pub use schema::schema;
 pub(super) use settings::SystemSettings;
 
-use crate::check::Expectation;
 use crate::codec::{self, Segment, describe_value, pairs};
+use crate::report::Expectation;
 use crate::scenario::document::MAX_VARIANTS;
 use crate::scenario::error::Path;
 use crate::scenario::model::ScenarioKeys;

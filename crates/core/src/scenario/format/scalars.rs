@@ -5,11 +5,12 @@ use serde::de::DeserializeSeed as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
-use crate::check::{Answer, FindingId, Verdict};
+use crate::check::{FindingId, Verdict};
 use crate::codec::{Parse, describe_value, one_of};
 use crate::model::client::{Else, TokenChoice, WriteElse};
 use crate::model::resource::{Check, Kind};
 use crate::model::service::System;
+use crate::report::Answer;
 use crate::scenario::patch::Op;
 use crate::scenario::{CheckMethod, FenceOn, PauseCause, ServedBy, Timestamp, ViewMode, duration};
 use crate::sim::kernel::Thread;

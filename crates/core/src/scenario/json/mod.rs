@@ -3,7 +3,7 @@
 mod position;
 mod print;
 
-pub(super) use position::Position;
+pub(crate) use position::Position;
 pub use print::pretty_print;
 
 use serde_json::Value;
@@ -11,18 +11,18 @@ use serde_json::Value;
 use crate::scenario::{ErrorKind, Errors};
 
 /// The maximum size of a file, in bytes.
-pub(super) const MAX_FILE_BYTES: usize = 256 * 1024;
+pub(crate) const MAX_FILE_BYTES: usize = 256 * 1024;
 
 /// A parsed JSON file.
-pub(super) struct Parsed {
-    pub(super) value: Value,
-    pub(super) position: Position,
+pub(crate) struct Parsed {
+    pub(crate) value: Value,
+    pub(crate) position: Position,
     /// Duplicate-key errors. They are not fatal, so they can be reported along with later errors.
-    pub(super) errors: Errors,
+    pub(crate) errors: Errors,
 }
 
 /// Parses a file, which may start with a byte order mark.
-pub(super) fn parse(text: &str) -> Result<Parsed, Errors> {
+pub(crate) fn parse(text: &str) -> Result<Parsed, Errors> {
     if text.len() > MAX_FILE_BYTES {
         let message =
             format!("the file must be at most {MAX_FILE_BYTES} bytes (found {})", text.len());

@@ -10,7 +10,7 @@ use crate::scenario::error::Path;
 
 /// The position of a value and its descendants.
 #[derive(Debug, Default)]
-pub(in crate::scenario) struct Position {
+pub(crate) struct Position {
     /// The byte range of the value.
     range: Range<usize>,
     /// The children, keyed by path segment: `name`, `["fencing off"]` or `[3]`.
@@ -20,13 +20,13 @@ pub(in crate::scenario) struct Position {
 impl Position {
     /// Locates every value of valid JSON that starts at `offset`, and reports duplicate keys.
     /// serde_json does neither.
-    pub(super) fn scan(text: &str, offset: usize) -> (Self, Errors) {
+    pub(crate) fn scan(text: &str, offset: usize) -> (Self, Errors) {
         let mut scanner = Scanner { text, offset, duplicates: Errors::default() };
         (scanner.value(&Path::Root), scanner.duplicates)
     }
 
     /// Returns the byte range of the value at `path`, or of its nearest existing ancestor.
-    pub(in crate::scenario) fn find(&self, path: &str) -> Range<usize> {
+    pub(crate) fn find(&self, path: &str) -> Range<usize> {
         let (segment, rest) = split_first_segment(path);
         self.children.get(segment).map_or_else(|| self.range.clone(), |child| child.find(rest))
     }

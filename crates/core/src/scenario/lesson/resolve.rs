@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::check::Expectation;
 use crate::codec::{quoted, unknown};
+use crate::report::Expectation;
 use crate::scenario::document::MAX_COPIED_BYTES;
 use crate::scenario::error::Path;
 use crate::scenario::lesson::changes::validate_pointer;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use crate::check::{self, Bounds, Expectation};
+use crate::report::{Bounds, Expectation};
 use crate::scenario::{Changes, Control, Document, Errors, Paragraph, Scenario, ValueRange};
 use crate::sim::time::Instant;
 
@@ -90,7 +90,7 @@ pub struct Claim {
     /// The outcome of the run.
     pub run: Option<Expectation>,
     /// The answer that the playground gives for the design.
-    pub design: Option<check::Answer>,
+    pub design: Option<crate::report::Answer>,
 }
 
 /// A possible answer to a question.

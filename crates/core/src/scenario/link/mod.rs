@@ -232,7 +232,7 @@ fn excerpt(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{DEFAULT_SCENARIO, gallery_entry};
+    use crate::course::gallery::{DEFAULT_SCENARIO, gallery_entry};
 
     fn default_scenario() -> Scenario {
         Document::parse(gallery_entry(DEFAULT_SCENARIO).unwrap().json).unwrap().scenario

@@ -17,10 +17,10 @@ pub use client::{
 pub use fault::{Cut, Fault};
 pub use group::{FollowerStart, Group, GroupStart, Transfer};
 
-use crate::check::AvailabilityLimits;
 use crate::codec::is_default;
 use crate::model::resource::{Checks, Kind};
 use crate::model::service::{IDLE_TIMEOUT, System};
+use crate::report::AvailabilityLimits;
 use crate::scenario::format::{Integer, Shorthand, SystemSettings};
 use crate::scenario::validate::{
     MAX_AMOUNT, MAX_CLIENTS, MAX_FAULTS, MAX_RATE_PPM, MAX_RESOURCES, MAX_TOKEN,

@@ -1,7 +1,7 @@
 //! Rules for clients, their programs and their pauses.
 
 use crate::model::client::MAX_REPEAT_DEPTH;
-use crate::scenario::compile::defaults::{lease, throttle_slices};
+use crate::scenario::defaults::{lease_settings, throttle_slices};
 use crate::scenario::error::Path;
 use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
 use crate::scenario::validate::Validator;
@@ -194,7 +194,7 @@ pub fn settings_error(
     client: usize,
 ) -> Option<(Option<&'static str>, String)> {
     let overrides = &scenario.clients.get(client)?.lease;
-    let error = (scenario.service.system.validate)(&lease(scenario, overrides))?;
+    let error = (scenario.service.system.validate)(&lease_settings(scenario, overrides))?;
     let explicit = error.settings.iter().find(|key| overrides.get(key).is_some());
     Some((explicit.copied(), error.message))
 }

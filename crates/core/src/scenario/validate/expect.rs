@@ -1,7 +1,7 @@
 //! Rules for expectations.
 
-use crate::check::Expectation;
 use crate::codec::{quoted, unknown};
+use crate::report::Expectation;
 use crate::scenario::error::Path;
 use crate::scenario::{Errors, Scenario};
 

@@ -1,10 +1,9 @@
 //! Rules for Raft groups.
 
 use crate::codec::quoted_list;
-use crate::scenario::compile::defaults;
 use crate::scenario::error::Path;
 use crate::scenario::validate::{MAX_RATE_PPM, Validator, too_large};
-use crate::scenario::{Group, Scenario, Service, quoted};
+use crate::scenario::{Group, Scenario, Service, defaults, quoted};
 
 /// The allowed group sizes. Fewer than three replicas cannot tolerate a failure.
 pub(crate) const GROUP_SIZES: std::ops::RangeInclusive<usize> = 3..=7;

@@ -47,7 +47,7 @@ pub(crate) const MAX_AMOUNT: i64 = 1_000_000_000;
 pub(crate) const MAX_TOKEN: u64 = (1 << 53) - 1;
 
 /// Returns all validation errors.
-pub(super) fn check(scenario: &Scenario) -> Errors {
+pub(crate) fn check(scenario: &Scenario) -> Errors {
     let mut validator = Validator {
         scenario,
         names: Names::new(scenario),

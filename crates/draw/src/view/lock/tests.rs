@@ -293,8 +293,8 @@ fn service_lane_is_not_named_after_its_first_node() {
 /// The first write stays visible because the verdict's explanation refers to it.
 #[test]
 fn only_uneventful_repeats_are_folded() {
-    let entry =
-        leaseline::scenario::gallery_entry("stop-before-expiry").expect("the gallery has it");
+    let entry = leaseline::course::gallery::gallery_entry("stop-before-expiry")
+        .expect("the gallery has it");
     let folded = |text: &str, folds: Folding| {
         let layout = Layout::full(1034);
         let layout = Layout { layers: Layers { folds, ..layout.layers }, ..layout };

@@ -1,7 +1,7 @@
 //! The clients' view of a Raft group: confirmed values and the result of each request.
 
 use leaseline::Run;
-use leaseline::check::Report;
+use leaseline::report::Report;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Instant, TimeRange};

@@ -15,7 +15,7 @@ pub(super) mod simple;
 mod tests;
 
 use leaseline::Run;
-use leaseline::check::LeaderChange;
+use leaseline::report::LeaderChange;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Instant, TimeRange};

@@ -1,7 +1,7 @@
 //! The drawings of the gallery's Raft groups.
 
 use leaseline::Run;
-use leaseline::scenario::gallery_entry;
+use leaseline::course::gallery::gallery_entry;
 use serde_json::{Value, json};
 
 use crate::view::gesture::TimelineItem;

@@ -9,7 +9,7 @@ use std::num::NonZeroU32;
 use leaseline::Scenario;
 use leaseline::model::client::{OpKind, TokenChoice, WriteElse, WriteOp};
 use leaseline::model::resource::{self, Kind, Resource};
-use leaseline::scenario::compile;
+use leaseline::run::compile;
 use leaseline::sim::id::{FencingToken, GrantId, ProcessId, ResourceId};
 use leaseline::sim::kernel::Readings;
 use leaseline::sim::protocol::{Membership, OnLoss, Outcome, Payload, RenewalMode, WriteRequest};

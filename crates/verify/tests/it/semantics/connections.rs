@@ -145,7 +145,7 @@ fn a_step_cannot_set_the_retry_interval_of_a_client_that_is_told_when_to_retry()
         "clients": [{ "name": "A", "steps": [{ "acquire": { "retry_every": "2s" } }] }],
     });
     let scenario = Document::from_value(file).unwrap().scenario;
-    let warnings = leaseline::scenario::compile(&scenario).unwrap().warnings;
+    let warnings = leaseline::run::compile(&scenario).unwrap().warnings;
     assert!(
         matches!(&warnings[..], [only] if only.contains("acquire.retry_every")),
         "{warnings:?}"

@@ -1,8 +1,8 @@
 //! Harm as seen in the data: balances, effects, and the kinds of resources.
 
 use super::assert_scenario;
-use leaseline::check::Report;
 use leaseline::model::resource::Kind;
+use leaseline::report::Report;
 use leaseline::scenario::Document;
 use leaseline::sim::time::Instant;
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! The default end of a run, and runs that are cut off.
 
 use leaseline::Document;
-use leaseline::check::Report;
+use leaseline::report::Report;
 use serde_json::{Value, json};
 
 /// Runs clients A, B and C, which each write once under the lock, with `changes` to top-level keys.

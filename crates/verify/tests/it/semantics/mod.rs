@@ -17,7 +17,7 @@ mod shutdowns;
 mod transactions;
 
 use leaseline::Run;
-use leaseline::check::{Report, compare};
+use leaseline::report::{Report, compare};
 use leaseline::scenario::Document;
 use serde_json::{Value, json};
 

@@ -13,7 +13,7 @@ fn at(millis: u64) -> Instant {
 }
 
 /// Runs a scenario in which A crashes while B waits for the lock. `faults` are added to the crash.
-fn crash_holder(service: Value, faults: &[Value], expect: Value) -> leaseline::check::Report {
+fn crash_holder(service: Value, faults: &[Value], expect: Value) -> leaseline::report::Report {
     // A crashes before its first renewal.
     let crash = json!({ "crash": { "process": "A" }, "at": "1500ms" });
     let faults: Vec<&Value> = [&crash].into_iter().chain(faults).collect();

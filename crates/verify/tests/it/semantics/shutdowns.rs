@@ -1,6 +1,6 @@
 //! Clean shutdowns, and the release at an `exit` step.
 
-use leaseline::check::Report;
+use leaseline::report::Report;
 use leaseline::scenario::Document;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::TimeRange;

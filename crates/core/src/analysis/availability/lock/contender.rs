@@ -1,7 +1,9 @@
 //! Reduces clients to the facts that affect availability.
 
 use crate::model::client::{Else, MAX_REPEAT_DEPTH, OpKind};
-use crate::scenario::{Client, Clock, Plan, ProcessName, Scenario, lease_settings};
+use crate::run::Plan;
+use crate::scenario::defaults::lease_settings;
+use crate::scenario::{Client, Clock, ProcessName, Scenario};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{AutoRelease, LeaseSettings, RenewedBy};
 use crate::sim::time::{Duration, Instant};

@@ -9,7 +9,9 @@ mod tolerance;
 
 use crate::analysis::availability::search::{Result, Runner};
 use crate::analysis::availability::{Figure, Metric, clear_faults, scaled};
-use crate::scenario::{Client, Network, Plan, Scenario, compile, lease_settings};
+use crate::run::{Plan, compile};
+use crate::scenario::defaults::lease_settings;
+use crate::scenario::{Client, Network, Scenario};
 use crate::sim::protocol::{LeaseSettings, Ttl};
 use crate::sim::time::{Duration, Instant};
 

@@ -3,7 +3,9 @@
 use crate::analysis::availability::lock::Contender;
 use crate::analysis::availability::search::{GRAIN, Result, Runner, Unknown};
 use crate::analysis::availability::watch::Watch;
-use crate::scenario::{Action, Client, Link, MAX_STEPS, Scenario, Step, compile, lease_settings};
+use crate::run::compile;
+use crate::scenario::defaults::lease_settings;
+use crate::scenario::{Action, Client, Link, MAX_STEPS, Scenario, Step};
 use crate::sim::protocol::LeaseSettings;
 use crate::sim::time::{Duration, HORIZON, Instant};
 

@@ -9,7 +9,7 @@ mod wording;
 use serde::{Deserialize, Serialize};
 
 use crate::analysis::availability::{Availability, Design, Figure, Metric, Value};
-use crate::check::AvailabilityLimits;
+use crate::report::AvailabilityLimits;
 use crate::scenario::{Errors, Scenario};
 
 use ladder::Ladder;

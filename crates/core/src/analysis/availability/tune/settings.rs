@@ -2,7 +2,8 @@
 //! setting that the preset maps it to.
 
 use crate::analysis::availability::{Design, scaled};
-use crate::scenario::{HEARTBEAT, Library, PresetSetting, Scenario, lease_settings};
+use crate::scenario::defaults::{HEARTBEAT, lease_settings};
+use crate::scenario::{Library, PresetSetting, Scenario};
 use crate::sim::protocol::Ttl;
 use crate::sim::setting::Value;
 use crate::sim::time::Duration;

@@ -8,7 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::analysis::explore::remedy::catalog::{self, Candidate, Role};
 use crate::analysis::explore::remedy::editor::{Editor, preserve_kinds, uses_lock};
 use crate::analysis::explore::remedy::library;
-use crate::scenario::{Scenario, compile};
+use crate::run::compile;
+use crate::scenario::Scenario;
 use crate::sim::time::{Duration, HORIZON, Instant};
 
 /// A changed design that has yet to be simulated. Its texts are in Markdown.

@@ -1,7 +1,8 @@
 //! Remedies that change how clients hold the lock.
 
 use crate::analysis::explore::remedy::editor::{Editor, all_steps, any_step, holders, uses_lock};
-use crate::scenario::{Action, CheckMethod, CheckStep, Clock, Service, Step, lease_settings};
+use crate::scenario::defaults::lease_settings;
+use crate::scenario::{Action, CheckMethod, CheckStep, Clock, Service, Step};
 use crate::sim::protocol::{
     AfterRestart, AutoRelease, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection,
     OnDeniedRenewal, OnLoss, ReleaseChecks, RenewalMode, Ttl,

@@ -3,7 +3,9 @@
 use crate::analysis::explore::remedy::editor::{Editor, holders};
 use crate::analysis::explore::remedy::lock::{add_releases, set_ttl};
 use crate::check::{FindingId, Monitors, Verdict};
-use crate::scenario::{Scenario, compile, lease_settings, simulate};
+use crate::run::{compile, simulate};
+use crate::scenario::Scenario;
+use crate::scenario::defaults::lease_settings;
 use crate::sim::protocol::{
     BeliefEnd, CountedFrom, LeaseOverrides, LeaseSettings, Note, OnDoubt, RenewedBy, RenewsUntil,
     Ttl, UnknownAcquire,

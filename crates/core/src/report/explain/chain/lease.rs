@@ -1,0 +1,378 @@
+//! Chain links about a lease: how it was granted, how it ended, and why its holder did not notice.
+
+use crate::check::RawFinding;
+use crate::report::explain::chain::Priority::{self, Essential, Helpful, Optional};
+use crate::report::explain::chain::{Chain, Facts, MAX_LINKS, Pause};
+use crate::report::explain::findings::describe_overlap;
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::protocol::{
+    GrantEnd, LossSignal, Note, Outcome, Payload, ReleaseChecks, RenewalMode, RequestKind,
+};
+use crate::sim::time::{Instant, TimeRange};
+use crate::trace::history::{Belief, Grant, Operation};
+use crate::trace::{RecordKind, describe};
+
+impl Chain<'_> {
+    /// Summarizes an uneventful run: each grant, its first write and its end.
+    pub(super) fn add_all_grants(&mut self) {
+        let facts = self.facts;
+        for grant in facts.history.grants.iter().take(MAX_LINKS) {
+            self.add_grant(Essential, grant);
+            let accepted = facts.history.writes.iter().filter(|op| op.outcome == Outcome::Accepted);
+            let mut writes = accepted.filter(|write| write.grant == Some(grant.id));
+            if let Some(first) = writes.next() {
+                let resource = facts.name(first.resource);
+                let name = facts.name(first.client);
+                let count = 1 + writes.count();
+                let token = facts.with_token(first);
+                let write = match count {
+                    1 => format!("{name}'s write"),
+                    _ => format!("the first of {name}'s {count} writes"),
+                };
+                let accepted = format!("{resource} accepted {write}{token}");
+                self.add(Helpful, first.record, format!("{accepted}; {name} held the lease"));
+            }
+            let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.id);
+            for belief in beliefs.filter(|belief| facts.ended_by_loss_or_exit(belief)) {
+                self.add_belief_end(Helpful, belief);
+            }
+            if !matches!(grant.ended, Some((_, GrantEnd::Reacquired))) {
+                self.add_grant_end(Optional, grant, "");
+            }
+        }
+    }
+
+    /// Explains why several clients believed at the same time that they held the lease.
+    pub(super) fn add_overlap(&mut self, finding: &RawFinding) {
+        let facts = self.facts;
+        let range = finding.range();
+        let beliefs = facts.history.beliefs().filter(|belief| belief.range.overlaps(range));
+        for belief in beliefs.filter(|belief| finding.clients.contains(belief.client)) {
+            let Some(grant) = facts.history.grant(belief.grant) else { continue };
+            self.add_grant(Essential, grant);
+            let grant = &*grant.period_before(finding.records[0].unwrap_or(grant.record));
+            let name = facts.name(belief.client);
+            let until = belief.range.to;
+            if let Some((ended_at, _)) =
+                grant.ended.filter(|(ended_at, _)| *ended_at < range.to.min(until))
+            {
+                let detected_loss =
+                    grant.end_record.and_then(|end| facts.loss_detected_before(grant, end));
+                let suffix = match self.add_decisive_pause(grant, ended_at, until) {
+                    Some(true) => format!("; {name} was paused and could not notice"),
+                    _ if detected_loss.is_some() => String::new(),
+                    _ if facts.is_misled_by_clock(grant) => time_left_suffix(name),
+                    _ => format!("; {name} did not know"),
+                };
+                self.add_grant_end(Essential, grant, &suffix);
+            }
+            if belief.range.from == range.from {
+                let overlap = describe_overlap(&facts, finding);
+                let clause = format!("{name} learned of its grant; from then on, {overlap}");
+                self.add(Helpful, belief.start_record, clause);
+            }
+            if until == range.to {
+                self.add_belief_end(Helpful, belief);
+            } else if let Some(end) = (facts.notes_between(belief.client, range.to, range.to))
+                .find(|entry| entry.note == Note::ProgramEnded)
+            {
+                self.add(Helpful, end.record, format!("{name} finished its program"));
+            }
+        }
+    }
+
+    pub(super) fn add_belief_end(&mut self, priority: Priority, belief: &Belief) {
+        let Some(record) = belief.end_record else { return };
+        let name = self.facts.name(belief.client);
+        let reason = self.facts.belief_end_reason(record);
+        self.add(priority, record, format!("{name} stopped believing it held the lease: {reason}"));
+    }
+
+    pub(super) fn add_grant(&mut self, priority: Priority, grant: &Grant) {
+        let grant = grant.first_period();
+        let time = |at| self.facts.time(at);
+        let token_phrase =
+            grant.token.map_or(String::new(), |token| format!(" with token {token}"));
+        let until = match (grant.first_expiry, grant.expires_at) {
+            (Some(first), Some(last)) if last > first => {
+                // Some services keep a lease past its stated expiry.
+                let renewed = match grant.renewals.first().filter(|(at, _)| *at > first) {
+                    Some((at, _)) => {
+                        &format!("but accepted a late renewal at {} and extended it", time(*at))
+                    }
+                    None => "later renewed",
+                };
+                format!("until {}, {renewed} until {}", time(first), time(last))
+            }
+            (Some(at), _) | (_, Some(at)) => format!("until {}", time(at)),
+            (None, None) => "with no expiry".to_owned(),
+        };
+        let service = describe::service(self.facts.run_info);
+        let name = self.facts.name(grant.client);
+        let clause = format!("{service} granted {name} the lease{token_phrase}, {until}");
+        self.add(priority, grant.record, clause);
+    }
+
+    /// Adds "A's lease expired{suffix}", if the grant ended.
+    pub(super) fn add_grant_end(&mut self, priority: Priority, grant: &Grant, suffix: &str) {
+        let (Some((at, cause)), Some(record)) = (grant.ended, grant.end_record) else { return };
+        let facts = self.facts;
+        let name = self.facts.name(grant.client);
+        let mut notes = facts.history.clients[grant.client.index()].notes.iter();
+        let release =
+            notes.find(|entry| entry.note == Note::AutoReleaseStarted { grant: grant.id });
+        if let Some(entry) = release.filter(|entry| entry.record < record) {
+            let clause = format!(
+                "{name} gave up renewing, but kept working while it tried to release the lease"
+            );
+            self.add(Helpful, entry.record, clause);
+        }
+        let next = facts.history.grants.get(grant.id.index() + 1).filter(|next| next.at == at);
+        let successor = next.map_or("another client", |next| facts.name(next.client));
+        let clause = match (cause, grant.foreign_release(facts.trace)) {
+            (_, Some(release))
+                if let RecordKind::Sent { payload: Payload::Release { checks, .. }, .. } =
+                    release.kind =>
+            {
+                let service = describe::service(facts.run_info);
+                let reason = match checks {
+                    ReleaseChecks::Nothing => &format!("{service} did not check the owner"),
+                    ReleaseChecks::Cached => "its copy of the lock record was out of date",
+                    _ => "both have the same identity",
+                };
+                format!(
+                    "{}'s release freed {name}'s lease, because {reason}",
+                    facts.name(release.process)
+                )
+            }
+            (GrantEnd::Expiry, _) => format!("{name}'s lease expired"),
+            (GrantEnd::Release, _) => format!("{name} released the lease"),
+            (GrantEnd::WorkLimit, _) => {
+                format!(
+                    "{name} had worked too long without polling, so its library released the lease"
+                )
+            }
+            (GrantEnd::Reacquired, _) if successor == name => {
+                format!("{name} was granted the lease again")
+            }
+            (GrantEnd::Reacquired, _) => {
+                format!(
+                    "{successor} was granted {name}'s lease, because both have the same identity"
+                )
+            }
+            (GrantEnd::Takeover, _) if facts.is_expired_by_rival_clock(record) => {
+                format!(
+                    "{successor} took over {name}'s lease, which had expired by {successor}'s clock"
+                )
+            }
+            (GrantEnd::Takeover, _) => format!("{successor} took over {name}'s lease"),
+            _ => format!("{name}'s lease ended: {}", describe::grant_end(cause)),
+        };
+        self.add(priority, record, clause + suffix);
+    }
+
+    /// Adds the grant behind an operation and, if the operation was late, how the lease was lost.
+    pub(super) fn add_lease(&mut self, priority: Priority, operation: &Operation) {
+        let facts = self.facts;
+        let Some(grant) = facts.grant(operation.grant) else { return };
+        self.add_grant(priority, grant);
+        let lapse = grant.lapses.iter().rfind(|lapse| lapse.revival_record < operation.record);
+        if let Some(lapse) = lapse {
+            self.add_revival(priority, grant, lapse.revival_record);
+        }
+        let grant = &*grant.period_before(operation.record);
+        let ended = grant.ended.filter(|_| operation.late || lapse.is_some());
+        let Some((ended_at, cause)) = ended else { return };
+        let name = facts.name(grant.client);
+        let sent_at = operation.sent_at;
+        let detected_loss =
+            facts.loss_detected_before(grant, operation.sent_record.unwrap_or(operation.record));
+        let paused = if sent_at < ended_at {
+            None
+        } else {
+            self.add_decisive_pause(grant, ended_at, sent_at)
+        };
+        let suffix = match paused {
+            _ if sent_at < ended_at => self.explain_in_flight(operation, ended_at),
+            Some(true) => format!("; {name} was paused and could not notice"),
+            _ if detected_loss.is_some() => String::new(),
+            _ if facts.is_misled_by_clock(grant) => time_left_suffix(name),
+            _ => facts.describe_step_at(grant, ended_at),
+        };
+        let mut is_explained = sent_at < ended_at || paused.is_some() || detected_loss.is_some();
+        if let Some((signal, record)) = detected_loss {
+            let signal = facts.loss_reason(grant.client, signal);
+            let clause =
+                format!("{name} learned that its lease was gone ({signal}), but continued");
+            self.add(Helpful, record, clause);
+        }
+        let steps = facts.history.clock_steps.iter().filter(|step| step.process == grant.client);
+        for step in steps.filter(|step| (grant.at..=sent_at).contains(&step.at)) {
+            is_explained = true;
+            let offset = describe::clock_step(step.by);
+            self.add(Helpful, step.record, format!("{name}'s wall clock was set {offset}"));
+        }
+        self.add_lost_renewal(if is_explained { Optional } else { Helpful }, grant, ended_at);
+        let release = grant.foreign_release(facts.trace);
+        if let Some(release) = release {
+            self.add_late_release(release.process, release.at, release.number);
+        }
+        let released_by_holder = cause == GrantEnd::Release && release.is_none();
+        self.add_grant_end(Essential, grant, if released_by_holder { "" } else { &suffix });
+    }
+
+    fn add_revival(&mut self, priority: Priority, grant: &Grant, record: RecordId) {
+        let trace = self.facts.trace;
+        let name = self.facts.name(grant.client);
+        let clause = match trace.originating_request(trace.get(record)).map(|sent| sent.kind) {
+            Some(RecordKind::Sent { payload: Payload::Renew { .. }, .. }) => {
+                format!("{name}'s renewal revived its old lease")
+            }
+            _ => format!("{name}'s old lease was revived"),
+        };
+        self.add(priority, record, clause);
+    }
+
+    /// Describes where an operation was when the lease ended. If it waited at a paused resource,
+    /// also adds a link for that pause.
+    fn explain_in_flight(&mut self, operation: &Operation, ended_at: Instant) -> String {
+        let facts = self.facts;
+        let noun = self.facts.operation_noun(operation);
+        let delivery = facts.trace.get(operation.record).cause.map(|cause| facts.trace.get(cause));
+        let stall = facts.pauses(operation.resource).find(|pause| {
+            let range = pause.span.range;
+            delivery.is_some_and(|record| range.contains(record.at))
+                && range.to <= operation.decided_at
+        });
+        if let Some(pause) = stall {
+            self.add_pause(Essential, pause, "");
+            format!("; {} was paused, and the {noun} waited there", facts.name(operation.resource))
+        } else if operation.decided_at == ended_at {
+            format!("; the {noun} arrived at the same instant")
+        } else {
+            let latency = describe::duration(operation.decided_at.since(operation.sent_at));
+            format!("; the {noun} was in flight, and the network took {latency} to deliver it")
+        }
+    }
+
+    /// Adds the pause in which the lease ended, or else the longest one before `until`. Returns
+    /// whether the worker was paused at `ended_at`, or `None` if there was no pause.
+    fn add_decisive_pause(
+        &mut self,
+        grant: &Grant,
+        ended_at: Instant,
+        until: Instant,
+    ) -> Option<bool> {
+        let facts = self.facts;
+        let held = TimeRange::new(grant.at, until);
+        let pauses = || facts.pauses(grant.client).filter(|pause| pause.span.range.overlaps(held));
+        let at_end =
+            |pause: &Pause<'_>| pause.span.range.contains(ended_at) && pause.affects_worker();
+        let duration = |pause: &Pause<'_>| pause.span.range.duration();
+        let pause = pauses().find(at_end).or_else(|| pauses().max_by_key(duration))?;
+        let at = pause.span.range.from;
+        let start_record = pause.span.start_record;
+        let checked = facts.notes_between(grant.client, at, at).any(|entry| {
+            entry.record < start_record && matches!(entry.note, Note::Checked { holds: true, .. })
+        });
+        let suffix = ", just after a check confirmed that it held the lease";
+        self.add_pause(Essential, pause, if checked { suffix } else { "" });
+        Some(pause.stops_worker_at(ended_at))
+    }
+
+    /// Adds the first renewal message that was lost after the last successful renewal.
+    pub(super) fn add_lost_renewal(
+        &mut self,
+        priority: Priority,
+        grant: &Grant,
+        ended_at: Instant,
+    ) {
+        let last = grant.renewals.last().map_or(grant.record, |(_, record)| *record);
+        let losses = (self.facts.history.messages.iter())
+            .filter(|message| {
+                (message.name.kind, message.name.client) == (RequestKind::Renew, grant.client)
+            })
+            .flat_map(|message| message.arrivals())
+            .filter(|arrival| arrival.record > last && arrival.at <= ended_at)
+            .filter_map(|arrival| Some((arrival.record, describe::loss_cause(arrival.loss?))));
+        if let Some((record, reason)) = losses.min() {
+            let name = self.facts.name(grant.client);
+            self.add(
+                priority,
+                record,
+                format!("one of {name}'s renewal messages was lost {reason}"),
+            );
+        }
+    }
+
+    fn add_late_release(&mut self, client: ProcessId, at: Instant, record: RecordId) {
+        let facts = self.facts;
+        let grant =
+            facts.history.grants.iter().rfind(|grant| grant.client == client && grant.at < at);
+        let suffix = match grant
+            .and_then(|grant| grant.ended)
+            .filter(|(ended_at, _)| *ended_at < at)
+        {
+            Some((end, _)) => format!(", although its own lease had ended at {}", facts.time(end)),
+            None => String::new(),
+        };
+        self.add(Helpful, record, format!("{} sent its release{suffix}", facts.name(client)));
+    }
+}
+
+fn time_left_suffix(holder: &str) -> String {
+    format!("; by {holder}'s clock, there was still time left")
+}
+
+impl Facts<'_> {
+    /// Returns whether the holder would have noticed the end of `grant` if the clocks had agreed.
+    fn is_misled_by_clock(&self, grant: &Grant) -> bool {
+        let lease = self.run_info.leases.get(grant.client.index());
+        let has_expired = match grant.ended.zip(grant.end_record) {
+            Some(((_, GrantEnd::Expiry), _)) => true,
+            Some(((_, GrantEnd::Takeover), end)) => self.is_expired_by_rival_clock(end),
+            _ => false,
+        };
+        has_expired && lease.is_some_and(|lease| lease.watches_timestamp)
+    }
+
+    /// Returns whether the client behind a takeover found the lease expired by its own clock.
+    fn is_expired_by_rival_clock(&self, takeover: RecordId) -> bool {
+        let request = self.trace.originating_request(self.trace.get(takeover));
+        let is_overwrite = matches!(
+            request.map(|request| request.kind),
+            Some(RecordKind::Sent {
+                payload: Payload::Renew { renewal_mode: RenewalMode::Overwrite, .. },
+                ..
+            })
+        );
+        self.run_info.compares_client_clocks && !is_overwrite
+    }
+
+    /// Returns how the holder learned that its lease was gone, if it did before the given record.
+    fn loss_detected_before(
+        &self,
+        lost_grant: &Grant,
+        before: RecordId,
+    ) -> Option<(LossSignal, RecordId)> {
+        let notes = self.history.clients[lost_grant.client.index()].notes.iter();
+        notes.take_while(|entry| entry.record < before).find_map(|entry| match entry.note {
+            Note::LossDetected { grant, signal } if grant == lost_grant.id => {
+                Some((signal, entry.record))
+            }
+            _ => None,
+        })
+    }
+
+    /// Describes what the holder was doing when its lease ended unnoticed.
+    fn describe_step_at(&self, grant: &Grant, ended_at: Instant) -> String {
+        let name = self.name(grant.client);
+        let client = grant.client.index();
+        let mut steps = self.history.clients[client].steps.iter();
+        let Some(current) = steps.rfind(|step| (grant.at..=ended_at).contains(&step.at)) else {
+            return format!("; {name} was not notified");
+        };
+        let kind = self.run_info.steps[client][current.step.index()].kind;
+        format!("; {name} was at step {} ({kind}) and was not notified", current.step.index() + 1)
+    }
+}

@@ -1,0 +1,177 @@
+//! Chain links about one read or write at a resource, under a lock or through a Raft leader.
+
+use crate::check::FindingId::{self, DuplicateEffect, KeyCollision, LostUpdate, StaleRead};
+use crate::check::RawFinding;
+use crate::model::resource::Check;
+use crate::report::explain::chain::Chain;
+use crate::report::explain::chain::Priority::{self, Essential, Helpful};
+use crate::sim::protocol::{Note, Outcome, RequestKind};
+use crate::sim::time::Instant;
+use crate::trace::history::Operation;
+use crate::trace::{RecordKind, describe};
+
+impl Chain<'_> {
+    pub(super) fn add_operation(&mut self, finding: Option<&RawFinding>, operation: &Operation) {
+        let facts = self.facts;
+        let id = finding.map(|finding| finding.id);
+        let evidence = finding.and_then(|finding| finding.records[0]);
+        let name = facts.name(operation.client);
+        let resource = facts.name(operation.resource);
+        self.add_lease(Essential, operation);
+        let (source, role) = match id {
+            Some(StaleRead) => (facts.copy_source(operation), "its copy dates from then"),
+            Some(LostUpdate) => {
+                (facts.last_read(operation), "its later write is based on this read")
+            }
+            Some(DuplicateEffect) if operation.addition.is_some() => {
+                (facts.last_read(operation), "the number already included its addition")
+            }
+            _ => (None, ""),
+        };
+        if let Some(source) = source {
+            let verb = if source.is_write { "wrote to" } else { "read" };
+            self.add(Essential, source.record, format!("{name} {verb} {resource}; {role}"));
+        }
+        if id == Some(FindingId::WrittenWithoutLock) {
+            if let Some(holder) = evidence.and_then(|record| facts.history.grant_of(record)) {
+                self.add_grant(Essential, holder);
+            }
+            let denial = facts.history.denials.iter().rfind(|denial| {
+                (denial.client, denial.request) == (operation.client, RequestKind::Acquire)
+                    && Some(denial.record) < operation.sent_record
+            });
+            if let Some(denial) = denial {
+                let service = describe::service(facts.run_info);
+                let clause = format!("{service} denied {name} the lock, but {name} continued");
+                self.add(Essential, denial.record, clause);
+            }
+        }
+        let earlier = match id {
+            Some(LostUpdate | DuplicateEffect | StaleRead | KeyCollision) => {
+                facts.operation(evidence)
+            }
+            _ => facts.superseding_operation(operation),
+        };
+        if let Some(earlier) = earlier {
+            if earlier.grant != operation.grant {
+                self.add_lease(Helpful, earlier);
+            }
+            self.add_accepted(Essential, earlier);
+        }
+        if let Some(grant) = facts.grant_with_same_owner(operation) {
+            self.add_grant(Essential, grant);
+        }
+        self.add_forgotten_fence(operation);
+        self.add_request(operation);
+        self.add_decision(id, operation);
+    }
+
+    /// Adds the last restart before `operation` in which its resource forgot the fence.
+    fn add_forgotten_fence(&mut self, operation: &Operation) {
+        let earlier = &self.facts.trace.records[..operation.record.index()];
+        let restart = earlier.iter().rfind(|record| {
+            record.process == operation.resource
+                && matches!(record.kind, RecordKind::Note { note: Note::FenceForgotten, .. })
+        });
+        if let Some(restart) = restart {
+            let name = self.facts.name(operation.resource);
+            self.add(Essential, restart.number, format!("{name} restarted and forgot its fence"));
+        }
+    }
+
+    /// Adds an accepted operation and its effect on the fence.
+    pub(super) fn add_accepted(&mut self, priority: Priority, operation: &Operation) {
+        let facts = self.facts;
+        let resource = operation.resource;
+        let noun = self.facts.token_noun();
+        let raised = operation.highest_after > operation.highest_before;
+        let fence = match operation.token.filter(|_| raised) {
+            Some(token) if facts.run_info.has_check(resource, Check::TokenEqual) => {
+                format!("; from then on it accepts only {noun} {token}")
+            }
+            Some(token) if facts.run_info.compares_tokens(resource) => {
+                format!("; from then on it rejects every {noun} below {token}")
+            }
+            _ => String::new(),
+        };
+        let request = facts.describe_request(operation);
+        let token = facts.with_token(operation);
+        let clause = format!("{} accepted {request}{token}{fence}", facts.name(resource));
+        self.add(priority, operation.record, clause);
+    }
+
+    /// Adds the request, and what its sender believed at the time.
+    fn add_request(&mut self, operation: &Operation) {
+        let Operation { client, sender, sent_at, .. } = *operation;
+        let (facts, Some(record)) = (self.facts, operation.sent_record) else { return };
+        let just_resumed = facts
+            .pauses(sender)
+            .any(|pause| pause.affects_worker() && pause.span.ends_at == sent_at);
+        let believed = facts.history.clients[client.index()].beliefs.iter().any(|belief| {
+            Some(belief.grant) == operation.grant
+                && belief.start_record < record
+                && belief.end_record.is_none_or(|end_record| record < end_record)
+        });
+        let ended = facts
+            .grant(operation.grant)
+            .and_then(|grant| grant.period_before(operation.record).ended);
+        let ended_at = ended.map_or(Instant::MAX, |(ended_at, _)| ended_at);
+        let passed_local_check = facts.notes_between(client, ended_at, sent_at).any(|entry| {
+            entry.record < record && entry.note == Note::Checked { at_service: false, holds: true }
+        });
+        let verb = match (operation.late && sent_at >= ended_at, just_resumed, believed) {
+            (true, ..) if passed_local_check && !facts.run_info.checks_clock(client) => {
+                "was told by its library that it still held the lease, and sent"
+            }
+            (true, ..) if passed_local_check => {
+                "found its lease still valid by its own clock and sent"
+            }
+            (true, true, true) => "resumed, still believing it held the lease, and sent",
+            (true, true, false) => {
+                "resumed and no longer believed it held the lease, but still sent"
+            }
+            (true, false, true) => "still believed that it held the lease and sent",
+            (true, false, false) => "no longer believed it held the lease, but still sent",
+            (false, true, _) => "resumed and sent",
+            (false, ..) => "sent",
+        };
+        let owner = if sender == client { "its" } else { &format!("{}'s", facts.name(client)) };
+        let noun = facts.operation_noun(operation);
+        let token = facts.with_token(operation);
+        self.add(Helpful, record, format!("{} {verb} {owner} {noun}{token}", facts.name(sender)));
+    }
+
+    fn add_decision(&mut self, id: Option<FindingId>, operation: &Operation) {
+        let facts = self.facts;
+        let name = self.facts.name(operation.client);
+        let resource = facts.name(operation.resource);
+        let request = facts.describe_request(operation);
+        let accepted = format!("{resource} accepted {request}");
+        let reason = facts.acceptance_reason(operation);
+        let clause = match (operation.outcome, id) {
+            (_, Some(StaleRead)) => {
+                format!("{name} read its own copy of {resource}, which missed that write")
+            }
+            (_, Some(LostUpdate)) => {
+                format!("{accepted}, because {reason}; the update in between was lost")
+            }
+            (_, Some(DuplicateEffect)) if operation.addition.is_some() => {
+                format!("{accepted} too, because {reason}; the amount was added a second time")
+            }
+            (_, Some(DuplicateEffect)) => {
+                // Only an idempotency key can stop a duplicate, so other checks go unmentioned.
+                let checks_keys = facts.run_info.checks_keys(operation.resource);
+                let reason = if checks_keys { &reason } else { "it does not detect duplicates" };
+                format!("{accepted} too, because {reason}: the same effect happened again")
+            }
+            (Outcome::Accepted, _) => format!("{accepted}, because {reason}"),
+            (Outcome::Rejected, _) => {
+                format!("{resource} rejected {request}: {}", facts.rejection_reason(operation))
+            }
+            (Outcome::Deduplicated, _) => format!(
+                "{resource} recognized the key of {request} and returned the original result"
+            ),
+        };
+        self.add(Essential, operation.record, clause);
+    }
+}

@@ -1,0 +1,194 @@
+//! Chain links about a Raft group: the change of leader, and the read that decides the verdict.
+
+use crate::report::explain::chain::Priority::{Essential, Helpful, Optional};
+use crate::report::explain::chain::{Chain, MAX_LINKS};
+use crate::report::explain::raft::RaftFacts;
+use crate::sim::protocol::{Note, Outcome, Payload, RaftMessage, RaftNote, ReadMode};
+use crate::sim::time::{Duration, Instant};
+use crate::trace::RecordKind;
+use crate::trace::describe::{duration, list, quoted};
+use crate::trace::history::{CommittedWrite, Operation, RegisterOperation, RoleSpan};
+
+impl Chain<'_> {
+    /// Adds the links about the group. `subject` is the operation at a resource that the headline
+    /// is about, if any. The caller has already added the links for that operation.
+    pub(super) fn add_raft(&mut self, raft: RaftFacts<'_>, subject: Option<&Operation>) {
+        let facts = self.facts;
+        let read = raft.key_read();
+        let Some((old, next)) = raft.old_and_next_leader() else { return };
+        let served_at = subject.map(|op| op.sent_at).or_else(|| raft.response_sent_at(read?));
+        let until = next.map(|next| next.range.from).or(served_at).unwrap_or(facts.history.end);
+        self.add_faults(raft, until);
+        if let Some(next) = next {
+            self.add_election(raft, old, next);
+        }
+        if let Some(lease) = raft.last_lease(old, until) {
+            let article = if next.is_some() { "the last" } else { "a" };
+            let name = facts.name(old.replica);
+            let end = facts.time(lease.range.to);
+            let mut clause =
+                format!("{name} sent {article} heartbeat that a majority acknowledged");
+            if raft.info.reads == ReadMode::Lease {
+                let verb = if raft.truncated_lease(old, *lease) == *lease {
+                    "ran"
+                } else {
+                    "was due to run"
+                };
+                clause += &format!("; its lease {verb} until {end}");
+            }
+            self.add_at(Optional, lease.range.from, lease.record, clause);
+        }
+        if subject.is_some() {
+            return;
+        }
+        let accepted = facts.history.writes.iter().filter(|op| op.outcome == Outcome::Accepted);
+        accepted.rev().take(MAX_LINKS).for_each(|write| self.add_accepted(Optional, write));
+        let until = read.and_then(|read| read.completed_at).unwrap_or(facts.history.end);
+        let mut writes = raft.group.operations.iter().filter(|op| op.is_write);
+        if let Some(write) = writes.rfind(|write| write.completed_at.is_some_and(|at| at <= until))
+            && let Some((replica, record)) = write.responder.zip(write.response_record)
+        {
+            let replica = facts.name(replica);
+            let client = facts.name(write.client);
+            let committed = format!("{replica} had committed {}", quoted(&write.value));
+            self.add(Essential, record, format!("{committed} and confirmed it to {client}"));
+        }
+        if let Some(read) = read {
+            self.add_register_read(raft, read);
+        }
+    }
+
+    /// Adds an update to the register, the write that overwrote it, and the read behind that write.
+    pub(super) fn add_lost_register_update(
+        &mut self,
+        raft: RaftFacts<'_>,
+        [lost, write]: [&CommittedWrite; 2],
+    ) {
+        let own = raft.group.operations.iter().filter(|op| op.client == write.client);
+        let earlier = own.take_while(|op| !op.is_write || op.n != write.n);
+        if let Some(read) = earlier.filter(|op| !op.is_write).last() {
+            self.add_register_read(raft, read);
+        }
+        self.add_faults(raft, write.at);
+        for write in [lost, write] {
+            let [replica, client] = [write.replica, write.client].map(|id| self.facts.name(id));
+            self.add(Essential, write.record, format!("{replica} committed {client}'s write"));
+        }
+    }
+
+    /// Adds the pauses, leader transfers and faults up to `until`.
+    fn add_faults(&mut self, raft: RaftFacts<'_>, until: Instant) {
+        let facts = self.facts;
+        let pauses = facts.run_info.nodes().flat_map(|replica| facts.pauses(replica));
+        for pause in pauses.filter(|pause| pause.span.range.from <= until) {
+            let from = pause.span.range.from;
+            let checked = raft.group.lease_checks.iter().any(|&(replica, at, is_valid)| {
+                let just_before = at <= from && from.since(at) < Duration::from_millis(2);
+                is_valid && replica == pause.span.process && just_before
+            });
+            let suffix = if checked { ", just after it had found its lease valid" } else { "" };
+            self.add_pause(Helpful, pause, suffix);
+        }
+        for transfer in raft.group.transfers.iter().filter(|transfer| transfer.at <= until) {
+            let verb = match (raft.info.reads, transfer.keeps_lease) {
+                (ReadMode::Lease, true) => "kept its lease and told",
+                (ReadMode::Lease, false) => "gave up its lease and told",
+                _ => "told",
+            };
+            let from = facts.name(transfer.leader);
+            let to = facts.name(transfer.to);
+            self.add(Helpful, transfer.record, format!("{from} {verb} {to} to take over"));
+        }
+        for fault in facts.history.faults.iter().rev().filter(|fault| fault.at <= until) {
+            let Some(info) = facts.run_info.faults.get(usize::from(fault.fault)) else { continue };
+            let clause = match info.crashed {
+                Some(crashed) => format!("{} crashed", facts.name(crashed)),
+                None => format!("a {} started", info.description),
+            };
+            self.add(Helpful, fault.start_record, clause);
+        }
+    }
+
+    fn add_election(&mut self, raft: RaftFacts<'_>, old: &RoleSpan, next: &RoleSpan) {
+        let facts = self.facts;
+        let name = self.facts.name(next.replica);
+        let elected_at = next.range.from;
+        let promise = raft.group.promises.iter().rfind(|promise| {
+            (promise.replica, promise.leader) == (next.replica, old.replica)
+                && promise.range.from <= elected_at
+        });
+        if let Some(promise) =
+            promise.filter(|last| !last.is_canceled && last.range.to <= elected_at)
+        {
+            let timeout = raft.info.election_timeout;
+            let actual = promise.range.duration();
+            // A promise made before the run started is clipped at time zero, so its shorter
+            // duration does not indicate clock drift.
+            let drifted = timeout != actual && promise.range.from > Instant::ZERO;
+            let actual =
+                if drifted { &format!(" ({} of true time)", duration(actual)) } else { "" };
+            let old = facts.name(old.replica);
+            let timeout = duration(timeout);
+            let clause = format!(
+                "{name} had heard nothing from {old} for {timeout} by its own clock{actual}, and \
+                 could vote for another leader"
+            );
+            self.add_at(Helpful, promise.range.to, next.record, clause);
+        }
+        let vote =
+            RaftMessage::RequestVoteResponse { term: next.term, pre_vote: false, granted: true };
+        let voters: Vec<_> = (facts.history.messages.iter())
+            .filter(|message| message.payload == Payload::Raft(vote) && message.to == next.replica)
+            .filter(|message| message.arrival.is_some_and(|arrival| arrival.record < next.record))
+            .map(|message| facts.name(message.from))
+            .collect();
+        let votes = match voters[..] {
+            [] => String::new(),
+            [voter] => format!(" with {voter}'s vote"),
+            _ => format!(" with the votes of {}", list(&voters)),
+        };
+        self.add(
+            Essential,
+            next.record,
+            format!("{name} was elected{votes} for term {}", next.term),
+        );
+    }
+
+    fn add_register_read(&mut self, raft: RaftFacts<'_>, read: &RegisterOperation) {
+        let facts = self.facts;
+        let RecordKind::Sent { to, .. } = facts.trace.get(read.sent_record).kind else { return };
+        let client = facts.name(read.client);
+        let to = facts.name(to);
+        let sent_at = facts.time(read.sent_at);
+        let request_clause = format!("{client} asked {to} for the value");
+        let Some(response) = read.response_record else {
+            return self.add(
+                Essential,
+                read.sent_record,
+                format!("{request_clause} but got no response"),
+            );
+        };
+        let serve_record = facts.trace.records[..response.index()].iter().rfind(|record| {
+            let RecordKind::Note { note: Note::Raft(note), .. } = record.kind else { return false };
+            let RaftNote::ReadServed { client, n, .. } = note else { return false };
+            (Some(record.process), client, n) == (read.responder, read.client, read.n)
+        });
+        let Some(serve_record) = serve_record else { return };
+        let quorum_phrase = if read.quorum_confirmed {
+            "after asking a majority"
+        } else {
+            "without asking a majority"
+        };
+        let response_clause = format!("{} {quorum_phrase}", raft.describe_response(read));
+        // A prompt response shares a sentence with its request.
+        let clause = if serve_record.at.since(read.sent_at) >= raft.info.heartbeat {
+            self.add(Essential, read.sent_record, request_clause);
+            response_clause
+        } else if sent_at == facts.time(serve_record.at) {
+            format!("{client} asked {to}; {response_clause}")
+        } else {
+            format!("{response_clause}; {client} had asked {to} at {sent_at}")
+        };
+        self.add(Essential, serve_record.number, clause);
+    }
+}

@@ -1,0 +1,265 @@
+//! Lookups in a Raft group's history, for sentences and for the drawing.
+
+mod findings;
+
+use crate::check::{FindingId, RawFinding};
+use crate::report::explain::Facts;
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::protocol::ReadMode;
+use crate::sim::sort::SortCompact as _;
+use crate::sim::time::{Instant, TimeRange};
+use crate::trace::history::{
+    CommittedWrite, GroupHistory, LeaseSpan, Message, RegisterOperation, RoleSpan,
+};
+use crate::trace::{GroupInfo, RecordKind};
+
+/// The change of leader that determines the verdict, as shown in the drawing.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LeaderChange {
+    /// The outgoing leader.
+    pub old: RoleSpan,
+    /// Its successor, if one was elected.
+    pub next: Option<RoleSpan>,
+    /// The old leader's last lease before `until`.
+    pub lease: Option<LeaseSpan>,
+    /// The time up to which leases and promises are relevant: the successor's election or, if there
+    /// is no successor, the time of a read that was served on an expired lease.
+    pub until: Option<Instant>,
+    /// The time until which the old leader served reads without a quorum, if it ever did.
+    pub relied_until: Option<Instant>,
+    /// The periods in which no other replica could be elected. Gaps occur when the followers hear
+    /// nothing from the leader for so long that their promises expire.
+    pub exclusive_ranges: Vec<TimeRange>,
+    /// The period in which both leaders would have served reads without a quorum.
+    pub overlap: Option<TimeRange>,
+    /// The request record of the read that determines the verdict.
+    pub key_read: Option<RecordId>,
+    /// The request record of each stale read, and the time a client first saw the newer value.
+    pub stale_reads: Vec<(RecordId, Instant)>,
+    /// The request record of each read that went unanswered because its leader reached no quorum.
+    pub reads_without_quorum: Vec<RecordId>,
+}
+
+impl LeaderChange {
+    /// Returns the end of the last period in which no other replica could be elected.
+    pub fn exclusive_until(&self) -> Instant {
+        self.exclusive_ranges.last().map_or(Instant::ZERO, |range| range.to)
+    }
+}
+
+/// The facts of a run with a Raft group.
+#[derive(Clone, Copy)]
+pub(crate) struct RaftFacts<'a> {
+    facts: Facts<'a>,
+    pub(super) info: &'a GroupInfo,
+    pub(super) group: &'a GroupHistory,
+}
+
+impl<'a> Facts<'a> {
+    pub(crate) fn raft(self) -> Option<RaftFacts<'a>> {
+        let (info, group) = self.run_info.group.as_ref().zip(self.history.group.as_ref())?;
+        Some(RaftFacts { facts: self, info, group })
+    }
+}
+
+impl<'a> RaftFacts<'a> {
+    /// Returns a finding's stale read, and the operation that had revealed a newer value.
+    fn stale_read(self, finding: &RawFinding) -> Option<[&'a RegisterOperation; 2]> {
+        let [missed, read] = (finding.id == FindingId::StaleRead).then_some(finding.records)?;
+        let operation_for =
+            |record| self.group.operations.iter().find(|op| op.response_record == record);
+        Some([operation_for(read)?, operation_for(missed)?])
+    }
+
+    /// Returns a finding's lost update to the register, and the write that overwrote it.
+    pub(super) fn lost_update(self, finding: &RawFinding) -> Option<[&'a CommittedWrite; 2]> {
+        let [lost, write] = (finding.id == FindingId::LostUpdate).then_some(finding.records)?;
+        let write_for = |record| self.group.writes.iter().find(|write| write.record == record);
+        Some([write_for(lost?)?, write_for(write?)?])
+    }
+
+    fn stale_reads(self) -> impl Iterator<Item = [&'a RegisterOperation; 2]> {
+        self.facts.monitors.findings().iter().filter_map(move |finding| self.stale_read(finding))
+    }
+
+    /// Returns the replica that a read was sent to, if every attempt was lost.
+    pub(super) fn unreachable_replica(self, read: &RegisterOperation) -> Option<ProcessId> {
+        let messages = || self.facts.history.messages.iter();
+        let first = messages().find(|message| message.record == read.sent_record)?;
+        let key = |message: &Message| {
+            (message.name.client, message.name.kind, message.name.n, message.name.reply)
+        };
+        let mut attempts = messages().filter(|message| key(message) == key(first));
+        attempts
+            .all(|message| message.arrival.is_some_and(|arrival| arrival.loss.is_some()))
+            .then_some(first.to)
+    }
+
+    /// Returns the replica that a read was sent to, if it was a leader that reached no quorum.
+    pub(super) fn leader_without_quorum(self, read: &RegisterOperation) -> Option<ProcessId> {
+        let RecordKind::Sent { to, .. } = self.facts.trace.get(read.sent_record).kind else {
+            return None;
+        };
+        let needs_quorum = !matches!(self.info.reads, ReadMode::Local);
+        let is_leader = self
+            .group
+            .leaders()
+            .any(|role| role.replica == to && role.range.contains(read.sent_at));
+        let paused = self.facts.history.pauses_of(to).any(|pause| pause.ends_at > read.sent_at);
+        let reached_quorum = self
+            .group
+            .leases
+            .iter()
+            .any(|lease| lease.leader == to && lease.acked_at > read.sent_at);
+        (needs_quorum && is_leader && !paused && !reached_quorum).then_some(to)
+    }
+
+    pub(super) fn response_sent_at(self, operation: &RegisterOperation) -> Option<Instant> {
+        let delivery = self.facts.trace.get(operation.response_record?);
+        let RecordKind::Delivered { message, .. } = delivery.kind else { return None };
+        Some(self.facts.trace.get(message).at)
+    }
+
+    /// Shortens a lease if its leader gave it up for a transfer, stepped down or crashed.
+    pub(super) fn truncated_lease(self, leader: &RoleSpan, mut lease: LeaseSpan) -> LeaseSpan {
+        let released_at =
+            self.group.lease_releases(leader.replica).find(|at| lease.range.contains(*at));
+        // A role that lasts until the end of the run is not a step-down.
+        let stepped_down_at = Some(leader.range.to).filter(|at| *at < self.facts.history.end);
+        for at in released_at.into_iter().chain(stepped_down_at) {
+            lease.range.to = lease.range.to.min(at.max(lease.range.from));
+        }
+        lease
+    }
+
+    /// Returns the leader's last lease acknowledged at or before `before`.
+    pub(super) fn last_lease(self, leader: &RoleSpan, before: Instant) -> Option<&'a LeaseSpan> {
+        let is_same_term =
+            |lease: &&LeaseSpan| lease.leader == leader.replica && lease.term == leader.term;
+        self.group.leases.iter().rev().filter(is_same_term).find(|lease| lease.acked_at <= before)
+    }
+
+    /// Returns the time of a read served on an expired lease, preferring [`Self::key_read`].
+    fn served_after_expiry(self, leader: &RoleSpan) -> Option<Instant> {
+        let by_leader = |read: &&RegisterOperation| read.responder == Some(leader.replica);
+        let others = self.group.reads().filter(|read| !read.quorum_confirmed).filter(by_leader);
+        let mut response_times = self
+            .key_read()
+            .into_iter()
+            .chain(others)
+            .filter_map(|read| self.response_sent_at(read));
+        response_times
+            .find(|at| self.last_lease(leader, *at).is_some_and(|lease| lease.range.to < *at))
+    }
+
+    /// Returns the periods before `until` in which too few replicas were free to vote for another
+    /// leader.
+    pub(super) fn exclusive_ranges(self, leader: &RoleSpan, until: Instant) -> Vec<TimeRange> {
+        let node_count = self.facts.run_info.nodes().count();
+        let mut changes = Vec::new();
+        for replica in self.facts.run_info.nodes() {
+            for range in self.vote_blocked_ranges(replica, leader) {
+                changes.extend([(range.from, true), (range.to, false)]);
+            }
+        }
+        // Starts sort before ends, so that adjacent ranges merge.
+        changes.sort_compact_by_key(|(at, is_start)| (*at, !*is_start));
+        let mut blocked_count = 0;
+        let mut since = Instant::ZERO;
+        let mut exclusive_ranges = Vec::new();
+        for (at, is_start) in changes {
+            let previous = blocked_count;
+            blocked_count = if is_start { blocked_count + 1 } else { blocked_count - 1 };
+            let blocks_election = |n| 2 * (node_count - n) <= node_count;
+            match (blocks_election(previous), blocks_election(blocked_count)) {
+                (false, true) => since = at,
+                (true, false) => exclusive_ranges.push(TimeRange::new(since, at.min(until))),
+                _ => {}
+            }
+        }
+        exclusive_ranges.retain(|range| !range.is_empty());
+        exclusive_ranges
+    }
+
+    /// Returns the periods in which a replica was the leader, bound by a promise, or down.
+    fn vote_blocked_ranges(self, replica: ProcessId, leader: &RoleSpan) -> Vec<TimeRange> {
+        let leadership = (replica == leader.replica).then_some(leader.range);
+        let promises = self.group.promises.iter();
+        let promises = promises
+            .filter(|promise| promise.replica == replica && promise.leader == leader.replica);
+        let outages = self.facts.history.outages_of(replica).map(|outage| outage.range);
+        let outages = outages.filter(|range| range.from >= leader.range.from);
+        let ranges =
+            leadership.into_iter().chain(promises.map(|promise| promise.range)).chain(outages);
+        let mut ranges: Vec<_> = ranges.collect();
+        ranges.sort_compact_by_key(|range| range.from);
+        let mut merged: Vec<TimeRange> = Vec::new();
+        for range in ranges {
+            match merged.last_mut().filter(|last| range.from <= last.to) {
+                Some(last) => last.to = last.to.max(range.to),
+                None => merged.push(range),
+            }
+        }
+        merged
+    }
+
+    /// Returns the read that determines the verdict: the first stale one, or the last answered.
+    pub(super) fn key_read(self) -> Option<&'a RegisterOperation> {
+        let stale = self.stale_reads().next().map(|[read, _]| read);
+        let last_completed = || self.group.reads().rfind(|read| read.completed_at.is_some());
+        stale.or_else(last_completed).or_else(|| self.group.reads().next_back())
+    }
+
+    /// Returns the old leader and its successor, if any, around [`Self::key_read`].
+    pub(super) fn old_and_next_leader(self) -> Option<(&'a RoleSpan, Option<&'a RoleSpan>)> {
+        let leaders: Vec<_> = self.group.leaders().collect();
+        let responder_index = self.key_read().and_then(|read| {
+            let at = self.response_sent_at(read)?;
+            let is_responder =
+                |role: &&RoleSpan| Some(role.replica) == read.responder && role.range.from <= at;
+            leaders.iter().rposition(is_responder)
+        });
+        match responder_index.unwrap_or(0) {
+            0 => Some((leaders.first()?, leaders.get(1).copied())),
+            // The last leader served the read. It has no successor, so use its predecessor.
+            index if leaders.get(index + 1).is_none() => {
+                Some((leaders[index - 1], Some(leaders[index])))
+            }
+            index => Some((leaders[index], leaders.get(index + 1).copied())),
+        }
+    }
+
+    pub(crate) fn leader_change(self) -> Option<LeaderChange> {
+        let (old, next) = self.old_and_next_leader()?;
+        let late_read_at = self.served_after_expiry(old);
+        let until = next.map(|next| next.range.from).or(late_read_at);
+        let records = [Some(old.record), next.map(|next| next.record)];
+        let overlap =
+            self.facts.monitors.findings().iter().find(|finding| finding.records == records);
+        let stale_reads = (self.stale_reads())
+            .filter_map(|[read, missed]| Some((read.sent_record, missed.completed_at?)));
+        let reads_without_quorum = self.group.reads().filter(|read| {
+            let arrival = || self.facts.history.message(read.sent_record)?.arrival;
+            read.completed_at.is_none()
+                && arrival().is_some_and(|arrival| arrival.loss.is_none())
+                && self.leader_without_quorum(read).is_some()
+        });
+        Some(LeaderChange {
+            old: *old,
+            next: next.copied(),
+            lease: self
+                .last_lease(old, until.unwrap_or(self.facts.history.end))
+                .map(|lease| self.truncated_lease(old, *lease)),
+            until,
+            relied_until: self.facts.monitors.lease_reliance_end(old.term),
+            // Stop at the next election: a leader transfer elects the successor before the
+            // followers' promises expire.
+            exclusive_ranges: self
+                .exclusive_ranges(old, next.map_or(self.facts.history.end, |next| next.range.from)),
+            overlap: overlap.map(RawFinding::range),
+            key_read: self.key_read().map(|read| read.sent_record),
+            stale_reads: stale_reads.collect(),
+            reads_without_quorum: reads_without_quorum.map(|read| read.sent_record).collect(),
+        })
+    }
+}

@@ -1,0 +1,187 @@
+//! Selects the event that explains the verdict, and tells its story.
+
+use crate::check::{FindingId, RawFinding, Severity, Verdict};
+use crate::report::explain::findings::FindingFormatter;
+use crate::report::explain::{Facts, chain};
+use crate::report::{ChainLink, Headline, Problem, Topic};
+use crate::sim::protocol::Outcome;
+use crate::trace::describe;
+use crate::trace::history::Operation;
+
+/// The event that the headline and the causal chain explain.
+#[derive(Clone, Copy)]
+pub(crate) enum Subject<'a> {
+    Finding(&'a RawFinding),
+    /// A rejected or deduplicated write, if nothing worse happened.
+    Write(&'a Operation),
+    /// An uneventful run.
+    Nothing,
+}
+
+/// The parts of a report that explain its verdict.
+pub(crate) struct Explanation {
+    pub(crate) headline: Headline,
+    pub(crate) chain: Vec<ChainLink>,
+    pub(crate) notes: Vec<String>,
+    /// The harm or hindrance that the headline describes, or else an overlap.
+    pub(crate) problem: Option<Problem>,
+}
+
+impl Facts<'_> {
+    pub(crate) fn explain_verdict(&self) -> Explanation {
+        let subject = select_subject(self, self.monitors.verdict(), self.monitors.findings());
+        let draft = self.draft_headline(subject);
+        let problem = match subject {
+            Subject::Finding(finding) if finding.id.severity() != Severity::Remark => {
+                Some(Problem { finding: *finding, reason_topic: draft.reason_topic })
+            }
+            _ => self.overlap_problem(subject),
+        };
+        let sentence = |clause: &String| describe::sentence(self.run_info, clause);
+        Explanation {
+            headline: Headline {
+                outcome: sentence(&draft.outcome),
+                reason: draft.reason.as_ref().map(sentence),
+            },
+            chain: chain::explain(*self, subject),
+            notes: self.notes(subject).iter().map(sentence).collect(),
+            problem,
+        }
+    }
+
+    /// Returns the first overlap. Its cause can be the reason only in a headline about the overlap.
+    fn overlap_problem(&self, subject: Subject<'_>) -> Option<Problem> {
+        let finding = *self.monitors.findings().iter().find(|raw| raw.id == FindingId::Overlap)?;
+        let is_subject = matches!(subject, Subject::Finding(raw) if raw.id == FindingId::Overlap);
+        Some(Problem { finding, reason_topic: (!is_subject).then_some(Topic::Flaw) })
+    }
+
+    /// Returns clauses for what neither the headline nor the chain is sure to say.
+    fn notes(&self, subject: Subject<'_>) -> Vec<String> {
+        let formatter = FindingFormatter { facts: *self, with_times: false };
+        let findings = self.monitors.findings();
+        let mut notes = Vec::new();
+        match subject {
+            Subject::Finding(finding) => {
+                // The chain about an operation ends with the decision and its reason.
+                let is_told = self.operation(finding.records[1]).is_some()
+                    && finding.id != FindingId::KeyCollision;
+                if !is_told {
+                    notes.push(formatter.clause(finding));
+                }
+                match findings.iter().filter(|other| other.id == finding.id).count() {
+                    ..=1 => {}
+                    count => notes.push(format!("in all, {count} {}", plural(finding.id))),
+                }
+            }
+            Subject::Write(_) => {}
+            Subject::Nothing => notes.extend(self.quiet_step_down().map(|step_down| {
+                let name = self.name(step_down.client);
+                let reason = self.loss_reason(step_down.client, step_down.signal);
+                format!("{name} stepped down because {reason}")
+            })),
+        }
+        notes.extend(match self.monitors.verdict() {
+            Verdict::Safe => self.caveat().map(|finding| formatter.clause(finding)),
+            Verdict::Degraded => self.late_write_note(&formatter),
+            Verdict::Violated => None,
+        });
+        notes
+    }
+
+    /// Says what became of a late write in a run whose headline is about a hindrance.
+    fn late_write_note(&self, formatter: &FindingFormatter<'_>) -> Option<String> {
+        let mut writes = self.history.writes.iter();
+        if let Some(write) = writes.find(|write| write.late && write.outcome == Outcome::Rejected) {
+            let resource = self.name(write.resource);
+            let sender = self.sender_name(write);
+            return Some(format!("{resource} rejected {sender}'s late write, so it did no harm"));
+        }
+        let mut findings = self.monitors.findings().iter();
+        let accepted = findings.find(|finding| finding.id == FindingId::LateWriteAccepted)?;
+        Some(formatter.clause(accepted))
+    }
+
+    /// Returns a finding that may be harmful, depending on what the writes mean.
+    pub(super) fn caveat(&self) -> Option<&RawFinding> {
+        let caveats = [FindingId::RepeatedWrite, FindingId::OwnWritesReordered];
+        self.monitors.findings().iter().find(|finding| caveats.contains(&finding.id))
+    }
+}
+
+/// Returns the words that follow the number of findings of one kind.
+const fn plural(id: FindingId) -> &'static str {
+    match id {
+        FindingId::Overlap => "overlaps occurred",
+        FindingId::StaleWriteAccepted => "stale writes were accepted",
+        FindingId::StaleWriteRejected => "stale writes were rejected",
+        FindingId::LateWriteAccepted => "late writes were accepted",
+        FindingId::WrittenWithoutLock => "writes were made without the lock",
+        FindingId::LostUpdate => "updates were lost",
+        FindingId::DuplicateEffect => "writes repeated an effect",
+        FindingId::StaleRead => "reads were stale",
+        FindingId::KeyCollision => "writes were mistaken for duplicates",
+        FindingId::ValidWriteRejected => "rightful writes were rejected",
+        FindingId::NeedlessStepDown => "leases ended needlessly",
+        FindingId::WorkStopped => "such stops occurred",
+        _ => "such waits occurred",
+    }
+}
+
+/// Selects the earliest event of the most serious kind.
+fn select_subject<'a>(
+    facts: &Facts<'a>,
+    verdict: Verdict,
+    findings: &'a [RawFinding],
+) -> Subject<'a> {
+    use FindingId::{
+        ExpiredLate, KeyCollision, LateWriteAccepted, LockDelay, NeedlessStepDown, OrphanedLock,
+        Overlap, StaleWriteRejected, StuckHolder, Unavailability, UnawareHolder,
+        ValidWriteRejected, WorkStopped,
+    };
+    let first = |id: &FindingId| findings.iter().find(|raw| raw.id == *id);
+    let finding = |ids: &[FindingId]| ids.iter().find_map(first).map(Subject::Finding);
+    let write = |outcome: Outcome| {
+        let mut writes = facts.history.writes.iter();
+        writes.find(|write| write.outcome == outcome).map(Subject::Write)
+    };
+    let chosen = match verdict {
+        Verdict::Violated => {
+            let harms = || findings.iter().filter(|raw| raw.id.severity() == Severity::Harm);
+            // Prefer a writer whose lease another client released. Its causal chain shows both
+            // failures: the other client lost its own lease, and then released the writer's.
+            let is_victim = |raw: &RawFinding| {
+                facts
+                    .grant(raw.grant)
+                    .is_some_and(|grant| grant.foreign_release(facts.trace).is_some())
+            };
+            let worst = harms().min_by_key(|raw| (raw.id, !is_victim(raw)));
+            // One write can cause several findings. Prefer its consequence, such as a lost update,
+            // to the fact that it was stale. Consequences come later in `FindingId`.
+            let is_same_operation =
+                |raw: &&RawFinding| worst.is_some_and(|worst| worst.records[1] == raw.records[1]);
+            harms().filter(is_same_operation).max_by_key(|raw| raw.id).map(Subject::Finding)
+        }
+        Verdict::Degraded => {
+            // Only a hindrance explains this verdict. A check that stopped a late write did its
+            // job, so it must not stand where the reader expects the cause.
+            let final_stop =
+                findings.iter().find(|raw| raw.id == WorkStopped && raw.records[1].is_none());
+            // A step-down explains the wait that follows it.
+            let is_stepped_down = |dead: &RawFinding| {
+                let step_down = first(&NeedlessStepDown).or(final_stop);
+                step_down.is_some_and(|step_down| step_down.at <= dead.at)
+            };
+            (first(&OrphanedLock).filter(|dead| !is_stepped_down(dead)).map(Subject::Finding))
+                .or_else(|| finding(&[KeyCollision, ValidWriteRejected, NeedlessStepDown]))
+                .or_else(|| final_stop.map(Subject::Finding))
+                .or_else(|| finding(&[StuckHolder, UnawareHolder]))
+                .or_else(|| finding(&[Unavailability, ExpiredLate, LockDelay, WorkStopped]))
+        }
+        Verdict::Safe => finding(&[StaleWriteRejected])
+            .or_else(|| write(Outcome::Rejected))
+            .or_else(|| write(Outcome::Deduplicated))
+            .or_else(|| finding(&[LateWriteAccepted, Overlap])),
+    };
+    chosen.unwrap_or(Subject::Nothing)
+}

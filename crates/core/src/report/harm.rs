@@ -1,0 +1,105 @@
+//! The cost of each harmful operation.
+
+use std::collections::BTreeMap;
+
+use crate::check::{FindingId, Monitors};
+use crate::report::Report;
+use crate::sim::id::RecordId;
+use crate::sim::protocol::{MessageName, RequestKind};
+use crate::trace::RunInfo;
+use crate::trace::history::{Balance, History};
+
+/// The harm that one read or write did.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Harm {
+    /// The record of the operation. For a Raft group's register, the record of its first request.
+    pub record: RecordId,
+    /// The most specific of the operation's findings: a lost update rather than a stale write.
+    pub finding: FindingId,
+    /// A short label for a drawing, such as "$20 lost" or "done twice".
+    pub cost: String,
+}
+
+impl Report {
+    /// Returns the harm done by the operation with the given record, if it did any.
+    pub fn harm(&self, record: RecordId) -> Option<&Harm> {
+        let index = self.harms.binary_search_by_key(&record, |harm| harm.record).ok()?;
+        self.harms.get(index)
+    }
+}
+
+/// Returns one entry for each harmful operation, ordered by record.
+pub(super) fn harms(run_info: &RunInfo, history: &History, monitors: &Monitors) -> Vec<Harm> {
+    let mut findings = BTreeMap::new();
+    for finding in monitors.harms() {
+        let Some(record) = finding.records[1] else { continue };
+        let is_on_register = history.operation(record).is_none();
+        let request = finding.request.filter(|_| is_on_register);
+        let record = request.and_then(|name| first_request(history, name)).unwrap_or(record);
+        // Consequences come later in `FindingId` than their causes.
+        let id = findings.entry(record).or_insert(finding.id);
+        *id = finding.id.max(*id);
+    }
+    let mut errors = balance_errors(run_info, history);
+    let harm = |(record, finding)| {
+        let label = match finding {
+            FindingId::LostUpdate => "update lost",
+            FindingId::DuplicateEffect => "done twice",
+            FindingId::StaleRead => "stale read",
+            FindingId::WrittenWithoutLock => "written without the lock",
+            _ => match history.operation(record) {
+                Some(write) if run_info.keeps_one_value(write.resource) => "overwrites newer data",
+                _ => "out of order",
+            },
+        };
+        Harm { record, finding, cost: errors.remove(&record).unwrap_or_else(|| label.to_owned()) }
+    };
+    findings.into_iter().map(harm).collect()
+}
+
+/// Returns the record of the first attempt of an operation on a Raft group's register.
+fn first_request(history: &History, name: MessageName) -> Option<RecordId> {
+    let key = (name.client, name.n, name.kind == RequestKind::Write);
+    let mut operations = history.group.as_ref()?.operations.iter();
+    operations.find(|op| (op.client, op.n, op.is_write) == key).map(|op| op.sent_record)
+}
+
+/// Labels each write that lost an amount, or that added an amount a second time.
+fn balance_errors(run_info: &RunInfo, history: &History) -> BTreeMap<RecordId, String> {
+    let shortfall = |balance: Balance| balance.expected - balance.actual;
+    let mut labels = BTreeMap::new();
+    for (resource, numeric) in &run_info.numeric {
+        for pair in history.balances(*resource).windows(2) {
+            let Some(write) = pair[1].write else { continue };
+            let loss = shortfall(pair[1]) - shortfall(pair[0]);
+            let repeat = history.operation(write).filter(|operation| operation.is_redundant);
+            match repeat.and_then(|operation| operation.addition) {
+                Some(addition) if loss == -addition.amount => {
+                    labels
+                        .insert(write, format!("{} added twice", numeric.format(addition.amount)));
+                }
+                _ if loss > 0 => {
+                    labels.insert(write, format!("{} lost", numeric.format(loss)));
+                }
+                _ => {}
+            }
+        }
+    }
+    labels
+}
+
+/// Returns "The balance is $150. It should be $170." for each register that ends up wrong.
+pub(super) fn describe_wrong_balances(run_info: &RunInfo, history: &History) -> Vec<String> {
+    let sentences = run_info.numeric.iter().filter_map(|(resource, numeric)| {
+        let Balance { actual, expected, .. } = history.balances(*resource).pop()?;
+        let place = match run_info.resource_count() {
+            1 => String::new(),
+            _ => format!(" in {}", run_info.name(*resource)),
+        };
+        (actual != expected).then(|| {
+            let [actual, expected] = [actual, expected].map(|amount| numeric.format(amount));
+            format!("The balance{place} is {actual}. It should be {expected}.")
+        })
+    });
+    sentences.collect()
+}

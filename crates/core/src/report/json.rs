@@ -1,0 +1,243 @@
+//! The output of `run --json`. Processes appear by name, and times in microseconds.
+
+use serde::Serialize;
+use serde_json::{Map, Value};
+
+use crate::check::Metric;
+use crate::report::Report;
+use crate::sim::id::ProcessId;
+use crate::sim::time::{Instant, TimeRange};
+use crate::trace::describe::plain;
+use crate::trace::{RunInfo, Trace, history};
+
+/// The scenario metadata that `run --json` prints with the report.
+#[derive(Clone, Copy, Debug)]
+pub struct ReportHeader<'a> {
+    /// The scenario's title.
+    pub title: &'a str,
+    /// The variant's name; `None` for the base scenario.
+    pub variant: Option<&'a str>,
+    /// Warnings about the scenario.
+    pub warnings: &'a [String],
+}
+
+#[derive(Serialize)]
+struct Output<'a> {
+    leaseline: u32,
+    title: &'a str,
+    variant: Option<&'a str>,
+    verdict: &'a str,
+    sentence: String,
+    causes: Vec<Cause<'a>>,
+    chain: Vec<Link>,
+    notes: Vec<String>,
+    grants: Vec<Grant<'a>>,
+    writes: Vec<Operation<'a>>,
+    reads: Vec<Operation<'a>>,
+    overlaps: Vec<Overlap<'a>>,
+    unavailable: Vec<Range>,
+    data: Map<String, Value>,
+    findings: Vec<Finding<'a>>,
+    metrics: Map<String, Value>,
+    records: usize,
+    trace_hash: String,
+    warnings: &'a [String],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    group: Option<Group<'a>>,
+}
+
+#[derive(Serialize)]
+struct Cause<'a> {
+    kind: &'a str,
+    path: &'a str,
+    sentence: String,
+}
+
+impl<'a> From<&'a crate::report::Cause> for Cause<'a> {
+    fn from(cause: &'a crate::report::Cause) -> Self {
+        Self { kind: cause.kind.keyword(), path: &cause.path, sentence: plain(&cause.to_string()) }
+    }
+}
+
+#[derive(Serialize)]
+struct Link {
+    at_us: u64,
+    sentence: String,
+    record: u32,
+}
+
+#[derive(Serialize)]
+struct Grant<'a> {
+    ordinal: u32,
+    client: &'a str,
+    token: Option<u64>,
+    at_us: u64,
+    expires_at_us: Option<u64>,
+    ended_at_us: Option<u64>,
+    ended_by: Option<&'a str>,
+}
+
+#[derive(Serialize)]
+struct Operation<'a> {
+    client: &'a str,
+    resource: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    value: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    served_by: Option<&'a str>,
+    token: Option<u64>,
+    sent_at_us: u64,
+    decided_at_us: u64,
+    outcome: &'a str,
+    reason: Option<&'a str>,
+    highest_token_before: u64,
+    stale: bool,
+    late: bool,
+}
+
+#[derive(Serialize)]
+struct Overlap<'a> {
+    clients: Vec<&'a str>,
+    #[serde(flatten)]
+    range: Range,
+}
+
+#[derive(Serialize)]
+struct Range {
+    from_us: u64,
+    to_us: u64,
+}
+
+#[derive(Serialize)]
+struct Finding<'a> {
+    id: &'a str,
+    severity: &'a str,
+    at_us: u64,
+    clients: Vec<&'a str>,
+    sentence: String,
+    records: Vec<u32>,
+}
+
+#[derive(Serialize)]
+struct Group<'a> {
+    leaders: Vec<Leader<'a>>,
+    operations: Vec<RegisterOperation<'a>>,
+}
+
+#[derive(Serialize)]
+struct Leader<'a> {
+    replica: &'a str,
+    term: u32,
+    held: Range,
+}
+
+#[derive(Serialize)]
+struct RegisterOperation<'a> {
+    client: &'a str,
+    is_write: bool,
+    value: Option<&'a str>,
+    sent_at_us: u64,
+    answered_at_us: Option<u64>,
+    by: Option<&'a str>,
+    asked_majority: bool,
+}
+
+impl Report {
+    /// Serializes the report, with its keys in the documented order.
+    pub fn to_json(&self, run_info: &RunInfo, trace: &Trace, header: &ReportHeader<'_>) -> Value {
+        let history = &self.history;
+        let names = |ids: &[ProcessId]| ids.iter().map(|id| run_info.name(*id)).collect();
+        let chain = self.chain.iter().map(|link| Link {
+            at_us: link.at.micros(),
+            sentence: plain(&link.sentence),
+            record: link.record.0.get(),
+        });
+        let grants = history.grants.iter().map(|grant| Grant {
+            ordinal: grant.id.0.get(),
+            client: run_info.name(grant.client),
+            token: grant.token.map(|token| token.0),
+            at_us: grant.at.micros(),
+            expires_at_us: grant.expires_at.map(Instant::micros),
+            ended_at_us: grant.ended.map(|(at, _)| at.micros()),
+            ended_by: grant.ended.map(|(_, by)| by.keyword()),
+        });
+        let overlaps = (self.overlaps.iter())
+            .map(|span| Overlap { clients: names(&span.clients), range: range(&span.range) });
+        let data = (run_info.resources())
+            .map(|id| (run_info.name(id).to_owned(), history.data_at(id, Instant::MAX).into()));
+        let findings = self.findings.iter().map(|finding| Finding {
+            id: finding.id.keyword(),
+            severity: finding.id.severity().keyword(),
+            at_us: finding.at.micros(),
+            clients: names(&finding.clients),
+            sentence: plain(&finding.sentence),
+            records: finding.records.iter().map(|record| record.0.get()).collect(),
+        });
+        let metrics = Metric::ALL.into_iter().map(|metric| {
+            let unit = if metric.is_duration() { "_us" } else { "" };
+            (format!("{}{unit}", metric.keyword()), self.metrics.get(metric).into())
+        });
+        let output = Output {
+            leaseline: 1,
+            title: header.title,
+            variant: header.variant,
+            verdict: self.verdict.keyword(),
+            sentence: plain(&self.headline.to_string()),
+            causes: self.causes.iter().map(Cause::from).collect(),
+            chain: chain.collect(),
+            notes: self.notes.iter().map(|note| plain(note)).collect(),
+            grants: grants.collect(),
+            writes: history.writes.iter().map(|write| operation(run_info, write)).collect(),
+            reads: history.reads.iter().map(|read| operation(run_info, read)).collect(),
+            overlaps: overlaps.collect(),
+            unavailable: self.unavailable.iter().map(range).collect(),
+            data: data.collect(),
+            findings: findings.collect(),
+            metrics: metrics.collect(),
+            records: trace.records.len(),
+            trace_hash: format!("{:016x}", trace.fingerprint()),
+            warnings: header.warnings,
+            group: history.group.as_ref().map(|history| group(run_info, history)),
+        };
+        serde_json::to_value(output).expect("all keys are strings")
+    }
+}
+
+fn group<'a>(run_info: &'a RunInfo, group: &'a history::GroupHistory) -> Group<'a> {
+    let leaders = group.leaders().map(|leader| Leader {
+        replica: run_info.name(leader.replica),
+        term: leader.term,
+        held: range(&leader.range),
+    });
+    let operations = group.operations.iter().map(|op| RegisterOperation {
+        client: run_info.name(op.client),
+        is_write: op.is_write,
+        value: (op.is_write || op.completed_at.is_some()).then_some(&op.value),
+        sent_at_us: op.sent_at.micros(),
+        answered_at_us: op.completed_at.map(Instant::micros),
+        by: op.responder.map(|by| run_info.name(by)),
+        asked_majority: op.quorum_confirmed,
+    });
+    Group { leaders: leaders.collect(), operations: operations.collect() }
+}
+
+fn operation<'a>(run_info: &'a RunInfo, op: &'a history::Operation) -> Operation<'a> {
+    Operation {
+        client: run_info.name(op.client),
+        resource: run_info.name(op.resource),
+        value: op.is_write.then_some(&op.value),
+        served_by: (!op.is_write).then(|| op.sent_record.map_or("own-copy", |_| "resource")),
+        token: op.token.map(|token| token.0),
+        sent_at_us: op.sent_at.micros(),
+        decided_at_us: op.decided_at.micros(),
+        outcome: op.outcome.keyword(),
+        reason: op.reason.map(|reason| reason.keyword()),
+        highest_token_before: op.highest_before.0,
+        stale: op.stale,
+        late: op.late,
+    }
+}
+
+fn range(range: &TimeRange) -> Range {
+    Range { from_us: range.from.micros(), to_us: range.to.micros() }
+}

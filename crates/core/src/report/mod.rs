@@ -1,0 +1,216 @@
+//! The report of one run: everything that `run --json` prints and the page shows.
+//!
+//! A [`Report`] puts the findings of the monitors into words, and [`compare`] checks it against an
+//! [`Expectation`].
+
+mod answer;
+mod cause;
+mod expectation;
+mod explain;
+mod harm;
+mod headline;
+mod json;
+#[cfg(test)]
+mod parity_tests;
+#[cfg(test)]
+mod tests;
+
+pub use answer::Answer;
+pub use cause::{Cause, CauseKind};
+pub(crate) use cause::{Problem, Topic};
+pub use expectation::{
+    AvailabilityLimits, Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader,
+    ExpectedRead, ExpectedWrite, Mismatch, Protection, compare,
+};
+pub use explain::LeaderChange;
+pub use harm::Harm;
+pub use headline::Headline;
+pub use json::ReportHeader;
+
+use std::collections::BTreeMap;
+
+use crate::check::{FindingId, Metrics, Monitors, RawFinding, Verdict};
+use crate::report::explain::{Explanation, Facts};
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::time::{Duration, Instant, TimeRange};
+use crate::trace::history::History;
+use crate::trace::{MonitorConfig, RunInfo, Trace, describe};
+
+/// A finding, with its explanation and evidence.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Finding {
+    /// The kind of finding.
+    pub id: FindingId,
+    /// The time at which it occurred or started.
+    pub at: Instant,
+    /// The duration; `None` if it is instantaneous.
+    pub duration: Option<Duration>,
+    /// The clients involved.
+    pub clients: Vec<ProcessId>,
+    /// The explanation, as a full sentence.
+    pub sentence: String,
+    /// The records that prove it.
+    pub records: Vec<RecordId>,
+}
+
+/// One sentence of the causal chain.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ChainLink {
+    /// The time of the event.
+    pub at: Instant,
+    /// `at`, formatted with the precision that the run calls for: "4.2 s".
+    pub time: String,
+    /// The event as a full sentence, without its time: "A's lease expired."
+    pub text: String,
+    /// The event as a full sentence that starts with its time: "At 4.2 s A's lease expired."
+    pub sentence: String,
+    /// The record of the event.
+    pub record: RecordId,
+}
+
+/// An interval in which two or more clients believed they held the lease.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Overlap {
+    /// The clients involved at any point.
+    pub clients: Vec<ProcessId>,
+    /// The interval.
+    pub range: TimeRange,
+}
+
+/// The result of checking and explaining one run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Report {
+    /// The overall result.
+    pub verdict: Verdict,
+    /// The outcome and its main reason, without the verdict's title.
+    pub headline: Headline,
+    /// The causes of the harm or wait in the headline. Only
+    /// [`Run::with_causes`](crate::Run::with_causes) looks for them.
+    pub causes: Vec<Cause>,
+    /// The main causes as one clause that can follow "because".
+    pub(crate) cause_clause: Option<String>,
+    /// Whether the scenario was too large to test every possible cause.
+    pub has_untested_causes: bool,
+    /// The headline's harm or hindrance, or else an overlap. The search for causes consumes it.
+    pub(crate) problem: Option<Problem>,
+    /// The events that led to the verdict, in at most seven sentences.
+    pub chain: Vec<ChainLink>,
+    /// Sentences that conclude the chain with what the headline leaves out, such as further
+    /// causes, repetitions and a wrong balance.
+    pub notes: Vec<String>,
+    /// The indexed events of the run.
+    pub history: History,
+    /// All overlaps, in chronological order.
+    pub overlaps: Vec<Overlap>,
+    /// The periods in which clients waited and no holder could work.
+    pub unavailable: Vec<TimeRange>,
+    /// All findings, in chronological order.
+    pub findings: Vec<Finding>,
+    /// The operations that did harm, ordered by record.
+    pub harms: Vec<Harm>,
+    /// Summary counts and durations.
+    pub metrics: Metrics,
+    /// The decisive change of leader, if the run has a Raft group.
+    pub leader_change: Option<LeaderChange>,
+    /// A clause that names the unfinished clients, if the run ended before their last read or
+    /// write. A run that reaches the record limit has a [`FindingId::RunTruncated`] finding instead.
+    pub cut_off_clause: Option<String>,
+}
+
+impl Report {
+    /// Checks and explains a stored run.
+    pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
+        let monitors = &Monitors::replay(run_info, config, trace);
+        let mut history = History::new(run_info, config, trace);
+        for operation in monitors.classifications() {
+            if let Some(classified) = history.operation_mut(operation.record) {
+                classified.stale = operation.stale;
+                classified.late = operation.late;
+                classified.is_redundant = operation.is_redundant;
+            }
+        }
+        let counterexample = &Default::default();
+        let facts = Facts { run_info, config, trace, history: &history, monitors, counterexample };
+        let Explanation { headline, chain, mut notes, problem } = facts.explain_verdict();
+        notes.extend(harm::describe_wrong_balances(run_info, &history));
+        let mut counts = BTreeMap::new();
+        let mut ordinal = |id| *counts.entry(id).and_modify(|count| *count += 1).or_insert(1);
+        let finding = |raw: &RawFinding| Finding {
+            id: raw.id,
+            at: raw.at,
+            duration: raw.duration,
+            clients: raw.clients.iter().collect(),
+            sentence: facts.explain_finding(raw, ordinal(raw.id)),
+            records: raw.records.into_iter().flatten().collect(),
+        };
+        let mut report = Self {
+            verdict: monitors.verdict(),
+            headline,
+            harms: harm::harms(run_info, &history, monitors),
+            causes: Vec::new(),
+            cause_clause: None,
+            has_untested_causes: false,
+            problem,
+            chain,
+            notes,
+            findings: monitors.findings().iter().map(finding).collect(),
+            overlaps: (monitors.overlaps().iter())
+                .map(|span| Overlap { clients: span.clients.iter().collect(), range: span.range })
+                .collect(),
+            unavailable: monitors.unavailable().iter().map(|span| span.range).collect(),
+            metrics: *monitors.metrics(),
+            leader_change: facts.raft().and_then(|raft| raft.leader_change()),
+            cut_off_clause: None,
+            history,
+        };
+        if report.history.is_truncated {
+            let end = run_info.time.instant(report.history.end);
+            report.qualify("The run was too long to finish.".to_owned());
+            report.notes.push(format!("The run was cut short at {end}; the rest is unknown."));
+        }
+        report
+    }
+
+    /// Notes that the run was cut off, unless `unfinished` is empty.
+    pub(crate) fn note_cut_off(&mut self, run_info: &RunInfo, unfinished: &[ProcessId]) {
+        let names: Vec<_> = unfinished.iter().map(|client| run_info.name(*client)).collect();
+        let all = match names[..] {
+            [] => return,
+            [first, ..] if names.len() > 4 => format!("{first} and {} others", names.len() - 1),
+            _ => describe::list(&names),
+        };
+        let end = run_info.time.instant(self.history.end);
+        let clause = format!("the run was cut off at {end}, before {all} had finished");
+        self.qualify(format!("The run ended before {} finished.", describe::clients(&names)));
+        self.notes.push(describe::capitalized(&clause) + ".");
+        self.cut_off_clause = Some(clause);
+    }
+
+    /// Replaces the reason of a harmless run with a caveat, because the harm may be yet to come.
+    fn qualify(&mut self, caveat: String) {
+        if self.verdict == Verdict::Safe {
+            self.notes.extend(self.headline.reason.replace(caveat));
+        }
+    }
+
+    /// Returns the instant that the drawing initially shows: the last event of the causal chain.
+    ///
+    /// For a Raft group, returns the end of the run instead. The drawing dims everything after the
+    /// instant shown, and a read's result is drawn after its response.
+    pub fn initial_instant(&self) -> Instant {
+        let last = self.chain.last().filter(|_| self.history.group.is_none());
+        last.map_or(self.history.end, |link| link.at)
+    }
+
+    /// Returns the headline, chain and notes as one paragraph, the drawing's text alternative.
+    pub fn description(&self) -> String {
+        let mut text = format!("{}: {}", self.verdict.title(), self.headline);
+        for sentence in self.chain.iter().map(|link| &link.sentence).chain(&self.notes) {
+            text.push(' ');
+            text.push_str(sentence);
+        }
+        text
+    }
+}

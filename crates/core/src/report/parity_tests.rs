@@ -1,0 +1,113 @@
+//! The same writes get the same findings under a lock and through a Raft leader.
+
+use serde_json::{Value, json};
+
+use crate::check::{FindingId, Monitors, Verdict};
+use crate::course::gallery::gallery_entry;
+use crate::report::Report;
+use crate::run::Simulator;
+use crate::scenario::Document;
+
+/// Runs a scenario, and checks that monitors reach the same result without a stored trace.
+fn run(scenario: &Value) -> Report {
+    let run = Document::parse(&scenario.to_string()).unwrap().scenario.run().unwrap();
+    let mut monitors = Monitors::new(&run.plan.run_info, &run.plan.config());
+    Simulator::default().run(&run.plan, &mut monitors);
+    monitors.finish();
+    assert_eq!((monitors.verdict(), *monitors.metrics()), (run.report.verdict, run.report.metrics));
+    run.report
+}
+
+/// Runs two clients' programs under a lock, and then through a Raft leader.
+fn run_both(check: &str, steps: [Value; 2], faults: Value) -> [Report; 2] {
+    let mut lock = json!({
+        "leaseline": 1, "until": "2s", "faults": faults,
+        "resources": [{ "name": "api", "check": check }],
+        "clients": [
+            { "name": "w", "steps": steps[0] },
+            { "name": "v", "starts": "500ms", "steps": steps[1] },
+        ],
+    });
+    let mut raft = lock.clone();
+    let replicas = ["A", "B", "C"].map(|name| json!({ "name": name }));
+    raft["group"] = json!({ "replicas": replicas, "writes_to": "api", "start": { "leader": "A" } });
+    lock["clients"][0]["steps"].as_array_mut().unwrap().insert(0, json!({ "acquire": {} }));
+    [run(&lock), run(&raft)]
+}
+
+#[test]
+fn resource_findings_do_not_depend_on_the_coordinator() {
+    let keyed = |value| json!({ "write": { "value": value, "idempotency_key": "k" } });
+    let write = json!({ "write": "x" });
+    let wait = json!({ "wait": "1s" });
+    let read = json!({ "read": { "from": "api" } });
+    let cached = json!({ "read": { "from": "api", "served_by": "own-copy" } });
+    let update = json!({ "write": { "value": "y", "depends_on_read": true } });
+    let duplicate = json!([{ "duplicate": { "message": "w.write#1", "after": "100ms" } }]);
+    let none = json!([]);
+    for (check, steps, other, faults, expected) in [
+        ("token", json!([keyed("a")]), &wait, &duplicate, "duplicate-effect"),
+        ("external", json!([write]), &wait, &duplicate, "duplicate-effect"),
+        ("none", json!([write, write]), &wait, &duplicate, "repeated-write own-writes-reordered"),
+        ("idempotency-key", json!([keyed("a")]), &wait, &duplicate, ""),
+        ("idempotency-key", json!([keyed("a")]), &keyed("b"), &none, ""),
+        ("idempotency-key", json!([keyed("a"), keyed("b")]), &wait, &none, "key-collision"),
+        ("none", json!([read, wait, update]), &write, &none, "lost-update"),
+        ("version", json!([read, wait, update]), &write, &none, "valid-write-rejected"),
+        ("version", json!([wait, read, update]), &write, &none, ""),
+        ("none", json!([read, wait, cached]), &write, &none, "stale-read"),
+    ] {
+        for report in run_both(check, [steps, json!([other])], faults.clone()) {
+            let ids: Vec<_> = report.findings.iter().map(|finding| finding.id.keyword()).collect();
+            assert_eq!(ids.join(" "), expected, "{check}: {}", report.description());
+        }
+    }
+}
+
+#[test]
+fn a_fault_applies_once_to_a_forwarded_write() {
+    let write_times = |faults| {
+        let steps = [json!([{ "write": "x" }, { "write": "y" }]), json!([{ "wait": "1s" }])];
+        let tenths = |report: Report| -> Vec<_> {
+            report.history.writes.iter().map(|write| write.decided_at.micros() / 100_000).collect()
+        };
+        let [lock, raft] = run_both("token", steps, json!([faults])).map(tenths);
+        assert_eq!(lock, raft);
+        raft
+    };
+    let delay = |message| json!({ "delay": { "message": message, "by": "100ms" } });
+    assert_eq!(write_times(delay("w.write#1")), [1, 1]);
+    assert_eq!(write_times(delay("w.write#1.reply")), [0, 1]);
+    assert_eq!(write_times(json!({ "drop": { "message": "w.write#2" } })), [0]);
+    let duplicate = json!({ "duplicate": { "message": "w.write#1", "after": "100ms" } });
+    assert_eq!(write_times(duplicate), [0, 0, 1]);
+}
+
+fn gallery(name: &str) -> Value {
+    serde_json::from_str(gallery_entry(name).unwrap().json).unwrap()
+}
+
+#[test]
+fn a_deposed_leaders_write_is_stale_and_late() {
+    let report = run(&gallery("term-as-token"));
+    assert!(report.history.writes[1].stale && report.history.writes[1].late);
+    assert!(report.findings.iter().any(|finding| finding.id == FindingId::StaleWriteRejected));
+}
+
+#[test]
+fn a_group_without_a_quorum_is_degraded() {
+    let mut scenario = gallery("term-as-token");
+    scenario["until"] = json!("5s");
+    scenario["faults"] =
+        ["B", "C"].map(|id| json!({ "at": "1s", "crash": { "process": id } })).into();
+    assert_eq!(run(&scenario).verdict, Verdict::Degraded);
+}
+
+#[test]
+fn raft_sentences_use_the_time_of_day() {
+    let mut scenario = gallery("leader-paused");
+    scenario["began"] = json!("2026-02-28T03:00:00Z");
+    let report = run(&scenario);
+    assert!(report.chain.iter().all(|link| link.sentence.starts_with("At 03:00:0")));
+    assert!(report.findings.iter().all(|finding| finding.sentence.contains(" 03:00:0")));
+}

@@ -1,0 +1,194 @@
+//! Tests the report's wording against handwritten traces.
+
+use crate::check::trace_builder::{A, B, STORAGE, TraceBuilder, grant, rejected, write};
+use crate::model::resource::{Check, Kind};
+use crate::report::Report;
+use crate::sim::id::ValueId;
+use crate::sim::protocol::{Decision, ExitCause, GrantEnd, LossSignal, Note, Outcome, Reason};
+use crate::trace::RecordKind;
+
+/// Renders the headline, chain links, notes and findings, one per line.
+fn render(report: &Report) -> String {
+    let mut text = format!("{}: {}\n", report.verdict.keyword(), report.headline);
+    for link in &report.chain {
+        text.push_str(&format!("- {}\n", link.sentence));
+    }
+    for note in &report.notes {
+        text.push_str(&format!("* {note}\n"));
+    }
+    for finding in &report.findings {
+        text.push_str(&format!("[{}] {}\n", finding.id.keyword(), finding.sentence));
+    }
+    text.replace('\u{a0}', " ")
+}
+
+/// Returns the final contents of the storage.
+fn data(builder: &TraceBuilder) -> Vec<String> {
+    let end = crate::sim::time::Instant::MAX;
+    builder.report().history.data_at(STORAGE, end)
+}
+
+/// Returns the verdict and headline.
+fn sentence(builder: &TraceBuilder) -> String {
+    render(&builder.report()).lines().next().unwrap_or_default().to_owned()
+}
+
+#[test]
+fn register_keeps_the_last_value_and_log_keeps_all() {
+    let mut builder = TraceBuilder::new(100);
+    builder.grant_to(5, A);
+    builder.decide(6, write(A, 1));
+    builder.decide(7, write(B, 1));
+    builder.decide(8, Decision { outcome: Outcome::Deduplicated, ..write(A, 1) });
+    builder.decide(9, rejected(write(A, 1), Reason::NoToken));
+    assert_eq!(data(&builder), ["by A", "by B"]);
+    builder.run_info.kinds = vec![Kind::Register];
+    assert_eq!(data(&builder), ["by B"]);
+}
+
+#[test]
+fn uneventful_runs_have_a_headline() {
+    let mut builder = TraceBuilder::new(100);
+    assert_eq!(sentence(&builder), "safe: Nothing was written. Nobody got the lock.");
+    builder.grant_to(5, A);
+    assert_eq!(sentence(&builder), "safe: Nothing was written. No client has a write step.");
+    builder.note(6, A, Note::Exited { reason: ExitCause::CheckFailed });
+    assert_eq!(sentence(&builder), "safe: Nothing was written. A exited because its check failed.");
+    builder.decide(7, write(A, 1));
+    insta::assert_snapshot!("quiet", render(&builder.report()));
+    builder.decide(8, Decision { grant: None, ..write(B, 1) });
+    assert_eq!(sentence(&builder), "safe: B wrote without the lock, but did no harm.");
+}
+
+#[test]
+fn describes_a_defective_token_and_a_truncated_run() {
+    let mut builder = TraceBuilder::new(200);
+    let token = Some(crate::sim::id::FencingToken(33));
+    builder.grant_with_token(5, A, token);
+    builder.grant_with_token(20, B, token);
+    builder.event(60, A, RecordKind::Truncated);
+    insta::assert_snapshot!("defective-token", render(&builder.report()));
+}
+
+#[test]
+fn a_chain_has_at_most_seven_sentences_in_order() {
+    let mut builder = TraceBuilder::new(2000);
+    for turn in 0..9 {
+        builder.grant_to(5 + turn * 110, A);
+        builder.decide(20 + turn * 110, write(A, turn as u32 + 1));
+        builder.end_grant(105 + turn * 110, turn as u32 + 1, GrantEnd::Expiry);
+    }
+    let chain = builder.report().chain;
+    assert_eq!(chain.len(), 7);
+    assert!(chain.is_sorted_by_key(|link| link.record));
+}
+
+#[test]
+fn json_keys_are_in_the_documented_order() {
+    let builder = TraceBuilder::paused_holder(rejected(write(A, 1), Reason::StaleToken));
+    let header =
+        crate::report::ReportHeader { title: "Paused holder", variant: None, warnings: &[] };
+    let object = builder.report().to_json(&builder.run_info, &builder.trace, &header);
+    let text = serde_json::to_string_pretty(&object).expect("serializable");
+    // Mask the hash, because it changes with every new kind of record.
+    let hash = format!("{:016x}", builder.trace.fingerprint());
+    insta::assert_snapshot!("flagship-json", text.replace(&hash, "(hash)"));
+}
+
+#[test]
+fn late_write_by_the_holder_mentions_the_older_grant() {
+    let mut builder = TraceBuilder::new(100);
+    builder.run_info.checks = vec![vec![Check::None]];
+    builder.grant_to(1, A);
+    builder.start_belief(2, A, 1);
+    builder.end_grant(11, 1, GrantEnd::Reacquired);
+    builder.grant_to(11, A);
+    builder.decide(33, write(A, 1));
+    let text = render(&builder.report());
+    assert!(text.contains("under an old grant, while A held a newer one"));
+    assert!(!text.contains("lease ended"), "{text}");
+}
+
+#[test]
+fn chain_mentions_that_the_client_learned_of_its_loss() {
+    let loss = Note::LossDetected { grant: grant(1), signal: LossSignal::Deadline };
+    for (at, pause) in [(95, None), (108, Some((120, 140))), (95, Some((60, 70)))] {
+        let mut builder = TraceBuilder::new(200);
+        builder.run_info.checks = vec![vec![Check::None]];
+        builder.grant_to(5, A);
+        builder.start_belief(6, A, 1);
+        if let Some((from, to)) = pause.filter(|(from, _)| *from < at) {
+            builder.pause(from, A, 0, to);
+            builder.resume(to, A, 0);
+        }
+        if at < 105 {
+            builder.note(at, A, loss);
+        }
+        builder.end_grant(105, 1, GrantEnd::Expiry);
+        if at > 105 {
+            builder.note(at, A, loss);
+        }
+        builder.grant_to(110, B);
+        builder.decide(115, write(B, 2));
+        if let Some((from, to)) = pause.filter(|(from, _)| *from > at) {
+            builder.pause(from, A, 0, to);
+            builder.resume(to, A, 0);
+        }
+        let sent = builder.send_write(150, A, 1);
+        builder.decide_on(153, Some(sent), write(A, 1));
+        let text = render(&builder.report());
+        assert!(!text.contains("not notified"), "{text}");
+        assert!(text.contains("A learned that its lease was gone"), "{text}");
+    }
+}
+
+#[test]
+fn paused_waiter_is_blamed_for_its_own_wait() {
+    let mut builder = TraceBuilder::new(400);
+    builder.grant_to(5, A);
+    builder.note(10, B, Note::WaitStarted);
+    builder.pause(15, B, 0, 300);
+    builder.end_grant(20, 1, GrantEnd::Release);
+    builder.resume(300, B, 0);
+    builder.grant_to(301, B);
+    builder.note(302, B, Note::WaitEnded);
+    insta::assert_snapshot!("frozen-waiter", render(&builder.report()));
+}
+
+#[test]
+fn the_same_value_accepted_twice_may_be_the_same_effect() {
+    let same = |client, number| Decision { value: ValueId(0), ..write(client, number) };
+    let run = |check| {
+        let mut builder = TraceBuilder::new(200);
+        builder.run_info.checks = vec![vec![check]];
+        builder.grant_to(5, A);
+        builder.end_grant(105, 1, GrantEnd::Expiry);
+        builder.decide(108, same(A, 1));
+        builder.grant_to(110, B);
+        builder.decide(120, same(B, 2));
+        builder
+    };
+    for check in [Check::None, Check::Token] {
+        let text = run(check).report().description();
+        assert!(text.contains("may be the same effect"), "{text}");
+    }
+    assert_eq!(
+        sentence(&run(Check::External)),
+        "violated: “by A” happened twice. B redid A's work."
+    );
+    let mut register = run(Check::None);
+    register.run_info.kinds = vec![Kind::Register];
+    let text = register.report().description();
+    assert!(!text.contains("same effect"), "writing it again changes nothing");
+}
+
+#[test]
+fn text_about_an_external_api_omits_tokens() {
+    let mut builder = TraceBuilder::paused_holder(write(A, 1));
+    builder.run_info.checks = vec![vec![Check::External]];
+    let text = render(&builder.report());
+    let relevant = text.lines().filter(|line| line.contains("storage") || line.contains("write"));
+    for line in relevant {
+        assert!(!line.contains("with token") && !line.contains("does not check tokens"), "{line}");
+    }
+}

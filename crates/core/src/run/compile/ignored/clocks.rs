@@ -1,0 +1,160 @@
+//! The conditions under which the offset of a wall clock takes effect.
+//!
+//! An offset cancels out of every duration that a process measures. It matters only where a reading
+//! of one clock is compared with a reading of another.
+
+use crate::model::client::Settings;
+use crate::model::service::Features;
+use crate::run::compile::Compiler;
+use crate::run::compile::ignored::lease::{LeaseUsage, NEVER_ACQUIRES, NO_TTL};
+use crate::scenario::Clock;
+use crate::scenario::error::Path;
+use crate::sim::protocol::{ClockKind, CountedFrom};
+use crate::sim::setting::Value;
+use crate::sim::time::Duration;
+
+const NO_TIMESTAMP: &str = "this lock never compares one machine's clock with another's";
+
+impl Compiler<'_> {
+    /// Warns about each offset of a clock that is never compared with another clock, and about the
+    /// jumps of a client's clock that is never read.
+    pub(super) fn check_clocks(&mut self, clients: &[Settings], features: Features) {
+        let scenario = self.scenario;
+        let root = Path::Root;
+        let usage = ClockUsage { clients, features, node_count: self.run_info.node_count };
+        let list = root.key("clients");
+        for (index, (client, settings)) in scenario.clients.iter().zip(clients).enumerate() {
+            let reason = usage.why_client_offset_is_unused(settings);
+            let path = list.item(index);
+            self.check_offset(&path, &client.clock, reason);
+            // Unlike an offset, a jump also changes a duration that is measured on the wall clock.
+            let deadline = &settings.lease.deadline;
+            let reads_wall_clock = reason.is_none()
+                || deadline.deadline_clock == ClockKind::Wall
+                || deadline.counted_from == CountedFrom::Timestamp;
+            if !client.clock.steps.is_empty() && !reads_wall_clock {
+                let reason = "only the wall clock jumps, and this client times its lease with its \
+                    monotonic clock";
+                self.warn_no_effect(path.key("clock").key("steps"), reason);
+            }
+        }
+        if let Some(group) = &scenario.group {
+            let path = root.key("group");
+            let list = path.key("replicas");
+            for (index, replica) in group.replicas.iter().enumerate() {
+                let reason = Some("a replica never compares its clock with another's");
+                self.check_offset(&list.item(index), &replica.clock, reason);
+            }
+            return;
+        }
+        let path = root.key("service");
+        let reason = usage.why_server_offset_is_unused();
+        self.check_offset(&path, &scenario.service.clock, reason);
+        let list = path.key("nodes");
+        for (index, node) in scenario.service.nodes.iter().enumerate() {
+            // A node without clock settings inherits the service's, so even this offset matters.
+            let replaces_clock = scenario.service.clock != Clock::default();
+            self.check_offset(&list.item(index), &node.clock, reason.filter(|_| !replaces_clock));
+        }
+        for &(key, default) in scenario.service.system.vocabulary.server_clock_settings {
+            let mut settings = scenario.service.settings.iter();
+            let is_changed = settings.any(|set| set.0 == key && set.1 != Value::Keyword(default));
+            if is_changed && !usage.has_expiry() && !usage.holder_reads_timestamp() {
+                self.warn_no_effect(path.key(key), NO_TTL);
+            }
+        }
+    }
+
+    /// Warns about the offset of the process at `path`, if there is a `reason` that it is unused.
+    fn check_offset(&mut self, path: &Path<'_>, clock: &Clock, reason: Option<&str>) {
+        let has_offset = clock.offset.is_some_and(|offset| offset.micros() != 0);
+        if let Some(reason) = reason.filter(|_| has_offset) {
+            self.warn_no_effect(path.key("clock").key("offset"), reason);
+        }
+    }
+}
+
+/// The way a lock and its clients use wall clocks.
+struct ClockUsage<'a> {
+    clients: &'a [Settings],
+    features: Features,
+    node_count: usize,
+}
+
+impl ClockUsage<'_> {
+    fn lease_usage<'a>(&self, client: &'a Settings) -> LeaseUsage<'a> {
+        LeaseUsage::new(client, self.features)
+    }
+
+    /// Returns whether any client requests a lease that expires.
+    fn has_expiry(&self) -> bool {
+        let mut holders = self.clients.iter().filter(|client| self.lease_usage(client).acquires());
+        holders.any(|client| client.lease.ttl.duration().is_some())
+    }
+
+    /// Returns whether the client checks a deadline that it computes from the lease's timestamp.
+    fn reads_timestamp(&self, client: &Settings) -> bool {
+        let usage = self.lease_usage(client);
+        // A holder whose next lock request times out also consults its deadline.
+        let uses_deadline =
+            usage.why_deadline_is_unused("counted_from").is_none() || usage.acquires_twice();
+        client.lease.deadline.counted_from == CountedFrom::Timestamp
+            && usage.acquires()
+            && uses_deadline
+    }
+
+    fn holder_reads_timestamp(&self) -> bool {
+        self.clients.iter().any(|client| self.reads_timestamp(client))
+    }
+
+    fn why_client_offset_is_unused(&self, client: &Settings) -> Option<&'static str> {
+        let features = self.features;
+        let deadline = &client.lease.deadline;
+        if !self.lease_usage(client).acquires() {
+            return Some(NEVER_ACQUIRES);
+        }
+        // Periodic checks fall on multiples of their interval, so an offset moves them.
+        if deadline.deadline_clock == ClockKind::Wall && deadline.poll_interval > Duration::ZERO {
+            return None;
+        }
+        if !features.has_timestamp {
+            return Some(NO_TIMESTAMP);
+        }
+        if self.reads_timestamp(client) {
+            None
+        } else if !self.has_expiry() {
+            Some(NO_TTL)
+        } else if features.stores_client_clocks || features.compares_client_clocks {
+            None
+        } else if deadline.counted_from == CountedFrom::Timestamp {
+            self.lease_usage(client).why_deadline_is_unused("counted_from")
+        } else if self.lease_usage(client).why_deadline_is_unused("counted_from").is_none() {
+            Some("the client only measures durations; set counted_from to \"timestamp\"")
+        } else {
+            Some("only the lock service reads a clock; set its stamped_by to \"client\"")
+        }
+    }
+
+    fn why_server_offset_is_unused(&self) -> Option<&'static str> {
+        let features = self.features;
+        if !features.has_timestamp {
+            Some(NO_TIMESTAMP)
+        } else if features.stores_client_clocks && features.compares_client_clocks {
+            Some("the clients stamp and compare the expiry with their own clocks")
+        } else if !features.stores_client_clocks && self.holder_reads_timestamp() {
+            None
+        } else if !self.has_expiry() {
+            Some(NO_TTL)
+        } else if features.stores_client_clocks
+            || features.compares_client_clocks
+            || (features.is_shared && self.node_count > 1)
+        {
+            None
+        } else {
+            Some(
+                "the same clock stamps and compares the expiry; set stamped_by or compared_by to \
+                 \"client\"",
+            )
+        }
+    }
+}

@@ -1,0 +1,378 @@
+//! The conditions under which each lease setting takes effect.
+
+use crate::model::client::{OpKind, Settings};
+use crate::model::resource::Check;
+use crate::model::service::Features;
+use crate::run::compile::Compiler;
+use crate::run::compile::network::is_hosted;
+use crate::scenario::Client;
+use crate::scenario::error::Path;
+use crate::sim::protocol::{
+    AfterLoss, AfterRestart, AutoRelease, CountedFrom, LeaseOverrides, LeaseSettings, LocalCheck,
+    LossDetection, OnDoubt, OnLoss, OnUnansweredAcquire, ReleaseChecks, RenewalMode, Transport,
+    UnknownAcquire,
+};
+use crate::sim::time::Duration;
+
+const GIVES_UP_BEFORE_DEADLINE: &str =
+    "the client already gives up at doubt_timeout; set on_doubt to \"ignore\"";
+pub(super) const NEVER_ACQUIRES: &str = "the client never requests a lock";
+pub(super) const NO_TTL: &str = "the lease has no TTL";
+pub(super) const RETRIES_AT_EXPIRY: &str =
+    "a waiting client retries only when the lock is released or due to expire";
+
+/// Returns whether the lock service, rather than a retry interval, decides when a client retries.
+pub(super) fn retries_at_expiry(lease: &LeaseSettings, features: Features) -> bool {
+    features.reports_remaining_ttl
+        && lease.ownership.on_unanswered_acquire == OnUnansweredAcquire::Fail
+        && lease.ttl.duration().is_some()
+}
+
+impl Compiler<'_> {
+    /// Checks the identity and the lease settings of the client at `path`.
+    pub(super) fn check_lease(
+        &mut self,
+        path: &Path<'_>,
+        client: &Client,
+        settings: &Settings,
+        features: Features,
+    ) {
+        let mut checks =
+            self.scenario.resources.iter().filter_map(|resource| resource.check.as_ref());
+        let has_fenced_resource = checks.any(|checks| {
+            checks
+                .as_slice()
+                .iter()
+                .any(|check| check.compares_tokens() || *check == Check::LockKey)
+        });
+        let has_hosted_resource = self.scenario.resources.iter().any(is_hosted);
+        let usage = LeaseUsage {
+            has_fenced_resource,
+            is_shut_down: self.is_shut_down(&client.name),
+            ..LeaseUsage::new(settings, features)
+        };
+        if client.identity.is_some() && !usage.acquires() {
+            self.warn_no_effect(path.key("identity"), NEVER_ACQUIRES);
+        } else if client.identity.is_some() && !usage.uses_identity() {
+            self.warn_no_effect(path.key("identity"), "this lock does not compare identities");
+        }
+        let path = path.key("lease");
+        let service = &self.scenario.service;
+        let defaults = LeaseOverrides::from(service.default_client(settings.lease.ttl));
+        for &key in LeaseOverrides::KEYS {
+            let Some(value) = client.lease.get(key) else { continue };
+            let path = path.key(key);
+            let applies_to_resources =
+                matches!(key, "request_timeout" | "retries" | "retry_backoff")
+                    || (has_hosted_resource
+                        && matches!(key, "transport" | "reconnect_timeout" | "connect_attempts"));
+            if !usage.acquires() && !applies_to_resources {
+                self.warn_no_effect(path, NEVER_ACQUIRES);
+            } else if key == "ttl" {
+                self.check_ttl(path, settings.lease.ttl, features);
+            } else if defaults.get(key) == Some(value) {
+                // A setting that restates the default describes what the client does anyway.
+            } else if !usage.is_supported(key) {
+                let title = service.system.title;
+                self.warn_at(path, &format!("\"{value}\" is not supported by the {title}"));
+            } else if let Some(reason) = usage.why_unused(key) {
+                self.warn_no_effect(path, reason);
+            } else if let Some(caveat) = usage.caveat(key) {
+                self.warn_at(path, caveat);
+            }
+        }
+    }
+}
+
+/// The way one client uses its lock service.
+pub(super) struct LeaseUsage<'a> {
+    settings: &'a Settings,
+    lease: &'a LeaseSettings,
+    features: Features,
+    has_fenced_resource: bool,
+    /// Whether a fault shuts the client down.
+    is_shut_down: bool,
+}
+
+impl<'a> LeaseUsage<'a> {
+    /// Returns the usage of a client whose resources have no fence.
+    pub(super) const fn new(settings: &'a Settings, features: Features) -> Self {
+        Self {
+            settings,
+            lease: &settings.lease,
+            features,
+            has_fenced_resource: false,
+            is_shut_down: false,
+        }
+    }
+
+    fn has_step(&self, predicate: fn(&OpKind) -> bool) -> bool {
+        self.settings.program.iter().any(|op| predicate(&op.kind))
+    }
+
+    pub(super) fn acquires(&self) -> bool {
+        self.has_step(|op| matches!(op, OpKind::Acquire { .. } | OpKind::TryAcquire { .. }))
+    }
+
+    fn uses_identity(&self) -> bool {
+        let LeaseSettings { renewal, ownership, .. } = self.lease;
+        (self.features.recognizes_holder && !self.features.ignores_identity)
+            || self.features.checks_identity
+            || (renewal.renewal_mode == RenewalMode::Owner && self.is_supported("renewal_mode"))
+            || (ownership.release_checks == ReleaseChecks::Owner
+                && self.is_supported("release_checks"))
+    }
+
+    /// Returns whether the client always treats silence as a loss before its deadline passes.
+    fn gives_up_before_deadline(&self) -> bool {
+        let deadline = &self.lease.deadline;
+        let ttl_deadline = (self.lease.ttl.duration().zip(deadline.grace_period))
+            .map(|(ttl, grace)| ttl.saturating_sub(deadline.safety_margin) + grace);
+        let precedes_deadline =
+            |doubt| ttl_deadline.into_iter().chain(deadline.renew_deadline).all(|end| doubt < end);
+        deadline.on_doubt == OnDoubt::Loss && deadline.doubt_timeout.is_some_and(precedes_deadline)
+    }
+
+    /// Returns whether the program has a local check that reads `state`.
+    fn checks(&self, state: LocalCheck) -> bool {
+        self.lease.deadline.local_check == state
+            && self.has_step(|op| matches!(op, OpKind::CheckLocal { .. }))
+    }
+
+    fn checks_locally(&self) -> bool {
+        self.checks(LocalCheck::Deadline) || self.checks(LocalCheck::Ttl)
+    }
+
+    fn retries(&self) -> bool {
+        let LeaseSettings { retry, ownership, .. } = self.lease;
+        retry.retries > 0
+            || (retry.connect_attempts > 1 && self.settings.fanout == 1)
+            || ownership.unknown_acquire == UnknownAcquire::Adopt
+    }
+
+    pub(super) fn acquires_twice(&self) -> bool {
+        let ops = self.settings.program.iter().map(|op| &op.kind);
+        ops.filter(|op| matches!(op, OpKind::Acquire { .. } | OpKind::TryAcquire { .. })).count()
+            > 1
+    }
+
+    fn ttl_sets_deadline(&self) -> bool {
+        self.lease.ttl.duration().is_some() && self.lease.deadline.grace_period.is_some()
+    }
+
+    fn has_deadline(&self) -> bool {
+        let deadline = &self.lease.deadline;
+        let counts_from_renewal =
+            deadline.counted_from == CountedFrom::Renewal && self.lease.ttl.duration().is_some();
+        self.ttl_sets_deadline() || deadline.renew_deadline.is_some() || counts_from_renewal
+    }
+
+    fn stops_at_deadline(&self) -> bool {
+        self.lease.loss.loss_detection >= LossDetection::Deadline
+            && self.has_deadline()
+            && !self.gives_up_before_deadline()
+    }
+
+    fn is_supported(&self, key: &str) -> bool {
+        let Self { lease, features, .. } = self;
+        match key {
+            "connect_attempts" => self.settings.waits_for_every_node(),
+            "unknown_acquire" => features.tracks_requests,
+            "after_loss" => features.has_sessions || lease.loss.after_loss == AfterLoss::GiveUp,
+            "counted_from" => {
+                features.has_timestamp || lease.deadline.counted_from != CountedFrom::Timestamp
+            }
+            "takeover_ttl" => features.has_client_side_expiry,
+            "renewal_mode" => features.renewal_modes.contains(&lease.renewal.renewal_mode),
+            "release_checks" => features.release_checks.contains(&lease.ownership.release_checks),
+            "loss_detection" => {
+                features.has_events || lease.loss.loss_detection != LossDetection::Event
+            }
+            _ => true,
+        }
+    }
+
+    /// Returns the reason that a supported setting cannot affect this client, if there is any.
+    fn why_unused(&self, key: &str) -> Option<&'static str> {
+        let LeaseSettings { deadline, loss, retry, .. } = self.lease;
+        let renews = self.lease.renew_every.is_some();
+        let waits = self.has_step(|op| matches!(op, OpKind::Acquire { .. }));
+        let uses_interval = (renews && retry.renewal_timeout.is_none())
+            || self.has_step(|op| matches!(op, OpKind::Acquire { retry_every: None, .. }));
+        let lacks_time_limit = |op: &_| matches!(op, OpKind::Acquire { give_up_after: None, .. });
+        let rereads_record = self.features.has_client_side_expiry
+            && self.lease.renewal.renewal_mode == RenewalMode::Owner;
+        let detects_loss = loss.loss_detection != LossDetection::Never
+            || (deadline.doubt_timeout.is_some() && deadline.on_doubt == OnDoubt::Loss);
+        Some(match key {
+            // These settings also control the takeover of a lock record.
+            "renewal_mode" | "deadline_clock" if self.features.has_client_side_expiry => {
+                return None;
+            }
+            // This setting also decides whether a late response to a renewal counts.
+            "counted_from" if renews && retry.renewal_timeout.is_some() => return None,
+            "after_loss" | "renewal_mode" | "renewal_timeout" | "renewal_window" | "renewed_by"
+            | "renews_until" | "on_denied_renewal"
+                if !renews =>
+            {
+                "the client never renews; set renew_every"
+            }
+            "retry_every" if !uses_interval => "no acquire step or renewal uses this interval",
+            "retry_jitter" | "on_unanswered_acquire" | "acquire_timeout" | "acquire_attempts"
+                if !waits =>
+            {
+                "the client never waits for the lock"
+            }
+            "connect_attempts" if retry.transport == Transport::Datagram => {
+                "the \"datagram\" transport has no connections"
+            }
+            "reconnect_timeout" if retry.transport != Transport::PersistentTcp => {
+                "transport is not \"persistent-tcp\""
+            }
+            "retry_backoff" if !self.retries() => "no request is retried; set retries",
+            "acquire_timeout" if !self.has_step(lacks_time_limit) => "give_up_after overrides it",
+            "on_denied_renewal" if loss.loss_detection == LossDetection::Never => {
+                "the client never detects a loss; set loss_detection"
+            }
+            "on_denied_renewal" if rereads_record => {
+                "the client reads the lock record again after a denial, until its deadline"
+            }
+            "local_check" if !self.checks(deadline.local_check) && !self.acquires_twice() => {
+                "the program has no local check"
+            }
+            "waits_for" if self.settings.fanout == 1 => "each request goes to only one node",
+            "on_reentry" if !self.acquires_twice() => "the program acquires the lock only once",
+            "on_reentry" if deadline.local_check == LocalCheck::HoldCount => {
+                "the client counts its holds instead; change local_check"
+            }
+            "release_checks"
+                if !self.has_step(|op| matches!(op, OpKind::Release))
+                    && self.lease.ownership.auto_release == AutoRelease::Off =>
+            {
+                "the client never releases the lock"
+            }
+            "on_doubt"
+                if deadline.doubt_timeout.is_none() && deadline.on_doubt == OnDoubt::Loss =>
+            {
+                "the lease is never in doubt; set doubt_timeout"
+            }
+            "on_loss" | "after_loss" | "stop_delay" | "in_flight" if !detects_loss => {
+                "the client never detects a loss; set loss_detection"
+            }
+            "on_rejection" if loss.loss_detection == LossDetection::Never => {
+                "the client never detects a loss; set loss_detection"
+            }
+            "on_rejection" if !self.has_fenced_resource => "no resource rejects a former holder",
+            "work_limit" if !self.has_step(|op| !op.polls()) => "the client only waits",
+            "stop_delay" if loss.on_loss != OnLoss::Stop && !self.checks(LocalCheck::Flag) => {
+                "on_loss is not \"stop\""
+            }
+            "after_loss" | "in_flight" if loss.on_loss == OnLoss::Ignore => "on_loss is \"ignore\"",
+            "renew_deadline" | "safety_margin" | "grace_period" | "poll_interval"
+            | "counted_from" | "deadline_clock" => return self.why_deadline_is_unused(key),
+            _ => return None,
+        })
+    }
+
+    pub(super) fn why_deadline_is_unused(&self, key: &str) -> Option<&'static str> {
+        let LeaseSettings { loss, ttl, renew_every, .. } = self.lease;
+        let has_timer = loss.loss_detection >= LossDetection::Deadline;
+        let is_checked = has_timer
+            || self.checks_locally()
+            || loss.after_restart == AfterRestart::Believe
+            || self.settings.fanout > 1
+            || (self.features.has_client_side_expiry && renew_every.is_some());
+        Some(match key {
+            "safety_margin" | "grace_period" if ttl.duration().is_none() => NO_TTL,
+            "safety_margin" if !self.ttl_sets_deadline() => {
+                "the TTL sets no deadline for this client; set grace_period to \"0s\""
+            }
+            "poll_interval" | "counted_from" | "deadline_clock" if !self.has_deadline() => {
+                "the client has no deadline; set renew_deadline"
+            }
+            "poll_interval" if !has_timer => "loss_detection is not \"deadline\" or \"event\"",
+            _ if !is_checked => {
+                "the client never checks its deadline; set loss_detection to \"deadline\" or add a \
+                 local check"
+            }
+            _ => return None,
+        })
+    }
+
+    /// Returns a warning about a setting that has side effects but does not serve its purpose.
+    fn caveat(&self, key: &str) -> Option<&'static str> {
+        let LeaseSettings { deadline, loss, retry, ttl, renew_every, .. } = self.lease;
+        let from_renewal = deadline.counted_from == CountedFrom::Renewal;
+        let limit_precedes_ttl = (deadline.renew_deadline.zip(ttl.duration()))
+            .is_some_and(|(limit, ttl)| limit + deadline.safety_margin <= ttl);
+        let is_unchecked = loss.loss_detection < LossDetection::Deadline && !self.checks_locally();
+        let retries_too_late = loss.loss_detection >= LossDetection::Deadline
+            && loss.on_loss != OnLoss::Ignore
+            && deadline
+                .renew_deadline
+                .is_some_and(|limit| limit <= retry.renewal_timeout.unwrap_or(retry.retry_every));
+        let learns_between_steps = loss.loss_detection == LossDetection::Reply
+            && renew_every.is_none()
+            && deadline.on_doubt == OnDoubt::Ignore
+            && loss.stop_delay == Duration::ZERO;
+        let stops_cleanly = self.is_shut_down || self.has_step(|op| matches!(op, OpKind::Exit));
+        let is_never_told = self.features.confirms_stale_release
+            && loss.loss_detection <= LossDetection::Reply
+            && renew_every.is_none()
+            && deadline.on_doubt == OnDoubt::Ignore
+            && !self.has_step(|op| matches!(op, OpKind::CheckService { .. }));
+        Some(match key {
+            "loss_detection" | "on_loss" if is_never_told => {
+                "only a renewal would reveal a loss; set renew_every"
+            }
+            "auto_release" if !self.stops_at_deadline() && !stops_cleanly => {
+                "affects only the failover after a shutdown, because no deadline stops the client"
+            }
+            "retry_every" | "retry_jitter" if retries_at_expiry(self.lease, self.features) => {
+                RETRIES_AT_EXPIRY
+            }
+            "renewal_window" if retries_too_late => {
+                "the deadline passes before a renewal is retried"
+            }
+            "in_flight" if learns_between_steps => {
+                "the client detects a loss only when a step ends"
+            }
+            "loss_detection"
+                if loss.loss_detection == LossDetection::Reply
+                    && self.gives_up_before_deadline() =>
+            {
+                GIVES_UP_BEFORE_DEADLINE
+            }
+            "renew_deadline" | "safety_margin" | "grace_period" | "poll_interval"
+                if self.gives_up_before_deadline() =>
+            {
+                GIVES_UP_BEFORE_DEADLINE
+            }
+            "loss_detection"
+                if loss.loss_detection == LossDetection::Deadline && !self.has_deadline() =>
+            {
+                "the client has no deadline; set renew_deadline"
+            }
+            "after_restart" if !self.has_deadline() => {
+                "only a lease with a deadline is restored; set renew_deadline"
+            }
+            "counted_from" if from_renewal && renew_every.is_none() => {
+                "the client never renews; set renew_every"
+            }
+            "safety_margin" | "grace_period" if from_renewal && !self.checks_locally() => {
+                "does not stop a client that counts from \"renewal\"; set renew_deadline instead"
+            }
+            "safety_margin" | "grace_period" if !from_renewal && limit_precedes_ttl => {
+                "does not move the deadline, because renew_deadline comes first"
+            }
+            "deadline_clock" if self.features.has_client_side_expiry => return None,
+            "renew_deadline" | "safety_margin" | "grace_period" | "counted_from"
+            | "deadline_clock"
+                if is_unchecked =>
+            {
+                "the program never checks its deadline; set loss_detection to \"deadline\""
+            }
+            _ => return None,
+        })
+    }
+}

@@ -1,0 +1,272 @@
+//! Warns about settings that the lock service lacks, or that other settings make irrelevant.
+//!
+//! These are warnings rather than errors, so that a scenario stays valid when one choice changes.
+
+mod clocks;
+mod lease;
+
+use std::fmt::Display;
+
+use crate::model::client::{self, TokenChoice};
+use crate::model::resource::{Check, Kind};
+use crate::model::service::Features;
+use crate::run::compile::Compiler;
+use crate::scenario::error::Path;
+use crate::scenario::{Action, FenceOn, Group, Pause, PauseCause, Resource, Step, Write};
+use crate::sim::kernel::Thread;
+use crate::sim::protocol::{LeaseSettings, ReadMode, RenewedBy, SafetyRule, Ttl};
+use crate::sim::setting::Value;
+use crate::sim::time::Duration;
+
+use lease::{RETRIES_AT_EXPIRY, retries_at_expiry};
+
+impl Compiler<'_> {
+    pub(super) fn warn_about_ignored_settings(&mut self, clients: &[client::Settings]) {
+        let scenario = self.scenario;
+        let root = Path::Root;
+        let features = (self.service.system.machine)().features(&self.service);
+        match &scenario.group {
+            Some(group) => self.check_group(&root.key("group"), group),
+            None => self.check_service(&root.key("service"), features),
+        }
+        for (index, resource) in scenario.resources.iter().enumerate() {
+            self.check_resource(&root.key("resources").item(index), resource);
+        }
+        let list = root.key("clients");
+        for (index, (client, settings)) in scenario.clients.iter().zip(clients).enumerate() {
+            let path = list.item(index);
+            if client.connects_to.is_some() && self.service.system.has_independent_nodes {
+                self.warn_no_effect(path.key("connects_to"), "the client connects to every node");
+            }
+            self.check_lease(&path, client, settings, features);
+            let lease = &settings.lease;
+            self.check_steps(&path.key("steps"), &client.steps, lease, features);
+            let has_renewer =
+                lease.renew_every.is_some() && lease.renewal.renewed_by == RenewedBy::Thread;
+            self.check_pauses(&path, &client.pauses, has_renewer);
+        }
+        self.check_clocks(clients, features);
+    }
+
+    fn warn_at(&mut self, path: Path<'_>, message: &str) {
+        self.warn(&path.to_string(), message);
+    }
+
+    fn warn_no_effect(&mut self, path: Path<'_>, reason: impl Display) {
+        self.warn_at(path, &format!("has no effect: {reason}"));
+    }
+
+    fn check_service(&mut self, path: &Path<'_>, features: Features) {
+        let service = &self.scenario.service;
+        if let Some(ttl) = service.ttl {
+            if self
+                .scenario
+                .clients
+                .iter()
+                .all(|client| client.lease.ttl.is_some_and(|own| own != ttl))
+            {
+                self.warn_no_effect(path.key("ttl"), "every client sets its own TTL");
+            } else {
+                self.check_ttl(path.key("ttl"), ttl, features);
+            }
+        }
+        self.check_preset(&path.key("preset"), features);
+        if service.first_token.is_some() && !features.has_tokens {
+            self.warn_no_effect(path.key("first_token"), "this lock issues no tokens");
+        } else if service.first_token.is_some() && features.has_fixed_first_token {
+            self.warn_no_effect(
+                path.key("first_token"),
+                "this kind of token has a fixed first value",
+            );
+        }
+        if let Some((key, used)) = features.capped_setting
+            && service.settings.iter().any(|set| set.0 == key && set.1 != Value::Duration(used))
+        {
+            self.warn_at(path.key(key), &format!("the server changes it to {used}"));
+        }
+        for (index, node) in service.nodes.iter().enumerate() {
+            self.check_pauses(&path.key("nodes").item(index), &node.pauses, true);
+        }
+    }
+
+    fn check_preset(&mut self, path: &Path<'_>, features: Features) {
+        let service = &self.scenario.service;
+        let clients = &self.scenario.clients;
+        let Some(library) = &service.preset else { return };
+        let is_overridden = |key: &&str| {
+            (*key == "ttl" && service.ttl.is_some())
+                || service.settings.iter().any(|(other, _)| other == key)
+                || clients.iter().all(|client| client.lease.get(key).is_some())
+        };
+        for (name, value) in library.entries() {
+            let keys = library.keys_depending_on(name);
+            if keys.is_empty() {
+                self.warn_no_effect(path.key(name), "the simulation does not use it");
+            } else if keys.iter().all(is_overridden) {
+                self.warn_no_effect(path.key(name), format!("\"{}\" overrides it", keys[0]));
+            } else if let Some((key, used)) = features.capped_setting
+                && keys.contains(&key)
+                && value != Value::Duration(used)
+            {
+                self.warn_at(path.key(name), &format!("the server changes it to {used}"));
+            }
+        }
+        if let Some(name) = service.setting_name("ttl").filter(|_| !is_overridden(&"ttl")) {
+            self.check_ttl(path.key(name), service.default_ttl(), features);
+        }
+    }
+
+    fn check_ttl(&mut self, path: Path<'_>, ttl: Ttl, features: Features) {
+        /// Servers round a TTL up by less than this. Only larger changes deserve a warning.
+        const ROUNDING: Duration = Duration::from_seconds(1);
+        let system = self.service.system;
+        let granted = (system.machine)().granted_ttl(&self.service, ttl);
+        let (Ttl::After(ttl), Ttl::After(granted)) = (ttl, granted) else { return };
+        if self.service.idle_timeout().is_some() {
+            self.warn_at(path, "only idle_timeout limits this lock");
+        } else if !features.has_ttl {
+            let title = system.title;
+            self.warn_at(path, &format!("not supported by the {title}; the lock never expires"));
+        } else if !(ttl..ttl + ROUNDING).contains(&granted) {
+            self.warn_at(path, &format!("the server changes it to {granted}"));
+        }
+    }
+
+    fn check_group(&mut self, path: &Path<'_>, group: &Group) {
+        let reads = group.reads.unwrap_or_default();
+        let reason = format!("\"{}\" reads do not depend on it", reads.keyword());
+        if group.drift_allowance_ppm.is_some() && reads != ReadMode::Lease {
+            self.warn_at(path.key("drift_allowance_ppm"), &reason);
+        }
+        for (index, rule) in group.disabled_rules.iter().enumerate() {
+            let applies = match rule {
+                SafetyRule::VoteRefusal => true,
+                SafetyRule::QuietRestart => reads != ReadMode::LeaseWithoutClock,
+                SafetyRule::CheckForEachRead => {
+                    matches!(reads, ReadMode::Lease | ReadMode::LeaseWithoutClock)
+                }
+                SafetyRule::LeaseEndsAtTransfer | SafetyRule::MonotonicClock => {
+                    reads == ReadMode::Lease
+                }
+            };
+            if !applies {
+                self.warn_at(path.key("without").item(index), &reason);
+            }
+        }
+        for (index, transfer) in group.transfers.iter().enumerate() {
+            if transfer.at > self.kernel.until {
+                let reason = format!("the run ends at {}", self.kernel.until);
+                self.warn_no_effect(path.key("transfers").item(index), reason);
+            }
+        }
+        for (index, replica) in group.replicas.iter().enumerate() {
+            self.check_pauses(&path.key("replicas").item(index), &replica.pauses, false);
+        }
+    }
+
+    fn check_resource(&mut self, path: &Path<'_>, resource: &Resource) {
+        let checks = resource.check.clone().unwrap_or_default();
+        if resource.fence_on == Some(FenceOn::ReadsAndWrites) && checks.fence().is_none() {
+            self.warn_no_effect(path.key("fence_on"), "the resource has no \"token\" check");
+        }
+        if resource.retention.is_some() && !checks.contains(Check::IdempotencyKey) {
+            self.warn_no_effect(
+                path.key("retention"),
+                "the resource has no \"idempotency-key\" check",
+            );
+        }
+        let (clock, path) = (&resource.clock, path.key("clock"));
+        if clock.rate_ppm.is_some() && resource.retention.is_none() {
+            self.warn_no_effect(
+                path.key("rate_ppm"),
+                "a resource measures only its retention period",
+            );
+        }
+        for (key, is_set) in
+            [("offset", clock.offset.is_some()), ("steps", !clock.steps.is_empty())]
+        {
+            if is_set {
+                self.warn_no_effect(path.key(key), "a resource never reads its wall clock");
+            }
+        }
+    }
+
+    fn check_steps(
+        &mut self,
+        list: &Path<'_>,
+        steps: &[Step],
+        lease: &LeaseSettings,
+        features: Features,
+    ) {
+        for (index, step) in steps.iter().enumerate() {
+            let path = list.item(index);
+            let path = path.key(step.action.keyword());
+            match &step.action {
+                Action::Acquire { retry_every: Some(interval), .. }
+                    if *interval != lease.retry.retry_every
+                        && retries_at_expiry(lease, features) =>
+                {
+                    self.warn_at(path.key("retry_every"), RETRIES_AT_EXPIRY);
+                }
+                Action::Write(write) => self.check_write(&path, write, features),
+                Action::Repeat { times, every, steps } => {
+                    if *times == 1 && every.is_some() {
+                        self.warn_no_effect(path.key("every"), "there is only one round");
+                    }
+                    self.check_steps(&path.key("steps"), steps, lease, features);
+                }
+                Action::Exit if index + 1 < steps.len() => {
+                    return self.warn_no_effect(list.item(index + 1), "the program exits first");
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn check_write(&mut self, path: &Path<'_>, write: &Write, features: Features) {
+        let group = self.scenario.group.as_ref();
+        let resources = &self.scenario.resources;
+        // The result is `None` for the register of a Raft group.
+        let resource = match write.to.as_ref().or(group.and_then(|group| group.writes_to.as_ref()))
+        {
+            Some(name) => resources.iter().find(|resource| resource.name == *name),
+            None => resources.first().filter(|_| group.is_none()),
+        };
+        if write.token == Some(TokenChoice::Absent) && (group.is_some() || !features.has_tokens) {
+            self.warn_no_effect(path.key("token"), "the client never has a token");
+        }
+        let checks = resource.and_then(|resource| resource.check.as_ref());
+        let checks_keys = checks.is_some_and(|checks| checks.contains(Check::IdempotencyKey));
+        // Except on a register, even an unchecked key marks the write as a side effect.
+        let is_register = resource.is_none_or(|resource| {
+            resource.kind == Some(Kind::Register) || resource.initial.is_some()
+        });
+        if write.idempotency_key.is_some() && !checks_keys && is_register {
+            let path = path.key("idempotency_key");
+            self.warn_at(path, "the target has no \"idempotency-key\" check");
+        }
+        if write.on_failure.is_some() && resource.is_none() {
+            self.warn_no_effect(path.key("else"), "the group's register rejects no writes");
+        }
+    }
+
+    /// Checks the pauses of the process at `path`.
+    fn check_pauses(&mut self, path: &Path<'_>, pauses: &[Pause], handles_renewals: bool) {
+        let list = path.key("pauses");
+        for (index, pause) in pauses.iter().enumerate() {
+            let path = list.item(index);
+            for (key, value) in [("run", pause.run), ("stall", pause.stall)] {
+                if value.is_some() && pause.cause != Some(PauseCause::CpuThrottle) {
+                    self.warn_no_effect(path.key(key), "the cause is not \"cpu-throttle\"");
+                }
+            }
+            if pause.scope == Some(Thread::Renewer) && !handles_renewals {
+                let path = path.key("scope");
+                self.warn_at(path, "the process has no renewal thread to pause");
+            }
+            if pause.start.at().is_some_and(|at| at > self.kernel.until) {
+                self.warn_no_effect(path, format!("the run ends at {}", self.kernel.until));
+            }
+        }
+    }
+}

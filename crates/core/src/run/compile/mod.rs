@@ -1,0 +1,229 @@
+//! Compiles a scenario into a plan: resolves names, unrolls repeats and fills in defaults.
+
+mod aliases;
+mod client;
+mod fault;
+mod group;
+mod ignored;
+mod network;
+mod outages;
+mod until;
+
+pub(crate) use fault::service_fault;
+
+use crate::model::resource::{self, Numeric};
+use crate::model::{client as lease_client, service};
+use crate::run::compile::network::is_hosted;
+use crate::run::{Coordinator, Plan, Simulator};
+use crate::scenario::defaults;
+use crate::scenario::names::Names;
+use crate::scenario::{Clock, Errors, FenceOn, Scenario, validate};
+use crate::sim::id::{FencingToken, ProcessId};
+use crate::sim::kernel::{self, ProcessSetup};
+use crate::sim::protocol::MessageName;
+use crate::sim::sort::SortCompact as _;
+use crate::sim::time::{Duration, HORIZON, Instant};
+use crate::trace::{RecordKind, RunInfo, Trace};
+
+/// A scenario ready to run.
+#[derive(Clone, Debug)]
+pub struct Compiled {
+    /// The input for the simulator.
+    pub plan: Plan,
+    /// Likely mistakes, such as settings and faults that can never take effect.
+    pub warnings: Vec<String>,
+    /// The number of records that were simulated to find the default end of the run.
+    pub(crate) simulated_records: u32,
+}
+
+/// Validates a scenario and compiles it into a plan.
+///
+/// # Errors
+///
+/// Fails if the scenario is invalid, or if it omits `until` and would run for more than 30 days.
+pub fn compile(scenario: &Scenario) -> Result<Compiled, Errors> {
+    validate::check(scenario).into_result(())?;
+    let until = until::estimate(scenario);
+    if until.since(Instant::ZERO) > HORIZON {
+        let message = "is required because the run would otherwise last longer than 30 days";
+        return Err(Errors::single("until", message));
+    }
+    let mut compiled = Compiler::new(scenario, until).compile();
+    if scenario.until.is_none() {
+        let mut simulator = Simulator::default();
+        compiled.plan.kernel.until =
+            until::after_last_program(scenario, &compiled.plan, &mut simulator);
+        compiled.simulated_records = simulator.kernel.record_count();
+    }
+    Ok(compiled)
+}
+
+/// Returns a warning for each message fault that matched no message in `trace`.
+pub fn unmatched_faults(plan: &Plan, trace: &Trace) -> Vec<String> {
+    let mut faults = plan.kernel.message_faults.clone();
+    for record in &trace.records {
+        if let RecordKind::Sent { label, to, .. } = record.kind {
+            let applies = |fault| plan.kernel.fault_applies(label, fault, [record.process, to]);
+            faults.retain(|(target, fault)| *target != label || !applies(*fault));
+        }
+    }
+    faults.dedup_by_key(|(label, _)| *label);
+    let unmatched = |(label, _)| {
+        let name = MessageName::from_label(label);
+        let text = name.format(plan.run_info.name(name.client));
+        format!("the fault on {text} matches nothing: that message was never sent")
+    };
+    faults.into_iter().map(unmatched).collect()
+}
+
+/// The state shared by the compilation passes.
+struct Compiler<'a> {
+    scenario: &'a Scenario,
+    names: Names<'a>,
+    run_info: RunInfo,
+    kernel: kernel::Setup,
+    service: service::Settings,
+    warnings: Vec<String>,
+}
+
+impl<'a> Compiler<'a> {
+    fn new(scenario: &'a Scenario, until: Instant) -> Self {
+        let names = Names::new(scenario);
+        Self {
+            scenario,
+            names,
+            run_info: RunInfo {
+                names: names.processes().map(str::to_owned).collect(),
+                client_count: scenario.clients.len(),
+                node_count: names.nodes().count(),
+                service: scenario.service.system.server,
+                checks_membership: matches!(
+                    scenario.service.resolved().promises().lock_key,
+                    service::ComparedValue::Membership { .. }
+                ),
+                compares_client_clocks: scenario.service.features().compares_client_clocks,
+                checks_epoch: scenario.service.resolved().promises().checks_epoch,
+                errors: scenario.service.system.errors,
+                time: scenario.time_format(),
+                ..RunInfo::default()
+            },
+            kernel: kernel::Setup { until, ..kernel::Setup::default() },
+            service: service::Settings {
+                seed: scenario.seed.unwrap_or_default(),
+                ..defaults::service(
+                    &scenario.service,
+                    ProcessId(scenario.clients.len() as u8),
+                    names.nodes().count() as u8,
+                )
+            },
+            warnings: Vec::new(),
+        }
+    }
+
+    fn compile(mut self) -> Compiled {
+        self.compile_processes();
+        self.compile_network();
+        let clients: Vec<lease_client::Settings> =
+            self.scenario.clients.iter().map(|client| self.compile_client(client)).collect();
+        for (node, process) in self.scenario.nodes().iter().zip(self.run_info.nodes()) {
+            for (index, pause) in node.pauses.iter().enumerate() {
+                self.add_pause(process, index, pause);
+            }
+        }
+        self.compile_connections(&clients);
+        self.compile_faults(&clients);
+        self.compile_outages(&clients);
+        self.mark_forwarded_writes(&clients);
+        let resources = self.compile_resources();
+        self.run_info.aliases = aliases::find(&clients, &self.run_info.kinds);
+        self.warn_about_numeric_writes(&clients);
+        let group = self.scenario.group.as_ref().map(|group| self.compile_group(group));
+        if group.is_some() {
+            self.warn_about_lock_settings(&clients, &resources);
+        }
+        self.warn_about_ignored_settings(&clients);
+        Compiled {
+            simulated_records: 0,
+            plan: Plan {
+                has_default_end: self.scenario.until.is_none(),
+                // Clients of a Raft group never request a lease.
+                ttl: self
+                    .service
+                    .idle_timeout()
+                    .or(longest_ttl(&clients))
+                    .filter(|_| group.is_none()),
+                coordinator: group.map_or(Coordinator::Lock(self.service), Coordinator::Raft),
+                run_info: self.run_info,
+                kernel: self.kernel,
+                resources,
+                clients,
+            },
+            warnings: self.warnings,
+        }
+    }
+
+    fn compile_processes(&mut self) {
+        let service = self.run_info.service();
+        let clients = self.scenario.clients.iter().map(|client| process_setup(&client.clock));
+        let resources = self.scenario.resources.iter().map(|resource| ProcessSetup {
+            hosted_by: is_hosted(resource).then_some(service),
+            ..process_setup(&resource.clock)
+        });
+        let nodes = self.scenario.nodes();
+        let nodes = (0..self.run_info.node_count).map(|n| match nodes.get(n) {
+            // Nodes inherit the service's clock settings by default.
+            Some(node) if node.clock != Clock::default() => process_setup(&node.clock),
+            _ => process_setup(&self.scenario.service.clock),
+        });
+        self.kernel.processes = clients.chain(nodes).chain(resources).collect();
+    }
+
+    fn compile_resources(&mut self) -> Vec<resource::Settings> {
+        let settings =
+            |(index, resource): (usize, &crate::scenario::Resource)| resource::Settings {
+                checks: resource.check.clone().unwrap_or_default(),
+                kind: self.scenario.resource_kind(index),
+                highest_token: FencingToken(resource.highest_token.unwrap_or(0)),
+                retention: resource.retention,
+                fence_on_reads: resource.fence_on == Some(FenceOn::ReadsAndWrites),
+            };
+        let resources: Vec<_> = self.scenario.resources.iter().enumerate().map(settings).collect();
+        self.run_info.checks =
+            resources.iter().map(|resource| resource.checks.as_slice().to_vec()).collect();
+        self.run_info.kinds = resources.iter().map(|resource| resource.kind).collect();
+        for (process, resource) in self.run_info.resources().zip(&self.scenario.resources) {
+            if let Some(initial) = resource.initial {
+                let unit = resource.unit.clone().unwrap_or_default();
+                self.run_info.numeric.insert(process, Numeric { initial, unit });
+            } else if let Some(verb) = &resource.unit {
+                self.run_info.effect_verbs.insert(process, verb.clone());
+            }
+        }
+        resources
+    }
+
+    fn warn(&mut self, path: &str, message: &str) {
+        self.warnings.push(format!("{path}: {message}"));
+    }
+}
+
+fn process_setup(clock: &Clock) -> ProcessSetup {
+    let mut clock_steps: Vec<_> = clock.steps.iter().map(|step| (step.at, step.by)).collect();
+    clock_steps.sort_compact_by_key(|(at, _)| *at);
+    ProcessSetup {
+        rate_ppm: clock.rate_ppm.unwrap_or(0),
+        offset: clock.offset.unwrap_or_default(),
+        clock_steps,
+        ..ProcessSetup::default()
+    }
+}
+
+/// Returns the longest TTL that any client requests. Monitors use it to detect excessive waits.
+fn longest_ttl(clients: &[lease_client::Settings]) -> Option<Duration> {
+    clients.iter().filter_map(|client| client.lease.ttl.duration()).max()
+}
+
+#[cfg(test)]
+mod node_tests;
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,228 @@
+//! Simulates past the end of a run to find out whether any work was cut off.
+
+use crate::model::client::{Op, OpKind};
+use crate::run::{Plan, Simulator};
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::{FaultKind, FaultSetup, MessageFault, Observer};
+use crate::sim::protocol::{MessageName, Note, Payload};
+use crate::sim::time::{Duration, HORIZON, Instant};
+use crate::trace::{Record, RecordKind};
+
+/// The number of times that the programs may run before they are considered to loop forever.
+const MAX_ROUNDS: usize = 16;
+
+/// Returns the time of the last step, read or write if the plan runs for as long as necessary.
+///
+/// For programs that loop forever, returns the last time that a program reached a new step.
+pub(super) fn last_activity(simulator: &mut Simulator, plan: &Plan) -> Instant {
+    let mut progress = Progress::new(plan, Instant::ZERO);
+    simulator.reset(plan, &mut progress);
+    let step_count: usize = plan.clients.iter().map(|client| client.program.len()).sum();
+    let is_looping = |progress: &Progress| progress.repeated_steps > MAX_ROUNDS * step_count;
+    run_until_settled(simulator, plan, &mut progress, |_| true, is_looping);
+    if is_looping(&progress) { progress.last_new_step_at } else { progress.last_active_at }
+}
+
+/// Returns the clients whose reads or writes were cut off by the end of the run.
+///
+/// The `simulator` must have run `plan` to its end. The result is empty if a longer run would have
+/// no more reads or writes, for example because the remaining clients are blocked forever.
+pub(super) fn cut_off_clients(simulator: &mut Simulator, plan: &Plan) -> Vec<ProcessId> {
+    if simulator.kernel.is_truncated() {
+        return Vec::new();
+    }
+    let is_access = |op: &Op| matches!(op.kind, OpKind::Read { .. } | OpKind::Write(_));
+    let mut clients = PendingWork::new(simulator, plan, plan.until(), is_access).clients;
+    let mut progress = Progress::new(plan, plan.until());
+    let has_access = |progress: &Progress| progress.last_served_client.is_some();
+    let is_settled = run_until_settled(simulator, plan, &mut progress, is_access, has_access);
+    match progress.last_served_client {
+        None if is_settled => clients.clear(),
+        Some(client) if clients.is_empty() => clients.push(client),
+        _ => {}
+    }
+    clients
+}
+
+/// Continues a run until no more operations that satisfy `is_relevant` can occur.
+///
+/// Returns `false` if the record limit, the horizon or `should_stop` ends the run first.
+fn run_until_settled(
+    simulator: &mut Simulator,
+    plan: &Plan,
+    progress: &mut Progress,
+    is_relevant: fn(&Op) -> bool,
+    should_stop: impl Fn(&Progress) -> bool,
+) -> bool {
+    let horizon = Instant::ZERO + HORIZON;
+    let last_fault = last_fault(plan);
+    let longest_wait = longest_wait(plan);
+    let mut now = progress.last_active_at;
+    let mut stride = Duration::from_millis(100);
+    while !simulator.kernel.is_truncated() && !should_stop(progress) {
+        let pending = PendingWork::new(simulator, plan, now, is_relevant);
+        let settles_at = match pending.clients[..] {
+            [] if plan.kernel.relayed.is_empty() => now,
+            // A paused Raft leader can forward a write after the writer has given up.
+            [] => last_fault + plan.coordinator.failover_time(plan.ttl),
+            _ if pending.is_advancing => Instant::MAX,
+            _ => progress.last_active_at.max(last_fault) + longest_wait,
+        };
+        if now >= settles_at.min(horizon) {
+            return now >= settles_at;
+        }
+        now = (now + stride).min(settles_at).min(horizon);
+        stride = stride.times(2).min(HORIZON);
+        simulator.run_until(plan, now, None, progress);
+    }
+    false
+}
+
+/// The work that remains at one instant of a run.
+#[derive(Default)]
+struct PendingWork {
+    /// The clients with a write in flight, or with relevant operations still to run.
+    clients: Vec<ProcessId>,
+    /// Whether any client, listed or not, is certain to make progress.
+    is_advancing: bool,
+}
+
+impl PendingWork {
+    fn new(simulator: &Simulator, plan: &Plan, now: Instant, is_relevant: fn(&Op) -> bool) -> Self {
+        let writers: Vec<ProcessId> = (simulator.kernel.in_flight())
+            .filter(|message| matches!(message.payload, Payload::Write(_)))
+            .map(|message| MessageName::from_label(message.label).client)
+            .collect();
+        let mut pending = Self::default();
+        for (id, settings) in plan.run_info.clients().zip(&plan.clients) {
+            let client = &simulator.clients[id.index()];
+            let will_restart = plan.kernel.faults.iter().any(|fault| {
+                let restarts = match fault.kind {
+                    FaultKind::Crash(process, downtime) => process == id && downtime.is_some(),
+                    FaultKind::Shutdown(process) => process == id && fault.duration.is_some(),
+                    _ => false,
+                };
+                restarts && fault_end(fault) > now
+            });
+            // A pause or a slow release can delay the restart after a shutdown.
+            let may_restart = will_restart || simulator.kernel.is_restart_pending(id);
+            let ops = if may_restart { &settings.program } else { client.remaining_ops(settings) };
+            let is_writing = writers.contains(&id);
+            pending.is_advancing |= will_restart || is_writing || client.is_advancing(settings);
+            if is_writing || ops.iter().any(is_relevant) {
+                pending.clients.push(id);
+            }
+        }
+        pending
+    }
+}
+
+/// Tracks the progress of the programs.
+struct Progress {
+    /// The last time that a step started, a program ended, or a read or write was served.
+    last_active_at: Instant,
+    last_new_step_at: Instant,
+    /// For each client, the index after the furthest step that the client has started.
+    steps_reached: Vec<usize>,
+    /// The number of steps started since `last_new_step_at`.
+    repeated_steps: usize,
+    /// The client whose read or write was served last.
+    last_served_client: Option<ProcessId>,
+}
+
+impl Progress {
+    fn new(plan: &Plan, start: Instant) -> Self {
+        let steps_reached = vec![0; plan.clients.len()];
+        Self {
+            last_active_at: start,
+            last_new_step_at: start,
+            steps_reached,
+            repeated_steps: 0,
+            last_served_client: None,
+        }
+    }
+}
+
+impl Observer<Payload, Note> for Progress {
+    fn observe(&mut self, record: &Record) {
+        match record.kind {
+            RecordKind::Note { note: Note::StepStarted { step, .. }, .. } => {
+                let steps_reached = &mut self.steps_reached[record.process.index()];
+                self.repeated_steps += 1;
+                if step.index() >= *steps_reached {
+                    *steps_reached = step.index() + 1;
+                    self.last_new_step_at = record.at;
+                    self.repeated_steps = 0;
+                }
+            }
+            RecordKind::Note { note: Note::ProgramEnded | Note::Exited { .. }, .. } => {}
+            RecordKind::Note { note: Note::CacheRead { .. }, .. } => {
+                self.last_served_client = Some(record.process);
+            }
+            RecordKind::Sent {
+                label,
+                payload: Payload::ReadResponse { .. } | Payload::WriteResponse { .. },
+                ..
+            } => self.last_served_client = Some(MessageName::from_label(label).client),
+            _ => return,
+        }
+        self.last_active_at = record.at;
+    }
+}
+
+fn fault_end(fault: &FaultSetup) -> Instant {
+    match fault.kind {
+        FaultKind::Crash(_, Some(downtime)) => fault.at + downtime,
+        _ => fault.at + fault.duration.unwrap_or_default(),
+    }
+}
+
+/// Returns the last instant at which a scheduled fault, pause or clock step starts or ends.
+fn last_fault(Plan { kernel, .. }: &Plan) -> Instant {
+    let pauses = kernel.pauses.iter().filter_map(|pause| Some(pause.at? + pause.duration));
+    let steps = kernel.processes.iter().flat_map(|process| &process.clock_steps);
+    let faults = kernel.faults.iter().map(fault_end);
+    faults.chain(pauses).chain(steps.map(|(at, _)| *at)).max().unwrap_or_default()
+}
+
+/// Returns the time without progress after which a waiting client is considered blocked forever.
+fn longest_wait(plan: &Plan) -> Duration {
+    let kernel = &plan.kernel;
+    let attempts = plan.clients.iter().map(|client| {
+        let timers = client.program.iter().filter_map(|op| match op.kind {
+            OpKind::Acquire { retry_every, give_up_after } => {
+                retry_every.max(give_up_after.or(client.lease.retry.acquire_timeout))
+            }
+            _ => None,
+        });
+        let retry = client.lease.retry;
+        timers.fold(retry.retry_every, Duration::max)
+            + retry.retry_jitter
+            + retry.timeout_with_backoff()
+    });
+    let pauses = kernel.pauses.iter().filter(|pause| pause.at.is_none());
+    let delays = kernel.message_faults.iter().map(|(_, fault)| match fault {
+        MessageFault::Delay(delay) | MessageFault::Duplicate(delay) => *delay,
+        MessageFault::Drop => Duration::ZERO,
+    });
+    // A wrong wall clock can extend a lease by the size of its error.
+    let clock_errors = kernel
+        .processes
+        .iter()
+        .flat_map(|process| process.clock_steps.iter().map(|(_, by)| *by).chain([process.offset]));
+    let clock_errors =
+        clock_errors.chain(kernel.faults.iter().filter_map(|fault| match fault.kind {
+            FaultKind::ClockStep(_, by) => Some(by),
+            _ => None,
+        }));
+    let clock_errors =
+        clock_errors.map(|error| Duration::from_micros(error.micros().unsigned_abs()));
+    // A clock may run at half speed, and each crashed waiter may be granted the lock in turn.
+    let crashes = kernel
+        .faults
+        .iter()
+        .filter(|fault| matches!(fault.kind, FaultKind::Crash(..) | FaultKind::Shutdown(_)));
+    let handover = plan.coordinator.failover_time(plan.ttl) + attempts.max().unwrap_or_default();
+    (pauses.map(|pause| pause.duration).chain(delays).chain(clock_errors))
+        .fold(handover.times(2 + crashes.count() as u64), |sum, duration| sum + duration)
+}

@@ -1,0 +1,120 @@
+//! Compiles and simulates scenarios.
+//!
+//! [`compile()`] resolves names and fills in defaults, which gives a [`Plan`]. A [`Simulator`] runs
+//! the plan. [`Scenario::run`] does both and checks the result.
+
+mod compile;
+mod coordinator;
+mod ending;
+mod outcome;
+mod plan;
+mod simulate;
+
+pub(crate) use compile::service_fault;
+pub use compile::{Compiled, compile, unmatched_faults};
+pub use coordinator::Coordinator;
+pub use outcome::write_outcome;
+pub use plan::Plan;
+pub use simulate::{Quiescence, Simulator, simulate};
+
+use crate::report::Report;
+use crate::run::ending::cut_off_clients;
+use crate::scenario::{Errors, Scenario, Timestamp};
+use crate::sim::id::RecordId;
+use crate::sim::time::Instant;
+use crate::trace::describe::TimeFormat;
+use crate::trace::{Record, RecordKind, Trace};
+
+/// One simulated execution of a scenario.
+#[derive(Debug)]
+pub struct Run {
+    /// The compiled scenario.
+    pub plan: Plan,
+    /// Every event, in order.
+    pub trace: Trace,
+    /// The verdict, the findings and their explanation.
+    pub report: Report,
+    /// Likely mistakes that do not make the scenario invalid.
+    pub warnings: Vec<String>,
+    /// The number of records simulated, including those that only looked past the end of the run.
+    pub simulated_records: u32,
+}
+
+impl Scenario {
+    /// Returns the format for displaying this scenario's instants: elapsed time or time of day.
+    pub fn time_format(&self) -> TimeFormat {
+        TimeFormat { start: self.start_time.map(Timestamp::time_of_day) }
+    }
+
+    /// Simulates the scenario and checks the result. The same scenario always gives the same run.
+    ///
+    /// # Errors
+    ///
+    /// Returns every validation error, each with its path. A scenario that comes unchanged from
+    /// [`Document::parse`](crate::Document::parse) fails only if it omits `until` and would run for
+    /// more than 30 days.
+    ///
+    /// # Examples
+    ///
+    /// ```
+    /// use leaseline::course::gallery::gallery_entry;
+    /// use leaseline::{Document, Verdict};
+    ///
+    /// let entry = gallery_entry("paused-holder").expect("a built-in scenario");
+    /// let document = Document::parse(entry.json)?;
+    /// let run = document.scenario.run()?;
+    /// assert_eq!(run.report.verdict, Verdict::Safe);
+    /// assert_eq!(run.report.headline.outcome, "Storage rejected A's late write.");
+    /// # Ok::<(), leaseline::Errors>(())
+    /// ```
+    pub fn run(&self) -> Result<Run, Errors> {
+        let Compiled { plan, warnings, simulated_records } = compile(self)?;
+        let mut run = Run { warnings, ..plan.run() };
+        run.simulated_records += simulated_records;
+        Ok(run)
+    }
+}
+
+impl Plan {
+    /// Simulates the plan and checks the result.
+    pub fn run(self) -> Run {
+        let mut simulator = Simulator::default();
+        let mut trace = Trace::default();
+        simulator.run(&self, &mut trace);
+        let mut report = Report::new(&self.run_info, &self.config(), &trace);
+        report.note_cut_off(&self.run_info, &cut_off_clients(&mut simulator, &self));
+        let simulated_records = simulator.kernel.record_count();
+        Run { plan: self, trace, report, warnings: Vec::new(), simulated_records }
+    }
+}
+
+impl Run {
+    /// Returns the run as it stands at the instant `now`, events at that instant included.
+    #[must_use]
+    pub fn so_far(&self, now: Instant) -> Self {
+        let count = self.trace.records.partition_point(|record| record.at <= now);
+        self.with_records(self.trace.records[..count].to_vec(), now)
+    }
+
+    /// Returns the run as if it had reached the record limit at the record `end`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `end` is not in the trace.
+    #[must_use]
+    pub fn cut_short_at(&self, end: RecordId) -> Self {
+        let last = Record { kind: RecordKind::Truncated, ..*self.trace.get(end) };
+        let mut records = self.trace.records[..end.index()].to_vec();
+        records.push(last);
+        self.with_records(records, last.at)
+    }
+
+    fn with_records(&self, records: Vec<Record>, until: Instant) -> Self {
+        let mut plan = self.plan.clone();
+        // Like a scenario's `until`, the end must be later than zero.
+        plan.kernel.until = until.max(Instant::from_micros(1));
+        let trace = Trace { records };
+        let report = Report::new(&plan.run_info, &plan.config(), &trace);
+        Self { plan, trace, report, warnings: Vec::new(), simulated_records: 0 }
+    }
+}

@@ -1,0 +1,38 @@
+//! The compiled form of a scenario.
+
+use crate::model::{client, resource};
+use crate::run::Coordinator;
+use crate::sim::kernel;
+use crate::sim::time::{Duration, Instant};
+use crate::trace::{MonitorConfig, RunInfo};
+
+/// The input of one run, with names resolved to ids and all defaults filled in.
+#[derive(Clone, Debug)]
+pub struct Plan {
+    /// The names and roles of the processes.
+    pub run_info: RunInfo,
+    /// The processes, links, pauses, faults and end time.
+    pub kernel: kernel::Setup,
+    /// The lock service or Raft group.
+    pub coordinator: Coordinator,
+    /// The resources, indexed by [`ResourceId`](crate::sim::id::ResourceId).
+    pub resources: Vec<resource::Settings>,
+    /// The clients, indexed by [`ProcessId`](crate::sim::id::ProcessId).
+    pub clients: Vec<client::Settings>,
+    /// The longest TTL that any client requests, or `None` if no lease expires.
+    pub ttl: Option<Duration>,
+    /// Whether the end of the run is an estimate, because the scenario has no `until`.
+    pub has_default_end: bool,
+}
+
+impl Plan {
+    /// Returns the end of the run.
+    pub fn until(&self) -> Instant {
+        self.kernel.until
+    }
+
+    /// Returns the configuration for the run's monitors.
+    pub fn config(&self) -> MonitorConfig {
+        MonitorConfig { ttl: self.ttl, until: self.kernel.until }
+    }
+}

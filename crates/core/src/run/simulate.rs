@@ -1,0 +1,192 @@
+//! The driver that connects the kernel to the state machines of a plan.
+
+use crate::model::client::{Client, Wiring};
+use crate::model::raft::Group;
+use crate::model::resource::{Check, Resource};
+use crate::run::Plan;
+use crate::run::coordinator::Nodes;
+use crate::sim::copy::clone_in_place;
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::{Effect, Kernel, Observer, Wake};
+use crate::sim::protocol::{Effects, Membership, Note, Outcome, Payload};
+use crate::sim::time::{Duration, Instant};
+use crate::trace::{Role, Trace};
+
+/// Runs plans, reusing its buffers. Once they have grown, a lock service run does not allocate.
+///
+/// A simulator can be cloned in the middle of a run. If several plans differ only in later events,
+/// their common beginning needs to be simulated only once.
+#[derive(Debug, Default)]
+pub struct Simulator {
+    pub(super) kernel: Kernel<Payload>,
+    pub(super) clients: Vec<Client>,
+    nodes: Nodes,
+    resources: Vec<Resource>,
+    effects: Effects,
+    /// The time since which every client has been finished or waiting for the lock, if they all are.
+    idle_since: Option<Instant>,
+    /// Whether the run has stopped early; see [`Quiescence`].
+    is_stopped: bool,
+}
+
+clone_in_place!(Simulator { kernel, clients, nodes, resources, effects, idle_since, is_stopped });
+
+/// The condition for stopping a run early because nothing more can happen to the resources.
+///
+/// It holds once every client has finished or has waited for the lock longer than any lease lasts.
+#[derive(Clone, Copy, Debug)]
+pub struct Quiescence {
+    /// The last instant at which a fault starts or ends.
+    pub(crate) last_fault: Instant,
+    /// The wait after which a client is assumed to be blocked forever.
+    pub(crate) timeout: Duration,
+}
+
+/// Runs a plan once and returns all its records.
+pub fn simulate(plan: &Plan) -> Trace {
+    let mut trace = Trace::default();
+    Simulator::default().run(plan, &mut trace);
+    trace
+}
+
+impl Simulator {
+    /// Returns the Raft replicas as the last Raft run left them.
+    pub fn group(&self) -> &Group {
+        self.nodes.group()
+    }
+
+    /// Runs a plan to its end and returns the number of records.
+    pub fn run<O: Observer<Payload, Note>>(&mut self, plan: &Plan, observer: &mut O) -> u32 {
+        self.reset(plan, observer);
+        self.run_until(plan, plan.until(), None, observer)
+    }
+
+    /// Continues the current run up to and including `until`, or until it reaches `quiescence`.
+    ///
+    /// Returns the number of records so far.
+    pub fn run_until<O: Observer<Payload, Note>>(
+        &mut self,
+        plan: &Plan,
+        until: Instant,
+        quiescence: Option<Quiescence>,
+        observer: &mut O,
+    ) -> u32 {
+        while !self.is_stopped
+            && let Some((process, wake)) = self.kernel.next_event(&plan.kernel, until, observer)
+        {
+            self.wake(plan, process, wake);
+            self.kernel.apply(&plan.kernel, process, &mut self.effects, observer);
+            if let Some(quiescence) = quiescence {
+                self.is_stopped = self.is_quiescent(plan, quiescence);
+            }
+        }
+        self.kernel.record_count()
+    }
+
+    /// Continues the current run until the observer satisfies `is_done`. Returns the time of the
+    /// event that satisfied it, or `None` if the run ended first.
+    pub(crate) fn run_until_done<O: Observer<Payload, Note>>(
+        &mut self,
+        plan: &Plan,
+        observer: &mut O,
+        is_done: &dyn Fn(&O) -> bool,
+    ) -> Option<Instant> {
+        while !is_done(observer) {
+            let (process, wake) = self.kernel.next_event(&plan.kernel, plan.until(), observer)?;
+            self.wake(plan, process, wake);
+            self.kernel.apply(&plan.kernel, process, &mut self.effects, observer);
+        }
+        Some(self.kernel.now())
+    }
+
+    fn is_quiescent(
+        &mut self,
+        plan: &Plan,
+        Quiescence { last_fault, timeout }: Quiescence,
+    ) -> bool {
+        let now = self.kernel.now();
+        let clients = || self.clients.iter().zip(&plan.clients);
+        if !clients().all(|(client, settings)| client.is_finished(settings) || client.is_waiting())
+        {
+            self.idle_since = None;
+            return false;
+        }
+        let all_finished = clients().all(|(client, settings)| client.is_finished(settings));
+        let last_activity = last_fault.max(*self.idle_since.get_or_insert(now));
+        // Once all clients are done, a paused replica matters only if it writes to a resource.
+        let is_self_contained =
+            plan.coordinator.raft().is_some_and(|group| group.writes_to.is_none());
+        now > if all_finished { last_fault } else { last_activity + timeout }
+            && (self.kernel.is_idle() || all_finished && is_self_contained)
+    }
+
+    /// Resets the simulator to the start of `plan`.
+    pub fn reset<O: Observer<Payload, Note>>(&mut self, plan: &Plan, observer: &mut O) {
+        let resource_count = plan.resources.len();
+        self.idle_since = None;
+        self.is_stopped = false;
+        self.kernel.reset(&plan.kernel);
+        for node in plan.run_info.nodes() {
+            let now = self.kernel.readings(node);
+            self.nodes.reset(&plan.coordinator, node, now, &mut self.effects);
+            self.kernel.apply(&plan.kernel, node, &mut self.effects, observer);
+        }
+        // Never shrink these lists: a later plan can reuse the extra clients and resources.
+        if self.clients.len() < plan.clients.len() {
+            self.clients.resize_with(plan.clients.len(), Client::default);
+        }
+        if self.resources.len() < resource_count {
+            self.resources.resize_with(resource_count, Resource::default);
+        }
+        for (resource, settings) in self.resources.iter_mut().zip(&plan.resources) {
+            resource.reset(settings);
+        }
+        for (index, settings) in plan.clients.iter().enumerate() {
+            self.clients[index].reset(settings, resource_count);
+            self.kernel.start(ProcessId(index as u8), settings.starts_at);
+        }
+    }
+
+    #[inline(always)]
+    fn wake(&mut self, plan: &Plan, process: ProcessId, wake: Wake<Payload>) {
+        let now = self.kernel.readings(process);
+        let out = &mut self.effects;
+        match plan.run_info.role(process) {
+            Role::Client => {
+                let wiring = Wiring {
+                    me: process,
+                    service: plan.clients[process.index()].node,
+                    first_resource: ProcessId(
+                        (plan.run_info.client_count + plan.run_info.node_count) as u8,
+                    ),
+                    resource_count: plan.resources.len() as u8,
+                };
+                let index = process.index();
+                self.clients[index].wake(&plan.clients[index], wiring, now, wake, out);
+            }
+            Role::Service => self.nodes.wake(&plan.coordinator, process, now, wake, out),
+            Role::Resource(id) => {
+                let index = id.index();
+                let membership = match wake {
+                    Wake::Message { payload: Payload::Write(write), .. } => write.membership,
+                    _ => Membership::Original,
+                };
+                let holds = |grant| {
+                    let now = self.kernel.readings(plan.run_info.service());
+                    self.nodes.holds(&plan.coordinator, now, grant, membership)
+                };
+                let settings = &plan.resources[index];
+                self.resources[index].wake(settings, now, wake, holds, out);
+                let is_write = |effect: &Effect<Payload, Note>| match effect {
+                    Effect::Note(Note::Decided(decision)) => {
+                        decision.is_write && decision.outcome == Outcome::Accepted
+                    }
+                    _ => false,
+                };
+                if settings.checks.contains(Check::LockKey) && out.iter().any(is_write) {
+                    self.nodes.store_changed(self.kernel.readings(plan.run_info.service()));
+                }
+            }
+        }
+    }
+}

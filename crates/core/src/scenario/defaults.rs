@@ -1,0 +1,165 @@
+//! Default values for omitted settings.
+
+use crate::model::service;
+use crate::scenario::{Network, Pause, PauseCause, Scenario, Service};
+use crate::sim::id::{FencingToken, ProcessId};
+use crate::sim::protocol::{
+    LeaseOverrides, LeaseSettings, LossDetection, OnDeniedRenewal, OnDoubt, Ttl,
+};
+use crate::sim::setting::{Setting, SettingType as _, Value};
+use crate::sim::time::Duration;
+
+pub(crate) const ELECTION_TIMEOUT: Duration = Duration::from_seconds(1);
+pub(crate) const HEARTBEAT: Duration = Duration::from_millis(100);
+/// The clock drift that a leader's lease tolerates, in parts per million.
+pub(crate) const DRIFT_ALLOWANCE_PPM: u32 = 100_000;
+/// The time a replica takes to serve a read.
+pub(crate) const READ_TIME: Duration = Duration::from_millis(1);
+
+/// The one-way message delay.
+pub(crate) const ONE_WAY: Duration = Duration::from_millis(1);
+const THROTTLE_RUN: Duration = Duration::from_millis(10);
+const THROTTLE_STALL: Duration = Duration::from_millis(90);
+
+impl Network {
+    /// Returns the one-way delay of links that are not listed.
+    pub(crate) fn default_one_way(&self) -> Duration {
+        self.one_way.unwrap_or(ONE_WAY)
+    }
+}
+
+/// Returns the alternating run and stall times of a `cpu-throttle` pause.
+pub(crate) fn throttle_slices(pause: &Pause) -> Option<(Duration, Duration)> {
+    let slices = (pause.run.unwrap_or(THROTTLE_RUN), pause.stall.unwrap_or(THROTTLE_STALL));
+    (pause.cause == Some(PauseCause::CpuThrottle)).then_some(slices)
+}
+
+/// Returns the lock service's settings with defaults filled in.
+pub(crate) fn service(
+    service: &Service,
+    first_node: ProcessId,
+    node_count: u8,
+) -> service::Settings {
+    let value =
+        |(setting, default): &(Setting, Value)| service.configured(setting.key).unwrap_or(*default);
+    service::Settings {
+        system: service.system,
+        first_token: FencingToken(service.first_token.unwrap_or(service.system.first_token)),
+        first_node,
+        node_count,
+        seed: 0,
+        values: service.system.settings.iter().map(value).collect(),
+        faults: Vec::new(),
+    }
+}
+
+impl Service {
+    /// Returns the TTL of clients that do not set their own.
+    pub fn effective_ttl(&self) -> Ttl {
+        self.ttl.unwrap_or_else(|| self.default_ttl())
+    }
+
+    /// Returns the TTL of the preset, or else the system's default.
+    pub fn default_ttl(&self) -> Ttl {
+        self.preset_value("ttl").and_then(Ttl::from_value).unwrap_or(self.system.ttl)
+    }
+
+    /// Returns the value that the preset gives to a general setting, if any.
+    pub fn preset_value(&self, key: &str) -> Option<Value> {
+        self.preset.as_ref()?.general_value(key)
+    }
+
+    /// Returns the value that the scenario or its preset gives to a system-specific setting.
+    pub(crate) fn configured(&self, key: &str) -> Option<Value> {
+        let explicit = self.settings.iter().find(|(other, _)| *other == key);
+        explicit.map(|(_, value)| *value).or_else(|| self.preset_value(key))
+    }
+
+    /// Sets system-specific settings to keywords. Returns whether any value changed.
+    pub(crate) fn configure(&mut self, settings: &[(&'static str, &'static str)]) -> bool {
+        let mut changed = false;
+        for &(key, keyword) in settings {
+            let declared = self.system.settings.iter().find(|(setting, _)| setting.key == key);
+            let current = self.configured(key).or(declared.map(|(_, default)| *default));
+            if current != Some(Value::Keyword(keyword)) {
+                self.set_setting(key, Value::Keyword(keyword));
+                changed = true;
+            }
+        }
+        changed
+    }
+
+    /// Returns whether an application can get a fencing token from this system, given the right
+    /// settings.
+    pub fn can_issue_tokens(&self) -> bool {
+        self.system.vocabulary.token.is_some()
+    }
+
+    /// Selects the system's most reliable source of fencing tokens. If that changed a setting,
+    /// returns the source as a noun phrase, such as "the lock node's czxid".
+    pub fn use_best_token(&mut self) -> Option<&'static str> {
+        let token = self.system.vocabulary.token?;
+        self.configure(token.settings).then_some(token.name?)
+    }
+
+    /// Returns the default settings of a client that requests `ttl`. The client's timers are based
+    /// on the TTL that the service grants, which may differ from the requested TTL.
+    pub fn default_client(&self, ttl: Ttl) -> LeaseSettings {
+        let granted = self.granted_ttl(ttl);
+        let mut lease = (self.system.client_defaults)(granted);
+        if let Some(library) = &self.preset {
+            lease = library.with_ttl(granted).lease().or(&lease);
+        }
+        LeaseSettings { ttl, ..lease }
+    }
+
+    /// Returns the settings with defaults filled in, for queries that do not depend on the nodes.
+    pub(crate) fn resolved(&self) -> service::Settings {
+        service(self, ProcessId(0), 1)
+    }
+
+    /// Sets a system-specific setting. The settings stay in the order that parsing gives them.
+    pub(crate) fn set_setting(&mut self, key: &'static str, value: Value) {
+        let declared = self.system.settings;
+        let rank = |key: &str| declared.iter().position(|(setting, _)| setting.key == key);
+        self.settings.retain(|entry| entry.0 != key);
+        let index = self.settings.iter().take_while(|entry| rank(entry.0) < rank(key)).count();
+        self.settings.insert(index, (key, value));
+    }
+
+    /// Returns the capabilities of the service as it is configured.
+    pub(crate) fn features(&self) -> service::Features {
+        (self.system.machine)().features(&self.resolved())
+    }
+
+    /// Returns the TTL that the service grants to a client that requests `ttl`.
+    pub(crate) fn granted_ttl(&self, ttl: Ttl) -> Ttl {
+        (self.system.machine)().granted_ttl(&self.resolved(), ttl)
+    }
+}
+
+/// Returns a client's lease settings with defaults filled in.
+pub(crate) fn lease_settings(scenario: &Scenario, overrides: &LeaseOverrides) -> LeaseSettings {
+    let ttl = overrides.ttl.unwrap_or(scenario.service.effective_ttl());
+    let mut lease = overrides.or(&scenario.service.default_client(ttl));
+    // Setting a deadline implies that the client enforces it.
+    if overrides.loss_detection.is_none() && sets_deadline(overrides) {
+        lease.loss.loss_detection = lease.loss.loss_detection.max(LossDetection::Deadline);
+    }
+    if overrides.loss_detection == Some(LossDetection::Reply)
+        && overrides.on_denied_renewal.is_none()
+    {
+        lease.loss.on_denied_renewal = OnDeniedRenewal::Loss;
+    }
+    // A client that never learns of a loss does not infer a loss from silence either.
+    if overrides.loss_detection == Some(LossDetection::Never) && overrides.on_doubt.is_none() {
+        lease.deadline.on_doubt = OnDoubt::Ignore;
+    }
+    lease
+}
+
+/// Returns whether the client sets a local deadline explicitly.
+fn sets_deadline(overrides: &LeaseOverrides) -> bool {
+    let margin = overrides.safety_margin.unwrap_or_default();
+    overrides.renew_deadline.flatten().is_some() || margin > Duration::ZERO
+}
