@@ -8,7 +8,7 @@ mod ui;
 mod web;
 
 // Used by the build scripts.
-pub use app::snippet::{HEIGHT, LinkTarget, Snippet, Tool};
+pub use app::share::snippet::{HEIGHT, LinkTarget, Snippet, Tool};
 pub use app::{Settings, Ui};
 pub use ui::lesson::first_step;
 

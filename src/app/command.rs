@@ -1,12 +1,12 @@
 //! The commands that change the application state.
 
-use crate::app::draft::Draft;
+use crate::app::document::draft::Draft;
 use crate::app::edit::Edit;
 use crate::app::lesson::{LessonCommand, TaskCommand};
 use crate::app::panels::PanelState;
 use crate::app::playback::Speed;
+use crate::app::playground::selection::Selection;
 use crate::app::route::Theme;
-use crate::app::selection::Selection;
 use crate::app::state::ExerciseCommand;
 use crate::app::{DesignForm, Place, Tool};
 use leaseline::Scenario;

@@ -6,7 +6,7 @@ use leaseline::model::resource::Check;
 use leaseline::scenario::PauseCause;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Thread;
-use leaseline::sim::setting::Value;
+use leaseline::sim::setting::SettingValue;
 use leaseline::sim::time::{Duration, Instant, LocalTime};
 
 use leaseline::sim::protocol::{MessageName, RequestKind};
@@ -39,9 +39,9 @@ pub(crate) fn format_seconds(duration: Duration) -> String {
 }
 
 /// Formats the default value of a setting: `default 60 s`.
-pub(crate) fn default_value(value: Value) -> String {
+pub(crate) fn default_value(value: SettingValue) -> String {
     match value {
-        Value::Duration(duration) => format!("default {} s", format_seconds(duration)),
+        SettingValue::Duration(duration) => format!("default {} s", format_seconds(duration)),
         value => format!("default {value}"),
     }
 }

@@ -2,95 +2,68 @@
 //!
 //! [`App`] changes only through [`Command`]s, so user input, links and tests share one code path.
 //! An [`Edit`] changes the scenario. The [`Run`] is derived from the scenario and never saved.
+//!
+//! `lesson`, `playground`, `examples` and `report` hold the state of the four places, whose
+//! components have the same names in `ui`. `state` applies the commands.
 
-mod alternative_runs;
-mod causal_links;
-mod check;
-mod checklist;
-pub(crate) mod code;
 mod command;
-mod compare;
 pub(crate) mod control;
-mod course_progress;
 pub(crate) mod describe;
-mod design;
 mod document;
-mod draft;
 pub(crate) mod edit;
-mod event;
 mod examples;
+pub(crate) mod explanation;
 pub(crate) mod form;
-mod group;
-mod history;
 mod lesson;
-mod lesson_animation;
-mod lesson_attack;
-mod lesson_field;
-mod lesson_link;
-mod lesson_progress;
-#[cfg(test)]
-mod lesson_tests;
-mod link;
 mod panels;
 mod place;
 mod playback;
+mod playground;
+mod report;
 mod route;
 mod run;
-#[cfg(test)]
-mod run_tests;
-mod selection;
-pub(crate) mod snippet;
-#[cfg(test)]
-mod snippet_tests;
-mod source;
-mod standalone;
+pub(crate) mod share;
 mod state;
-#[cfg(test)]
-mod state_tests;
 mod status;
-mod systems;
-mod tool;
-mod version;
 mod viewport;
-mod writes;
 
-pub(crate) use causal_links::CausalLinks;
-pub(crate) use checklist::Advice;
 pub(crate) use command::{Command, Direction};
-pub(crate) use compare::{ComparedRun, differing_writes};
 pub(crate) use control::Switch;
-pub(crate) use course_progress::CourseProgress;
-pub(crate) use design::{DesignForm, Lock, MapAxes, MapPosition, SafetyMap, pause_limit};
-pub(crate) use draft::{Draft, Navigation};
+pub(crate) use document::draft::{Draft, Navigation};
+pub(crate) use document::version::{Version, entry_title};
 pub(crate) use edit::{Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
-pub(crate) use event::EventKind;
 pub(crate) use examples::Example;
-pub(crate) use group::{
+pub(crate) use explanation::causal_links::CausalLinks;
+pub(crate) use explanation::event::EventKind;
+pub(crate) use lesson::attack::{AttackFrame, FrameOutcome, count_attacks};
+pub(crate) use lesson::course_progress::CourseProgress;
+pub(crate) use lesson::field::{FieldValue, TaskField};
+pub(crate) use lesson::progress::TaskStatus;
+pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskCommand, marks_in, plain_text};
+pub(crate) use panels::{Card, Compare, Detail, Embed, FieldError, Filter, PanelState};
+pub(crate) use place::Place;
+pub(crate) use playback::{Playback, Speed};
+pub(crate) use playground::compare::{ComparedRun, differing_writes};
+pub(crate) use playground::group::{
     PPM_PER_PERCENT, RateSetting, describe_read_cost, describe_read_mode, lease_check_instants,
     move_transfer, read_mode_runs, remove_transfer, set_rate, set_read_mode, summarize_reads,
     with_election_timeout,
 };
-pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskCommand, marks_in, plain_text};
-pub(crate) use lesson_attack::{AttackFrame, FrameOutcome, count_attacks};
-pub(crate) use lesson_field::{FieldValue, TaskField};
-pub(crate) use lesson_progress::TaskStatus;
-pub(crate) use panels::{Card, Compare, Detail, Embed, FieldError, Filter, PanelState};
-pub(crate) use place::Place;
-pub(crate) use playback::{Playback, Speed};
+pub(crate) use playground::selection::{
+    Selection, editable_processes, gesture_edit, item_span, process_name, sending_step,
+};
+pub(crate) use playground::source::{Problem, SourceText};
+pub(crate) use playground::systems::SystemRun;
+pub(crate) use playground::tool::Tool;
+pub(crate) use playground::writes::{WriteEntry, write_entries};
+pub(crate) use report::checklist::Advice;
+pub(crate) use report::{DesignForm, Lock, MapAxes, MapPosition, SafetyMap, pause_limit};
 pub(crate) use route::{Route, Theme};
 pub use route::{Settings, Ui};
 pub(crate) use run::{Run, ShownScenario};
-pub(crate) use selection::{
-    Selection, editable_processes, gesture_edit, item_span, process_name, sending_step,
-};
-pub(crate) use source::{Problem, SourceText};
-pub(crate) use standalone::{FileContents, StandaloneFile};
+pub(crate) use share::standalone::{FileContents, StandaloneFile};
 pub(crate) use state::{App, ExerciseCommand};
 pub(crate) use status::announcement;
-pub(crate) use systems::SystemRun;
-pub(crate) use tool::Tool;
-pub(crate) use version::{Version, entry_title};
-pub(crate) use writes::{WriteEntry, write_entries};
 
 /// Creates an app that shows a gallery scenario.
 #[cfg(test)]

@@ -1,20 +1,19 @@
 //! The state of the panels around the timeline. It is not part of the scenario.
 
 use crate::app::command::Command;
+use crate::app::document::version::Version;
 use crate::app::edit::fencing::Refusal;
 use crate::app::edit::{Edit, Path, ValueEdit};
-use crate::app::event::{EventKind, Row};
+use crate::app::explanation::event::{EventKind, Row};
+use crate::app::playground::source::SourceText;
 use crate::app::route::{Settings, Ui};
-use crate::app::snippet::Tool;
-use crate::app::source::SourceText;
-use crate::app::standalone::FileContents;
-use crate::app::version::Version;
+use crate::app::share::snippet::Tool;
+use crate::app::share::standalone::FileContents;
 use crate::app::{DesignForm, MapAxes};
 use leaseline::Scenario;
 use leaseline::scenario::json::pretty_print;
 use leaseline::sim::id::ProcessId;
-use leaseline::sim::setting::SettingType as _;
-use leaseline::sim::setting::keyword_enums;
+use leaseline::sim::setting::{SettingType as _, keyword_enums};
 use std::rc::Rc;
 
 /// The state of everything around the timeline.

@@ -2,9 +2,9 @@
 
 use crate::app::command::Direction;
 use crate::app::playback::{Playback, Speed};
+use crate::app::playground::selection::Selection;
+use crate::app::playground::tool::Tool;
 use crate::app::run::{Run, ShownScenario};
-use crate::app::selection::Selection;
-use crate::app::tool::Tool;
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline_draw::view::{Folding, Px, Story, TimeScale, px};

@@ -1,6 +1,6 @@
 //! Converts between the page's URL and its state.
 
-use crate::app::snippet::LinkTarget;
+use crate::app::share::snippet::LinkTarget;
 use crate::app::{App, Place, Route};
 use crate::web::{is_standalone, standalone};
 use web_sys::{UrlSearchParams, window};

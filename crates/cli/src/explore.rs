@@ -11,8 +11,8 @@ use crate::output::Output;
 use crate::progress::Progress;
 use crate::{Error, Result};
 use leaseline::analysis::assessment::{Assessor, DesignReport, Detail, Fix, Stage};
-use leaseline::analysis::availability::{Design, Figure, Metric, Proposal, Tuning};
-use leaseline::analysis::explore::{Budget, Clocks, Coverage, Rating, Safety, Task};
+use leaseline::analysis::availability::{AvailabilityMetric, Design, Figure, Proposal, Tuning};
+use leaseline::analysis::explore::{Budget, Clocks, Coverage, Rating, Safety, SearchTask};
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::{Keyword as _, parse_duration};
 use leaseline::sim::time::Duration;
@@ -103,7 +103,7 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
     let scenario = Scenario { needs, ..original.clone() };
     let mut output = Output::default();
     output.warn(input.name, &input.run(&scenario)?.warnings);
-    if let Some(metric) = arguments.why.as_deref().and_then(Metric::from_keyword) {
+    if let Some(metric) = arguments.why.as_deref().and_then(AvailabilityMetric::from_keyword) {
         let design = Design::of(&scenario).map_err(|errors| input.invalid(&errors))?;
         let figure = design.figure(metric);
         let missing = || input.error(format!("there is no schedule to show. {}", figure.sentence));
@@ -184,7 +184,7 @@ fn finish(assessor: &mut Assessor, last_stage: Stage) -> DesignReport {
 }
 
 /// Finishes the tasks, using all cores and reporting progress.
-pub(crate) fn run_in_parallel(tasks: &mut [&mut dyn Task], progress: &Progress) {
+pub(crate) fn run_in_parallel(tasks: &mut [&mut dyn SearchTask], progress: &Progress) {
     // Tasks vary widely in cost, so rayon must not batch them.
     tasks.par_iter_mut().with_max_len(1).for_each(|task| {
         while !task.is_done() {
@@ -209,7 +209,8 @@ fn counterexample<'a>(safety: &'a Safety, id: &str) -> Result<&'a Scenario, Stri
             return format!("the search found no counterexample for {id:?}; try --thorough");
         }
         let harm = safety.counterexample.as_ref().map(|_| "harm");
-        let allowed: Vec<_> = harm.into_iter().chain(ids).chain(Metric::keywords()).collect();
+        let allowed: Vec<_> =
+            harm.into_iter().chain(ids).chain(AvailabilityMetric::keywords()).collect();
         format!("for this design, --why must be one of {} (found {id:?})", allowed.join(", "))
     })
 }

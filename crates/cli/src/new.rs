@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use leaseline::Scenario;
-use leaseline::analysis::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::model::service::System;
 use leaseline::scenario::json::pretty_print;
 use leaseline::scenario::{Keyword, Preset, Service, closest, parse_duration, print};
@@ -31,8 +31,8 @@ pub(crate) struct Arguments {
     #[arg(default_value_t = Questionnaire::DEFAULT_DURATION)]
     takes: Duration,
     /// What does the target check?
-    #[arg(long, default_value = "none", value_parser = keyword::<Guard>(), requires = "lock")]
-    check: Guard,
+    #[arg(long, default_value = "none", value_parser = keyword::<TargetCheck>(), requires = "lock")]
+    check: TargetCheck,
     /// Write the scenario to this file instead of standard output.
     #[arg(short, long, value_name = "FILE", requires = "lock")]
     output: Option<PathBuf>,
@@ -47,7 +47,7 @@ pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
     let Some(lock) = &arguments.lock else { return Ok(Output::text(list_locks())) };
     let Arguments { work, takes: duration, check: guard, .. } = *arguments;
     let service = service(lock, &arguments.settings)?;
-    let choices = Guard::choices(service.system, work);
+    let choices = TargetCheck::choices(service.system, work);
     if !choices.contains(&guard) {
         let allowed = choices.iter().map(|guard| guard.keyword()).collect::<Vec<_>>().join(", ");
         let work = work.keyword();

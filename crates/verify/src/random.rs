@@ -9,7 +9,7 @@ use leaseline::model::resource::{self, Check};
 use leaseline::model::service::{FaultEffect, System};
 use leaseline::scenario::PauseCause;
 use leaseline::sim::protocol::{LeaseOverrides, ReadMode, SafetyRule};
-use leaseline::sim::setting::{Keyword, Kind, Setting};
+use leaseline::sim::setting::{Keyword, Setting, SettingKind};
 use serde_json::{Value, json};
 
 const CLIENTS: [&str; 4] = ["A", "B", "worker 2.b", "Жロ"];
@@ -170,7 +170,7 @@ impl<'a> Generator<'a> {
     fn service(&mut self) -> Value {
         let mut service = self.settings(self.system.settings.iter().map(|(setting, _)| setting));
         service["system"] = json!(self.system.keyword);
-        service["ttl"] = json!(self.maybe(|g| g.setting(Kind::POSITIVE_OR_NEVER)));
+        service["ttl"] = json!(self.maybe(|g| g.setting(SettingKind::POSITIVE_OR_NEVER)));
         service["first_token"] = json!(self.maybe(|g| g.below(1 << 20)));
         service["clock"] = json!(self.maybe(Self::clock));
         service["nodes"] = json!(self.up_to(1, |_| json!({ "name": "service" })));
@@ -215,13 +215,13 @@ impl<'a> Generator<'a> {
         table.into_iter().map(entry).collect()
     }
 
-    fn setting(&mut self, kind: Kind) -> Value {
+    fn setting(&mut self, kind: SettingKind) -> Value {
         match kind {
-            Kind::Duration { allow_never: true, .. } if self.one_in(4) => json!("never"),
-            Kind::Duration { allow_zero: false, .. } => json!(self.period()),
-            Kind::Duration { .. } => json!(self.duration()),
-            Kind::Number(_) => json!(self.below(4)),
-            Kind::Keyword(keywords) => json!(self.pick(&keywords())),
+            SettingKind::Duration { allow_never: true, .. } if self.one_in(4) => json!("never"),
+            SettingKind::Duration { allow_zero: false, .. } => json!(self.period()),
+            SettingKind::Duration { .. } => json!(self.duration()),
+            SettingKind::Number(_) => json!(self.below(4)),
+            SettingKind::Keyword(keywords) => json!(self.pick(&keywords())),
         }
     }
 
@@ -238,7 +238,7 @@ impl<'a> Generator<'a> {
         json!({
             "name": name,
             "check": self.maybe(Self::checks),
-            "kind": self.maybe_keyword::<resource::Kind>().filter(|_| !is_numeric),
+            "kind": self.maybe_keyword::<resource::ResourceKind>().filter(|_| !is_numeric),
             "initial": is_numeric.then_some(100),
             "unit": self.maybe_pick(&["$", "seats"]).filter(|_| is_numeric),
             "highest_token": self.maybe(|g| g.below(50)),

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use leaseline::Verdict;
 use leaseline::model::client::TokenChoice;
 
-use leaseline::model::resource::{Check, Checks, Kind};
+use leaseline::model::resource::{Check, Checks, ResourceKind};
 use leaseline::scenario::{FenceOn, Resource, Scenario, Service, Write};
 use leaseline::sim::protocol::{Outcome, ReadMode};
 
@@ -82,7 +82,8 @@ pub(crate) fn turned_on(scenario: &Scenario) -> Result<Scenario, Refusal> {
 /// Returns whether a resource is an API that cannot compare tokens, though it may recognize keys.
 fn is_external(scenario: &Scenario, resource: &Resource) -> bool {
     let index = scenario.resources.iter().position(|other| other.name == resource.name);
-    let has_effects = index.is_some_and(|index| scenario.resource_kind(index) == Kind::Effects);
+    let has_effects =
+        index.is_some_and(|index| scenario.resource_kind(index) == ResourceKind::Effects);
     checks(resource).contains(&Check::External)
         || has_effects && checks(resource) == [Check::IdempotencyKey]
 }
@@ -214,7 +215,7 @@ fn alternative(scenario: &Scenario, targets: &[usize]) -> Option<Alternative> {
     };
     let with_keys = changed(&|scenario| {
         for index in 0..scenario.resources.len() {
-            if scenario.resource_kind(index) == Kind::Effects {
+            if scenario.resource_kind(index) == ResourceKind::Effects {
                 add_check(scenario, index, Check::IdempotencyKey);
                 send_keys(scenario, index);
                 scenario.resources[index].retention = None;
@@ -327,7 +328,7 @@ mod tests {
         scenario.resources[0] =
             Resource { kind: None, highest_token: None, ..scenario.resources[0].clone() };
         set_check(&mut scenario, 0, Check::Token).unwrap();
-        assert_eq!(scenario.resource_kind(0), Kind::Effects);
+        assert_eq!(scenario.resource_kind(0), ResourceKind::Effects);
     }
 
     #[test]

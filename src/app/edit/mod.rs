@@ -27,7 +27,7 @@ pub(crate) use step::{WorkBefore, moved_step, work_before};
 pub(crate) use system::issues_tokens;
 pub(crate) use value::{Path, ValueEdit};
 
-use crate::app::group::describe_group_edit;
+use crate::app::playground::group::describe_group_edit;
 use crate::app::{control, describe, process_name};
 use leaseline::model::resource::Check;
 use leaseline::model::service::System;

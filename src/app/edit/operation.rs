@@ -1,7 +1,7 @@
 //! Adds a read or write at a given time, and moves a step to a given time.
 
 use leaseline::Run;
-use leaseline::model::resource::Kind;
+use leaseline::model::resource::ResourceKind;
 use leaseline::scenario::{Action, Resource, Scenario, Step, Write, step_path};
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::kernel::Thread;
@@ -166,7 +166,8 @@ fn new_operation(scenario: &Scenario, client: usize, kind: RequestKind) -> Vec<A
         |resource: &Resource| write.to.as_ref().is_none_or(|name| *name == resource.name);
     let target = scenario.resources.iter().position(is_target);
     let is_number = target.is_some_and(|index| scenario.resources[index].initial.is_some());
-    let has_effects = target.is_some_and(|index| scenario.resource_kind(index) == Kind::Effects);
+    let has_effects =
+        target.is_some_and(|index| scenario.resource_kind(index) == ResourceKind::Effects);
     let name = &scenario.clients[client].name;
     let noun = if has_effects { "request" } else { "data" };
     write.value = match own_writes.len() {

@@ -7,7 +7,7 @@ use leaseline::model::service::System;
 use leaseline::run::compile;
 use leaseline::scenario::{Fault, Library, Preset, Resource, Scenario, settings_error};
 use leaseline::sim::protocol::LeaseOverrides;
-use leaseline::sim::setting::{Kind, Value};
+use leaseline::sim::setting::{SettingKind, SettingValue};
 
 /// Switches to `system` and drops the settings and faults that it does not support. If `system`
 /// issues no tokens, fencing is turned off, because fenced resources would reject every write.
@@ -77,13 +77,16 @@ fn remove_lock_key_check(resource: &mut Resource) {
         Some(others.collect::<Vec<_>>()).filter(|checks| !checks.is_empty()).map(Into::into);
 }
 
-fn has_setting(system: System, key: &str, value: Value) -> bool {
+fn has_setting(system: System, key: &str, value: SettingValue) -> bool {
     let setting =
         system.settings.iter().map(|(setting, _)| setting).find(|setting| setting.key == key);
     setting.is_some_and(|setting| match (setting.kind, value) {
-        (Kind::Keyword(keywords), Value::Keyword(keyword)) => keywords().contains(&keyword),
-        (Kind::Duration { allow_never, .. }, Value::Never) => allow_never,
-        (Kind::Duration { .. }, Value::Duration(_)) | (Kind::Number(_), Value::Number(_)) => true,
+        (SettingKind::Keyword(keywords), SettingValue::Keyword(keyword)) => {
+            keywords().contains(&keyword)
+        }
+        (SettingKind::Duration { allow_never, .. }, SettingValue::Never) => allow_never,
+        (SettingKind::Duration { .. }, SettingValue::Duration(_))
+        | (SettingKind::Number(_), SettingValue::Number(_)) => true,
         _ => false,
     })
 }

@@ -93,7 +93,7 @@ pub(crate) fn new_item(kind: &str, scenario: &Scenario) -> Value {
         "FollowerStart" => json!({ "name": last }),
         "ClockStep" => from_template(r#"{"at":"1s","by":"1s"}"#, ""),
         "LessonStep" => from_template(r#"{"say":"What happens here?"}"#, ""),
-        "Answer" => from_template(r#"{"answer":"This","right":true}"#, ""),
+        "TaskAnswer" => from_template(r#"{"answer":"This","right":true}"#, ""),
         "Resource" => {
             from_template(r#"{"name":"$","check":"token"}"#, &unused_name(&names, "storage"))
         }

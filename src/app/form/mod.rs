@@ -7,7 +7,7 @@ use leaseline::model::resource::Check;
 use leaseline::model::service::System;
 use leaseline::scenario::Service;
 use leaseline::sim::protocol::LeaseOverrides;
-use leaseline::sim::setting::{SettingType as _, Value};
+use leaseline::sim::setting::{SettingType as _, SettingValue};
 
 pub(crate) use field::{Field, FieldKind};
 pub(crate) use item::{
@@ -39,7 +39,7 @@ pub(crate) fn default_text(parent: &str, key: &str, service: &Service) -> Option
             LeaseOverrides::from(defaults).get(key)?
         }
         "service" if key == "ttl" => service.default_ttl().to_value(),
-        "service" if key == "first_token" => Value::Number(system.first_token),
+        "service" if key == "first_token" => SettingValue::Number(system.first_token),
         "service" => {
             let (_, default) = system.settings.iter().find(|(setting, _)| setting.key == key)?;
             service.preset_value(key).unwrap_or(*default)

@@ -1,16 +1,15 @@
 //! Command dispatch.
 
 use crate::app::command::Command;
+use crate::app::document::history::MAX_UNDO;
+use crate::app::document::version::Version;
 use crate::app::document::{OpenDocument, RunEnd};
 use crate::app::edit::{Edit, Path, ValueEdit, fencing};
-use crate::app::history::MAX_UNDO;
-use crate::app::selection::Selection;
-use crate::app::source::SourceText;
+use crate::app::playground::selection::Selection;
+use crate::app::playground::source::SourceText;
 use crate::app::state::App;
-use crate::app::version::Version;
 use crate::app::viewport::Viewport;
-use crate::app::{PanelState, Playback};
-use crate::app::{Place, Run};
+use crate::app::{PanelState, Place, Playback, Run};
 use leaseline::scenario::{Document, Errors, Scenario};
 use std::rc::Rc;
 

@@ -1,6 +1,6 @@
 //! Writing, trying and grading an exercise.
 
-use crate::app::version::{Source, Version};
+use crate::app::document::version::{Source, Version};
 use crate::app::{App, Card, Command, LessonCommand, SourceText};
 use leaseline::course::judge::parse_submissions;
 use leaseline::scenario::Document;

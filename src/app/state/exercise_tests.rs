@@ -1,5 +1,5 @@
 use super::exercise::TEMPLATE;
-use crate::app::snippet::{LinkTarget, solution_url};
+use crate::app::share::snippet::{LinkTarget, solution_url};
 use crate::app::{
     App, Command, Edit, ExerciseCommand, LESSONS, LessonCommand, Problem, Route, TaskCommand,
     TaskStatus, plain_text,

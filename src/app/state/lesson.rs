@@ -1,12 +1,12 @@
 //! Lesson navigation.
 
 use crate::app::document::OpenDocument;
+use crate::app::document::version::Version;
+use crate::app::lesson::progress::TaskStatus;
 use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson, TaskCommand};
-use crate::app::lesson_progress::TaskStatus;
 use crate::app::place::Place;
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
-use crate::app::version::Version;
 use leaseline::scenario::Scenario;
 use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;

@@ -12,18 +12,20 @@ mod playground_tests;
 mod task;
 #[cfg(test)]
 mod task_tests;
+#[cfg(test)]
+mod tests;
 
-use crate::app::course_progress::CourseProgress;
 use crate::app::document::OpenDocument;
+use crate::app::document::version::{Version, built_in};
+use crate::app::lesson::course_progress::CourseProgress;
 use crate::app::lesson::{LessonCommand, OpenLesson};
 use crate::app::panels::Panels;
 use crate::app::place::Place;
 use crate::app::playback::Speed;
+use crate::app::playground::selection::Selection;
+use crate::app::playground::source::SourceText;
 use crate::app::route::{Route, Settings};
 use crate::app::run::ShownScenario;
-use crate::app::selection::Selection;
-use crate::app::source::SourceText;
-use crate::app::version::{Version, built_in};
 use crate::app::viewport::Viewport;
 use leaseline::course::gallery::DEFAULT_SCENARIO;
 use leaseline::scenario::Scenario;

@@ -3,15 +3,15 @@
 
 use std::rc::Rc;
 
-use leaseline::analysis::availability::Metric;
+use leaseline::analysis::availability::AvailabilityMetric;
 use leaseline::course::gallery::DEFAULT_SCENARIO;
 use leaseline::model::client::OpKind;
 use leaseline::scenario::{self, Scenario};
 use leaseline::sim::time::Duration;
 
 use crate::app::document::OpenDocument;
+use crate::app::document::version::built_in;
 use crate::app::panels::TypedForm;
-use crate::app::version::built_in;
 use crate::app::{
     App, Command, DesignForm, Edit, LESSONS, LessonCommand, Place, editable_processes,
 };
@@ -99,7 +99,7 @@ impl App {
     }
 
     /// Returns the edit that sets or clears the need for one metric.
-    pub(crate) fn need_edit(&self, metric: Metric, need: Option<Duration>) -> Edit {
+    pub(crate) fn need_edit(&self, metric: AvailabilityMetric, need: Option<Duration>) -> Edit {
         let mut scenario = Scenario::clone(self.scenario());
         metric.set_need(&mut scenario.needs, need);
         Edit::Replace(Rc::new(scenario), "Your needs were changed".to_owned())

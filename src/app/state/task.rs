@@ -1,14 +1,14 @@
 //! Runs a lesson's tasks: attempts, answers, attacks and demonstrations.
 
+use crate::app::document::version::Version;
 use crate::app::document::{OpenDocument, RunEnd};
 use crate::app::edit::Edit;
+use crate::app::lesson::animation::{Animation, interpolate};
+use crate::app::lesson::attack::{AttackReel, FrameOutcome};
+use crate::app::lesson::progress::TaskStatus;
 use crate::app::lesson::{OpenLesson, TaskCommand};
-use crate::app::lesson_animation::{Animation, interpolate};
-use crate::app::lesson_attack::{AttackReel, FrameOutcome};
-use crate::app::lesson_progress::TaskStatus;
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
-use crate::app::version::Version;
 use leaseline::course::judge::{self, Attack, SearchResult, Volley};
 use leaseline::scenario::{Control, Scenario, Span, Task, print};
 use leaseline::sim::time::Instant;
@@ -348,7 +348,7 @@ fn controls_match(controls: &[Control], first: &Scenario, second: &Scenario) -> 
 }
 
 fn search_result(state: &DesignState) -> SearchResult {
-    let assumes = state.assumes.iter().map(|assumption| judge::Assumption {
+    let assumes = state.assumes.iter().map(|assumption| judge::StatedAssumption {
         id: assumption.id.clone(),
         sentence: assumption.sentence.clone(),
         counterexample: assumption.counterexample.clone(),

@@ -5,7 +5,7 @@ use crate::ui::dialogs::figure::FigureExport;
 use crate::ui::dialogs::standalone::standalone_form;
 use crate::ui::widgets::dialog;
 use crate::web;
-use leaseline::analysis::availability::Metric;
+use leaseline::analysis::availability::AvailabilityMetric;
 use leaseline::analysis::explore::Answer;
 use leaseline::trace::describe::short_duration;
 use yew::prelude::*;
@@ -104,16 +104,16 @@ fn check_scope(app: &App, answer: Option<Answer>) -> String {
         }
     };
     let needs = app.scenario().needs;
-    let need = |metric: Metric| {
+    let need = |metric: AvailabilityMetric| {
         let time = short_duration(metric.need(&needs)?);
         Some(match metric {
-            Metric::Failover => format!("failover within {time}"),
-            Metric::CleanFailover => format!("failover within {time} of a shutdown"),
-            Metric::OutageTolerance => format!("surviving an outage of {time}"),
+            AvailabilityMetric::Failover => format!("failover within {time}"),
+            AvailabilityMetric::CleanFailover => format!("failover within {time} of a shutdown"),
+            AvailabilityMetric::OutageTolerance => format!("surviving an outage of {time}"),
             _ => format!("surviving a pause of {time}"),
         })
     };
-    let needs: Vec<_> = Metric::ALL.into_iter().filter_map(need).collect();
+    let needs: Vec<_> = AvailabilityMetric::ALL.into_iter().filter_map(need).collect();
     let scope = match (needs.is_empty(), answer) {
         (false, _) => Some(format!(
             "The check fails unless the design meets your needs: {}.",

@@ -1,6 +1,6 @@
 //! The Share and Embed dialogs.
 
-use crate::app::snippet::{LESSON_HEIGHT, LinkTarget, Snippet, height_for};
+use crate::app::share::snippet::{LESSON_HEIGHT, LinkTarget, Snippet, height_for};
 use crate::app::{App, Command, Embed, OpenLesson, PanelState, Settings, Ui};
 use crate::ui::pending::Pending;
 use crate::ui::teacher::WhenReady;

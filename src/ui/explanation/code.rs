@@ -1,7 +1,7 @@
 //! Pseudocode for the lock service, a client and the storage.
 
 use crate::app::Run;
-use crate::app::code::{Code, code};
+use crate::app::explanation::code::{Code, code};
 use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use yew::prelude::*;

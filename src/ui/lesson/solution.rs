@@ -1,7 +1,7 @@
 //! The button that copies a link to the student's solution.
 
 use crate::app::describe::capitalized;
-use crate::app::snippet::solution_url;
+use crate::app::share::snippet::solution_url;
 use crate::app::{App, OpenLesson, TaskStatus};
 use crate::ui::dialogs::{copy, select_on_focus};
 use crate::ui::widgets::{Icon, icon};

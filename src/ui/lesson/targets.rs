@@ -5,7 +5,7 @@ use crate::ui::lesson::marks::lane_band;
 use crate::ui::lesson::question::correctness_class;
 use crate::ui::widgets::click;
 use crate::web;
-use leaseline::scenario::Answer;
+use leaseline::scenario::TaskAnswer;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::trace::RunInfo;
 use leaseline_draw::view::{Area, Point, Px, Scene, px};
@@ -21,7 +21,7 @@ const PIN_SPACING: Px = px(20);
 #[derive(Clone, PartialEq)]
 pub(super) struct AnswerTarget {
     index: usize,
-    answer: Answer,
+    answer: TaskAnswer,
     is_chosen: bool,
 }
 

@@ -1,6 +1,6 @@
 //! Hands the report to someone else: as Markdown, or as a check for continuous integration.
 
-use crate::app::snippet::LinkTarget;
+use crate::app::share::snippet::LinkTarget;
 use crate::app::{App, Card};
 use crate::ui::dialogs::{copy, select_on_focus};
 use crate::ui::shell::PageContext;

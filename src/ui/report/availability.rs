@@ -5,7 +5,7 @@ use crate::app::{App, Command, Edit, describe};
 use crate::ui::dialogs::with_code;
 use crate::ui::shell::ShownReport;
 use crate::ui::widgets::{TimeField, click, time_field};
-use leaseline::analysis::availability::{Figure, Metric, Proposal, Tuning};
+use leaseline::analysis::availability::{AvailabilityMetric, Figure, Proposal, Tuning};
 use leaseline::report::AvailabilityLimits;
 use leaseline::sim::time::Duration;
 use leaseline_draw::Shared;
@@ -73,17 +73,17 @@ fn figure_row(
 
 fn need_field(
     app: &Shared<App>,
-    metric: Metric,
+    metric: AvailabilityMetric,
     need: Option<Duration>,
     dispatch: &Callback<Command>,
 ) -> Html {
     let label = match metric {
         _ if !app.settings.edit => return Html::default(),
-        Metric::Failover => "I need failover after a crash within",
-        Metric::CleanFailover => "I need failover after a shutdown within",
-        Metric::OutageTolerance => "I need to survive an outage of",
-        Metric::PauseTolerance => "I need to survive a pause of",
-        Metric::StuckLock => return Html::default(),
+        AvailabilityMetric::Failover => "I need failover after a crash within",
+        AvailabilityMetric::CleanFailover => "I need failover after a shutdown within",
+        AvailabilityMetric::OutageTolerance => "I need to survive an outage of",
+        AvailabilityMetric::PauseTolerance => "I need to survive a pause of",
+        AvailabilityMetric::StuckLock => return Html::default(),
     };
     let field = TimeField {
         label: label.into(),

@@ -7,7 +7,7 @@ use crate::ui::request::{Reply, use_reply};
 use crate::ui::widgets::{Choice, click, compact_menu, menu};
 use leaseline::Scenario;
 use leaseline::analysis::assessment::design_facts;
-use leaseline::analysis::questionnaire::{Guard, Work};
+use leaseline::analysis::questionnaire::{TargetCheck, Work};
 use leaseline::scenario::PresetSetting;
 use leaseline::sim::setting::Keyword as _;
 use leaseline_draw::Shared;
@@ -261,7 +261,7 @@ impl Fields {
         let choices = guards
             .map(|guard| Choice::new(guard.keyword(), describe::capitalized(&guard.label(system))));
         let choose = self.on_value(|form, keyword| {
-            form.chosen_guard = Guard::from_keyword(&keyword).unwrap_or(Guard::None);
+            form.chosen_guard = TargetCheck::from_keyword(&keyword).unwrap_or(TargetCheck::None);
         });
         html! {
             <fieldset>

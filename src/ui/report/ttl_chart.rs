@@ -5,7 +5,9 @@ use crate::ui::RELOAD_ADVICE;
 use crate::ui::request::{Reply, use_reply};
 use crate::ui::widgets::on_toggle;
 use leaseline::Scenario;
-use leaseline::analysis::availability::{Design, Figure, Metric, TtlPoint, Value};
+use leaseline::analysis::availability::{
+    AvailabilityMetric, Design, Figure, FigureValue, TtlPoint,
+};
 use leaseline::sim::time::Duration;
 use leaseline_worker::{WorkerRequest, WorkerResponse};
 use std::rc::Rc;
@@ -46,11 +48,15 @@ fn TtlChart(TtlChartProps { scenario, ttl }: &TtlChartProps) -> Html {
 
 /// Renders a bar chart with one scale. The markup is a table, which screen readers can navigate.
 fn bars(points: &[TtlPoint], current: Duration) -> Html {
-    let metrics = [Metric::Failover, Metric::OutageTolerance, Metric::PauseTolerance];
+    let metrics = [
+        AvailabilityMetric::Failover,
+        AvailabilityMetric::OutageTolerance,
+        AvailabilityMetric::PauseTolerance,
+    ];
     let values = |point: &TtlPoint| [point.failover, point.outage_tolerance, point.pause_tolerance];
     let longest = points.iter().flat_map(values).filter_map(|value| value.duration()).max();
     let scale = longest.unwrap_or_default().micros().max(1);
-    let cell = |(metric, value): (Metric, Value)| {
+    let cell = |(metric, value): (AvailabilityMetric, FigureValue)| {
         let figure = Figure {
             metric,
             value,

@@ -2,7 +2,7 @@
 
 use anyhow::{Context as _, Result, bail};
 use leaseline::analysis::assessment::Detail;
-use leaseline::analysis::availability::{Design, Metric};
+use leaseline::analysis::availability::{AvailabilityMetric, Design};
 use leaseline::analysis::explore::Rating;
 use leaseline::run::compile;
 use leaseline::scenario::{Action, Fault, PauseStart, Step};
@@ -41,7 +41,7 @@ pub fn scenario_and_title(behavior: &Behavior) -> Result<(Value, String)> {
             (adapt_pauses(remedy.scenario, margin)?, title.replace("{remedy}", &remedy.title))
         }
         Replay::Failover => {
-            let figure = Design::of(&design)?.figure(Metric::Failover);
+            let figure = Design::of(&design)?.figure(AvailabilityMetric::Failover);
             let title = title.replace("{predicted}", &figure.text());
             let mut schedule = figure.schedule.context("the failover time has no schedule")?;
             let crashes_at = adapt_failover(&mut schedule, jitter)?;

@@ -7,7 +7,7 @@ use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use hand_written::HandWritten;
 use leaseline::check::Monitors;
 use leaseline::run::{Plan, Simulator, compile};
-use leaseline::sim::kernel::{Observer, Record, RecordKind};
+use leaseline::sim::kernel::{KernelRecord, KernelRecordKind, Observer};
 use leaseline::sim::protocol::{Note, Outcome, Payload};
 use leaseline::trace::Trace;
 use leaseline::{Document, Options};
@@ -24,8 +24,8 @@ struct Decisions {
 }
 
 impl Observer<Payload, Note> for Decisions {
-    fn observe(&mut self, record: &Record<Payload, Note>) {
-        if let RecordKind::Note { note: Note::Decided(decision), .. } = record.kind {
+    fn observe(&mut self, record: &KernelRecord<Payload, Note>) {
+        if let KernelRecordKind::Note { note: Note::Decided(decision), .. } = record.kind {
             match decision.outcome {
                 Outcome::Rejected => self.rejected_count += 1,
                 _ => self.accepted_count += 1,

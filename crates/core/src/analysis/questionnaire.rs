@@ -2,7 +2,7 @@
 
 use crate::analysis::explore::{Explorer, Options, without_faults};
 use crate::check::Verdict;
-use crate::model::resource::{Check, Kind};
+use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::System;
 use crate::report::{Answer, AvailabilityLimits};
 use crate::run::Run;
@@ -28,7 +28,7 @@ pub struct Questionnaire {
     /// The time that the work takes.
     pub duration: Duration,
     /// The check that the target of the work applies.
-    pub guard: Guard,
+    pub guard: TargetCheck,
 }
 
 keyword_enums! {
@@ -45,7 +45,7 @@ keyword_enums! {
     }
 
     /// The check that the target of the work applies.
-    pub enum Guard {
+    pub enum TargetCheck {
         /// No check.
         None = "none",
         /// The lock service's best fencing token, on writes.
@@ -73,7 +73,7 @@ impl Work {
     }
 }
 
-impl Guard {
+impl TargetCheck {
     /// Returns the checks that are possible with a lock service and a kind of work, whether or not
     /// they help.
     pub fn choices(system: System, work: Work) -> Vec<Self> {
@@ -134,7 +134,7 @@ impl Questionnaire {
         let work = match scenario.resources.first() {
             None => Work::Failover,
             Some(resource) if resource.initial.is_some() => Work::Update,
-            Some(resource) if resource.kind == Some(Kind::Effects) => Work::Effect,
+            Some(resource) if resource.kind == Some(ResourceKind::Effects) => Work::Effect,
             Some(_) => Work::Overwrite,
         };
         let Service { system, ttl, .. } = scenario.service;
@@ -143,10 +143,11 @@ impl Questionnaire {
             None => Service { system, ttl, ..Service::default() },
         };
         // A fix can make the lock service's own check stricter than it is by default.
-        let mut strict = Self { service: service.clone(), work, duration, guard: Guard::LockKey };
+        let mut strict =
+            Self { service: service.clone(), work, duration, guard: TargetCheck::LockKey };
         let has_strict_check = strict.service.configure(system.vocabulary.own_store_settings);
         let wanted = bare_design(scenario);
-        Guard::choices(system, work)
+        TargetCheck::choices(system, work)
             .into_iter()
             .map(|guard| Self { service: service.clone(), work, duration, guard })
             .chain(has_strict_check.then_some(strict))
@@ -161,7 +162,7 @@ impl Questionnaire {
     /// Fails if the modified design is invalid.
     pub(crate) fn refit(&self, mut design: Scenario) -> Result<Scenario, Errors> {
         let is_computed = |step: &Step| matches!(&step.action, Action::Write(write) if write.depends_on_read == Some(true));
-        let update = Self { work: Work::Update, guard: Guard::Version, ..self.clone() };
+        let update = Self { work: Work::Update, guard: TargetCheck::Version, ..self.clone() };
         let has_version_check = design
             .resources
             .first()
@@ -216,7 +217,7 @@ impl Questionnaire {
     /// Returns these answers with the check that a design's target has, if that is one of the
     /// choices.
     fn with_check_of(&self, design: &Scenario) -> Option<Self> {
-        Guard::choices(self.service.system, self.work)
+        TargetCheck::choices(self.service.system, self.work)
             .into_iter()
             .map(|guard| Self { guard, ..self.clone() })
             .find(|answers| answers.resources() == design.resources)
@@ -268,9 +269,9 @@ impl Questionnaire {
         vec![Resource {
             name: if is_effect { "api" } else { "storage" }.into(),
             check: Some(self.guard.check().into()),
-            kind: Some(if is_effect { Kind::Effects } else { Kind::Register }),
+            kind: Some(if is_effect { ResourceKind::Effects } else { ResourceKind::Register }),
             initial: (self.work == Work::Update).then_some(100),
-            fence_on: (self.guard == Guard::TokenOnReads).then_some(FenceOn::ReadsAndWrites),
+            fence_on: (self.guard == TargetCheck::TokenOnReads).then_some(FenceOn::ReadsAndWrites),
             ..Resource::default()
         }]
     }
@@ -283,13 +284,14 @@ impl Questionnaire {
             Work::Effect => write.value = format!("order {job}"),
             Work::Failover => {}
         }
-        write.idempotency_key = (self.guard == Guard::IdempotencyKey).then(|| format!("job {job}"));
+        write.idempotency_key =
+            (self.guard == TargetCheck::IdempotencyKey).then(|| format!("job {job}"));
         let mut actions = vec![if self.preset().is_some_and(|preset| preset.tries_once) {
             Action::TryAcquire { on_failure: None }
         } else {
             Action::Acquire { retry_every: None, give_up_after: None }
         }];
-        if self.work == Work::Update || self.guard == Guard::Version {
+        if self.work == Work::Update || self.guard == TargetCheck::Version {
             actions.push(Action::Read { from: None, served_by: None });
         }
         actions.push(Action::Work(self.duration));
@@ -365,7 +367,7 @@ fn find_schedule(design: &Scenario) -> Option<Scenario> {
         let blocks_rival = grant_time(&crash.run().ok()?, RIVAL).is_none();
         return if blocks_rival { Some(crash) } else { counterexample(design).or(Some(crash)) };
     }
-    if design.resources.first()?.kind == Some(Kind::Effects) {
+    if design.resources.first()?.kind == Some(ResourceKind::Effects) {
         // The holder crashes before it learns that its request took effect.
         let applied = run.report.history.writes.first().map(|write| write.decided_at);
         schedules.extend(applied.map(|at| with_crash(design, at, Some(SECOND))));

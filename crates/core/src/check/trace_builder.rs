@@ -1,7 +1,7 @@
 //! Handwritten traces for testing monitors and reports without the simulator.
 
 use crate::check::Monitors;
-use crate::model::resource::{Check, Kind};
+use crate::model::resource::{Check, ResourceKind};
 use crate::report::Report;
 use crate::sim::id::{FencingToken, GrantId, KeyId, ProcessId, RecordId, ResourceId, ValueId};
 use crate::sim::kernel::{Label, Thread};
@@ -96,7 +96,7 @@ impl TraceBuilder {
             faults: Vec::new(),
             steps: vec![Vec::new(); 3],
             checks: vec![vec![Check::Token]],
-            kinds: vec![Kind::Log],
+            kinds: vec![ResourceKind::Log],
             numeric: Default::default(),
             effect_verbs: Default::default(),
             additions: Default::default(),

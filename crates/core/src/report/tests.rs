@@ -1,7 +1,7 @@
 //! Tests the report's wording against handwritten traces.
 
 use crate::check::trace_builder::{A, B, STORAGE, TraceBuilder, grant, rejected, write};
-use crate::model::resource::{Check, Kind};
+use crate::model::resource::{Check, ResourceKind};
 use crate::report::Report;
 use crate::sim::id::ValueId;
 use crate::sim::protocol::{Decision, ExitCause, GrantEnd, LossSignal, Note, Outcome, Reason};
@@ -42,7 +42,7 @@ fn register_keeps_the_last_value_and_log_keeps_all() {
     builder.decide(8, Decision { outcome: Outcome::Deduplicated, ..write(A, 1) });
     builder.decide(9, rejected(write(A, 1), Reason::NoToken));
     assert_eq!(data(&builder), ["by A", "by B"]);
-    builder.run_info.kinds = vec![Kind::Register];
+    builder.run_info.kinds = vec![ResourceKind::Register];
     assert_eq!(data(&builder), ["by B"]);
 }
 
@@ -177,7 +177,7 @@ fn the_same_value_accepted_twice_may_be_the_same_effect() {
         "violated: “by A” happened twice. B redid A's work."
     );
     let mut register = run(Check::None);
-    register.run_info.kinds = vec![Kind::Register];
+    register.run_info.kinds = vec![ResourceKind::Register];
     let text = register.report().description();
     assert!(!text.contains("same effect"), "writing it again changes nothing");
 }

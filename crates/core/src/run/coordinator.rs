@@ -11,14 +11,14 @@ use crate::{model::raft, model::service};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Coordinator {
     /// A lock service that grants leases to clients.
-    Lock(service::Settings),
+    Lock(service::ServiceSettings),
     /// A Raft group that elects a leader and replicates a register.
-    Raft(raft::Settings),
+    Raft(raft::GroupSettings),
 }
 
 impl Coordinator {
     /// Returns the settings of the lock service, or `None` for a Raft group.
-    pub const fn lock(&self) -> Option<&service::Settings> {
+    pub const fn lock(&self) -> Option<&service::ServiceSettings> {
         match self {
             Self::Lock(service) => Some(service),
             Self::Raft(_) => None,
@@ -26,7 +26,7 @@ impl Coordinator {
     }
 
     /// Returns the settings of the Raft group, or `None` for a lock service.
-    pub const fn raft(&self) -> Option<&raft::Settings> {
+    pub const fn raft(&self) -> Option<&raft::GroupSettings> {
         match self {
             Self::Lock(_) => None,
             Self::Raft(group) => Some(group),
@@ -52,7 +52,7 @@ impl Coordinator {
 #[derive(Debug, Default)]
 pub(super) struct Nodes {
     service: service::Service,
-    group: raft::Group,
+    group: raft::Replicas,
 }
 
 clone_in_place!(Nodes { service, group });
@@ -106,7 +106,7 @@ impl Nodes {
         self.service.store_changed(now);
     }
 
-    pub(super) const fn group(&self) -> &raft::Group {
+    pub(super) const fn group(&self) -> &raft::Replicas {
         &self.group
     }
 }

@@ -16,9 +16,9 @@ pub struct Plan {
     /// The lock service or Raft group.
     pub coordinator: Coordinator,
     /// The resources, indexed by [`ResourceId`](crate::sim::id::ResourceId).
-    pub resources: Vec<resource::Settings>,
+    pub resources: Vec<resource::ResourceSettings>,
     /// The clients, indexed by [`ProcessId`](crate::sim::id::ProcessId).
-    pub clients: Vec<client::Settings>,
+    pub clients: Vec<client::ClientSettings>,
     /// The longest TTL that any client requests, or `None` if no lease expires.
     pub ttl: Option<Duration>,
     /// Whether the end of the run is an estimate, because the scenario has no `until`.

@@ -1,8 +1,8 @@
 //! The driver that connects the kernel to the state machines of a plan.
 
 use crate::model::client::{Client, Wiring};
-use crate::model::raft::Group;
-use crate::model::resource::{Check, Resource};
+use crate::model::raft::Replicas;
+use crate::model::resource::{Check, ResourceMachine};
 use crate::run::Plan;
 use crate::run::coordinator::Nodes;
 use crate::sim::copy::clone_in_place;
@@ -21,7 +21,7 @@ pub struct Simulator {
     pub(super) kernel: Kernel<Payload>,
     pub(super) clients: Vec<Client>,
     nodes: Nodes,
-    resources: Vec<Resource>,
+    resources: Vec<ResourceMachine>,
     effects: Effects,
     /// The time since which every client has been finished or waiting for the lock, if they all are.
     idle_since: Option<Instant>,
@@ -51,7 +51,7 @@ pub fn simulate(plan: &Plan) -> Trace {
 
 impl Simulator {
     /// Returns the Raft replicas as the last Raft run left them.
-    pub fn group(&self) -> &Group {
+    pub fn group(&self) -> &Replicas {
         self.nodes.group()
     }
 
@@ -136,7 +136,7 @@ impl Simulator {
             self.clients.resize_with(plan.clients.len(), Client::default);
         }
         if self.resources.len() < resource_count {
-            self.resources.resize_with(resource_count, Resource::default);
+            self.resources.resize_with(resource_count, ResourceMachine::default);
         }
         for (resource, settings) in self.resources.iter_mut().zip(&plan.resources) {
             resource.reset(settings);

@@ -6,7 +6,7 @@ use crate::sim::id::{FencingToken, ProcessId};
 use crate::sim::protocol::{
     LeaseOverrides, LeaseSettings, LossDetection, OnDeniedRenewal, OnDoubt, Ttl,
 };
-use crate::sim::setting::{Setting, SettingType as _, Value};
+use crate::sim::setting::{Setting, SettingType as _, SettingValue};
 use crate::sim::time::Duration;
 
 pub(crate) const ELECTION_TIMEOUT: Duration = Duration::from_seconds(1);
@@ -39,10 +39,11 @@ pub(crate) fn service(
     service: &Service,
     first_node: ProcessId,
     node_count: u8,
-) -> service::Settings {
-    let value =
-        |(setting, default): &(Setting, Value)| service.configured(setting.key).unwrap_or(*default);
-    service::Settings {
+) -> service::ServiceSettings {
+    let value = |(setting, default): &(Setting, SettingValue)| {
+        service.configured(setting.key).unwrap_or(*default)
+    };
+    service::ServiceSettings {
         system: service.system,
         first_token: FencingToken(service.first_token.unwrap_or(service.system.first_token)),
         first_node,
@@ -65,12 +66,12 @@ impl Service {
     }
 
     /// Returns the value that the preset gives to a general setting, if any.
-    pub fn preset_value(&self, key: &str) -> Option<Value> {
+    pub fn preset_value(&self, key: &str) -> Option<SettingValue> {
         self.preset.as_ref()?.general_value(key)
     }
 
     /// Returns the value that the scenario or its preset gives to a system-specific setting.
-    pub(crate) fn configured(&self, key: &str) -> Option<Value> {
+    pub(crate) fn configured(&self, key: &str) -> Option<SettingValue> {
         let explicit = self.settings.iter().find(|(other, _)| *other == key);
         explicit.map(|(_, value)| *value).or_else(|| self.preset_value(key))
     }
@@ -81,8 +82,8 @@ impl Service {
         for &(key, keyword) in settings {
             let declared = self.system.settings.iter().find(|(setting, _)| setting.key == key);
             let current = self.configured(key).or(declared.map(|(_, default)| *default));
-            if current != Some(Value::Keyword(keyword)) {
-                self.set_setting(key, Value::Keyword(keyword));
+            if current != Some(SettingValue::Keyword(keyword)) {
+                self.set_setting(key, SettingValue::Keyword(keyword));
                 changed = true;
             }
         }
@@ -114,12 +115,12 @@ impl Service {
     }
 
     /// Returns the settings with defaults filled in, for queries that do not depend on the nodes.
-    pub(crate) fn resolved(&self) -> service::Settings {
+    pub(crate) fn resolved(&self) -> service::ServiceSettings {
         service(self, ProcessId(0), 1)
     }
 
     /// Sets a system-specific setting. The settings stay in the order that parsing gives them.
-    pub(crate) fn set_setting(&mut self, key: &'static str, value: Value) {
+    pub(crate) fn set_setting(&mut self, key: &'static str, value: SettingValue) {
         let declared = self.system.settings;
         let rank = |key: &str| declared.iter().position(|(setting, _)| setting.key == key);
         self.settings.retain(|entry| entry.0 != key);

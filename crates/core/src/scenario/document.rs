@@ -7,7 +7,7 @@ use crate::report::Expectation;
 use crate::scenario::error::Path;
 use crate::scenario::format::{File, VariantKeys, decode};
 use crate::scenario::{
-    Errors, Lesson, Operation, Scenario, json, lesson, patch, upgrade, validate,
+    Errors, Lesson, PatchStep, Scenario, json, lesson, patch, upgrade, validate,
 };
 
 /// The maximum number of variants in a file.
@@ -40,7 +40,7 @@ pub struct Variant {
     /// The title that readers see instead of the name.
     pub title: Option<String>,
     /// The JSON Patch to apply to the base scenario.
-    pub patch: Vec<Operation>,
+    pub patch: Vec<PatchStep>,
     /// The expected outcome.
     pub expect: Option<Expectation>,
     /// The patched scenario.

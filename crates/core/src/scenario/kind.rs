@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::model::resource::{Check, Kind};
+use crate::model::resource::{Check, ResourceKind};
 use crate::scenario::{Action, Scenario, Step, Write};
 
 impl Scenario {
@@ -22,12 +22,12 @@ impl Scenario {
     /// # Panics
     ///
     /// Panics if the scenario has no resource at `index`.
-    pub fn resource_kind(&self, index: usize) -> Kind {
+    pub fn resource_kind(&self, index: usize) -> ResourceKind {
         let resource = &self.resources[index];
         match resource.kind {
-            Some(kind @ (Kind::Register | Kind::Effects)) => return kind,
-            None if resource.initial.is_some() => return Kind::Register,
-            Some(Kind::Log) | None => {}
+            Some(kind @ (ResourceKind::Register | ResourceKind::Effects)) => return kind,
+            None if resource.initial.is_some() => return ResourceKind::Register,
+            Some(ResourceKind::Log) | None => {}
         }
         let mut value_sets = Vec::new();
         let mut has_keys = true;
@@ -52,7 +52,7 @@ impl Scenario {
         });
         let is_one_job = one_client_writes_all && (has_keys || is_external);
         let has_effects = is_one_job || is_external && resource.kind.is_none();
-        if has_effects && !repeats_value { Kind::Effects } else { Kind::Log }
+        if has_effects && !repeats_value { ResourceKind::Effects } else { ResourceKind::Log }
     }
 
     /// Returns the index of the resource that applies `write`. Returns `None` for a Raft group's

@@ -29,8 +29,8 @@ pub use duration::duration as parse_duration;
 pub use error::{Error, ErrorKind, Errors};
 pub use format::{print, schema};
 pub use lesson::{
-    Answer, AnswerStyle, Changes, Claim, Control, Goal, Lesson, LessonStep, Mark, Paragraph, Recap,
-    Span, SwitchOption, Task, ValueRange, ViewMode,
+    AnswerStyle, Changes, Claim, Control, Goal, Lesson, LessonStep, Mark, Paragraph, Recap, Span,
+    SwitchOption, Task, TaskAnswer, ValueRange, ViewMode,
 };
 pub use model::{
     Action, CheckMethod, CheckStep, Client, Clock, ClockStep, Cut, Fault, FenceOn, FollowerStart,
@@ -39,7 +39,7 @@ pub use model::{
 };
 pub(crate) use names::{Names, SERVICE};
 pub use names::{ProcessName, message_client};
-pub use patch::{Op, Operation};
+pub use patch::{PatchOp, PatchStep};
 pub use preset::{Library, Preset, PresetCase, PresetRemedy, PresetRule, PresetSetting};
 pub use program::{step_names, step_path};
 pub use timestamp::Timestamp;

@@ -24,8 +24,8 @@ const TOO_LARGE: &str = "makes the scenario too large or too deep";
 const DOCUMENT_KEYS: [&str; 3] = ["variants", "expect", "lesson"];
 
 keyword_enums! {
-    /// The kind of an [`Operation`].
-    pub enum Op {
+    /// The kind of an [`PatchStep`].
+    pub enum PatchOp {
         /// Inserts a value.
         Add = "add",
         /// Removes the target.
@@ -44,9 +44,9 @@ keyword_enums! {
 /// One operation of a JSON Patch. Unknown keys are ignored, as RFC 6902 requires.
 // `PatchOperation` could be deserialized directly, but its errors lack a path and name Rust types.
 #[derive(Clone, Debug, PartialEq, Deserialize, JsonSchema)]
-pub struct Operation {
+pub struct PatchStep {
     /// The kind of operation.
-    pub op: Op,
+    pub op: PatchOp,
     /// A JSON Pointer to the target.
     pub path: String,
     /// For `move` and `copy`, a JSON Pointer to the source.
@@ -55,7 +55,7 @@ pub struct Operation {
     pub value: Option<Value>,
 }
 
-impl Operation {
+impl PatchStep {
     fn compile(&self, location: &Path<'_>) -> Result<PatchOperation, Errors> {
         let missing = |key| Errors::single(location.key(key), "is missing");
         let pointer = |key, text: &str| {
@@ -69,12 +69,12 @@ impl Operation {
         let from = || pointer("from", self.from.as_ref().ok_or_else(|| missing("from"))?);
         let value = || self.value.clone().ok_or_else(|| missing("value"));
         Ok(match self.op {
-            Op::Add => PatchOperation::Add(AddOperation { path, value: value()? }),
-            Op::Remove => PatchOperation::Remove(RemoveOperation { path }),
-            Op::Replace => PatchOperation::Replace(ReplaceOperation { path, value: value()? }),
-            Op::Move => PatchOperation::Move(MoveOperation { path, from: from()? }),
-            Op::Copy => PatchOperation::Copy(CopyOperation { path, from: from()? }),
-            Op::Test => PatchOperation::Test(TestOperation { path, value: value()? }),
+            PatchOp::Add => PatchOperation::Add(AddOperation { path, value: value()? }),
+            PatchOp::Remove => PatchOperation::Remove(RemoveOperation { path }),
+            PatchOp::Replace => PatchOperation::Replace(ReplaceOperation { path, value: value()? }),
+            PatchOp::Move => PatchOperation::Move(MoveOperation { path, from: from()? }),
+            PatchOp::Copy => PatchOperation::Copy(CopyOperation { path, from: from()? }),
+            PatchOp::Test => PatchOperation::Test(TestOperation { path, value: value()? }),
         })
     }
 
@@ -101,7 +101,7 @@ impl Operation {
     /// Returns the size of the inserted value, or `None` if it would nest too deeply.
     fn cost(&self, scenario: &Value) -> Option<usize> {
         let inserted = match self.op {
-            Op::Move | Op::Copy => scenario.pointer(self.source()),
+            PatchOp::Move | PatchOp::Copy => scenario.pointer(self.source()),
             _ => self.value.as_ref(),
         };
         let depth = MAX_DEPTH.saturating_sub(self.path.matches('/').count());
@@ -119,7 +119,7 @@ impl Operation {
                 format!("cannot move {} into itself", quoted(from))
             }
             PatchErrorKind::InvalidFromPointer => not_found(scenario, from),
-            _ if matches!(self.op, Op::Add | Op::Replace) => {
+            _ if matches!(self.op, PatchOp::Add | PatchOp::Replace) => {
                 format!("{}; use \"add\" with this path to create it", not_found(scenario, path))
             }
             _ => not_found(scenario, path),
@@ -136,7 +136,7 @@ fn not_found(scenario: &Value, path: &str) -> String {
 
 /// Checks that a patch is well formed. Errors are reported under `location`.
 pub(super) fn compile(
-    patch: &[Operation],
+    patch: &[PatchStep],
     location: &Path<'_>,
 ) -> Result<Vec<PatchOperation>, Errors> {
     if patch.len() > MAX_OPERATIONS {
@@ -150,7 +150,7 @@ pub(super) fn compile(
 /// Applies a patch to `file`, after stripping its variants, expectation and lesson.
 pub(super) fn apply(
     file: &Value,
-    patch: &[Operation],
+    patch: &[PatchStep],
     location: &Path<'_>,
 ) -> Result<Value, Errors> {
     let entries = file.as_object().into_iter().flatten();

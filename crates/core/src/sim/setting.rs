@@ -13,14 +13,14 @@ pub struct Setting {
     /// The key in a scenario file.
     pub key: &'static str,
     /// The allowed values.
-    pub kind: Kind,
+    pub kind: SettingKind,
     /// The help text, in Markdown.
     pub description: &'static str,
 }
 
 /// The type and allowed values of a setting.
 #[derive(Clone, Copy, Debug)]
-pub enum Kind {
+pub enum SettingKind {
     /// A duration.
     Duration {
         /// Whether zero is allowed.
@@ -36,7 +36,7 @@ pub enum Kind {
 
 /// The value of a setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Value {
+pub enum SettingValue {
     /// A duration.
     Duration(Duration),
     /// The keyword "never".
@@ -48,7 +48,7 @@ pub enum Value {
 }
 
 /// Formats the value as in scenario files.
-impl fmt::Display for Value {
+impl fmt::Display for SettingValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Duration(duration) => duration.fmt(f),
@@ -59,7 +59,7 @@ impl fmt::Display for Value {
     }
 }
 
-impl Kind {
+impl SettingKind {
     /// A duration greater than zero.
     pub(crate) const POSITIVE: Self = Self::Duration { allow_zero: false, allow_never: false };
     /// A duration that may be zero.
@@ -122,36 +122,36 @@ macro_rules! keyword_enums {
 }
 pub use keyword_enums;
 
-/// A Rust type that converts to and from a setting's [`Value`].
+/// A Rust type that converts to and from a setting's [`SettingValue`].
 pub trait SettingType: Sized {
     /// Converts `self` to a value.
-    fn to_value(self) -> Value;
+    fn to_value(self) -> SettingValue;
 
     /// Converts from a value, or returns `None` if it does not fit this type.
-    fn from_value(value: Value) -> Option<Self>;
+    fn from_value(value: SettingValue) -> Option<Self>;
 }
 
 impl<T: Keyword> SettingType for T {
-    fn to_value(self) -> Value {
-        Value::Keyword(self.as_keyword())
+    fn to_value(self) -> SettingValue {
+        SettingValue::Keyword(self.as_keyword())
     }
 
-    fn from_value(value: Value) -> Option<Self> {
+    fn from_value(value: SettingValue) -> Option<Self> {
         match value {
-            Value::Keyword(keyword) => Self::from_keyword(keyword),
+            SettingValue::Keyword(keyword) => Self::from_keyword(keyword),
             _ => None,
         }
     }
 }
 
 impl SettingType for Duration {
-    fn to_value(self) -> Value {
-        Value::Duration(self)
+    fn to_value(self) -> SettingValue {
+        SettingValue::Duration(self)
     }
 
-    fn from_value(value: Value) -> Option<Self> {
+    fn from_value(value: SettingValue) -> Option<Self> {
         match value {
-            Value::Duration(duration) => Some(duration),
+            SettingValue::Duration(duration) => Some(duration),
             _ => None,
         }
     }
@@ -159,27 +159,27 @@ impl SettingType for Duration {
 
 /// `None` represents "never".
 impl SettingType for Option<Duration> {
-    fn to_value(self) -> Value {
-        self.map_or(Value::Never, Value::Duration)
+    fn to_value(self) -> SettingValue {
+        self.map_or(SettingValue::Never, SettingValue::Duration)
     }
 
-    fn from_value(value: Value) -> Option<Self> {
+    fn from_value(value: SettingValue) -> Option<Self> {
         match value {
-            Value::Duration(duration) => Some(Some(duration)),
-            Value::Never => Some(None),
+            SettingValue::Duration(duration) => Some(Some(duration)),
+            SettingValue::Never => Some(None),
             _ => None,
         }
     }
 }
 
 impl SettingType for u16 {
-    fn to_value(self) -> Value {
-        Value::Number(self.into())
+    fn to_value(self) -> SettingValue {
+        SettingValue::Number(self.into())
     }
 
-    fn from_value(value: Value) -> Option<Self> {
+    fn from_value(value: SettingValue) -> Option<Self> {
         match value {
-            Value::Number(number) => Self::try_from(number).ok(),
+            SettingValue::Number(number) => Self::try_from(number).ok(),
             _ => None,
         }
     }

@@ -13,16 +13,16 @@ pub use listing::listing;
 
 use std::collections::BTreeMap;
 
-use crate::model::resource::{Check, Kind, Numeric};
+use crate::model::resource::{Check, Numeric, ResourceKind};
 use crate::sim::id::{KeyId, ProcessId, RecordId, ResourceId, ValueId};
 use crate::sim::kernel::{self, Observer, Thread};
 use crate::sim::protocol::{ErrorNames, Note, Payload, ReadMode};
 use crate::sim::time::{Duration, Instant, TimeRange};
 
 /// A kernel record with Leaseline's payload and note types.
-pub type Record = kernel::Record<Payload, Note>;
+pub type Record = kernel::KernelRecord<Payload, Note>;
 /// The event in a [`Record`].
-pub type RecordKind = kernel::RecordKind<Payload, Note>;
+pub type RecordKind = kernel::KernelRecordKind<Payload, Note>;
 
 /// The static metadata of a run: its processes, and the tables that records index into.
 ///
@@ -50,7 +50,7 @@ pub struct RunInfo {
     /// The checks of each resource, in order. Every resource has at least one check.
     pub checks: Vec<Vec<Check>>,
     /// The kind of each resource.
-    pub kinds: Vec<Kind>,
+    pub kinds: Vec<ResourceKind>,
     /// The registers that hold a number.
     pub(crate) numeric: BTreeMap<ProcessId, Numeric>,
     /// The verb for each resource's effects, such as "charged". It comes from the `unit` key.
@@ -267,12 +267,12 @@ impl RunInfo {
 
     /// Returns whether a resource keeps only the last value written.
     pub fn keeps_one_value(&self, resource: ProcessId) -> bool {
-        self.kinds[self.resource_index(resource)] == Kind::Register
+        self.kinds[self.resource_index(resource)] == ResourceKind::Register
     }
 
     /// Returns whether each write to a resource is an effect that must happen at most once.
     pub fn has_effects(&self, resource: ProcessId) -> bool {
-        self.kinds[self.resource_index(resource)] == Kind::Effects
+        self.kinds[self.resource_index(resource)] == ResourceKind::Effects
     }
 
     /// Returns the word for an applied effect of a resource, such as "charged".

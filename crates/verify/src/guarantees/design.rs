@@ -10,7 +10,7 @@ use leaseline::model::client::{Else, TokenChoice, WriteElse};
 use leaseline::model::service::System;
 use leaseline::scenario::FenceOn;
 use leaseline::sim::protocol::{LeaseOverrides, Outcome, ReadMode, SafetyRule};
-use leaseline::sim::setting::{Keyword, Kind, Setting};
+use leaseline::sim::setting::{Keyword, Setting, SettingKind};
 use leaseline::{Check, Document, Scenario};
 use serde_json::{Value, json};
 
@@ -354,7 +354,9 @@ impl Generator {
             0..=4 => checks.insert(self.rng.usize(..=checks.len()), json!(self.keyword::<Check>())),
             5 => drop(checks.remove(self.rng.usize(..checks.len()))),
             6 => resource["fence_on"] = json!(self.keyword::<FenceOn>()),
-            7 => resource["kind"] = json!(self.keyword::<leaseline::model::resource::Kind>()),
+            7 => {
+                resource["kind"] = json!(self.keyword::<leaseline::model::resource::ResourceKind>())
+            }
             8 => resource["highest_token"] = json!(self.rng.u8(..3)),
             _ => resource["retention"] = json!(self.duration()),
         }
@@ -389,10 +391,12 @@ impl Generator {
 
     fn setting_value(&mut self, setting: &Setting) -> Value {
         match setting.kind {
-            Kind::Keyword(keywords) => json!(pick(&mut self.rng, &keywords())),
-            Kind::Number(_) => json!(self.rng.u8(..3)),
-            Kind::Duration { allow_never: true, .. } if one_in(&mut self.rng, 4) => json!("never"),
-            Kind::Duration { .. } => json!(self.duration()),
+            SettingKind::Keyword(keywords) => json!(pick(&mut self.rng, &keywords())),
+            SettingKind::Number(_) => json!(self.rng.u8(..3)),
+            SettingKind::Duration { allow_never: true, .. } if one_in(&mut self.rng, 4) => {
+                json!("never")
+            }
+            SettingKind::Duration { .. } => json!(self.duration()),
         }
     }
 

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use leaseline::model::client::OpKind;
-use leaseline::model::resource::Kind;
+use leaseline::model::resource::ResourceKind;
 use leaseline::run::Plan;
 use leaseline::sim::id::{KeyId, ProcessId};
 use leaseline::sim::kernel::Observer;
@@ -77,7 +77,7 @@ impl Oracle {
                 let is_blind = write.computed_from.is_none();
                 let is_old =
                     write.grant.is_some() && earlier.iter().any(|other| other.grant > write.grant);
-                if kind != Kind::Effects && is_blind && is_old {
+                if kind != ResourceKind::Effects && is_blind && is_old {
                     damage.insert(Damage::OldData);
                 }
                 if misses_other_client(write, earlier) {
@@ -133,14 +133,18 @@ fn misses_other_client(write: &Decision, earlier: &[Decision]) -> bool {
     })
 }
 
-fn is_same_operation(kind: Kind, coarse_keys: &BTreeSet<KeyId>, [a, b]: [&Decision; 2]) -> bool {
+fn is_same_operation(
+    kind: ResourceKind,
+    coarse_keys: &BTreeSet<KeyId>,
+    [a, b]: [&Decision; 2],
+) -> bool {
     let has_same_value = a.value == b.value;
     let shared_key = a.key.filter(|_| a.key == b.key);
     let is_same_job = shared_key.is_some_and(|key| has_same_value || !coarse_keys.contains(&key));
     match kind {
-        Kind::Register => false,
-        Kind::Log => is_same_job,
-        Kind::Effects => is_same_job || has_same_value,
+        ResourceKind::Register => false,
+        ResourceKind::Log => is_same_job,
+        ResourceKind::Effects => is_same_job || has_same_value,
     }
 }
 

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use leaseline::Verdict;
 use leaseline::analysis::assessment::{DesignReport, Detail, Fix, MAX_FIXES, Question};
-use leaseline::analysis::availability::{Design, Metric, Tuning, Value};
+use leaseline::analysis::availability::{AvailabilityMetric, Design, FigureValue, Tuning};
 use leaseline::analysis::explore::{Budget, Options, Rating};
-use leaseline::analysis::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::course::gallery::gallery_entry;
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::{Document, Library, Preset, Scenario, parse_duration};
@@ -36,7 +36,12 @@ fn answers(lock: &str, work: Work, takes: &str) -> Questionnaire {
     for (name, value) in words.filter_map(|word| word.split_once('=')) {
         library.set(name, value).expect("a valid setting");
     }
-    Questionnaire { service: library.into(), work, duration: duration(takes), guard: Guard::None }
+    Questionnaire {
+        service: library.into(),
+        work,
+        duration: duration(takes),
+        guard: TargetCheck::None,
+    }
 }
 
 fn text(report: &DesignReport) -> String {
@@ -52,7 +57,7 @@ struct Reporter {
     lock: &'static str,
     work: Work,
     takes: &'static str,
-    need: Option<(Metric, &'static str)>,
+    need: Option<(AvailabilityMetric, &'static str)>,
     /// Words that one of the two cards must contain.
     problem: &'static str,
     /// Words that the proposed settings or one of the fixes must contain.
@@ -65,28 +70,28 @@ const FAILOVER_ONLY: Reporter =
 const REPORTERS: [Reporter; 8] = [
     Reporter {
         lock: "controller-runtime",
-        need: Some((Metric::OutageTolerance, "20s")),
+        need: Some((AvailabilityMetric::OutageTolerance, "20s")),
         problem: "Survives an outage of only 6.7 s",
         fix: "RenewDeadline",
         ..FAILOVER_ONLY
     },
     Reporter {
         lock: "controller-runtime LeaseDuration=137s RenewDeadline=107s RetryPeriod=26s",
-        need: Some((Metric::CleanFailover, "60s")),
+        need: Some((AvailabilityMetric::CleanFailover, "60s")),
         problem: "Failover after a shutdown takes",
         fix: "LeaderElectionReleaseOnCancel=true",
         ..FAILOVER_ONLY
     },
     Reporter {
         lock: "patroni ttl=120 loop_wait=20 retry_timeout=10",
-        need: Some((Metric::OutageTolerance, "40s")),
+        need: Some((AvailabilityMetric::OutageTolerance, "40s")),
         problem: "retry_timeout",
         fix: "Set `retry_timeout=",
         ..FAILOVER_ONLY
     },
     Reporter {
         lock: "consul-session",
-        need: Some((Metric::Failover, "35s")),
+        need: Some((AvailabilityMetric::Failover, "35s")),
         problem: "LockDelay",
         fix: "Set `",
         ..FAILOVER_ONLY
@@ -181,7 +186,8 @@ fn the_report_ignores_pauses_but_not_a_fault_that_breaks_an_assumption() {
 #[test]
 fn a_lock_that_can_stick_belongs_to_the_second_answer() {
     for lock in ["redis-py", "azure-storage-blob", "terraform-s3", "psycopg"] {
-        let answers = Questionnaire { guard: Guard::Version, ..answers(lock, Work::Update, "4s") };
+        let answers =
+            Questionnaire { guard: TargetCheck::Version, ..answers(lock, Work::Update, "4s") };
         let [safety, availability] = assess(&answers.design().unwrap()).cards();
         assert_eq!(safety.title, "Protected", "{lock}");
         assert_eq!(availability.title, "The lock can get stuck", "{lock}");
@@ -231,7 +237,7 @@ fn check_fix(design: &Scenario, fix: &Fix) {
     if effect.starts_with("Protects the data") {
         assert!(is_covered && run.report.verdict != Verdict::Violated, "{context}");
     } else if effect.starts_with("The lock cannot get stuck") {
-        assert_eq!(figure(Metric::StuckLock).value, Value::No, "{context}");
+        assert_eq!(figure(AvailabilityMetric::StuckLock).value, FigureValue::No, "{context}");
     } else if effect.starts_with("The lease then lasts") {
         assert_eq!(run.report.verdict, Verdict::Safe, "{context}");
         assert_eq!(run.report.metrics.late_writes_accepted, 0, "{context}");
@@ -241,9 +247,15 @@ fn check_fix(design: &Scenario, fix: &Fix) {
         let mut writes = run.report.history.writes.iter();
         assert!(writes.all(|write| write.outcome == Outcome::Accepted), "{context}");
     } else if effect.starts_with("The holder then survives") {
-        assert!(effect.contains(&plain(&figure(Metric::OutageTolerance).text())), "{context}");
+        assert!(
+            effect.contains(&plain(&figure(AvailabilityMetric::OutageTolerance).text())),
+            "{context}"
+        );
     } else if effect.starts_with("Failover after a shutdown") {
-        assert!(effect.contains(&plain(&figure(Metric::CleanFailover).text())), "{context}");
+        assert!(
+            effect.contains(&plain(&figure(AvailabilityMetric::CleanFailover).text())),
+            "{context}"
+        );
     } else {
         panic!("{context}: nothing checks the claim {effect:?}");
     }
@@ -269,7 +281,10 @@ fn check_reports(designs: impl Iterator<Item = Questionnaire>) -> String {
         let report = assess(&design);
         let advice = report.advice.as_ref().expect("a finished report");
         assert!(advice.fixes.len() <= MAX_FIXES && text(&report).lines().count() <= MAX_LINES);
-        assert!(report.figures.iter().all(|figure| figure.value != Value::NotKnown), "{answers:?}");
+        assert!(
+            report.figures.iter().all(|figure| figure.value != FigureValue::NotKnown),
+            "{answers:?}"
+        );
         let leads_with_availability = report.cards()[0].question == Question::Availability;
         assert_eq!(leads_with_availability, answers.work == Work::Failover, "{answers:?}");
         let has_problem = report.cards().iter().any(|card| card.is_bad);
@@ -288,7 +303,7 @@ fn check_reports(designs: impl Iterator<Item = Questionnaire>) -> String {
                 && fix.scenario.clients[0].lease == design.clients[0].lease;
             let is_described = Questionnaire::describing(&fix.scenario).is_some();
             assert!(
-                is_described || !is_simple || answers.guard != Guard::None,
+                is_described || !is_simple || answers.guard != TargetCheck::None,
                 "{answers:?}: {}",
                 fix.title
             );
@@ -309,7 +324,7 @@ fn check_reports(designs: impl Iterator<Item = Questionnaire>) -> String {
 
 fn every_preset_and_check(work: Work) -> impl Iterator<Item = Questionnaire> {
     Preset::all().iter().flat_map(move |preset| {
-        let guards = Guard::choices(preset.system, work).into_iter();
+        let guards = TargetCheck::choices(preset.system, work).into_iter();
         guards.map(move |guard| Questionnaire { guard, ..answers(&preset.name, work, "4s") })
     })
 }

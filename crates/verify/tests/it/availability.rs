@@ -1,6 +1,6 @@
 //! Checks the availability figures against plain sweeps that share no code with their search.
 
-use leaseline::analysis::availability::{Design, Figure, Metric, Value};
+use leaseline::analysis::availability::{AvailabilityMetric, Design, Figure, FigureValue};
 use leaseline::model::service::System;
 use leaseline::run::{compile, simulate};
 use leaseline::scenario::{Preset, parse_duration, print};
@@ -55,7 +55,7 @@ fn design(file: &Json) -> Design {
     Design::of(&parse(file)).expect("a valid scenario")
 }
 
-fn millis(file: &Json, metric: Metric) -> u64 {
+fn millis(file: &Json, metric: AvailabilityMetric) -> u64 {
     design(file).figure(metric).value.duration().expect("a time").micros() / 1000
 }
 
@@ -136,11 +136,15 @@ fn phases(file: &Json) -> Vec<(Json, Duration)> {
 #[test]
 fn the_holder_survives_each_tolerance_at_every_phase_and_fails_just_above_it() {
     for file in designs() {
-        for metric in [Metric::OutageTolerance, Metric::PauseTolerance] {
+        for metric in [AvailabilityMetric::OutageTolerance, AvailabilityMetric::PauseTolerance] {
             let figure = design(&file).figure(metric);
             let worst = schedule(&figure);
-            let Value::Time(time) = figure.value else {
-                assert_eq!((figure.value, events(&worst).loss), (Value::Unlimited, None), "{file}");
+            let FigureValue::Time(time) = figure.value else {
+                assert_eq!(
+                    (figure.value, events(&worst).loss),
+                    (FigureValue::Unlimited, None),
+                    "{file}"
+                );
                 continue;
             };
             let plan = compile(&worst).expect("a valid schedule").plan;
@@ -154,10 +158,12 @@ fn the_holder_survives_each_tolerance_at_every_phase_and_fails_just_above_it() {
             for (mut file, at) in phases(&file).into_iter().filter(|_| time > Duration::ZERO) {
                 let pauses = json!([{ "at": at, "for": time }]);
                 match (metric, file["group"].is_object()) {
-                    (Metric::PauseTolerance, true) => {
+                    (AvailabilityMetric::PauseTolerance, true) => {
                         file["group"]["replicas"][0]["pauses"] = pauses
                     }
-                    (Metric::PauseTolerance, false) => file["clients"][0]["pauses"] = pauses,
+                    (AvailabilityMetric::PauseTolerance, false) => {
+                        file["clients"][0]["pauses"] = pauses
+                    }
                     (_, is_group) => {
                         let cut = if is_group { "A" } else { "service" };
                         file["faults"] = json!([{ "at": at, "for": time, "partition": cut }]);
@@ -173,8 +179,8 @@ fn the_holder_survives_each_tolerance_at_every_phase_and_fails_just_above_it() {
 fn a_holder_that_exceeds_its_work_limit_tolerates_nothing() {
     let mut file = lock(&json!({ "system": "kafka-group" }), &json!({}));
     file["clients"][0]["steps"][1] = json!({ "work": "6m" });
-    let figure = design(&file).figure(Metric::PauseTolerance);
-    assert_eq!(figure.value, Value::Never);
+    let figure = design(&file).figure(AvailabilityMetric::PauseTolerance);
+    assert_eq!(figure.value, FigureValue::Never);
     assert!(events(&schedule(&figure)).loss.is_some());
 }
 
@@ -185,14 +191,14 @@ fn each_failover_time_is_reached_but_never_exceeded() {
         Some(takeover?.since(stop?))
     };
     for file in designs() {
-        for metric in [Metric::Failover, Metric::CleanFailover] {
+        for metric in [AvailabilityMetric::Failover, AvailabilityMetric::CleanFailover] {
             let figure = design(&file).figure(metric);
             let reached = failover(&schedule(&figure));
             let rounded = reached.map(|time| Duration::from_millis(time.micros().div_ceil(1000)));
             assert_eq!(rounded, figure.value.duration(), "{metric:?} {file}");
-            let Value::Time(bound) = figure.value else { continue };
+            let FigureValue::Time(bound) = figure.value else { continue };
             for (mut file, at) in phases(&file) {
-                if metric == Metric::Failover {
+                if metric == AvailabilityMetric::Failover {
                     file["faults"] = json!([{ "at": at, "crash": { "process": "A" } }]);
                 } else if file["group"].is_object() {
                     file["group"]["transfers"] = json!([{ "at": at, "from": "A", "to": "B" }]);
@@ -214,7 +220,7 @@ fn each_failover_time_is_reached_but_never_exceeded() {
 fn the_kubernetes_failover_bound_covers_the_measured_times() {
     // A real API server took 15.7 s to 21.0 s. The bound is the lease plus two intervals of 4.4 s.
     let file = lock(&json!({ "system": "kubernetes" }), &json!({}));
-    assert_eq!(millis(&file, Metric::Failover) / 100, 238);
+    assert_eq!(millis(&file, AvailabilityMetric::Failover) / 100, 238);
 }
 
 #[test]
@@ -226,8 +232,10 @@ fn the_openshift_tolerance_depends_on_the_deadline_and_the_request_timeout() {
             "ttl": "137s", "renew_deadline": "107s", "renew_every": "26s", "retry_every": "26s",
             "counted_from": counted_from, "request_timeout": timeout, "transport": "datagram"
         });
-        let found =
-            millis(&lock(&json!({ "system": "kubernetes" }), &lease), Metric::OutageTolerance);
+        let found = millis(
+            &lock(&json!({ "system": "kubernetes" }), &lease),
+            AvailabilityMetric::OutageTolerance,
+        );
         assert!(found.abs_diff(expected) < 5, "{found} with {lease}");
     }
 }
@@ -237,9 +245,9 @@ fn the_client_go_preset_has_the_documented_figures() {
     let tenths =
         |preset, metric| millis(&lock(&json!({ "preset": preset }), &json!({})), metric) / 100;
     let openshift = json!({ "name": "client-go", "LeaseDuration": 137, "RenewDeadline": 107, "RetryPeriod": 26 });
-    assert_eq!(tenths(openshift, Metric::OutageTolerance), 803);
-    assert_eq!(tenths(json!("client-go"), Metric::OutageTolerance), 67);
-    assert_eq!(tenths(json!("client-go"), Metric::PauseTolerance), 99);
+    assert_eq!(tenths(openshift, AvailabilityMetric::OutageTolerance), 803);
+    assert_eq!(tenths(json!("client-go"), AvailabilityMetric::OutageTolerance), 67);
+    assert_eq!(tenths(json!("client-go"), AvailabilityMetric::PauseTolerance), 99);
 }
 
 #[test]
@@ -248,7 +256,7 @@ fn release_on_cancel_shortens_the_failover_after_a_shutdown() {
         let service = json!({ "preset": { "name": "client-go", "ReleaseOnCancel": releases } });
         let clients = json!([{ "name": "A", "steps": [{ "acquire": {} }] }]);
         let file = json!({ "leaseline": 1, "service": service, "clients": clients });
-        assert_eq!(millis(&file, Metric::CleanFailover) / 100, expected);
+        assert_eq!(millis(&file, AvailabilityMetric::CleanFailover) / 100, expected);
     }
 }
 
@@ -256,43 +264,52 @@ fn release_on_cancel_shortens_the_failover_after_a_shutdown() {
 fn a_stuck_lock_comes_with_its_cause() {
     let leaked_renewals = json!({ "renew_every": "1s", "renews_until": "for-ever" });
     for (service, lease, value, cause) in [
-        (json!({}), json!({}), Value::No, "resumes"),
-        (json!({ "ttl": "24h" }), json!({}), Value::No, "resumes"),
-        (json!({ "ttl": "never" }), json!({}), Value::Yes, "crashes"),
-        (json!({ "system": "advisory-lock" }), json!({}), Value::Yes, "machine dies"),
-        (json!({ "system": "database" }), json!({}), Value::No, "resumes"),
-        (json!({ "system": "database", "autocommit": "no" }), json!({}), Value::Yes, "commits"),
-        (json!({}), leaked_renewals, Value::Yes, "release is lost"),
+        (json!({}), json!({}), FigureValue::No, "resumes"),
+        (json!({ "ttl": "24h" }), json!({}), FigureValue::No, "resumes"),
+        (json!({ "ttl": "never" }), json!({}), FigureValue::Yes, "crashes"),
+        (json!({ "system": "advisory-lock" }), json!({}), FigureValue::Yes, "machine dies"),
+        (json!({ "system": "database" }), json!({}), FigureValue::No, "resumes"),
+        (
+            json!({ "system": "database", "autocommit": "no" }),
+            json!({}),
+            FigureValue::Yes,
+            "commits",
+        ),
+        (json!({}), leaked_renewals, FigureValue::Yes, "release is lost"),
     ] {
-        let figure = design(&lock(&service, &lease)).figure(Metric::StuckLock);
+        let figure = design(&lock(&service, &lease)).figure(AvailabilityMetric::StuckLock);
         assert!(figure.value == value && figure.consequence.contains(cause), "{figure:?}");
-        assert_eq!(events(&schedule(&figure)).takeover.is_none(), value == Value::Yes);
+        assert_eq!(events(&schedule(&figure)).takeover.is_none(), value == FigureValue::Yes);
     }
 }
 
 #[test]
 fn a_design_without_a_number_says_why() {
-    let pause_tolerance = |file: &Json| design(file).figure(Metric::PauseTolerance).value;
+    let pause_tolerance =
+        |file: &Json| design(file).figure(AvailabilityMetric::PauseTolerance).value;
     for (lease, expected) in [
-        (json!({ "ttl": "400ms" }), Value::Never),
-        (json!({ "ttl": "5s", "renew_every": "5s" }), Value::Never),
-        (json!({ "loss_detection": "deadline", "counted_from": "first-request" }), Value::Never),
-        (json!({ "ttl": "never" }), Value::Unlimited),
-        (json!({ "ttl": "700h" }), Value::NotKnown),
+        (json!({ "ttl": "400ms" }), FigureValue::Never),
+        (json!({ "ttl": "5s", "renew_every": "5s" }), FigureValue::Never),
+        (
+            json!({ "loss_detection": "deadline", "counted_from": "first-request" }),
+            FigureValue::Never,
+        ),
+        (json!({ "ttl": "never" }), FigureValue::Unlimited),
+        (json!({ "ttl": "700h" }), FigureValue::NotKnown),
     ] {
         assert_eq!(pause_tolerance(&lock(&json!({}), &lease)), expected, "{lease}");
     }
     let no_lock = json!({ "leaseline": 1, "clients": [{ "name": "A" }] });
-    assert_eq!(pause_tolerance(&no_lock), Value::NotApplicable);
+    assert_eq!(pause_tolerance(&no_lock), FigureValue::NotApplicable);
 }
 
 #[test]
 fn a_client_that_polls_does_not_benefit_from_the_services_queue() {
     for system in ["advisory-lock", "etcd", "redisson"] {
         let mut file = lock(&json!({ "system": system }), &json!({ "retry_every": "10s" }));
-        let waiting = millis(&file, Metric::Failover);
+        let waiting = millis(&file, AvailabilityMetric::Failover);
         file["clients"][1]["steps"][0] = json!({ "try_acquire": {} });
-        let polling = millis(&file, Metric::Failover);
+        let polling = millis(&file, AvailabilityMetric::Failover);
         assert!(polling.abs_diff(waiting + 10_000) < 10, "{system}: {waiting}, {polling}");
     }
 }
@@ -301,7 +318,7 @@ fn a_client_that_polls_does_not_benefit_from_the_services_queue() {
 fn the_worst_phase_of_the_deadline_check_is_found() {
     // A 15.05 s pause at 10.99 s makes a holder step down if it started at 0.99 s.
     let file = lock(&json!({ "system": "etcd", "ttl": "30s" }), &json!({ "safety_margin": "5s" }));
-    assert!(millis(&file, Metric::PauseTolerance) < 15_050);
+    assert!(millis(&file, AvailabilityMetric::PauseTolerance) < 15_050);
 }
 
 #[test]
@@ -309,8 +326,8 @@ fn the_worst_client_decides() {
     let mut file = lock(&json!({ "ttl": "10s" }), &json!({}));
     file["clients"][0]["lease"] = json!({ "ttl": "20s" });
     file["clients"][1]["lease"] = json!({ "retry_every": "3s" });
-    assert_eq!(millis(&file, Metric::Failover), 23_000);
-    assert_eq!(millis(&file, Metric::PauseTolerance) / 10, 949);
+    assert_eq!(millis(&file, AvailabilityMetric::Failover), 23_000);
+    assert_eq!(millis(&file, AvailabilityMetric::PauseTolerance) / 10, 949);
 }
 
 #[test]
@@ -335,7 +352,7 @@ fn a_longer_ttl_trades_failover_time_for_tolerance() {
     for file in [lock(&json!({ "system": "kubernetes" }), &json!({})), group()] {
         let (design, series) = (design(&file), design(&file).ttl_series());
         assert_eq!(series.len(), 5);
-        assert_eq!(series[2].failover, design.figure(Metric::Failover).value);
+        assert_eq!(series[2].failover, design.figure(AvailabilityMetric::Failover).value);
         for pair in series.windows(2) {
             assert!(pair[0].failover.duration() < pair[1].failover.duration());
             assert!(pair[0].pause_tolerance.duration() < pair[1].pause_tolerance.duration());
@@ -353,7 +370,7 @@ pub(crate) fn library(preset: &Json, work: &str) -> Json {
     json!({ "leaseline": 1, "service": { "preset": preset }, "clients": [{ "name": "A", "steps": steps }] })
 }
 
-fn sentence(file: &Json, metric: Metric) -> String {
+fn sentence(file: &Json, metric: AvailabilityMetric) -> String {
     design(file).figure(metric).sentence.replace('\u{a0}', " ")
 }
 
@@ -383,7 +400,7 @@ fn the_displayed_parts_of_a_failover_time_add_up() {
     ];
     let mut without_sum = Vec::new();
     for preset in defaults.chain(others) {
-        let figure = design(&library(&preset, "4s")).figure(Metric::Failover);
+        let figure = design(&library(&preset, "4s")).figure(AvailabilityMetric::Failover);
         let sum = figure.sentence.split(". ").next().expect("a sentence");
         if !sum.contains(" of `") {
             without_sum.push(preset);
@@ -405,7 +422,7 @@ fn no_sum_is_shown_if_rounding_or_clocks_would_make_it_wrong() {
     let mut drifting = library(&json!({ "name": "redis-py", "timeout": "10s" }), "4s");
     drifting["service"]["clock"] = json!({ "rate_ppm": -100_000 });
     for file in [odd, drifting] {
-        let sentence = sentence(&file, Metric::Failover);
+        let sentence = sentence(&file, AvailabilityMetric::Failover);
         assert!(sentence.starts_with("A successor waits for `timeout`"), "{sentence}");
     }
 }
@@ -413,14 +430,18 @@ fn no_sum_is_shown_if_rounding_or_clocks_would_make_it_wrong() {
 #[test]
 fn a_figure_names_the_setting_that_limits_it() {
     for (preset, metric, setting) in [
-        (json!("controller-runtime"), Metric::OutageTolerance, "`RenewDeadline`"),
-        (json!("controller-runtime"), Metric::CleanFailover, "`LeaderElectionReleaseOnCancel`"),
-        (json!("curator"), Metric::OutageTolerance, "`connectionStateErrorPolicy`"),
-        (json!("redis-py"), Metric::StuckLock, "`timeout`"),
-        (json!("dynamodb-lock-client"), Metric::OutageTolerance, "`leaseDuration`"),
+        (json!("controller-runtime"), AvailabilityMetric::OutageTolerance, "`RenewDeadline`"),
+        (
+            json!("controller-runtime"),
+            AvailabilityMetric::CleanFailover,
+            "`LeaderElectionReleaseOnCancel`",
+        ),
+        (json!("curator"), AvailabilityMetric::OutageTolerance, "`connectionStateErrorPolicy`"),
+        (json!("redis-py"), AvailabilityMetric::StuckLock, "`timeout`"),
+        (json!("dynamodb-lock-client"), AvailabilityMetric::OutageTolerance, "`leaseDuration`"),
         (
             json!({ "name": "dynamodb-lock-client", "leaseDuration": "2m" }),
-            Metric::OutageTolerance,
+            AvailabilityMetric::OutageTolerance,
             "`socketTimeout`",
         ),
     ] {
@@ -429,7 +450,7 @@ fn a_figure_names_the_setting_that_limits_it() {
     }
     let mut overridden = library(&json!("redsync"), "4s");
     overridden["service"]["ttl"] = json!("20s");
-    assert!(sentence(&overridden, Metric::Failover).starts_with("20 s of TTL"));
+    assert!(sentence(&overridden, AvailabilityMetric::Failover).starts_with("20 s of TTL"));
 }
 
 #[test]
@@ -439,7 +460,7 @@ fn a_job_that_outlasts_its_lock_is_named_as_the_cause() {
         (json!("kafka-consumer"), "7m", "`max.poll.interval.ms` (5 min)"),
         (json!({ "name": "redisson", "leaseTime": 10 }), "20s", "`leaseTime` (10 s)"),
     ] {
-        for metric in [Metric::OutageTolerance, Metric::PauseTolerance] {
+        for metric in [AvailabilityMetric::OutageTolerance, AvailabilityMetric::PauseTolerance] {
             let expected = format!("The job takes longer than {limit}.");
             assert_eq!(sentence(&library(&preset, work), metric), expected);
         }
@@ -455,7 +476,7 @@ fn every_figure_is_known_for_a_lease_of_hours() {
         json!({ "name": "dynamodb-lock-client", "leaseDuration": "24h" }),
     ] {
         for figure in design(&library(&preset, "2h10m")).measure().figures {
-            assert_ne!(figure.value, Value::NotKnown, "{:?} {preset}", figure.metric);
+            assert_ne!(figure.value, FigureValue::NotKnown, "{:?} {preset}", figure.metric);
         }
     }
 }
@@ -479,9 +500,12 @@ fn callers_that_never_watch_a_whole_lease_leave_the_lock_stuck() {
         (with_patient_client, false),
         (lock(&json!({ "system": "redis" }), &json!({ "acquire_attempts": 1 })), false),
     ] {
-        let figure = design(&file).figure(Metric::StuckLock);
-        assert_eq!(figure.value == Value::Yes, is_stuck, "{file}");
+        let figure = design(&file).figure(AvailabilityMetric::StuckLock);
+        assert_eq!(figure.value == FigureValue::Yes, is_stuck, "{file}");
         assert_eq!(events(&schedule(&figure)).takeover.is_none(), is_stuck, "{file}");
-        assert_eq!(design(&file).figure(Metric::Failover).value == Value::Never, is_stuck);
+        assert_eq!(
+            design(&file).figure(AvailabilityMetric::Failover).value == FigureValue::Never,
+            is_stuck
+        );
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::analysis::availability::{Design, Metric};
+use leaseline::analysis::availability::{AvailabilityMetric, Design};
 use leaseline::scenario::Fault;
 use leaseline::{Document, Scenario, Verdict};
 use serde_json::Value;
@@ -103,7 +103,8 @@ fn counterexamples_and_remedies_work_on_real_servers() {
         let scenario = scenario_of(find("failover"));
         let [Fault::Crash { at, .. }] = scenario.faults[..] else { panic!("{system}: no crash") };
         let measured = events(find("failover"), "successor.acquire")[0].0 - at.micros();
-        let predicted = Design::of(&scenario).unwrap().figure(Metric::Failover).value.duration();
+        let predicted =
+            Design::of(&scenario).unwrap().figure(AvailabilityMetric::Failover).value.duration();
         assert!(measured <= predicted.unwrap().micros(), "{system}: {measured} µs, {predicted:?}");
     }
 }

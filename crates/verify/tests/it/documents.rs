@@ -68,12 +68,12 @@ fn client_defaults(system: &Description) -> LeaseOverrides {
     (system.client_defaults)(system.ttl).into()
 }
 
-fn format_value(value: setting::Value) -> String {
+fn format_value(value: setting::SettingValue) -> String {
     match value {
-        setting::Value::Duration(duration) => format!("`\"{duration}\"`"),
-        setting::Value::Never => "`\"never\"`".to_owned(),
-        setting::Value::Number(number) => number.to_string(),
-        setting::Value::Keyword(keyword) => format!("`{keyword}`"),
+        setting::SettingValue::Duration(duration) => format!("`\"{duration}\"`"),
+        setting::SettingValue::Never => "`\"never\"`".to_owned(),
+        setting::SettingValue::Number(number) => number.to_string(),
+        setting::SettingValue::Keyword(keyword) => format!("`{keyword}`"),
     }
 }
 

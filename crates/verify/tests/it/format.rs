@@ -102,13 +102,13 @@ fn random_scenarios_use_every_key() {
     // Random scenarios have no variants, expectations or lessons.
     let skipped = [
         "Variant",
-        "Operation",
+        "PatchStep",
         "Expect",
         "Bounds",
         "Protection",
         "AvailabilityLimits",
         "Lesson",
-        "Answer",
+        "TaskAnswer",
         "Task",
         "Claim",
         "Control",

@@ -1,6 +1,8 @@
 //! Checks the settings that are proposed for limits on availability.
 
-use leaseline::analysis::availability::{Availability, Design, Metric, Proposal, Tuning, Value};
+use leaseline::analysis::availability::{
+    Availability, AvailabilityMetric, Design, FigureValue, Proposal, Tuning,
+};
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::{Preset, print};
 use leaseline::{Document, Scenario};
@@ -48,7 +50,8 @@ fn confirm(before: &Measured, proposal: &Proposal, needs: &AvailabilityLimits) {
     let Proposal { title, effect, figures, .. } = proposal;
     let saved = Document::parse(&print(&proposal.scenario).to_string()).expect("valid settings");
     let design = Design::of(&saved.scenario).expect("valid settings");
-    for metric in Metric::ALL.into_iter().filter(|metric| metric.need(needs).is_some()) {
+    for metric in AvailabilityMetric::ALL.into_iter().filter(|metric| metric.need(needs).is_some())
+    {
         let figure = design.figure(metric);
         assert_eq!(figure.meets(needs), Some(true), "{title}");
         assert!(effect.contains(&figure.text()), "{effect}");
@@ -72,7 +75,7 @@ fn every_library_gets_confirmed_settings_or_a_limit() {
     for name in Preset::names() {
         let design = Measured::new(&library(&json!(name), "4s"));
         assert!(
-            design.figures.figures.iter().all(|figure| figure.value != Value::NotKnown),
+            design.figures.figures.iter().all(|figure| figure.value != FigureValue::NotKnown),
             "{name}"
         );
         for needs in [json!({ "failover": "22s" }), json!({ "pause_tolerance": "45s" })] {

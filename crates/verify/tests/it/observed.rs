@@ -4,7 +4,7 @@ use leaseline::analysis::explore::Rating;
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use std::collections::BTreeSet;
 
-use leaseline::analysis::availability::{Design, Metric};
+use leaseline::analysis::availability::{AvailabilityMetric, Design};
 use leaseline::analysis::guarantee::Guarantee;
 use leaseline::sim::protocol::Note;
 use leaseline::sim::time::{Duration, Instant};
@@ -190,7 +190,7 @@ fn a_pause_defeats_the_generation_and_the_remedies_replace_its_check() {
 #[test]
 fn a_kafka_producers_unlimited_tolerance_excludes_open_transactions() {
     let design = kafka_design(&json!({ "system": "kafka" }), "lock-key", &json!({ "work": "4s" }));
-    let sentence = Design::of(&design).unwrap().figure(Metric::PauseTolerance).sentence;
+    let sentence = Design::of(&design).unwrap().figure(AvailabilityMetric::PauseTolerance).sentence;
     assert!(sentence.contains("only between transactions"), "{sentence}");
 }
 

@@ -154,7 +154,8 @@ fn a_remedy_makes_no_claim_about_data_that_the_scenario_lacks() {
         "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }],
     });
     let design = leaseline::analysis::availability::Design::of(&parse(&file)).unwrap();
-    let figure = design.figure(leaseline::analysis::availability::Metric::OutageTolerance);
+    let figure =
+        design.figure(leaseline::analysis::availability::AvailabilityMetric::OutageTolerance);
     let remedies = remedies(&figure.schedule.unwrap());
     assert!(!remedies.is_empty());
     assert!(remedies.iter().all(|remedy| !remedy.explanation().contains("data")), "{remedies:?}");

@@ -3,7 +3,7 @@
 use leaseline::run::compile;
 use leaseline::scenario::{Preset, PresetSetting, print};
 use leaseline::sim::protocol::{LeaseOverrides, OnDoubt, Ttl};
-use leaseline::sim::setting::Value as Setting;
+use leaseline::sim::setting::SettingValue as Setting;
 use leaseline::sim::time::Duration;
 use leaseline::{Document, Errors, Scenario};
 use leaseline_verify::advice::{NO_SEARCH, changes};

@@ -1,12 +1,12 @@
 //! Tests the scenarios that "Check my design" builds.
 
 use leaseline::analysis::explore::Explorer;
-use leaseline::analysis::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::scenario::{Fault, Library, Preset, Service};
 use leaseline::sim::protocol::Ttl;
 use leaseline::{Answer, Options, Verdict};
 
-fn answers(preset: &'static Preset, work: Work, guard: Guard) -> Questionnaire {
+fn answers(preset: &'static Preset, work: Work, guard: TargetCheck) -> Questionnaire {
     let service = Service::from(Library::new(preset));
     Questionnaire { service, work, duration: Questionnaire::DEFAULT_DURATION, guard }
 }
@@ -19,10 +19,10 @@ fn the_schedule_does_harm_unless_the_design_is_protected() {
         // Checks that fail in subtle ways need a search, which is too slow for every preset.
         let guards = match (preset.name.as_str(), work) {
             (_, Work::Failover) => continue,
-            ("etcd-concurrency", _) => Guard::choices(preset.system, work),
-            (_, Work::Overwrite) => vec![Guard::None],
-            (_, Work::Update) => vec![Guard::None, Guard::Version],
-            (_, Work::Effect) => vec![Guard::None, Guard::IdempotencyKey],
+            ("etcd-concurrency", _) => TargetCheck::choices(preset.system, work),
+            (_, Work::Overwrite) => vec![TargetCheck::None],
+            (_, Work::Update) => vec![TargetCheck::None, TargetCheck::Version],
+            (_, Work::Effect) => vec![TargetCheck::None, TargetCheck::IdempotencyKey],
         };
         for guard in guards {
             let answers = answers(preset, work, guard);
@@ -47,13 +47,13 @@ fn the_schedule_does_harm_unless_the_design_is_protected() {
 #[test]
 fn a_protected_design_shows_its_check_at_work() {
     let answers =
-        answers(Preset::named("etcd-concurrency").unwrap(), Work::Overwrite, Guard::Token);
+        answers(Preset::named("etcd-concurrency").unwrap(), Work::Overwrite, TargetCheck::Token);
     assert_eq!(answers.scenario().unwrap().run().unwrap().report.metrics.stale_writes_rejected, 1);
 }
 
 #[test]
 fn a_deadline_that_must_count_from_the_renewal_is_not_blamed() {
-    let answers = answers(Preset::named("patroni").unwrap(), Work::Overwrite, Guard::None);
+    let answers = answers(Preset::named("patroni").unwrap(), Work::Overwrite, TargetCheck::None);
     let scenario = answers.scenario().unwrap();
     let sentence = scenario.run().unwrap().with_causes(&scenario).report.description();
     assert!(sentence.contains("paused") && !sentence.contains("deadline"), "{sentence}");
@@ -68,8 +68,9 @@ fn an_update_under_a_librarys_own_check_has_a_known_answer() {
         ("dynamodb-lock-client", Answer::Lucky),
         ("azure-storage-blob", Answer::Lucky),
     ] {
-        let design =
-            answers(Preset::named(preset).unwrap(), Work::Update, Guard::LockKey).design().unwrap();
+        let design = answers(Preset::named(preset).unwrap(), Work::Update, TargetCheck::LockKey)
+            .design()
+            .unwrap();
         let mut explorer = Explorer::new(&design, Options::default()).unwrap();
         while explorer.conclusion().answer == Answer::NotKnown && explorer.step(10_000) {}
         assert_eq!(explorer.conclusion().answer, expected, "{preset}");

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use leaseline::check::{Metrics, Verdict};
 use leaseline::model::client::OpKind;
-use leaseline::model::resource::{Check, Kind};
+use leaseline::model::resource::{Check, ResourceKind};
 use leaseline::run::{Coordinator, Plan};
 use leaseline::sim::id::{GrantId, KeyId, ProcessId, RecordId, ValueId};
 use leaseline::sim::kernel::Thread;
@@ -176,7 +176,7 @@ impl<'a> Checker<'a> {
             for op in &settings.program {
                 if let OpKind::Write(write) = &op.kind
                     && write.store.index() == index
-                    && self.run_info.kinds[index] != Kind::Register
+                    && self.run_info.kinds[index] != ResourceKind::Register
                 {
                     writes.extend(write.key.map(|key| KeyedValue {
                         client,
@@ -344,9 +344,9 @@ impl<'a> Checker<'a> {
         let aliases = self.aliases(record.process, decision.value);
         let is_external = self.run_info.has_check(record.process, Check::External);
         match self.run_info.kinds[self.run_info.resource_index(record.process)] {
-            Kind::Effects => return has_earlier_write(&|d| aliases.contains(&d.value)),
-            Kind::Log if is_external || decision.key.is_some() => {}
-            Kind::Log | Kind::Register => return false,
+            ResourceKind::Effects => return has_earlier_write(&|d| aliases.contains(&d.value)),
+            ResourceKind::Log if is_external || decision.key.is_some() => {}
+            ResourceKind::Log | ResourceKind::Register => return false,
         }
         let is_same_client = |d: &Decision| d.client == decision.client;
         let is_same_value = |d: &Decision| d.value == decision.value;

@@ -11,7 +11,7 @@ use leaseline::run::{Compiled, compile, simulate};
 use leaseline::scenario::schema;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{LeaseOverrides, Note};
-use leaseline::sim::setting::{Kind, Setting};
+use leaseline::sim::setting::{Setting, SettingKind};
 use leaseline::sim::time::Instant;
 use leaseline::trace::RecordKind;
 use leaseline::{Document, Errors};
@@ -109,9 +109,9 @@ impl Design {
     /// Tries every keyword of a setting except the `current` value, or else a sample value.
     fn check_setting(&self, parent: &str, setting: &Setting, current: &str) -> Vec<String> {
         let values = match setting.kind {
-            Kind::Keyword(keywords) => keywords().into_iter().map(Value::from).collect(),
-            Kind::Duration { .. } => vec![json!("3700ms")],
-            Kind::Number(_) => vec![json!(2)],
+            SettingKind::Keyword(keywords) => keywords().into_iter().map(Value::from).collect(),
+            SettingKind::Duration { .. } => vec![json!("3700ms")],
+            SettingKind::Number(_) => vec![json!(2)],
         };
         let pointer = format!("{parent}/{}", setting.key);
         let values = values.iter().filter(|value| *value != current);

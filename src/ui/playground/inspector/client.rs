@@ -8,7 +8,7 @@ use crate::app::{
 };
 use crate::ui::widgets::{Icon, TimeField, click, icon_button, option_switch, time_field};
 use leaseline::scenario::{Action, parse_duration, print};
-use leaseline::sim::setting::Value;
+use leaseline::sim::setting::SettingValue;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::Duration;
 use yew::prelude::*;
@@ -64,7 +64,7 @@ fn default_text(shown: &ShownScenario, key: &str) -> String {
         return String::new();
     };
     parse_duration(&text)
-        .map_or(text, |duration| describe::default_value(Value::Duration(duration)))
+        .map_or(text, |duration| describe::default_value(SettingValue::Duration(duration)))
 }
 
 /// Returns a callback that previews a duration at `path`.

@@ -4,7 +4,7 @@ use super::{Fields, amount_field, name_field, toggle};
 use crate::app::{App, Command, Edit, Selection, ValueEdit, describe, form};
 use crate::ui::widgets::{click, filtered_keyword_menu, keyword_menu};
 use leaseline::Check;
-use leaseline::model::resource::Kind;
+use leaseline::model::resource::ResourceKind;
 use yew::prelude::*;
 
 pub(super) fn fields(app: &App, dispatch: &Callback<Command>, resource: usize) -> Fields {
@@ -18,7 +18,7 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, resource: usize) -
     };
     let toggle_reads =
         put("fence_on", if settings.fence_on_reads { "writes" } else { "reads-and-writes" });
-    let choose_kind = dispatch.reform(move |kind: Kind| put("kind", kind.keyword()));
+    let choose_kind = dispatch.reform(move |kind: ResourceKind| put("kind", kind.keyword()));
     let check_name = |check: Check| check.label().to_owned();
     let choose_check = dispatch.reform(move |check| Command::Edit(Edit::Check { resource, check }));
     let system = shown.scenario.service.system;
@@ -37,8 +37,8 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, resource: usize) -
     };
     let more = html! {
         <>
-            { keyword_menu("Kind", "resource-kind", settings.kind, |kind: Kind| describe::capitalized(kind.keyword()), choose_kind) }
-            if settings.kind == Kind::Register { { amount_field("Starts at", "resource-initial", initial, dispatch) } }
+            { keyword_menu("Kind", "resource-kind", settings.kind, |kind: ResourceKind| describe::capitalized(kind.keyword()), choose_kind) }
+            if settings.kind == ResourceKind::Register { { amount_field("Starts at", "resource-initial", initial, dispatch) } }
             if checks.iter().any(|check| check.compares_tokens()) {
                 { toggle("Fence reads too", "fence-reads", settings.fence_on_reads, click(dispatch, toggle_reads)) }
             }

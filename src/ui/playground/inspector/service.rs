@@ -7,7 +7,7 @@ use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
 use leaseline::model::service::System;
 use leaseline::scenario::{Scenario, Service};
 use leaseline::sim::protocol::Ttl;
-use leaseline::sim::setting::{Kind, SettingType as _, Value};
+use leaseline::sim::setting::{SettingKind, SettingType as _, SettingValue};
 use leaseline::sim::time::Duration;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -52,7 +52,7 @@ fn system_label(system: System) -> String {
 }
 
 /// Returns the label, path, explicit value and default of the setting that determines the TTL.
-fn ttl_setting(service: &Service) -> (&'static str, Path, Option<Value>, Value) {
+fn ttl_setting(service: &Service) -> (&'static str, Path, Option<SettingValue>, SettingValue) {
     let path = Path::default().key("service");
     if let (None, Some(library), Some(name)) =
         (service.ttl, &service.preset, service.setting_name("ttl"))
@@ -141,7 +141,11 @@ fn system_fields(service: &Service, dispatch: &Callback<Command>) -> Vec<Html> {
         key: setting.key,
         label: describe::capitalized(&setting.key.replace('_', " ")),
         path: Path::default().key("service").key(setting.key),
-        keywords: if let Kind::Keyword(keywords) = setting.kind { keywords() } else { Vec::new() },
+        keywords: if let SettingKind::Keyword(keywords) = setting.kind {
+            keywords()
+        } else {
+            Vec::new()
+        },
         configured: service.settings.iter().find(|set| set.0 == setting.key).map(|set| set.1),
         default: *default,
     });
@@ -157,8 +161,8 @@ struct SettingField {
     label: String,
     path: Path,
     keywords: Vec<&'static str>,
-    configured: Option<Value>,
-    default: Value,
+    configured: Option<SettingValue>,
+    default: SettingValue,
 }
 
 impl SettingField {
@@ -166,7 +170,7 @@ impl SettingField {
         let Self { key, label, path, keywords, configured, default } = self;
         let current = configured.unwrap_or(default).to_string();
         match default {
-            Value::Keyword(default) => {
+            SettingValue::Keyword(default) => {
                 let choices = keywords.into_iter().map(|keyword| {
                     let note = if keyword == default { " (default)" } else { "" };
                     Choice::new(keyword, format!("{}{note}", keyword.replace('-', " ")))
@@ -176,7 +180,7 @@ impl SettingField {
                 });
                 menu(label, key, &current, choices.collect(), choose)
             }
-            Value::Duration(_) | Value::Never => {
+            SettingValue::Duration(_) | SettingValue::Never => {
                 let duration = configured.and_then(Duration::from_value);
                 let field = TimeField {
                     label: label.into(),
@@ -186,7 +190,7 @@ impl SettingField {
                 };
                 time_field(field, put_duration(dispatch, path), dispatch)
             }
-            Value::Number(_) => {
+            SettingValue::Number(_) => {
                 html! { <span>{ label }{ " " }<span class="default">{ current }</span></span> }
             }
         }

@@ -2,11 +2,13 @@
 
 use crate::analysis::assessment::fix::{new_risk, sentences};
 use crate::analysis::assessment::{Advice, Detail, Fix, MAX_FIXES, READ_FIRST_ID};
-use crate::analysis::availability::{Availability, Design, Figure, Metric, Tuning, Value};
+use crate::analysis::availability::{
+    Availability, AvailabilityMetric, Design, Figure, FigureValue, Tuning,
+};
 use crate::analysis::explore::remedy::{
     Outage, Proposal, Role, Trial, Writes, design_of, has_role, weakenings,
 };
-use crate::analysis::explore::{Explorer, Options, Rating, Safety, Task};
+use crate::analysis::explore::{Explorer, Options, Rating, Safety, SearchTask};
 use crate::analysis::questionnaire::Questionnaire;
 use crate::check::Verdict;
 use crate::report::AvailabilityLimits;
@@ -115,7 +117,9 @@ impl Adviser {
             };
             self.try_all(Goal::Unstick, proposals, options);
         }
-        if self.availability.value(Metric::OutageTolerance) == Value::Time(Duration::ZERO) {
+        if self.availability.value(AvailabilityMetric::OutageTolerance)
+            == FigureValue::Time(Duration::ZERO)
+        {
             self.try_all(Goal::Endure, planner.single_changes(&[Role::Tolerance]), options);
         }
         if self.shutdown_is_slow() {
@@ -126,8 +130,9 @@ impl Adviser {
         }
     }
 
-    pub(super) fn unfinished_trials(&mut self) -> Vec<&mut dyn Task> {
-        let trials = self.attempts.iter_mut().map(|attempt| &mut attempt.trial as &mut dyn Task);
+    pub(super) fn unfinished_trials(&mut self) -> Vec<&mut dyn SearchTask> {
+        let trials =
+            self.attempts.iter_mut().map(|attempt| &mut attempt.trial as &mut dyn SearchTask);
         trials.filter(|trial| !trial.is_done()).collect()
     }
 
@@ -181,7 +186,8 @@ impl Adviser {
             Some((name, _)) => format!("`{name}`"),
             None => "Releasing it".to_owned(),
         };
-        let time = measure(&attempt.proposal.scenario, Metric::CleanFailover)?.short_text();
+        let time =
+            measure(&attempt.proposal.scenario, AvailabilityMetric::CleanFailover)?.short_text();
         Some(format!("The lock is not released. {change} cuts this to {time}."))
     }
 
@@ -191,17 +197,17 @@ impl Adviser {
 
     /// Returns whether the holder loses its lease without any fault.
     fn overruns(&self) -> bool {
-        self.availability.value(Metric::PauseTolerance) == Value::Never
+        self.availability.value(AvailabilityMetric::PauseTolerance) == FigureValue::Never
     }
 
     fn can_stick(&self) -> bool {
-        self.starves || self.availability.value(Metric::StuckLock) == Value::Yes
+        self.starves || self.availability.value(AvailabilityMetric::StuckLock) == FigureValue::Yes
     }
 
     /// Returns whether a clean shutdown saves less than half of the failover time.
     fn shutdown_is_slow(&self) -> bool {
-        let crash = self.availability.value(Metric::Failover).duration();
-        let shutdown = self.availability.value(Metric::CleanFailover).duration();
+        let crash = self.availability.value(AvailabilityMetric::Failover).duration();
+        let shutdown = self.availability.value(AvailabilityMetric::CleanFailover).duration();
         crash.zip(shutdown).is_some_and(|(crash, shutdown)| shutdown.times(2) > crash)
     }
 
@@ -229,11 +235,11 @@ impl Adviser {
         for fault in &self.scenario.faults {
             let outage = match fault {
                 Fault::Crash { process, .. } if is_client(process) => {
-                    stop = Some(Metric::Failover);
+                    stop = Some(AvailabilityMetric::Failover);
                     None
                 }
                 Fault::Shutdown { .. } => {
-                    stop = Some(Metric::CleanFailover);
+                    stop = Some(AvailabilityMetric::CleanFailover);
                     None
                 }
                 Fault::Crash { restart_after: duration, .. }
@@ -288,23 +294,23 @@ impl Adviser {
                 if !is_fixed {
                     return None;
                 }
-                Some(match self.availability.value(Metric::Failover) {
-                    Value::Never => {
-                        let failover = measure(changed, Metric::Failover)?.text();
+                Some(match self.availability.value(AvailabilityMetric::Failover) {
+                    FigureValue::Never => {
+                        let failover = measure(changed, AvailabilityMetric::Failover)?.text();
                         format!("The lock cannot get stuck, and failover takes {failover}.")
                     }
                     _ => "The lock cannot get stuck.".to_owned(),
                 })
             }
             Goal::Endure => {
-                let figure =
-                    measure(changed, Metric::OutageTolerance).filter(|new| !new.is_bad())?;
+                let figure = measure(changed, AvailabilityMetric::OutageTolerance)
+                    .filter(|new| !new.is_bad())?;
                 figure.value.duration()?;
                 Some(format!("The holder then survives an outage of {}.", figure.text()))
             }
             Goal::HandOver => {
-                let old = self.availability.value(Metric::CleanFailover).duration()?;
-                let figure = measure(changed, Metric::CleanFailover)?;
+                let old = self.availability.value(AvailabilityMetric::CleanFailover).duration()?;
+                let figure = measure(changed, AvailabilityMetric::CleanFailover)?;
                 figure.value.duration().filter(|new| new.times(2) <= old)?;
                 Some(format!("Failover after a shutdown then takes {}.", figure.text()))
             }
@@ -483,18 +489,20 @@ fn choose(helpful: &[(Goal, Fix)]) -> Vec<usize> {
     indexes
 }
 
-fn measure(scenario: &Scenario, metric: Metric) -> Option<Figure> {
+fn measure(scenario: &Scenario, metric: AvailabilityMetric) -> Option<Figure> {
     Some(Design::of(scenario).ok()?.figure(metric))
 }
 
 fn cannot_stick(scenario: &Scenario) -> bool {
-    measure(scenario, Metric::StuckLock).is_some_and(|figure| figure.value == Value::No)
+    measure(scenario, AvailabilityMetric::StuckLock)
+        .is_some_and(|figure| figure.value == FigureValue::No)
 }
 
 /// Returns whether the holder keeps its lease as long as there is no fault.
 fn keeps_lease(scenario: &Scenario) -> bool {
-    measure(scenario, Metric::PauseTolerance).is_some_and(|figure| {
-        matches!(figure.value, Value::Unlimited) || figure.value.duration() > Some(Duration::ZERO)
+    measure(scenario, AvailabilityMetric::PauseTolerance).is_some_and(|figure| {
+        matches!(figure.value, FigureValue::Unlimited)
+            || figure.value.duration() > Some(Duration::ZERO)
     })
 }
 

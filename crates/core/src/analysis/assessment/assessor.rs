@@ -3,9 +3,9 @@
 use crate::analysis::assessment::advice::Adviser;
 use crate::analysis::assessment::fix::{new_risk, sentences};
 use crate::analysis::assessment::{Advice, DesignReport, Fact, design_facts};
-use crate::analysis::availability::{Availability, Design, Metric, Tuning};
+use crate::analysis::availability::{Availability, AvailabilityMetric, Design, Tuning};
 
-use crate::analysis::explore::{Explorer, Options, Phase, Task};
+use crate::analysis::explore::{Explorer, Options, Phase, SearchTask};
 use crate::analysis::questionnaire::Questionnaire;
 use crate::report::AvailabilityLimits;
 use crate::run::compile;
@@ -141,7 +141,7 @@ impl Assessor {
 
     /// Does a slice of work. Unfinished searches go to `execute`, which may advance them in any
     /// order or in parallel. Returns whether work remains.
-    pub fn step_with(&mut self, execute: impl FnOnce(&mut [&mut dyn Task])) -> bool {
+    pub fn step_with(&mut self, execute: impl FnOnce(&mut [&mut dyn SearchTask])) -> bool {
         self.stage = match self.stage {
             Stage::Safety => {
                 self.explorer.step_with(execute);
@@ -199,11 +199,15 @@ impl Assessor {
 
     fn measure(&mut self) -> Stage {
         let figures = &mut self.availability.figures;
-        figures.push(self.design.figure(Metric::ALL[figures.len()]));
-        if figures.len() < Metric::ALL.len() { Stage::Figures } else { Stage::Assumptions }
+        figures.push(self.design.figure(AvailabilityMetric::ALL[figures.len()]));
+        if figures.len() < AvailabilityMetric::ALL.len() {
+            Stage::Figures
+        } else {
+            Stage::Assumptions
+        }
     }
 
-    fn advise(&mut self, execute: impl FnOnce(&mut [&mut dyn Task])) -> Stage {
+    fn advise(&mut self, execute: impl FnOnce(&mut [&mut dyn SearchTask])) -> Stage {
         let Some(adviser) = &mut self.adviser else {
             let mut adviser = Adviser::new(
                 &self.scenario,
@@ -223,7 +227,8 @@ impl Assessor {
         self.advice = Some(adviser.advice());
         // The row of a figure mentions a switch that would improve it.
         let mut figures = self.availability.figures.iter_mut();
-        if let Some(figure) = figures.find(|figure| figure.metric == Metric::CleanFailover)
+        if let Some(figure) =
+            figures.find(|figure| figure.metric == AvailabilityMetric::CleanFailover)
             && let Some(hint) = adviser.handover_hint()
         {
             figure.sentence = hint;

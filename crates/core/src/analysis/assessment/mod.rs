@@ -16,7 +16,7 @@ mod text;
 
 use serde::{Deserialize, Serialize};
 
-use crate::analysis::availability::{Figure, Metric, Tuning};
+use crate::analysis::availability::{AvailabilityMetric, Figure, Tuning};
 use crate::analysis::explore::{Rating, Safety};
 use crate::report::AvailabilityLimits;
 
@@ -35,7 +35,7 @@ pub struct DesignReport {
     pub facts: Vec<Fact>,
     /// The answer to "Is the data safe?".
     pub safety: Safety,
-    /// The worst case of each availability metric, in the order of [`Metric::ALL`].
+    /// The worst case of each availability metric, in the order of [`AvailabilityMetric::ALL`].
     pub figures: Vec<Figure>,
     /// A sentence about clients that never get the lock although nobody crashes, if there are any.
     pub starvation: Option<String>,
@@ -53,7 +53,7 @@ pub struct DesignReport {
 
 impl DesignReport {
     /// Returns the figure for a metric.
-    pub fn figure(&self, metric: Metric) -> Option<&Figure> {
+    pub fn figure(&self, metric: AvailabilityMetric) -> Option<&Figure> {
         self.figures.iter().find(|figure| figure.metric == metric)
     }
 

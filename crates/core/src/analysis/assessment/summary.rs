@@ -1,7 +1,7 @@
 //! The two answers at the top of a report.
 
 use crate::analysis::assessment::DesignReport;
-use crate::analysis::availability::{Figure, Metric, Value};
+use crate::analysis::availability::{AvailabilityMetric, Figure, FigureValue};
 use crate::analysis::explore::Rating;
 use crate::trace::describe;
 
@@ -63,8 +63,8 @@ impl DesignReport {
         if let Some(sentence) = &self.starvation {
             return Some(card("Work stops without any fault", sentence));
         }
-        let pause = self.figure(Metric::PauseTolerance)?;
-        if pause.value == Value::Never {
+        let pause = self.figure(AvailabilityMetric::PauseTolerance)?;
+        if pause.value == FigureValue::Never {
             return Some(card("The lease is lost without any fault", &pause.sentence));
         }
         let mut unmet =
@@ -76,14 +76,15 @@ impl DesignReport {
                 format!("{} You need {}.", figure.sentence, describe::short_duration(need));
             return Some(card(&headline(figure), &sentence));
         }
-        let stuck = self.figure(Metric::StuckLock).filter(|figure| figure.is_bad())?;
+        let stuck = self.figure(AvailabilityMetric::StuckLock).filter(|figure| figure.is_bad())?;
         Some(card("The lock can get stuck", &stuck.consequence))
     }
 
     fn failover_card(&self) -> Card {
-        let failover = self.figure(Metric::Failover);
+        let failover = self.figure(AvailabilityMetric::Failover);
         // The price of a quick failover is a holder that a short fault replaces.
-        let tolerances = [Metric::OutageTolerance, Metric::PauseTolerance].into_iter();
+        let tolerances =
+            [AvailabilityMetric::OutageTolerance, AvailabilityMetric::PauseTolerance].into_iter();
         let limit = tolerances
             .filter_map(|metric| self.figure(metric))
             .find(|figure| figure.value.duration().is_some());
@@ -104,17 +105,23 @@ impl DesignReport {
 fn headline(figure: &Figure) -> String {
     let text = figure.text();
     match (figure.metric, figure.value) {
-        (_, Value::NotKnown) => "Not known".to_owned(),
-        (Metric::CleanFailover, Value::NotApplicable) => "A shutdown needs no failover".to_owned(),
-        (_, Value::NotApplicable) => "No lock to wait for".to_owned(),
-        (Metric::Failover, Value::Time(_)) => format!("Failover takes {text}"),
-        (Metric::CleanFailover, Value::Time(_)) => {
+        (_, FigureValue::NotKnown) => "Not known".to_owned(),
+        (AvailabilityMetric::CleanFailover, FigureValue::NotApplicable) => {
+            "A shutdown needs no failover".to_owned()
+        }
+        (_, FigureValue::NotApplicable) => "No lock to wait for".to_owned(),
+        (AvailabilityMetric::Failover, FigureValue::Time(_)) => format!("Failover takes {text}"),
+        (AvailabilityMetric::CleanFailover, FigureValue::Time(_)) => {
             format!("Failover after a shutdown takes {text}")
         }
-        (Metric::Failover, _) => "Nobody takes over after a crash".to_owned(),
-        (Metric::CleanFailover, _) => "Nobody takes over after a shutdown".to_owned(),
-        (Metric::OutageTolerance, _) if figure.is_bad() => "Survives no outage".to_owned(),
-        (Metric::PauseTolerance, _) if figure.is_bad() => "Survives no pause".to_owned(),
+        (AvailabilityMetric::Failover, _) => "Nobody takes over after a crash".to_owned(),
+        (AvailabilityMetric::CleanFailover, _) => "Nobody takes over after a shutdown".to_owned(),
+        (AvailabilityMetric::OutageTolerance, _) if figure.is_bad() => {
+            "Survives no outage".to_owned()
+        }
+        (AvailabilityMetric::PauseTolerance, _) if figure.is_bad() => {
+            "Survives no pause".to_owned()
+        }
         (metric, _) => format!("{} only {text}", metric.label()),
     }
 }

@@ -11,7 +11,7 @@ use crate::trace::describe;
 keyword_enums! {
     /// One aspect of availability.
     #[derive(Serialize, Deserialize)]
-    pub enum Metric {
+    pub enum AvailabilityMetric {
         /// The longest time from the holder's crash until a successor has the lock.
         Failover = "failover",
         /// The longest time from the holder's clean shutdown until a successor has the lock.
@@ -25,7 +25,7 @@ keyword_enums! {
     }
 }
 
-impl Metric {
+impl AvailabilityMetric {
     /// Returns the label that precedes [`Figure::text`].
     pub const fn label(self) -> &'static str {
         match self {
@@ -69,11 +69,11 @@ impl Metric {
     }
 
     /// Returns whether `value` is at least as good as the time `need`.
-    pub(super) fn is_met(self, value: Value, need: Duration) -> bool {
+    pub(super) fn is_met(self, value: FigureValue, need: Duration) -> bool {
         match value {
-            Value::Time(time) if self.is_tolerance() => time >= need,
-            Value::Time(time) => time <= need,
-            _ => value == Value::Unlimited,
+            FigureValue::Time(time) if self.is_tolerance() => time >= need,
+            FigureValue::Time(time) => time <= need,
+            _ => value == FigureValue::Unlimited,
         }
     }
 
@@ -103,9 +103,9 @@ impl Metric {
     }
 }
 
-/// The value of a [`Metric`].
+/// The value of a [`AvailabilityMetric`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Value {
+pub enum FigureValue {
     /// A failover time or a tolerance, in whole milliseconds.
     Time(Duration),
     /// The holder survives a fault that outlasts every timeout in the design.
@@ -122,7 +122,7 @@ pub enum Value {
     NotKnown,
 }
 
-impl Value {
+impl FigureValue {
     /// Returns the time, if the value is a time.
     pub const fn duration(self) -> Option<Duration> {
         match self {
@@ -145,13 +145,13 @@ impl Value {
     }
 }
 
-/// The worst case of one [`Metric`].
+/// The worst case of one [`AvailabilityMetric`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Figure {
     /// The question.
-    pub metric: Metric,
+    pub metric: AvailabilityMetric,
     /// The answer.
-    pub value: Value,
+    pub value: FigureValue,
     /// The reason for the answer, in Markdown. It names the settings that determine the answer.
     pub sentence: String,
     /// A sentence in Markdown that states the answer and can stand alone.
@@ -172,7 +172,12 @@ fn without_markup(sentence: &str) -> String {
 }
 
 impl Figure {
-    pub(super) fn new(metric: Metric, value: Value, wording: Wording, schedule: Scenario) -> Self {
+    pub(super) fn new(
+        metric: AvailabilityMetric,
+        value: FigureValue,
+        wording: Wording,
+        schedule: Scenario,
+    ) -> Self {
         let Wording { sentence, consequence } = wording;
         let title = metric.title().to_owned();
         let summary = without_markup(&format!("{consequence} {sentence}"));
@@ -180,19 +185,19 @@ impl Figure {
         Self { metric, value, sentence, consequence, schedule }
     }
 
-    /// Returns the value for display after [`Metric::label`], such as "up to 23.9 s" or "No".
+    /// Returns the value for display after [`AvailabilityMetric::label`], such as "up to 23.9 s" or "No".
     pub fn text(&self) -> String {
         let is_tolerance = self.metric.is_tolerance();
         match self.value {
-            Value::Time(time) if is_tolerance => return self.metric.format(time),
-            Value::Time(time) => return format!("up to {}", self.metric.format(time)),
-            Value::Unlimited => "any length",
-            Value::Never if is_tolerance => "none",
-            Value::Never => "never",
-            Value::Yes => "Yes",
-            Value::No => "No",
-            Value::NotApplicable => "not applicable",
-            Value::NotKnown => "not known",
+            FigureValue::Time(time) if is_tolerance => return self.metric.format(time),
+            FigureValue::Time(time) => return format!("up to {}", self.metric.format(time)),
+            FigureValue::Unlimited => "any length",
+            FigureValue::Never if is_tolerance => "none",
+            FigureValue::Never => "never",
+            FigureValue::Yes => "Yes",
+            FigureValue::No => "No",
+            FigureValue::NotApplicable => "not applicable",
+            FigureValue::NotKnown => "not known",
         }
         .to_owned()
     }
@@ -204,24 +209,26 @@ impl Figure {
 
     /// Returns whether work can stop for good, or stops at the slightest fault.
     pub fn is_bad(&self) -> bool {
-        matches!(self.value, Value::Never | Value::Yes)
-            || self.metric.is_tolerance() && self.value == Value::Time(Duration::ZERO)
+        matches!(self.value, FigureValue::Never | FigureValue::Yes)
+            || self.metric.is_tolerance() && self.value == FigureValue::Time(Duration::ZERO)
     }
 
     /// Ranks the figures of one metric. A better figure has a higher rank.
     pub(super) const fn merit(&self) -> i64 {
         match self.value {
-            Value::Never | Value::Yes | Value::NotKnown => i64::MIN,
-            Value::Time(time) if self.metric.is_tolerance() => time.micros() as i64,
-            Value::Time(time) => -(time.micros() as i64),
-            Value::Unlimited | Value::No | Value::NotApplicable => i64::MAX,
+            FigureValue::Never | FigureValue::Yes | FigureValue::NotKnown => i64::MIN,
+            FigureValue::Time(time) if self.metric.is_tolerance() => time.micros() as i64,
+            FigureValue::Time(time) => -(time.micros() as i64),
+            FigureValue::Unlimited | FigureValue::No | FigureValue::NotApplicable => i64::MAX,
         }
     }
 
     /// Returns whether the figure meets its limit, or `None` if `needs` has no limit for it.
     pub fn meets(&self, needs: &AvailabilityLimits) -> Option<bool> {
-        if self.metric == Metric::StuckLock {
-            return Some(self.value == if needs.stuck_lock? { Value::Yes } else { Value::No });
+        if self.metric == AvailabilityMetric::StuckLock {
+            return Some(
+                self.value == if needs.stuck_lock? { FigureValue::Yes } else { FigureValue::No },
+            );
         }
         Some(self.metric.is_met(self.value, self.metric.need(needs)?))
     }
@@ -233,8 +240,8 @@ impl Figure {
         let expected = match self.metric.need(limits) {
             Some(min) if self.metric.is_tolerance() => format!("at least {min}"),
             Some(max) => format!("at most {max}"),
-            None if limits.stuck_lock? => Value::Yes.keyword().to_owned(),
-            None => Value::No.keyword().to_owned(),
+            None if limits.stuck_lock? => FigureValue::Yes.keyword().to_owned(),
+            None => FigureValue::No.keyword().to_owned(),
         };
         let found = time.map_or_else(|| self.text().to_lowercase(), |time| time.to_string());
         let key = self.metric.keyword();
@@ -247,15 +254,15 @@ impl Figure {
 /// The answer to "Does work continue?".
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Availability {
-    /// The figures, in the order of [`Metric::ALL`].
+    /// The figures, in the order of [`AvailabilityMetric::ALL`].
     pub figures: Vec<Figure>,
 }
 
 impl Availability {
     /// Returns the value of one metric.
-    pub fn value(&self, metric: Metric) -> Value {
+    pub fn value(&self, metric: AvailabilityMetric) -> FigureValue {
         let figure = self.figures.iter().find(|figure| figure.metric == metric);
-        figure.map_or(Value::NotKnown, |figure| figure.value)
+        figure.map_or(FigureValue::NotKnown, |figure| figure.value)
     }
 
     /// Returns a message for each limit that is not met. An unmeasured figure meets no limit.
@@ -269,10 +276,10 @@ impl Availability {
 pub struct TtlPoint {
     /// The TTL, or the election timeout of a Raft group.
     pub ttl: Duration,
-    /// The value of [`Metric::Failover`].
-    pub failover: Value,
-    /// The value of [`Metric::OutageTolerance`].
-    pub outage_tolerance: Value,
-    /// The value of [`Metric::PauseTolerance`].
-    pub pause_tolerance: Value,
+    /// The value of [`AvailabilityMetric::Failover`].
+    pub failover: FigureValue,
+    /// The value of [`AvailabilityMetric::OutageTolerance`].
+    pub outage_tolerance: FigureValue,
+    /// The value of [`AvailabilityMetric::PauseTolerance`].
+    pub pause_tolerance: FigureValue,
 }

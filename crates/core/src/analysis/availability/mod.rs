@@ -14,7 +14,7 @@ mod switch;
 mod tune;
 mod watch;
 
-pub use figure::{Availability, Figure, Metric, TtlPoint, Value};
+pub use figure::{Availability, AvailabilityMetric, Figure, FigureValue, TtlPoint};
 pub use tune::{Proposal, Tuning};
 
 use crate::run::compile;
@@ -70,12 +70,15 @@ impl Design {
     /// Measures every figure.
     pub fn measure(&self) -> Availability {
         Availability {
-            figures: Metric::ALL.into_iter().map(|metric| self.figure(metric)).collect(),
+            figures: AvailabilityMetric::ALL
+                .into_iter()
+                .map(|metric| self.figure(metric))
+                .collect(),
         }
     }
 
-    /// Measures one figure. The value is [`Value::NotKnown`] if that would take too much work.
-    pub fn figure(&self, metric: Metric) -> Figure {
+    /// Measures one figure. The value is [`FigureValue::NotKnown`] if that would take too much work.
+    pub fn figure(&self, metric: AvailabilityMetric) -> Figure {
         let cases = self.cases(metric, &mut Runner::default());
         let without_schedule = |value, sentence: &str| Figure {
             metric,
@@ -86,13 +89,19 @@ impl Design {
         };
         match cases.map(|cases| cases.into_iter().min_by_key(Figure::merit)) {
             Ok(Some(worst)) => worst,
-            Ok(None) => without_schedule(Value::NotApplicable, "No client acquires the lock."),
-            Err(Unknown(reason)) => without_schedule(Value::NotKnown, reason),
+            Ok(None) => {
+                without_schedule(FigureValue::NotApplicable, "No client acquires the lock.")
+            }
+            Err(Unknown(reason)) => without_schedule(FigureValue::NotKnown, reason),
         }
     }
 
     /// Measures `metric` for each choice of the holder and the successor.
-    fn cases(&self, metric: Metric, runner: &mut Runner) -> search::Result<Vec<Figure>> {
+    fn cases(
+        &self,
+        metric: AvailabilityMetric,
+        runner: &mut Runner,
+    ) -> search::Result<Vec<Figure>> {
         match &self.0 {
             Kind::Lock(design) => design.measure(metric, runner),
             Kind::Raft(design) => design.measure(metric, runner),
@@ -101,7 +110,12 @@ impl Design {
 
     /// Returns whether the figure for `metric` is at least as good as `need`. For a tolerance, this
     /// takes fewer experiments than measuring it.
-    fn meets(&self, metric: Metric, need: Duration, runner: &mut Runner) -> search::Result<bool> {
+    fn meets(
+        &self,
+        metric: AvailabilityMetric,
+        need: Duration,
+        runner: &mut Runner,
+    ) -> search::Result<bool> {
         match &self.0 {
             Kind::Lock(design) if metric.is_tolerance() => design.survives(metric, need, runner),
             _ if self.expiry_wait(metric) > Some(need) => Ok(false),
@@ -113,11 +127,13 @@ impl Design {
     }
 
     /// Returns the part of a failover time that a successor spends waiting for a timeout, if any.
-    fn expiry_wait(&self, metric: Metric) -> Option<Duration> {
+    fn expiry_wait(&self, metric: AvailabilityMetric) -> Option<Duration> {
         match &self.0 {
             _ if metric.is_tolerance() => None,
             Kind::Lock(design) => design.expiry_wait(metric),
-            Kind::Raft(design) => (metric == Metric::Failover).then_some(design.election_timeout),
+            Kind::Raft(design) => {
+                (metric == AvailabilityMetric::Failover).then_some(design.election_timeout)
+            }
         }
     }
 
@@ -152,9 +168,9 @@ impl Design {
         });
         Some(TtlPoint {
             ttl,
-            failover: design.figure(Metric::Failover).value,
-            outage_tolerance: design.figure(Metric::OutageTolerance).value,
-            pause_tolerance: design.figure(Metric::PauseTolerance).value,
+            failover: design.figure(AvailabilityMetric::Failover).value,
+            outage_tolerance: design.figure(AvailabilityMetric::OutageTolerance).value,
+            pause_tolerance: design.figure(AvailabilityMetric::PauseTolerance).value,
         })
     }
 

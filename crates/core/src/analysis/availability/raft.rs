@@ -5,8 +5,10 @@ use crate::analysis::availability::search::{
     GRAIN, Result, Runner, Threshold, Unknown, around, peak, upper_bound,
 };
 use crate::analysis::availability::watch::Watch;
-use crate::analysis::availability::{Figure, Metric, Value, clear_faults, scaled};
-use crate::model::raft::Settings;
+use crate::analysis::availability::{
+    AvailabilityMetric, Figure, FigureValue, clear_faults, scaled,
+};
+use crate::model::raft::GroupSettings;
 use crate::run::compile;
 use crate::scenario::{
     Client, Cut, Fault, FollowerStart, Group, GroupStart, Network, Pause, PauseStart, ProcessName,
@@ -30,7 +32,7 @@ struct Leadership<'a> {
 }
 
 impl RaftDesign {
-    pub(super) fn new(group: &Group, network: &Network, settings: &Settings) -> Self {
+    pub(super) fn new(group: &Group, network: &Network, settings: &GroupSettings) -> Self {
         let start = GroupStart::default();
         let transfers = Vec::new();
         let mut group = Group { start, transfers, value: None, writes_to: None, ..group.clone() };
@@ -57,7 +59,11 @@ impl RaftDesign {
     }
 
     /// Measures `metric` with each replica as the leader, skipping interchangeable replicas.
-    pub(super) fn measure(&self, metric: Metric, runner: &mut Runner) -> Result<Vec<Figure>> {
+    pub(super) fn measure(
+        &self,
+        metric: AvailabilityMetric,
+        runner: &mut Runner,
+    ) -> Result<Vec<Figure>> {
         let replicas = &self.group.replicas;
         let is_distinct = |leader: &usize| {
             !self.network.links.is_empty()
@@ -66,9 +72,11 @@ impl RaftDesign {
         let measure = |leader| {
             let leadership = Leadership { design: self, leader };
             match metric {
-                Metric::Failover | Metric::StuckLock => leadership.crash(metric, runner),
-                Metric::CleanFailover => leadership.transfer(runner),
-                Metric::OutageTolerance | Metric::PauseTolerance => {
+                AvailabilityMetric::Failover | AvailabilityMetric::StuckLock => {
+                    leadership.crash(metric, runner)
+                }
+                AvailabilityMetric::CleanFailover => leadership.transfer(runner),
+                AvailabilityMetric::OutageTolerance | AvailabilityMetric::PauseTolerance => {
                     leadership.tolerance(metric, runner)
                 }
             }
@@ -168,10 +176,10 @@ impl Leadership<'_> {
         Ok(worst)
     }
 
-    fn crash(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
+    fn crash(&self, metric: AvailabilityMetric, runner: &mut Runner) -> Result<Figure> {
         let at = self.after_heartbeat();
         let timeout = self.design.election_timeout;
-        let range = if metric == Metric::Failover { timeout } else { Duration::ZERO };
+        let range = if metric == AvailabilityMetric::Failover { timeout } else { Duration::ZERO };
         let mut experiments = Vec::new();
         for candidate in self.candidates() {
             let crashed = |extra| Scenario {
@@ -186,12 +194,12 @@ impl Leadership<'_> {
             experiments.push(crashed(extra));
         }
         let (schedule, takeover) = self.slowest(experiments, runner)?;
-        if metric == Metric::StuckLock {
+        if metric == AvailabilityMetric::StuckLock {
             let wording = Wording {
                 sentence: "Any follower starts an election after `election_timeout`.".to_owned(),
                 consequence: "The other replicas elect a new leader after a crash.".to_owned(),
             };
-            return Ok(Figure::new(metric, Value::No, wording, schedule));
+            return Ok(Figure::new(metric, FigureValue::No, wording, schedule));
         }
         let time = upper_bound(takeover.since(at));
         let wording = Wording {
@@ -204,11 +212,11 @@ impl Leadership<'_> {
                 metric.format(time)
             ),
         };
-        Ok(Figure::new(metric, Value::Time(time), wording, schedule))
+        Ok(Figure::new(metric, FigureValue::Time(time), wording, schedule))
     }
 
     fn transfer(&self, runner: &mut Runner) -> Result<Figure> {
-        let metric = Metric::CleanFailover;
+        let metric = AvailabilityMetric::CleanFailover;
         let at = self.after_heartbeat();
         let transfer_to = |to: &ProcessName| {
             let mut scenario = self.eager(0);
@@ -227,18 +235,18 @@ impl Leadership<'_> {
                 metric.format(time)
             ),
         };
-        Ok(Figure::new(metric, Value::Time(time), wording, schedule))
+        Ok(Figure::new(metric, FigureValue::Time(time), wording, schedule))
     }
 
     fn disrupted(
         &self,
-        metric: Metric,
+        metric: AvailabilityMetric,
         candidate: usize,
         at: Instant,
         duration: Duration,
     ) -> Scenario {
         let mut scenario = self.eager(candidate);
-        if metric == Metric::OutageTolerance {
+        if metric == AvailabilityMetric::OutageTolerance {
             scenario.faults.push(Fault::Partition {
                 cut: Cut::All(self.name()),
                 at,
@@ -251,7 +259,7 @@ impl Leadership<'_> {
         scenario
     }
 
-    fn tolerance(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
+    fn tolerance(&self, metric: AvailabilityMetric, runner: &mut Runner) -> Result<Figure> {
         let &RaftDesign { election_timeout, heartbeat, .. } = self.design;
         let baseline = self.baseline(runner)?;
         if let Some((at, _)) = baseline.loss {
@@ -260,7 +268,12 @@ impl Leadership<'_> {
                     .to_owned(),
                 consequence: "The leader can lose its leadership even without a fault.".to_owned(),
             };
-            return Ok(Figure::new(metric, Value::Never, wording, self.ending(self.eager(0), at)));
+            return Ok(Figure::new(
+                metric,
+                FigureValue::Never,
+                wording,
+                self.ending(self.eager(0), at),
+            ));
         }
         // Followers treat all heartbeats alike, but the leader is closest to failing a quorum
         // check if it misses the first responses after the previous check.
@@ -282,7 +295,8 @@ impl Leadership<'_> {
         }
         let schedule =
             worst.ok_or(Unknown("No new leader emerged within four election timeouts."))?;
-        let fault = if metric == Metric::OutageTolerance { "is cut off" } else { "pauses" };
+        let fault =
+            if metric == AvailabilityMetric::OutageTolerance { "is cut off" } else { "pauses" };
         let time = threshold.tolerance();
         let wording = Wording {
             sentence: "The silence and one `heartbeat` must fit into `election_timeout`."
@@ -292,6 +306,6 @@ impl Leadership<'_> {
                 metric.format(time)
             ),
         };
-        Ok(Figure::new(metric, Value::Time(time), wording, schedule))
+        Ok(Figure::new(metric, FigureValue::Time(time), wording, schedule))
     }
 }

@@ -1,36 +1,36 @@
 //! The choices in a library that can improve a figure.
 
-use crate::analysis::availability::Metric;
+use crate::analysis::availability::AvailabilityMetric;
 use crate::scenario::{Library, Scenario};
-use crate::sim::setting::Value;
+use crate::sim::setting::SettingValue;
 
 /// A value of a general setting that is good for some figures.
 struct Benefit {
     key: &'static str,
-    is_on: fn(Option<Value>) -> bool,
-    helps: &'static [Metric],
+    is_on: fn(Option<SettingValue>) -> bool,
+    helps: &'static [AvailabilityMetric],
 }
 
 const BENEFITS: [Benefit; 4] = [
     Benefit {
         key: "auto_release",
-        is_on: |value| value == Some(Value::Keyword("on-stop")),
-        helps: &[Metric::CleanFailover],
+        is_on: |value| value == Some(SettingValue::Keyword("on-stop")),
+        helps: &[AvailabilityMetric::CleanFailover],
     },
     Benefit {
         key: "on_doubt",
-        is_on: |value| value == Some(Value::Keyword("ignore")),
-        helps: &[Metric::OutageTolerance, Metric::PauseTolerance],
+        is_on: |value| value == Some(SettingValue::Keyword("ignore")),
+        helps: &[AvailabilityMetric::OutageTolerance, AvailabilityMetric::PauseTolerance],
     },
     Benefit {
         key: "acquire_attempts",
         is_on: |value| value.is_none(),
-        helps: &[Metric::Failover, Metric::CleanFailover],
+        helps: &[AvailabilityMetric::Failover, AvailabilityMetric::CleanFailover],
     },
     Benefit {
         key: "renew_every",
-        is_on: |value| matches!(value, Some(Value::Duration(_))),
-        helps: &Metric::ALL,
+        is_on: |value| matches!(value, Some(SettingValue::Duration(_))),
+        helps: &AvailabilityMetric::ALL,
     },
 ];
 
@@ -38,11 +38,11 @@ const BENEFITS: [Benefit; 4] = [
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Switch {
     pub(super) name: &'static str,
-    pub(super) value: Value,
+    pub(super) value: SettingValue,
     /// The general setting that the switch changes.
     pub(super) key: &'static str,
     /// The figures that the switch can improve.
-    pub(super) helps: &'static [Metric],
+    pub(super) helps: &'static [AvailabilityMetric],
 }
 
 impl Switch {
@@ -50,8 +50,9 @@ impl Switch {
     pub(super) fn all(library: &Library) -> Vec<Self> {
         let mut switches = Vec::new();
         for setting in &library.preset.settings {
-            let choices = setting.choices.iter().map(|choice| Value::Keyword(choice));
-            let removal = Some(setting.default_value()).filter(|value| *value == Value::Never);
+            let choices = setting.choices.iter().map(|choice| SettingValue::Keyword(choice));
+            let removal =
+                Some(setting.default_value()).filter(|value| *value == SettingValue::Never);
             for value in choices.chain(removal) {
                 let mut changed = library.clone();
                 changed.replace(&setting.name, Some(value));
@@ -70,7 +71,8 @@ impl Switch {
 
     pub(super) fn turn_on(self, scenario: &mut Scenario) {
         if let Some(library) = &mut scenario.service.preset {
-            library.replace(self.name, Some(self.value).filter(|value| *value != Value::Never));
+            library
+                .replace(self.name, Some(self.value).filter(|value| *value != SettingValue::Never));
         }
     }
 }

@@ -3,7 +3,7 @@
 use crate::analysis::explore::counterexample::Counterexample;
 use crate::analysis::explore::describe::Describer;
 use crate::analysis::explore::search::{Baseline, Search};
-use crate::analysis::explore::{Coverage, Task as _, TestedAssumption};
+use crate::analysis::explore::{Coverage, SearchTask as _, TestedAssumption};
 use crate::analysis::guarantee::{Assumption, Breach, Gap};
 use crate::check::{FindingId, RawFinding};
 use crate::report::Answer;

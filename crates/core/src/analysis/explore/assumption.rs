@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::analysis::explore::describe::Describer;
 use crate::analysis::explore::race::Races;
 use crate::analysis::explore::search::Search;
-use crate::analysis::explore::{Bounds, Budget, Clocks};
+use crate::analysis::explore::{Budget, Clocks, FaultBounds};
 use crate::analysis::guarantee::{Assumption, Breach};
 use crate::scenario::Scenario;
 use crate::sim::time::HORIZON;
@@ -25,7 +25,7 @@ pub struct TestedAssumption {
     pub consequence: Option<String>,
 }
 
-impl Bounds {
+impl FaultBounds {
     /// Returns whether the bounds include the faults that break an assumption.
     pub(super) fn allows(&self, breach: Breach) -> bool {
         match breach {
@@ -40,7 +40,7 @@ impl Bounds {
 impl Search {
     /// Returns the races that look for harm when only `assumption` is broken.
     pub(super) fn races_breaking(&self, assumption: &Assumption, budget: Budget) -> Races {
-        let mut bounds = Bounds { max_race_duration: HORIZON, ..self.bounds };
+        let mut bounds = FaultBounds { max_race_duration: HORIZON, ..self.bounds };
         match assumption.breach {
             Breach::ClockDrift { allowance_ppm } => {
                 bounds.clocks.drift_ppm = allowance_ppm + Clocks::BAD.drift_ppm;

@@ -1,7 +1,7 @@
 //! Describes the extent of a search.
 
 use crate::analysis::explore::sampler::MAX_MOVES;
-use crate::analysis::explore::{Bounds, Clocks};
+use crate::analysis::explore::{Clocks, FaultBounds};
 use crate::trace::describe;
 
 /// The extent of a search.
@@ -16,7 +16,7 @@ pub struct Coverage {
     /// The number of schedules that hit the simulator's record limit.
     pub truncated: u64,
     /// The limits on the injected faults.
-    pub bounds: Bounds,
+    pub bounds: FaultBounds,
     /// The number of schedules that were races.
     pub(super) races: u64,
     /// Whether the budget ran out before every race was tried.

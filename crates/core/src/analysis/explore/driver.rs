@@ -68,7 +68,7 @@ pub enum Phase {
 }
 
 /// A unit of work that is independent of the other tasks in its phase.
-pub trait Task: Send {
+pub trait SearchTask: Send {
     /// Simulates about `records` more records. The time taken is roughly proportional.
     fn step(&mut self, records: u64);
 
@@ -112,7 +112,7 @@ impl Explorer {
 
     /// Passes the current phase's unfinished tasks, if any, to `execute`, which may advance them in
     /// any order or in parallel. Returns whether work remains.
-    pub fn step_with(&mut self, execute: impl FnOnce(&mut [&mut dyn Task])) -> bool {
+    pub fn step_with(&mut self, execute: impl FnOnce(&mut [&mut dyn SearchTask])) -> bool {
         let mut tasks = self.unfinished_tasks();
         if !tasks.is_empty() {
             execute(&mut tasks);
@@ -130,8 +130,8 @@ impl Explorer {
 
     /// Returns the number of the scenario's schedules checked so far.
     pub fn schedules(&self) -> u64 {
-        let pairs: u64 = self.shards.iter().map(Task::schedules).sum();
-        self.search.schedules() + pairs + self.sampler.as_ref().map_or(0, Task::schedules)
+        let pairs: u64 = self.shards.iter().map(SearchTask::schedules).sum();
+        self.search.schedules() + pairs + self.sampler.as_ref().map_or(0, SearchTask::schedules)
     }
 
     /// Returns the answer so far, without the cost of explaining it.
@@ -181,13 +181,13 @@ impl Explorer {
         }
     }
 
-    fn unfinished_tasks(&mut self) -> Vec<&mut dyn Task> {
+    fn unfinished_tasks(&mut self) -> Vec<&mut dyn SearchTask> {
         let searches = [&mut self.search].into_iter().chain(&mut self.shards);
 
         searches
-            .map(|search| search as &mut dyn Task)
-            .chain(self.sampler.iter_mut().map(|sampler| sampler as &mut dyn Task))
-            .chain(self.assumption_races.iter_mut().map(|races| races as &mut dyn Task))
+            .map(|search| search as &mut dyn SearchTask)
+            .chain(self.sampler.iter_mut().map(|sampler| sampler as &mut dyn SearchTask))
+            .chain(self.assumption_races.iter_mut().map(|races| races as &mut dyn SearchTask))
             .filter(|task| !task.is_done())
             .collect()
     }

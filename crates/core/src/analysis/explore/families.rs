@@ -4,7 +4,7 @@ use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::moves::{Move, Start};
 use crate::analysis::explore::points::InjectionPoints;
 use crate::analysis::explore::runner::Runner;
-use crate::analysis::explore::{Bounds, Clocks, raft};
+use crate::analysis::explore::{Clocks, FaultBounds, raft};
 use crate::model::service::{FaultEffect, ServiceFault};
 use crate::run::{Coordinator, Plan};
 use crate::scenario::step_names;
@@ -32,7 +32,7 @@ pub(super) fn families(
     harness: &mut Harness,
     moves: &[Move],
     from: Instant,
-    bounds: &Bounds,
+    bounds: &FaultBounds,
 ) -> Vec<Family> {
     let mut points = InjectionPoints::new(&harness.plan.run_info);
     runner.run_with(harness, moves, &mut points);

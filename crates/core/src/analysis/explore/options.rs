@@ -39,7 +39,7 @@ pub struct Budget {
 
 /// The limits on injected faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Bounds {
+pub struct FaultBounds {
     /// The longest pause or delay.
     pub max_duration: Duration,
     /// The maximum number of moves per schedule.
@@ -98,9 +98,9 @@ impl Budget {
 
 impl Options {
     /// Fills in the defaults that depend on the scenario.
-    pub(super) fn bounds(&self, scenario: &Scenario) -> Result<Bounds, Errors> {
+    pub(super) fn bounds(&self, scenario: &Scenario) -> Result<FaultBounds, Errors> {
         let plan = compile(scenario)?.plan;
-        Ok(Bounds {
+        Ok(FaultBounds {
             max_duration: self
                 .max_duration
                 .unwrap_or_else(|| default_max_duration(scenario, &plan)),

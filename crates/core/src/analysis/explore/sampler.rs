@@ -14,7 +14,7 @@ use crate::analysis::explore::moves::{Move, Start};
 use crate::analysis::explore::runner::{Runner, first_harm};
 use crate::analysis::explore::search::Baseline;
 use crate::analysis::explore::staging::with_lineup;
-use crate::analysis::explore::{Bounds, Task};
+use crate::analysis::explore::{FaultBounds, SearchTask};
 use crate::check::{Monitors, RawFinding, Verdict};
 use crate::model::service::FaultEffect;
 use crate::scenario::step_names;
@@ -43,7 +43,7 @@ const KINDS: [RequestKind; 6] = {
 pub(super) struct Sampler {
     /// The fault-free scenario, followed by a version with a second instance of a client.
     harnesses: Vec<Harness>,
-    bounds: Bounds,
+    bounds: FaultBounds,
     /// The schedules worth extending.
     corpus: Vec<Schedule>,
     /// The sequences that some run has produced.
@@ -75,7 +75,7 @@ impl Sampler {
     pub(super) fn new(
         fault_free: &Harness,
         suspect: ProcessId,
-        bounds: Bounds,
+        bounds: FaultBounds,
         max_records: u64,
     ) -> Self {
         let starts = fault_free.plan.clients.iter().map(|client| client.starts_at);
@@ -163,7 +163,7 @@ impl Sampler {
     }
 }
 
-impl Task for Sampler {
+impl SearchTask for Sampler {
     fn step(&mut self, records: u64) {
         let end = self.runner.record_count.saturating_add(records);
         while !self.is_done() && self.runner.record_count < end {
@@ -184,7 +184,7 @@ impl Task for Sampler {
 /// for the chosen change.
 struct Mutator<'a> {
     harness: &'a Harness,
-    bounds: Bounds,
+    bounds: FaultBounds,
     events: &'a Events,
     random: &'a mut Random,
 }

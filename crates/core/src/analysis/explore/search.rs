@@ -13,7 +13,7 @@ use crate::analysis::explore::runner::{RunSummary, Runner};
 use crate::analysis::explore::sampler::Sampler;
 use crate::analysis::explore::staging::without_faults;
 use crate::analysis::explore::sweep::Sweep;
-use crate::analysis::explore::{Bounds, Budget, Rating, Task};
+use crate::analysis::explore::{Budget, FaultBounds, Rating, SearchTask};
 use crate::analysis::guarantee::Guarantee;
 use crate::model::client::OpKind;
 use crate::scenario::{Errors, Scenario};
@@ -33,7 +33,7 @@ pub(super) enum Baseline {
 /// A resumable search of one scenario's schedules.
 #[derive(Debug)]
 pub(super) struct Search {
-    pub(super) bounds: Bounds,
+    pub(super) bounds: FaultBounds,
     pub(super) stats: SearchStats,
     pub(super) guarantee: Guarantee,
     pub(super) blocked: Option<Blocked>,
@@ -102,7 +102,11 @@ enum SeedClass {
 }
 
 impl Search {
-    pub(super) fn new(scenario: &Scenario, bounds: Bounds, budget: Budget) -> Result<Self, Errors> {
+    pub(super) fn new(
+        scenario: &Scenario,
+        bounds: FaultBounds,
+        budget: Budget,
+    ) -> Result<Self, Errors> {
         let harnesses = [Harness::new(scenario.clone())?, Harness::new(without_faults(scenario))?];
         let guarantee = Guarantee::new(scenario, &harnesses[0].plan);
         let baselines = harnesses.map(|mut harness| {
@@ -168,7 +172,7 @@ impl Search {
     fn idle(
         baselines: [(Harness, RunSummary); 2],
         guarantee: Guarantee,
-        bounds: Bounds,
+        bounds: FaultBounds,
         max_records: u64,
     ) -> Self {
         Self {
@@ -368,7 +372,7 @@ impl Search {
     }
 }
 
-impl Task for Search {
+impl SearchTask for Search {
     fn step(&mut self, records: u64) {
         if let Some(races) = &mut self.races {
             let before = races.schedules();

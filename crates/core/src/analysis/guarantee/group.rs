@@ -3,13 +3,13 @@
 use crate::analysis::guarantee::rules::Claim;
 use crate::analysis::guarantee::{Breach, Gap, Guard};
 use crate::model::client::WriteOp;
-use crate::model::raft::Settings;
+use crate::model::raft::GroupSettings;
 use crate::sim::protocol::ReadMode;
 
 /// Claims that a read is never stale (Ongaro's thesis, §6.4).
-pub(super) fn read_claim(group: &Settings) -> Result<Claim, Gap> {
+pub(super) fn read_claim(group: &GroupSettings) -> Result<Claim, Gap> {
     // This pattern names every field, so that a new one needs a decision here.
-    let Settings {
+    let GroupSettings {
         reads,
         disabled_rules,
         drift_allowance_ppm,

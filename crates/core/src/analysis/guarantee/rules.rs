@@ -15,7 +15,7 @@ use crate::analysis::guarantee::assumption::counter_resets;
 use crate::analysis::guarantee::program::{AccessSite, ClientSummary};
 use crate::analysis::guarantee::{Breach, Gap, Guard, Pattern, group};
 use crate::model::client::{TokenChoice, WriteElse, WriteOp};
-use crate::model::resource::{self, Check, Kind};
+use crate::model::resource::{self, Check, ResourceKind};
 use crate::model::service::{self, ComparedValue, Owner, Tokens};
 use crate::run::Plan;
 use crate::scenario::Scenario;
@@ -110,7 +110,7 @@ impl<'a> Analysis<'a> {
         match site.write {
             None if site.message.is_none() => Pattern::CachedRead,
             None => Pattern::Read,
-            Some(_) if kind == Some(Kind::Effects) => Pattern::Effect,
+            Some(_) if kind == Some(ResourceKind::Effects) => Pattern::Effect,
             Some(write) if write.depends_on_read => Pattern::ReadModifyWrite,
             Some(_) => Pattern::Overwrite,
         }
@@ -137,7 +137,7 @@ impl<'a> Analysis<'a> {
         &self.clients[site.client.index()]
     }
 
-    fn resource(&self, site: &AccessSite<'_>) -> &resource::Settings {
+    fn resource(&self, site: &AccessSite<'_>) -> &resource::ResourceSettings {
         &self.plan.resources[site.resource.index()]
     }
 
@@ -155,7 +155,7 @@ impl<'a> Analysis<'a> {
             on_failure: _,
             retry_from: _,
         } = *write;
-        let resource::Settings {
+        let resource::ResourceSettings {
             checks,
             kind,
             fence_on_reads: _,
@@ -169,16 +169,16 @@ impl<'a> Analysis<'a> {
             require(writes.values_by_key[&key].len() == 1, Gap::KeyReused)?;
         }
         let must_happen_once = match kind {
-            Kind::Effects => true,
+            ResourceKind::Effects => true,
             // A key on a log entry declares that a second copy of the entry is harmful.
-            Kind::Log => key.is_some(),
-            Kind::Register => false,
+            ResourceKind::Log => key.is_some(),
+            ResourceKind::Register => false,
         };
         // If a resource has a single operation, applying it once leaves nothing to put in order.
         let has_one_operation = writes.keys_by_value.len() == 1;
         let needs_order = match kind {
-            Kind::Effects => depends_on_read && !has_one_operation,
-            Kind::Log => {
+            ResourceKind::Effects => depends_on_read && !has_one_operation,
+            ResourceKind::Log => {
                 // Without grants or terms, no entry is older than another.
                 let is_unordered = !depends_on_read
                     && write.to == write.store
@@ -191,7 +191,7 @@ impl<'a> Analysis<'a> {
                     site.may.denied || (site.may.unrequested && self.client(site).requests_lock);
                 !happens_once || may_be_denied
             }
-            Kind::Register => true,
+            ResourceKind::Register => true,
         };
         let mut claim = match needs_order {
             true => self.ordering_claim(site, write)?,
@@ -357,7 +357,7 @@ impl<'a> Analysis<'a> {
     /// Requires that a write presents either no grant, or one that belongs to its client alone.
     fn require_own_grant(
         &self,
-        service: &service::Settings,
+        service: &service::ServiceSettings,
         site: &AccessSite<'_>,
         write: &WriteOp,
     ) -> Result<(), Gap> {
@@ -376,7 +376,11 @@ impl<'a> Analysis<'a> {
     }
 
     /// Requires that later grants have higher tokens.
-    fn increasing_tokens(&self, service: &service::Settings, site: &AccessSite<'_>) -> Conditions {
+    fn increasing_tokens(
+        &self,
+        service: &service::ServiceSettings,
+        site: &AccessSite<'_>,
+    ) -> Conditions {
         // In most systems, each node has a counter of its own.
         let node = self.plan.clients[site.client.index()].node;
         let uses_one_counter = self.plan.clients.iter().all(|client| client.node == node)

@@ -40,8 +40,8 @@ pub(super) struct Library {
 }
 
 impl Library {
-    pub(super) fn new(client: &client::Settings, coordinator: &Coordinator) -> Self {
-        let client::Settings {
+    pub(super) fn new(client: &client::ClientSettings, coordinator: &Coordinator) -> Self {
+        let client::ClientSettings {
             lease,
             new_identity_on_restart,
             // The rules compare these between clients, and `program` follows the steps.

@@ -1,7 +1,7 @@
 //! Detects duplicate effects, and writes that were dropped because they reused an idempotency key.
 
 use crate::check::{ClientSet, FindingId};
-use crate::model::resource::{Check, Kind};
+use crate::model::resource::{Check, ResourceKind};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{KeyId, RecordId, ResourceId, ValueId};
 use crate::sim::protocol::{Decision, Outcome};
@@ -38,7 +38,7 @@ clone_in_place!(Effects {
 
 #[derive(Clone, Copy, Debug)]
 struct Target {
-    kind: Kind,
+    kind: ResourceKind,
     is_external: bool,
 }
 
@@ -89,16 +89,16 @@ impl Effects {
         let Target { kind, is_external } = self.resources[resource.index()];
         let earlier = match kind {
             // Writing the same value to a register again changes nothing.
-            Kind::Register => None,
-            Kind::Effects => self.by_value[self.value_index(resource, decision.value)].0,
-            Kind::Log => {
+            ResourceKind::Register => None,
+            ResourceKind::Effects => self.by_value[self.value_index(resource, decision.value)].0,
+            ResourceKind::Log => {
                 let same_entry = same_key.filter(|first| first.value == canonical);
                 same_entry.map(|first| first.record).or(self.same_effect(resource, decision))
             }
         };
         self.record_write(record, resource, decision);
         // A log entry is also an effect if it has an idempotency key or goes to an external system.
-        let is_harm = kind == Kind::Effects || decision.key.is_some() || is_external;
+        let is_harm = kind == ResourceKind::Effects || decision.key.is_some() || is_external;
         let id = if is_harm { FindingId::DuplicateEffect } else { FindingId::RepeatedWrite };
         earlier.map(|earlier| (id, earlier))
     }
@@ -141,8 +141,8 @@ impl Effects {
     /// entry do not, because a log may hold one value under several keys.
     fn value_index(&self, resource: ResourceId, value: ValueId) -> usize {
         let value = match self.resources[resource.index()].kind {
-            Kind::Effects => self.aliases.canonical(resource, value),
-            Kind::Log | Kind::Register => value,
+            ResourceKind::Effects => self.aliases.canonical(resource, value),
+            ResourceKind::Log | ResourceKind::Register => value,
         };
         resource.index() * self.value_count + usize::from(value.0)
     }

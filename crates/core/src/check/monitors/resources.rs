@@ -7,7 +7,7 @@ use crate::check::monitors::coordinator::{CoordinatorMonitor, Epoch};
 use crate::check::monitors::effects::Effects;
 use crate::check::monitors::updates::{AcceptedWrite, Update, Updates};
 use crate::check::{ClientSet, FindingId, RawFinding};
-use crate::model::resource::Kind;
+use crate::model::resource::ResourceKind;
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId, ResourceId};
 use crate::sim::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind};
@@ -99,7 +99,7 @@ impl Resources {
         let resource_count = run_info.resource_count();
         self.resources.clear();
         self.resources.extend(run_info.kinds.iter().map(|kind| ResourceState {
-            has_effects: *kind == Kind::Effects,
+            has_effects: *kind == ResourceKind::Effects,
             ..ResourceState::default()
         }));
         self.writes.clear();

@@ -2,7 +2,7 @@
 
 use crate::check::trace_builder::{A, B, C, SERVICE, TraceBuilder, grant, read, rejected, write};
 use crate::check::{FindingId, Metrics, Verdict};
-use crate::model::resource::{Check, Kind};
+use crate::model::resource::{Check, ResourceKind};
 use crate::sim::id::{FencingToken, ProcessId, RecordId, ValueId};
 use crate::sim::protocol::{Decision, ExitCause, GrantEnd, MessageName, Note, Outcome, Reason};
 use crate::sim::time::{Duration, Instant};
@@ -116,7 +116,7 @@ fn denied_client_must_not_write_while_another_holds_the_lock() {
 /// Builds a run in which A and then B are granted the lease.
 fn two_grants() -> TraceBuilder {
     let mut builder = TraceBuilder::new(200);
-    builder.run_info.kinds = vec![Kind::Register];
+    builder.run_info.kinds = vec![ResourceKind::Register];
     builder.grant_to(5, A);
     builder.end_grant(8, 1, GrantEnd::AdminRelease);
     builder.grant_to(9, B);
@@ -201,7 +201,7 @@ fn a_write_computed_from_what_the_later_holder_wrote_is_not_stale() {
 #[test]
 fn an_effect_is_duplicated_by_the_second_accepted_write_of_its_value() {
     let mut builder = TraceBuilder::new(200);
-    builder.run_info.kinds = vec![Kind::Effects];
+    builder.run_info.kinds = vec![ResourceKind::Effects];
     builder.grant_to(5, A);
     builder.decide(10, TraceBuilder::keyed(write(A, 1), 0));
     builder.decide(11, TraceBuilder::keyed(write(B, 1), 1));
@@ -234,26 +234,34 @@ fn repeated_write_to_an_external_api_is_a_duplicate_effect() {
     for (check, expected) in
         [(Check::External, "duplicate-effect"), (Check::None, "repeated-write")]
     {
-        assert_eq!(findings_for(check, Kind::Log, step(1, A), step(1, A)), [expected], "a retry");
         assert_eq!(
-            findings_for(check, Kind::Log, step(1, A), step(2, B)),
+            findings_for(check, ResourceKind::Log, step(1, A), step(1, A)),
+            [expected],
+            "a retry"
+        );
+        assert_eq!(
+            findings_for(check, ResourceKind::Log, step(1, A), step(2, B)),
             [expected],
             "same value from another client"
         );
-        assert_eq!(findings_for(check, Kind::Log, step(1, A), step(2, A)), nothing, "intentional");
         assert_eq!(
-            findings_for(check, Kind::Log, step(1, A), write(B, 1)),
+            findings_for(check, ResourceKind::Log, step(1, A), step(2, A)),
+            nothing,
+            "intentional"
+        );
+        assert_eq!(
+            findings_for(check, ResourceKind::Log, step(1, A), write(B, 1)),
             nothing,
             "another value"
         );
         assert_eq!(
-            findings_for(check, Kind::Register, step(1, A), step(1, A)),
+            findings_for(check, ResourceKind::Register, step(1, A), step(1, A)),
             nothing,
             "nothing changed"
         );
         let first_use = TraceBuilder::keyed(step(1, B), 0);
         assert_eq!(
-            findings_for(check, Kind::Log, step(1, A), first_use),
+            findings_for(check, ResourceKind::Log, step(1, A), first_use),
             ["duplicate-effect"],
             "a new key does not make a new effect"
         );
@@ -282,7 +290,7 @@ fn a_holders_own_writes_may_overtake_each_other_without_harm() {
     };
     let reordered = |first: Decision, second: Decision, between: Option<Note>| {
         let mut builder = TraceBuilder::new(200);
-        builder.run_info.kinds = vec![Kind::Register];
+        builder.run_info.kinds = vec![ResourceKind::Register];
         builder.grant_to(5, A);
         builder.end_grant(6, 1, GrantEnd::Reacquired);
         builder.grant_to(6, A);

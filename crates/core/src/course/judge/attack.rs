@@ -32,12 +32,12 @@ pub struct SearchResult {
     /// The harmful schedule closest to the attempt.
     pub counterexample: Option<Scenario>,
     /// The assumptions of a protected design.
-    pub assumes: Vec<Assumption>,
+    pub assumes: Vec<StatedAssumption>,
 }
 
 /// A condition that a protected design relies on.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Assumption {
+pub struct StatedAssumption {
     /// A stable identifier, such as `durable-fence`.
     pub id: String,
     /// The condition, as a clause.
@@ -59,7 +59,7 @@ impl SearchResult {
 
 impl From<Conclusion> for SearchResult {
     fn from(Conclusion { answer, sentence, counterexample, assumes, .. }: Conclusion) -> Self {
-        let assumes = assumes.into_iter().map(|assumed| Assumption {
+        let assumes = assumes.into_iter().map(|assumed| StatedAssumption {
             id: assumed.id.to_owned(),
             sentence: assumed.sentence,
             counterexample: assumed.counterexample,
@@ -119,7 +119,7 @@ pub(super) fn attack_with_budget(
     let disallowed =
         disallowed.iter().find(|assumed| assumed.counterexample.is_some()).or(disallowed.first());
     let (passed, feedback, replay) = match disallowed {
-        Some(Assumption { sentence, counterexample, .. }) => {
+        Some(StatedAssumption { sentence, counterexample, .. }) => {
             (false, format!("This design is safe only if {sentence}."), counterexample)
         }
         None if task.wants_protection() => {

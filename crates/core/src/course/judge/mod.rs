@@ -16,7 +16,7 @@ mod tests;
 mod verify;
 mod volley;
 
-pub use attack::{Assumption, Attack, SearchResult, attack};
+pub use attack::{Attack, SearchResult, StatedAssumption, attack};
 pub use budget::WorkBudget;
 pub use direction::suggest_direction;
 pub use grade::{

@@ -12,8 +12,8 @@ use crate::course::judge::{SearchResult, WorkBudget, judge_with_budget};
 use crate::report::compare;
 use crate::run::Run;
 use crate::scenario::{
-    Answer, Changes, Claim, Control, Document, Error, ErrorKind, Errors, LessonStep, Mark, Recap,
-    Scenario, Span, Task, print,
+    Changes, Claim, Control, Document, Error, ErrorKind, Errors, LessonStep, Mark, Recap, Scenario,
+    Span, Task, TaskAnswer, print,
 };
 use crate::sim::time::Instant;
 use crate::trace::RecordKind;
@@ -177,7 +177,7 @@ impl Verifier<'_> {
     /// Tries every answer, and returns the scenario of the first right answer.
     fn check_question(
         &mut self,
-        answers: &[Answer],
+        answers: &[TaskAnswer],
         start: &Scenario,
         path: &str,
     ) -> Option<Scenario> {

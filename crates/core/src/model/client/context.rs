@@ -1,6 +1,6 @@
 //! A client's view of the outside world while it handles one event.
 
-use crate::model::client::Settings;
+use crate::model::client::ClientSettings;
 use crate::sim::id::{IdentityId, ProcessId, ResourceId};
 use crate::sim::kernel::{Effect, Readings, Thread, When};
 use crate::sim::protocol::{
@@ -50,7 +50,7 @@ impl Wiring {
 
 /// The inputs and the effect buffer for handling one event.
 pub(super) struct Context<'a> {
-    pub(super) settings: &'a Settings,
+    pub(super) settings: &'a ClientSettings,
     pub(super) wiring: Wiring,
     pub(super) now: Readings,
     pub(super) identity: IdentityId,

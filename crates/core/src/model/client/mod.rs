@@ -21,7 +21,7 @@ mod steps;
 
 pub(crate) use context::Wiring;
 pub(crate) use program::MAX_REPEAT_DEPTH;
-pub use settings::{Else, Op, OpKind, Settings, TokenChoice, WriteElse, WriteOp};
+pub use settings::{ClientSettings, Else, Op, OpKind, TokenChoice, WriteElse, WriteOp};
 
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::IdentityId;
@@ -69,7 +69,7 @@ clone_in_place!(Client {
 
 impl Client {
     /// Resets the client for a new run, keeping its buffers.
-    pub(crate) fn reset(&mut self, settings: &Settings, resource_count: usize) {
+    pub(crate) fn reset(&mut self, settings: &ClientSettings, resource_count: usize) {
         self.program.reset(settings, resource_count);
         self.acquisition = Acquisition::default();
         self.lease = Lease::default();
@@ -84,7 +84,7 @@ impl Client {
     /// Handles one event.
     pub(crate) fn wake(
         &mut self,
-        settings: &Settings,
+        settings: &ClientSettings,
         wiring: Wiring,
         now: Readings,
         wake: Wake<Payload>,
@@ -129,7 +129,7 @@ impl Client {
     }
 
     /// Returns whether the client will take no more steps, unless a fault restarts it.
-    pub(crate) fn is_finished(&self, settings: &Settings) -> bool {
+    pub(crate) fn is_finished(&self, settings: &ClientSettings) -> bool {
         match self.program.phase() {
             Phase::Running | Phase::Stopping | Phase::Ending(_) => false,
             Phase::Exited | Phase::Crashed => true,
@@ -138,7 +138,7 @@ impl Client {
     }
 
     /// Returns the operations that the client may still run, unless a fault restarts it.
-    pub(crate) fn remaining_ops<'a>(&self, settings: &'a Settings) -> &'a [Op] {
+    pub(crate) fn remaining_ops<'a>(&self, settings: &'a ClientSettings) -> &'a [Op] {
         match settings.lease.loss.on_loss {
             _ if self.is_finished(settings) => &[],
             OnLoss::Restart => &settings.program,
@@ -147,7 +147,7 @@ impl Client {
     }
 
     /// Returns whether the program will advance no matter what the other processes do.
-    pub(crate) fn is_advancing(&self, settings: &Settings) -> bool {
+    pub(crate) fn is_advancing(&self, settings: &ClientSettings) -> bool {
         matches!(self.program.phase(), Phase::Running | Phase::Stopping | Phase::Ending(_))
             && !self.is_waiting()
             && !self.is_release_blocked

@@ -4,7 +4,7 @@ use std::mem::take;
 
 use crate::model::client::context::{Context, slot};
 use crate::model::client::request::Request;
-use crate::model::client::{OpKind, Settings, TokenChoice};
+use crate::model::client::{ClientSettings, OpKind, TokenChoice};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{FencingToken, ProcessId, ResourceId, StepId};
 use crate::sim::kernel::{Effect, Thread, When};
@@ -58,7 +58,7 @@ pub(super) struct Program {
     request: Option<Request>,
     /// The last message of the final release, which runs like a step but is not in the program.
     final_release: Option<MessageName>,
-    /// The index in [`Settings::pinned_pauses`] of the next pause to start.
+    /// The index in [`ClientSettings::pinned_pauses`] of the next pause to start.
     next_pinned_pause: u16,
     /// The number of attempts so far, by step.
     attempts: Vec<u16>,
@@ -84,7 +84,7 @@ clone_in_place!(Program {
 });
 
 impl Program {
-    pub(super) fn reset(&mut self, settings: &Settings, resource_count: usize) {
+    pub(super) fn reset(&mut self, settings: &ClientSettings, resource_count: usize) {
         let mut attempts = take(&mut self.attempts);
         let mut versions = take(&mut self.versions);
         attempts.clear();
@@ -371,7 +371,7 @@ impl Program {
     }
 
     /// Returns whether the outstanding request has no timeout.
-    pub(super) fn may_hang(&self, settings: &Settings) -> bool {
+    pub(super) fn may_hang(&self, settings: &ClientSettings) -> bool {
         self.request
             .is_some_and(|request| settings.lease.retry.timeout_for(request.name.kind).is_none())
     }

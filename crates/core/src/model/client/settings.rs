@@ -7,7 +7,7 @@ use crate::sim::time::{Duration, Instant};
 
 /// The settings and program of one client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Settings {
+pub struct ClientSettings {
     /// The identity presented to the lock service.
     pub identity: IdentityId,
     /// Whether the client gets a new identity when it restarts.
@@ -34,7 +34,7 @@ pub struct Settings {
     pub pinned_pauses: Vec<(u16, u16)>,
 }
 
-impl Settings {
+impl ClientSettings {
     /// Returns whether a single node that is down can delay the client's requests.
     pub(crate) fn waits_for_every_node(&self) -> bool {
         self.fanout == 1 || self.lease.retry.waits_for == WaitsFor::All

@@ -14,7 +14,7 @@ mod serve;
 mod settings;
 
 pub use replica::Replica;
-pub use settings::{ReplicaSettings, Settings};
+pub use settings::{GroupSettings, ReplicaSettings};
 
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::{Readings, Wake};
@@ -24,15 +24,15 @@ use replica::Context;
 
 /// The replicas of a run. Can be reused across runs.
 #[derive(Clone, Debug, Default)]
-pub struct Group {
+pub struct Replicas {
     replicas: Vec<Replica>,
 }
 
-impl Group {
+impl Replicas {
     /// Resets replica `me` for a new run.
     pub(crate) fn reset(
         &mut self,
-        settings: &Settings,
+        settings: &GroupSettings,
         me: ProcessId,
         now: Readings,
         out: &mut Effects,
@@ -47,7 +47,7 @@ impl Group {
     /// Handles an event at replica `me`.
     pub(crate) fn wake(
         &mut self,
-        settings: &Settings,
+        settings: &GroupSettings,
         me: ProcessId,
         now: Readings,
         wake: Wake<Payload>,

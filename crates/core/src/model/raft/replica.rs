@@ -1,6 +1,6 @@
 //! Replica state (Raft, Figure 2) and event dispatch.
 
-use crate::model::raft::Settings;
+use crate::model::raft::GroupSettings;
 use crate::model::raft::election::Campaign;
 use crate::model::raft::serve::Request;
 use crate::sim::id::ProcessId;
@@ -28,7 +28,7 @@ const ROUND_HISTORY: usize = 64;
 
 /// The inputs and the effect buffer for handling one event.
 pub(super) struct Context<'a> {
-    pub(super) settings: &'a Settings,
+    pub(super) settings: &'a GroupSettings,
     pub(super) me: ProcessId,
     pub(super) now: LocalTime,
     /// The reading of the clock that measures leases.
@@ -38,7 +38,7 @@ pub(super) struct Context<'a> {
 
 impl<'a> Context<'a> {
     pub(super) fn new(
-        settings: &'a Settings,
+        settings: &'a GroupSettings,
         me: ProcessId,
         clocks: Readings,
         out: &'a mut Effects,
@@ -124,7 +124,7 @@ pub(super) struct VolatileState {
     pub(super) inbox: Vec<(ProcessId, RaftMessage)>,
 }
 
-/// Volatile state of a leader. Per-replica arrays are indexed by [`Settings::index_of`].
+/// Volatile state of a leader. Per-replica arrays are indexed by [`GroupSettings::index_of`].
 #[derive(Clone, Debug)]
 pub(super) struct LeaderState {
     pub(super) next_index: [u32; MAX_REPLICAS],

@@ -7,7 +7,7 @@ use crate::sim::time::{Duration, Instant};
 
 /// The settings of a Raft group, with names resolved to ids.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Settings {
+pub struct GroupSettings {
     /// The id of the first replica. The others have consecutive ids.
     pub first_replica: ProcessId,
     /// The minimum election timeout, which is also how long a follower promises not to vote.
@@ -45,7 +45,7 @@ pub struct ReplicaSettings {
     pub(crate) transfer: Option<(Instant, ProcessId)>,
 }
 
-impl Settings {
+impl GroupSettings {
     /// Returns the zero-based index of a replica within the group.
     pub(super) fn index_of(&self, replica: ProcessId) -> usize {
         replica.index() - self.first_replica.index()

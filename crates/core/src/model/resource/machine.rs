@@ -1,6 +1,6 @@
 //! The state machine of a resource.
 
-use crate::model::resource::{Check, Settings};
+use crate::model::resource::{Check, ResourceSettings};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{FencingToken, GrantId, KeyId, ProcessId};
 use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake};
@@ -25,7 +25,7 @@ enum Failure {
 
 /// A resource that checks and applies operations in arrival order. Can be reused across runs.
 #[derive(Debug, Default, PartialEq, Eq, Hash)]
-pub struct Resource {
+pub struct ResourceMachine {
     highest_token: FencingToken,
     /// The first token accepted, for [`Check::TokenEqual`].
     first_token: Option<FencingToken>,
@@ -37,11 +37,18 @@ pub struct Resource {
     fenced_out: u64,
 }
 
-clone_in_place!(Resource { highest_token, first_token, raised_by, version, results, fenced_out });
+clone_in_place!(ResourceMachine {
+    highest_token,
+    first_token,
+    raised_by,
+    version,
+    results,
+    fenced_out
+});
 
-impl Resource {
+impl ResourceMachine {
     /// Resets the resource for a new run.
-    pub(crate) fn reset(&mut self, settings: &Settings) {
+    pub(crate) fn reset(&mut self, settings: &ResourceSettings) {
         self.highest_token = settings.highest_token;
         self.first_token = None;
         self.raised_by = None;
@@ -55,7 +62,7 @@ impl Resource {
     /// to a resource.
     pub fn handle(
         &mut self,
-        settings: &Settings,
+        settings: &ResourceSettings,
         now: Readings,
         from: ProcessId,
         payload: Payload,
@@ -76,7 +83,7 @@ impl Resource {
     /// [`Check::LockKey`].
     pub(crate) fn wake(
         &mut self,
-        settings: &Settings,
+        settings: &ResourceSettings,
         now: Readings,
         wake: Wake<Payload>,
         holds: impl Fn(Option<GrantId>) -> bool,
@@ -103,7 +110,7 @@ impl Resource {
 
     fn write(
         &mut self,
-        settings: &Settings,
+        settings: &ResourceSettings,
         now: Readings,
         request: MessageName,
         write: WriteRequest,
@@ -142,7 +149,7 @@ impl Resource {
 
     fn read(
         &mut self,
-        settings: &Settings,
+        settings: &ResourceSettings,
         request: MessageName,
         grant: Option<GrantId>,
         token: Option<FencingToken>,
@@ -182,7 +189,7 @@ impl Resource {
     /// Runs the checks in order and returns the first failure.
     fn run_checks(
         &self,
-        settings: &Settings,
+        settings: &ResourceSettings,
         now: Readings,
         client: ProcessId,
         write: &WriteRequest,
@@ -236,7 +243,7 @@ impl Resource {
 
     fn accept(
         &mut self,
-        settings: &Settings,
+        settings: &ResourceSettings,
         now: Readings,
         client: ProcessId,
         write: &WriteRequest,
@@ -272,7 +279,7 @@ impl Resource {
     /// Returns the stored result for `key`, unless its retention period has passed.
     fn stored_result(
         &self,
-        settings: &Settings,
+        settings: &ResourceSettings,
         now: Readings,
         key: Option<KeyId>,
     ) -> Option<StoredResult> {

@@ -4,7 +4,7 @@ mod check;
 mod machine;
 
 pub use check::{Check, Checks};
-pub use machine::Resource;
+pub use machine::ResourceMachine;
 
 use crate::sim::id::FencingToken;
 use crate::sim::setting::keyword_enums;
@@ -12,7 +12,7 @@ use crate::sim::time::Duration;
 
 keyword_enums! {
     /// The data model of a resource.
-    pub enum Kind {
+    pub enum ResourceKind {
         /// Keeps only the last value.
         Register = "register",
         /// Appends every value.
@@ -53,11 +53,11 @@ impl Numeric {
 
 /// One resource's settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Settings {
+pub struct ResourceSettings {
     /// The checks applied to each write.
     pub checks: Checks,
     /// The data model.
-    pub kind: Kind,
+    pub kind: ResourceKind,
     /// The initial value of the highest token seen.
     pub highest_token: FencingToken,
     /// The time for which idempotency keys are kept. `None` keeps them forever.

@@ -5,7 +5,7 @@ use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::{
     CodeLine, CodeValue, Description, Effects, Features, IDLE_TIMEOUT, Machine, Node, Owner,
-    Requester, Settings, Vocabulary, notify_client,
+    Requester, ServiceSettings, Vocabulary, notify_client,
 };
 use crate::sim::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake, When};
@@ -13,7 +13,7 @@ use crate::sim::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, RequestKind,
     Transport, Ttl,
 };
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::LocalTime;
 
 pub(super) const DESCRIPTION: Description = Description {
@@ -51,22 +51,22 @@ pub(super) const DESCRIPTION: Description = Description {
         (
             Setting {
                 key: "sequence",
-                kind: Kind::Keyword(|| vec!["no", "yes"]),
+                kind: SettingKind::Keyword(|| vec!["no", "yes"]),
                 description: "Whether the holder takes a fencing token from a sequence (`nextval`), \
                 which never decreases",
             },
-            Value::Keyword("no"),
+            SettingValue::Keyword("no"),
         ),
         (
             Setting {
                 key: IDLE_TIMEOUT,
-                kind: Kind::POSITIVE_OR_NEVER,
+                kind: SettingKind::POSITIVE_OR_NEVER,
                 description: "The time after which the database closes an idle connection and releases \
                 its lock: `idle_session_timeout` in PostgreSQL, or `wait_timeout` in MySQL. Lock \
                 requests, renewals, checks and `lock-key` writes count as activity. A client that \
                 is waiting for the lock is not idle",
             },
-            Value::Never,
+            SettingValue::Never,
         ),
     ],
     faults: &[ADMIN_RELEASE],
@@ -140,7 +140,7 @@ struct Waiter {
 }
 
 impl Machine for AdvisoryLock {
-    fn features(&self, settings: &Settings) -> Features {
+    fn features(&self, settings: &ServiceSettings) -> Features {
         Features {
             has_tokens: settings.is_set_to("sequence", "yes"),
             has_events: true,

@@ -8,7 +8,7 @@ use crate::model::service::{
     Vocabulary,
 };
 use crate::sim::protocol::{ErrorNames, LeaseSettings, RenewalMode, Ttl};
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::Duration;
 
 const MIN_TTL: Duration = Duration::from_seconds(15);
@@ -62,12 +62,12 @@ pub(super) const DESCRIPTION: Description = Description {
     settings: &[(
         Setting {
             key: BREAK_PERIOD,
-            kind: Kind::Duration { allow_zero: true, allow_never: true },
+            kind: SettingKind::Duration { allow_zero: true, allow_never: true },
             description: "The maximum time that a lease lasts after an administrator breaks it. \
                 With `never`, a finite lease runs until it expires, and an infinite one ends \
                 immediately",
         },
-        Value::Never,
+        SettingValue::Never,
     )],
     faults: &[BREAK_LEASE],
     nodes: (1, 1),

@@ -4,7 +4,9 @@
 
 use crate::model::service::promises::Credentials;
 use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD};
-use crate::model::service::{Effects, Features, Machine, Node, Requester, Settings, note_until};
+use crate::model::service::{
+    Effects, Features, Machine, Node, Requester, ServiceSettings, note_until,
+};
 use crate::sim::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::sim::kernel::{Effect, Label, Wake, When};
 use crate::sim::protocol::{
@@ -21,7 +23,7 @@ pub(super) struct Rules {
     /// Whether a release deletes the record, instead of leaving it without a holder.
     pub(super) release_deletes: bool,
     /// Returns the token of a new grant.
-    pub(super) token: fn(&Settings, Counts) -> Option<FencingToken>,
+    pub(super) token: fn(&ServiceSettings, Counts) -> Option<FencingToken>,
 }
 
 /// The counters that can serve as tokens.
@@ -67,7 +69,7 @@ pub(super) struct CasStore {
 }
 
 impl Machine for CasStore {
-    fn features(&self, settings: &Settings) -> Features {
+    fn features(&self, settings: &ServiceSettings) -> Features {
         Features {
             has_ttl: true,
             has_client_side_expiry: true,

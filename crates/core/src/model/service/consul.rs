@@ -8,11 +8,11 @@ use crate::model::service::sessions::{
     ExpiredWaiter, Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource,
 };
 use crate::model::service::{
-    CodeLine, CodeValue, ConfigError, Description, Effects, Node, Owner, Requester, Settings,
-    Vocabulary,
+    CodeLine, CodeValue, ConfigError, Description, Effects, Node, Owner, Requester,
+    ServiceSettings, Vocabulary,
 };
 use crate::sim::protocol::{ErrorNames, LeaseSettings, LossDetection, Payload, Ttl};
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
@@ -60,40 +60,40 @@ pub(super) const DESCRIPTION: Description = Description {
         (
             Setting {
                 key: "lock_delay",
-                kind: Kind::NON_NEGATIVE,
+                kind: SettingKind::NON_NEGATIVE,
                 description: "The time that the lock stays unavailable after its holder's session \
                     ends, up to 1 minute",
             },
-            Value::Duration(Duration::from_seconds(15)),
+            SettingValue::Duration(Duration::from_seconds(15)),
         ),
         (
             Setting {
                 key: "commit_time",
-                kind: Kind::NON_NEGATIVE,
+                kind: SettingKind::NON_NEGATIVE,
                 description: "The time that a quorum needs to commit the end of a session. A lock \
                     request that arrives during the commit bypasses the `lock_delay`",
             },
             // Measured on one machine with a local disk.
-            Value::Duration(Duration::from_millis(5)),
+            SettingValue::Duration(Duration::from_millis(5)),
         ),
         (
             Setting {
                 key: "behavior",
-                kind: Kind::Keyword(|| vec!["release", "delete"]),
+                kind: SettingKind::Keyword(|| vec!["release", "delete"]),
                 description: "The action taken when a session ends: `release` frees the key; \
                     `delete` removes it, which resets its `LockIndex`",
             },
-            Value::Keyword("release"),
+            SettingValue::Keyword("release"),
         ),
         (
             Setting {
                 key: "index",
-                kind: Kind::Keyword(|| vec!["lock", "modify"]),
+                kind: SettingKind::Keyword(|| vec!["lock", "modify"]),
                 description: "The source of the token: the key's `LockIndex` (`lock`), which \
                     counts acquisitions, or its `ModifyIndex` (`modify`), which counts all changes \
                     to the store and never resets",
             },
-            Value::Keyword("lock"),
+            SettingValue::Keyword("lock"),
         ),
     ],
     faults: &[LEADER_CHANGE, ADMIN_RELEASE, DELETE_RECORD],
@@ -126,7 +126,7 @@ const MIN_TTL: Duration = Duration::from_seconds(10);
 const MAX_TTL: Duration = Duration::from_seconds(86_400);
 const MAX_LOCK_DELAY: Duration = Duration::from_seconds(60);
 
-fn rules(settings: &Settings) -> Rules {
+fn rules(settings: &ServiceSettings) -> Rules {
     Rules {
         min_ttl: MIN_TTL,
         max_ttl: MAX_TTL,

@@ -7,9 +7,9 @@ use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, NotReentrant, Rules};
 use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
 use crate::model::service::transactions::Transactions;
-use crate::model::service::{CodeLine, CodeValue, Description, Owner, Settings, Vocabulary};
+use crate::model::service::{CodeLine, CodeValue, Description, Owner, ServiceSettings, Vocabulary};
 use crate::sim::protocol::{ClockKind, ErrorNames, LeaseSettings, Ttl};
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
@@ -80,36 +80,36 @@ pub(super) const DESCRIPTION: Description = Description {
     },
 };
 
-const VERSION_COLUMN: (Setting, Value) = (
+const VERSION_COLUMN: (Setting, SettingValue) = (
     Setting {
         key: "version_column",
-        kind: Kind::Keyword(|| vec!["yes", "no"]),
+        kind: SettingKind::Keyword(|| vec!["yes", "no"]),
         description: "Whether the row has a version. Without one, there is no token, and the \
             `lock-key` check compares the holder's name",
     },
-    Value::Keyword("yes"),
+    SettingValue::Keyword("yes"),
 );
 
-const REENTRANT: (Setting, Value) = (
+const REENTRANT: (Setting, SettingValue) = (
     Setting {
         key: "reentrant",
-        kind: Kind::Keyword(|| vec!["yes", "no"]),
+        kind: SettingKind::Keyword(|| vec!["yes", "no"]),
         description: "Whether a request with the holder's name is granted before the lease expires",
     },
-    Value::Keyword("yes"),
+    SettingValue::Keyword("yes"),
 );
 
-const AUTOCOMMIT: (Setting, Value) = (
+const AUTOCOMMIT: (Setting, SettingValue) = (
     Setting {
         key: "autocommit",
-        kind: Kind::Keyword(|| vec!["yes", "no"]),
+        kind: SettingKind::Keyword(|| vec!["yes", "no"]),
         description: "Whether a lock request commits automatically. If not, the row stays locked, \
             regardless of the TTL, until the client commits or its connection closes",
     },
-    Value::Keyword("yes"),
+    SettingValue::Keyword("yes"),
 );
 
-fn has_version(settings: &Settings) -> bool {
+fn has_version(settings: &ServiceSettings) -> bool {
     settings.is_set_to("version_column", "yes")
 }
 

@@ -5,9 +5,9 @@ use std::fmt;
 use std::ops::Deref;
 
 use crate::model::service::promises::{Promises, TokenReset};
-use crate::model::service::{Machine, Settings, Vocabulary};
+use crate::model::service::{Machine, ServiceSettings, Vocabulary};
 use crate::sim::protocol::{ErrorNames, LeaseSettings, Ttl};
-use crate::sim::setting::{Keyword, Setting, Value};
+use crate::sim::setting::{Keyword, Setting, SettingValue};
 
 /// The description of one lock service.
 pub struct Description {
@@ -30,7 +30,7 @@ pub struct Description {
     /// Whether a write to the system's own store can check the lock atomically (`lock-key`).
     pub supports_lock_key: bool,
     /// Returns what the tokens and the `lock-key` check promise with the given settings.
-    pub(crate) promises: fn(&Settings) -> Promises,
+    pub(crate) promises: fn(&ServiceSettings) -> Promises,
     /// The kind of entity that owns a lock.
     pub(crate) owner: Owner,
     /// Whether the lock is released when the holder's connection closes.
@@ -42,7 +42,7 @@ pub struct Description {
     /// Returns the error with which the server or client library would reject these settings.
     pub(crate) validate: fn(&LeaseSettings) -> Option<ConfigError>,
     /// System-specific settings and their defaults.
-    pub settings: &'static [(Setting, Value)],
+    pub settings: &'static [(Setting, SettingValue)],
     /// System-specific faults.
     pub(crate) faults: &'static [ServiceFault],
     /// The default and maximum number of nodes.

@@ -8,7 +8,7 @@ use crate::sim::protocol::{
     CountedFrom, ErrorNames, LeaseSettings, LocalCheck, LossDetection, OnDeniedRenewal,
     ReleaseChecks, RenewalMode, RenewsUntil, Ttl,
 };
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::Duration;
 
 const CONDITION: &str = "condition";
@@ -53,11 +53,11 @@ pub(super) const DESCRIPTION: Description = Description {
     settings: &[(
         Setting {
             key: CONDITION,
-            kind: Kind::Keyword(|| vec!["owner", "nonce"]),
+            kind: SettingKind::Keyword(|| vec!["owner", "nonce"]),
             description: "The attribute of the lock item that a transaction compares (`lock-key`): \
                 the `owner` name, or a `nonce` that the program stores with each grant",
         },
-        Value::Keyword("owner"),
+        SettingValue::Keyword("owner"),
     )],
     faults: &[DELETE_RECORD],
     nodes: (1, 1),

@@ -8,13 +8,13 @@ use crate::model::service::sessions::{
     ExpiredWaiter, Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, TokenSource,
 };
 use crate::model::service::{
-    CodeLine, CodeValue, Description, Effects, Owner, Settings, Vocabulary,
+    CodeLine, CodeValue, Description, Effects, Owner, ServiceSettings, Vocabulary,
 };
 use crate::sim::kernel::Readings;
 use crate::sim::protocol::{
     ErrorNames, LeaseSettings, LossDetection, SessionNames, Transport, Ttl,
 };
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
@@ -49,13 +49,13 @@ pub(super) const DESCRIPTION: Description = Description {
     settings: &[(
         Setting {
             key: "release",
-            kind: Kind::Keyword(|| vec!["3.5", "3.4"]),
+            kind: SettingKind::Keyword(|| vec!["3.5", "3.4"]),
             description: "The etcd version. Up to `3.4`, expiry checks follow the wall clock: \
                 setting it back extends a lease, and setting it forward adds up to 7 s. A waiter \
                 whose lease has expired is still told that it has the lock. `3.5` also covers \
                 later versions",
         },
-        Value::Keyword("3.5"),
+        SettingValue::Keyword("3.5"),
     )],
     faults: &[LEADER_CHANGE, OLD_LEADER, EVICT, ADMIN_RELEASE],
     nodes: (1, 1),
@@ -81,7 +81,7 @@ pub(super) const DESCRIPTION: Description = Description {
     },
 };
 
-fn rules(settings: &Settings) -> Rules {
+fn rules(settings: &ServiceSettings) -> Rules {
     Rules {
         min_ttl: Duration::from_seconds(2),
         max_ttl: Duration::from_seconds(9_000_000_000),

@@ -5,7 +5,7 @@
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::{
     CodeLine, CodeValue, ConfigError, Description, Effects, Features, Machine, Node, Owner,
-    Requester, Settings, Vocabulary, note_until,
+    Requester, ServiceSettings, Vocabulary, note_until,
 };
 use crate::sim::id::GrantId;
 use crate::sim::kernel::{Effect, Wake, When};
@@ -107,7 +107,7 @@ struct Delivery {
 }
 
 impl Machine for Job {
-    fn features(&self, _: &Settings) -> Features {
+    fn features(&self, _: &ServiceSettings) -> Features {
         Features {
             has_ttl: true,
             confirms_stale_release: true,

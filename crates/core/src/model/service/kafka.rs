@@ -8,7 +8,7 @@ use crate::model::service::promises::{ComparedValue, Precondition, Promises, Tok
 use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::{
     CodeLine, CodeValue, Description, Effects, FaultEffect, Features, Machine, Node, Owner,
-    Requester, ServiceFault, Settings, Vocabulary,
+    Requester, ServiceFault, ServiceSettings, Vocabulary,
 };
 use crate::sim::id::{FencingToken, GrantId};
 use crate::sim::kernel::{Effect, Readings, Wake};
@@ -16,7 +16,7 @@ use crate::sim::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, Payload, ReleaseChecks, RequestKind,
     Ttl,
 };
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::{Duration, LocalTime};
 
 /// The highest epoch of a producer id: `i16::MAX - 1`.
@@ -93,11 +93,11 @@ pub(super) const DESCRIPTION: Description = Description {
     settings: &[(
         Setting {
             key: ID_EXPIRY_KEY,
-            kind: Kind::POSITIVE,
+            kind: SettingKind::POSITIVE,
             description: "The idle time after which the coordinator forgets the \
                 `transactional.id` (`transactional.id.expiration.ms`)",
         },
-        Value::Duration(ID_EXPIRY),
+        SettingValue::Duration(ID_EXPIRY),
     )],
     faults: &[ADMIN_RELEASE, EXPIRE_ID],
     nodes: (1, 1),
@@ -136,7 +136,7 @@ struct Coordinator {
 }
 
 impl Machine for Coordinator {
-    fn features(&self, _: &Settings) -> Features {
+    fn features(&self, _: &ServiceSettings) -> Features {
         Features { has_tokens: true, ..Features::default() }
     }
 

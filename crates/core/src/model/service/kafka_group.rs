@@ -10,10 +10,10 @@ use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::sessions::{Hooks, LEADER_CHANGE, Rules, Sessions, SharedIdentity};
 use crate::model::service::{
     CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
-    Settings, Vocabulary,
+    ServiceSettings, Vocabulary,
 };
 use crate::sim::protocol::{ErrorNames, LeaseSettings, OnLoss, Ttl};
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::{Duration, LocalTime};
 
 /// The interval at which the coordinator deletes empty groups.
@@ -113,32 +113,32 @@ pub(super) const DESCRIPTION: Description = Description {
         (
             Setting {
                 key: "group_metadata",
-                kind: Kind::Keyword(|| vec!["current", "captured"]),
+                kind: SettingKind::Keyword(|| vec!["current", "captured"]),
                 description: "The generation that a commit carries: the consumer's `current` one, \
                 which is valid again once the consumer rejoins, or the one `captured` with \
                 `groupMetadata()` right after `poll`. Under the `consumer` protocol, `captured` \
                 assumes a rebalance listener",
             },
-            Value::Keyword("current"),
+            SettingValue::Keyword("current"),
         ),
         (
             Setting {
                 key: "protocol",
-                kind: Kind::Keyword(|| vec!["consumer", "classic"]),
+                kind: SettingKind::Keyword(|| vec!["consumer", "classic"]),
                 description: "The `group.protocol`. Under `consumer`, a removed consumer rejoins \
                 with its next heartbeat, and a duplicate identity is denied. Under `classic`, it \
                 rejoins at its next poll, and a duplicate identity takes over",
             },
-            Value::Keyword("consumer"),
+            SettingValue::Keyword("consumer"),
         ),
         (
             Setting {
                 key: CLEANUP_INTERVAL_KEY,
-                kind: Kind::POSITIVE,
+                kind: SettingKind::POSITIVE,
                 description: "The interval at which the coordinator deletes empty groups \
                 (`offsets.retention.check.interval.ms`)",
             },
-            Value::Duration(CLEANUP_INTERVAL),
+            SettingValue::Duration(CLEANUP_INTERVAL),
         ),
     ],
     faults: &[LEADER_CHANGE, ADMIN_RELEASE, DELETE_GROUP, REBALANCE],
@@ -179,7 +179,7 @@ const RULES: Rules = Rules {
     ..Rules::DEFAULT
 };
 
-fn promises(settings: &Settings) -> Promises {
+fn promises(settings: &ServiceSettings) -> Promises {
     let is_classic = settings.is_set_to("protocol", "classic");
     let lock_key = if settings.is_set_to("group_metadata", "captured") {
         ComparedValue::Grant
@@ -194,7 +194,7 @@ fn promises(settings: &Settings) -> Promises {
     Promises { preconditions, ..Promises::new(Tokens::ResetBy(DELETE_GROUP.keyword), lock_key) }
 }
 
-fn rules(settings: &Settings) -> Rules {
+fn rules(settings: &ServiceSettings) -> Rules {
     let is_classic = settings.is_set_to("protocol", "classic");
     Rules {
         shared_identity: if is_classic {

@@ -11,7 +11,7 @@ use crate::sim::protocol::{
     AutoRelease, CountedFrom, ErrorNames, InFlight, LeaseSettings, LossDetection, ReleaseChecks,
     RenewalMode, RenewsUntil, Transport, Ttl,
 };
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
@@ -49,12 +49,12 @@ pub(super) const DESCRIPTION: Description = Description {
     settings: &[(
         Setting {
             key: "token_field",
-            kind: Kind::Keyword(|| vec!["transitions", "resource-version"]),
+            kind: SettingKind::Keyword(|| vec!["transitions", "resource-version"]),
             description: "The source of the token: `leaseTransitions`, which counts holder changes \
                 and resets when the Lease is deleted, or the `resourceVersion` of the update that \
                 acquired the Lease",
         },
-        Value::Keyword("transitions"),
+        SettingValue::Keyword("transitions"),
     )],
     faults: &[
         ADMIN_RELEASE,

@@ -28,7 +28,7 @@ pub(crate) use description::ConfigError;
 pub use description::{CodeLine, CodeValue, Description, FaultEffect, Owner, ServiceFault, System};
 pub(crate) use features::Features;
 pub(crate) use node::IDLE_TIMEOUT;
-pub use node::Settings;
+pub use node::ServiceSettings;
 pub(crate) use promises::Change;
 pub use promises::{ComparedValue, Precondition, Promises, TokenReset, Tokens};
 pub use raft_term::systems_using;
@@ -105,7 +105,7 @@ clone_in_place!(Service { system, nodes, grant_count, ballots });
 
 impl Service {
     /// Resets the state that all nodes share.
-    fn reset_shared_state(&mut self, settings: &Settings) {
+    fn reset_shared_state(&mut self, settings: &ServiceSettings) {
         if self.system != settings.system {
             self.nodes.clear();
             self.system = settings.system;
@@ -119,7 +119,7 @@ impl Service {
     /// Resets node `me` for a new run. The first node must be reset before the others.
     pub(crate) fn reset(
         &mut self,
-        settings: &Settings,
+        settings: &ServiceSettings,
         me: ProcessId,
         now: Readings,
         out: &mut Effects,
@@ -135,7 +135,7 @@ impl Service {
     /// Handles an event at node `me`.
     pub(crate) fn wake(
         &mut self,
-        settings: &Settings,
+        settings: &ServiceSettings,
         me: ProcessId,
         now: Readings,
         wake: Wake<Payload>,
@@ -152,7 +152,7 @@ impl Service {
     /// that node's clocks read `now`.
     pub(crate) fn holds(
         &self,
-        settings: &Settings,
+        settings: &ServiceSettings,
         now: Readings,
         grant: Option<GrantId>,
         membership: Membership,
@@ -176,6 +176,6 @@ impl Service {
     }
 }
 
-fn index_of(settings: &Settings, node: ProcessId) -> usize {
+fn index_of(settings: &ServiceSettings, node: ProcessId) -> usize {
     node.index() - settings.first_node.index()
 }

@@ -10,7 +10,7 @@ use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake, When};
 use crate::sim::protocol::{
     DenialReason, Effects, Membership, MessageName, Note, Payload, RequestKind, Ttl,
 };
-use crate::sim::setting::{SettingType as _, Value};
+use crate::sim::setting::{SettingType as _, SettingValue};
 use crate::sim::time::Duration;
 
 /// The key of the setting that takes the place of a TTL if a lock belongs to a connection.
@@ -24,7 +24,7 @@ pub(super) const ID_EXPIRY_KEY: &str = "id_expiry";
 /// The state machine of one node. It sees only its messages, clocks and settings.
 pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
     /// Returns the optional behavior that this state machine implements.
-    fn features(&self, settings: &Settings) -> Features;
+    fn features(&self, settings: &ServiceSettings) -> Features;
 
     /// Resets the node for a new run. It may set timers and send messages to its peers.
     fn reset(&mut self, node: &Node<'_>, out: &mut Effects);
@@ -57,12 +57,12 @@ pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
     }
 
     /// Returns the TTL that the service grants when a client asks for `requested`.
-    fn granted_ttl(&self, _: &Settings, requested: Ttl) -> Ttl {
+    fn granted_ttl(&self, _: &ServiceSettings, requested: Ttl) -> Ttl {
         requested
     }
 
     /// Returns the longest time a healthy service lets a holder keep the lock without renewing.
-    fn failover_time(&self, _: &Settings, ttl: Duration) -> Duration {
+    fn failover_time(&self, _: &ServiceSettings, ttl: Duration) -> Duration {
         ttl
     }
 }
@@ -86,7 +86,7 @@ impl Clone for Box<dyn Machine> {
 
 /// The settings of a lock service, with all defaults filled in.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Settings {
+pub struct ServiceSettings {
     /// The system to simulate.
     pub system: System,
     /// The token of the first grant.
@@ -98,13 +98,13 @@ pub struct Settings {
     /// The seed for races between clients.
     pub seed: u64,
     /// The values of the system-specific settings, in the order in which the system lists them.
-    pub values: Vec<Value>,
+    pub values: Vec<SettingValue>,
     /// The keyword of each service fault, with its index in
     /// [`Setup::faults`](crate::sim::kernel::Setup::faults).
     pub faults: Vec<(u16, &'static str)>,
 }
 
-impl Settings {
+impl ServiceSettings {
     /// Returns the time after which the server closes a silent holder's connection, if it does.
     pub fn idle_timeout(&self) -> Option<Duration> {
         self.duration(IDLE_TIMEOUT)
@@ -118,7 +118,7 @@ impl Settings {
     }
 
     /// Returns the value of a system-specific setting.
-    pub(super) fn value(&self, key: &str) -> Option<Value> {
+    pub(super) fn value(&self, key: &str) -> Option<SettingValue> {
         let index = self.system.settings.iter().position(|(setting, _)| setting.key == key)?;
         self.values.get(index).copied()
     }
@@ -130,7 +130,7 @@ impl Settings {
 
     /// Returns whether the setting `key` is set to `keyword`.
     pub(super) fn is_set_to(&self, key: &str, keyword: &'static str) -> bool {
-        self.value(key) == Some(Value::Keyword(keyword))
+        self.value(key) == Some(SettingValue::Keyword(keyword))
     }
 
     /// Returns the keyword of a fault, or an empty string if it is not a service fault.
@@ -142,7 +142,7 @@ impl Settings {
 
 /// The inputs of a node while it handles one event.
 pub(crate) struct Node<'a> {
-    pub(super) settings: &'a Settings,
+    pub(super) settings: &'a ServiceSettings,
     pub(super) me: ProcessId,
     pub(super) now: Readings,
     /// The number of grants across all nodes.

@@ -5,9 +5,9 @@
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::{ADMIN_RELEASE, AtExpiry, DELETE_RECORD, Hooks, Record, Rules};
 use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
-use crate::model::service::{CodeLine, CodeValue, Description, Owner, Settings, Vocabulary};
+use crate::model::service::{CodeLine, CodeValue, Description, Owner, ServiceSettings, Vocabulary};
 use crate::sim::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 
 pub(super) const DESCRIPTION: Description = Description {
     keyword: "object-store",
@@ -76,17 +76,17 @@ pub(super) const DESCRIPTION: Description = Description {
     },
 };
 
-const EPOCH: (Setting, Value) = (
+const EPOCH: (Setting, SettingValue) = (
     Setting {
         key: "epoch",
-        kind: Kind::Keyword(|| vec!["no", "yes"]),
+        kind: SettingKind::Keyword(|| vec!["no", "yes"]),
         description: "Whether each holder increments a number in the lock file and uses it as a \
             fencing token. A release then marks the file as free instead of deleting it",
     },
-    Value::Keyword("no"),
+    SettingValue::Keyword("no"),
 );
 
-fn has_epoch(settings: &Settings) -> bool {
+fn has_epoch(settings: &ServiceSettings) -> bool {
     settings.is_set_to(EPOCH.0.key, "yes")
 }
 

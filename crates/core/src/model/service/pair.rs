@@ -4,7 +4,7 @@
 
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::{
-    Description, Effects, Features, Machine, Node, Owner, Requester, Settings, Vocabulary,
+    Description, Effects, Features, Machine, Node, Owner, Requester, ServiceSettings, Vocabulary,
     notify_client,
 };
 use crate::sim::id::{FencingToken, GrantId, ProcessId};
@@ -12,7 +12,7 @@ use crate::sim::kernel::{Effect, Thread, Wake, When};
 use crate::sim::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, RequestKind, Ttl,
 };
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
@@ -35,18 +35,18 @@ pub(super) const DESCRIPTION: Description = Description {
         (
             Setting {
                 key: "hello_every",
-                kind: Kind::POSITIVE,
+                kind: SettingKind::POSITIVE,
                 description: "The interval between heartbeats",
             },
-            Value::Duration(Duration::from_seconds(1)),
+            SettingValue::Duration(Duration::from_seconds(1)),
         ),
         (
             Setting {
                 key: "queue",
-                kind: Kind::Keyword(|| vec!["yes", "no"]),
+                kind: SettingKind::Keyword(|| vec!["yes", "no"]),
                 description: "Queueing",
             },
-            Value::Keyword("yes"),
+            SettingValue::Keyword("yes"),
         ),
     ],
     faults: &[],
@@ -67,7 +67,7 @@ struct Pair {
 }
 
 impl Machine for Pair {
-    fn features(&self, _: &Settings) -> Features {
+    fn features(&self, _: &ServiceSettings) -> Features {
         Features { has_ttl: true, has_tokens: true, ..Features::default() }
     }
 
@@ -161,7 +161,7 @@ impl Pair {
 }
 
 fn set_timer(node: &Node<'_>, out: &mut Effects) {
-    let Some(Value::Duration(tick)) = node.settings.value("hello_every") else {
+    let Some(SettingValue::Duration(tick)) = node.settings.value("hello_every") else {
         return;
     };
     let when = When::Monotonic(node.now.monotonic + tick);

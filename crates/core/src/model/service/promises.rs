@@ -1,7 +1,7 @@
 //! The promises that a lock service makes about its tokens and its `lock-key` check.
 
 use crate::model::service::record::RESTART_WITHOUT_STATE;
-use crate::model::service::{ServiceFault, Settings, kafka, kafka_group};
+use crate::model::service::{ServiceFault, ServiceSettings, kafka, kafka_group};
 use crate::sim::id::{FencingToken, GrantId, IdentityId};
 
 /// The properties of a configured lock service on which the guarantee analysis relies.
@@ -127,7 +127,7 @@ pub enum TokenReset {
     Exceptional(&'static str),
 }
 
-impl Settings {
+impl ServiceSettings {
     /// Returns the promises that the lock service makes with these settings.
     pub fn promises(&self) -> Promises {
         (self.system.promises)(self)
@@ -159,7 +159,12 @@ impl Credentials {
 
     /// Returns whether the `lock-key` check accepts a write made under `grant` while `current`
     /// holds the lock.
-    pub(super) fn matches(&self, settings: &Settings, grant: GrantId, current: GrantId) -> bool {
+    pub(super) fn matches(
+        &self,
+        settings: &ServiceSettings,
+        grant: GrantId,
+        current: GrantId,
+    ) -> bool {
         let (identity, token) = self.0[grant.index()];
         let (current_identity, current_token) = self.0[current.index()];
         match settings.promises().lock_key {

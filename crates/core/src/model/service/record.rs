@@ -7,8 +7,8 @@ use std::fmt;
 
 use crate::model::service::promises::{Credentials, TokenReset};
 use crate::model::service::{
-    Effects, FaultEffect, Features, Machine, Node, Requester, ServiceFault, Settings, note_until,
-    notify_client,
+    Effects, FaultEffect, Features, Machine, Node, Requester, ServiceFault, ServiceSettings,
+    note_until, notify_client,
 };
 use crate::sim::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::sim::kernel::{Effect, Label, Readings, Wake};
@@ -215,7 +215,7 @@ struct Snapshot {
 /// The state machine of a node that keeps one record.
 #[derive(Clone, Debug)]
 pub(super) struct Record {
-    make_rules: fn(&Settings) -> Rules,
+    make_rules: fn(&ServiceSettings) -> Rules,
     rules: Rules,
     /// The latest lease, even if it has expired, unless its record was deleted.
     pub(super) lease: Option<Lease>,
@@ -247,7 +247,7 @@ struct Request {
 }
 
 impl Machine for Record {
-    fn features(&self, settings: &Settings) -> Features {
+    fn features(&self, settings: &ServiceSettings) -> Features {
         let rules = (self.make_rules)(settings);
         Features {
             has_ttl: true,
@@ -338,11 +338,11 @@ impl Machine for Record {
 }
 
 impl Record {
-    pub(super) fn machine(make_rules: fn(&Settings) -> Rules) -> Box<dyn Machine> {
+    pub(super) fn machine(make_rules: fn(&ServiceSettings) -> Rules) -> Box<dyn Machine> {
         Box::new(Self::new(make_rules))
     }
 
-    pub(super) fn new(make_rules: fn(&Settings) -> Rules) -> Self {
+    pub(super) fn new(make_rules: fn(&ServiceSettings) -> Rules) -> Self {
         Self {
             make_rules,
             rules: Rules::DEFAULT,
@@ -683,7 +683,7 @@ impl Record {
     }
 
     /// Deletes the record and, depending on the cause, resets the token counter.
-    fn delete(&mut self, settings: &Settings, by: GrantEnd, out: &mut Effects) {
+    fn delete(&mut self, settings: &ServiceSettings, by: GrantEnd, out: &mut Effects) {
         let before = self.lease.filter(|lease| !lease.has_ended);
         self.end_grant(by, out);
         self.lease = None;

@@ -7,9 +7,9 @@ use crate::model::service::record::{
     ADMIN_RELEASE, AtExpiry, DELETE_RECORD, EVICT, FAILOVER, NotReentrant, RESTART_WITHOUT_STATE,
     Record, Rules,
 };
-use crate::model::service::{CodeLine, CodeValue, Description, Owner, Settings, Vocabulary};
+use crate::model::service::{CodeLine, CodeValue, Description, Owner, ServiceSettings, Vocabulary};
 use crate::sim::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::Duration;
 
 pub(super) const DESCRIPTION: Description = Description {
@@ -79,42 +79,42 @@ pub(super) const DESCRIPTION: Description = Description {
     },
 };
 
-pub(super) const TOKEN: (Setting, Value) = (
+pub(super) const TOKEN: (Setting, SettingValue) = (
     Setting {
         key: "token",
-        kind: Kind::Keyword(|| vec!["none", "counter"]),
+        kind: SettingKind::Keyword(|| vec!["none", "counter"]),
         description: "The source of fencing tokens: `none`, or a `counter` stored next to the lock",
     },
-    Value::Keyword("none"),
+    SettingValue::Keyword("none"),
 );
 
-pub(super) const APPENDONLY: (Setting, Value) = (
+pub(super) const APPENDONLY: (Setting, SettingValue) = (
     Setting {
         key: "appendonly",
-        kind: Kind::Keyword(|| vec!["no", "yes"]),
+        kind: SettingKind::Keyword(|| vec!["no", "yes"]),
         description: "Whether the server logs every write to disk, so that a crash loses nothing",
     },
-    Value::Keyword("no"),
+    SettingValue::Keyword("no"),
 );
 
-const LOCK_VALUE: (Setting, Value) = (
+const LOCK_VALUE: (Setting, SettingValue) = (
     Setting {
         key: "lock_value",
-        kind: Kind::Keyword(|| vec!["random", "identity"]),
+        kind: SettingKind::Keyword(|| vec!["random", "identity"]),
         description: "The lock key's value: a `random` one for each grant, or the client's \
             `identity`. A check at the service and the `lock-key` check both compare it. For \
             releases and renewals, set `release_checks` and `renewal_mode`",
     },
-    Value::Keyword("random"),
+    SettingValue::Keyword("random"),
 );
 
-fn has_random_value(settings: &Settings) -> bool {
+fn has_random_value(settings: &ServiceSettings) -> bool {
     settings.is_set_to("lock_value", "random")
 }
 
 /// Returns the promises of a Redis server. Replication is asynchronous, so the counter can decrease
 /// even with `appendonly`.
-pub(super) fn promises(settings: &Settings, lock_key: ComparedValue) -> Promises {
+pub(super) fn promises(settings: &ServiceSettings, lock_key: ComparedValue) -> Promises {
     let rules = rules(settings);
     let fault = if rules.is_in_memory { RESTART_WITHOUT_STATE } else { FAILOVER };
     let tokens = if rules.has_tokens { Tokens::ResetBy(fault.keyword) } else { Tokens::Absent };
@@ -125,7 +125,7 @@ pub(super) fn promises(settings: &Settings, lock_key: ComparedValue) -> Promises
 }
 
 /// Returns the rules of a Redis server, which are the same for every client library.
-pub(super) fn rules(settings: &Settings) -> Rules {
+pub(super) fn rules(settings: &ServiceSettings) -> Rules {
     Rules {
         clock: ClockKind::Wall,
         has_tokens: settings.is_set_to("token", "counter"),

@@ -7,8 +7,8 @@ use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::{EVICT, RESTART_WITHOUT_STATE};
 use crate::model::service::redis::APPENDONLY;
 use crate::model::service::{
-    CodeLine, CodeValue, Description, Effects, Features, Machine, Node, Owner, Requester, Settings,
-    Vocabulary,
+    CodeLine, CodeValue, Description, Effects, Features, Machine, Node, Owner, Requester,
+    ServiceSettings, Vocabulary,
 };
 use crate::sim::id::GrantId;
 use crate::sim::kernel::{Effect, Label, Wake, When};
@@ -87,7 +87,7 @@ struct Key {
 }
 
 impl Machine for Server {
-    fn features(&self, _: &Settings) -> Features {
+    fn features(&self, _: &ServiceSettings) -> Features {
         Features {
             has_ttl: true,
             release_checks: &[ReleaseChecks::Nothing, ReleaseChecks::Grant],

@@ -3,30 +3,30 @@
 //! The machine that writes the timestamp need not be the one that compares it. If their clocks
 //! disagree, the lease ends early or late by the difference.
 
-use crate::model::service::Settings;
+use crate::model::service::ServiceSettings;
 use crate::model::service::record::Rules;
 use crate::sim::protocol::ClockKind;
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 
-pub(super) const STAMPED_BY: (Setting, Value) = (
+pub(super) const STAMPED_BY: (Setting, SettingValue) = (
     Setting {
         key: "stamped_by",
-        kind: Kind::Keyword(|| vec!["service", "client"]),
+        kind: SettingKind::Keyword(|| vec!["service", "client"]),
         description: "The wall clock used to compute the expiry: the lock service's (`service`) or \
             the requesting client's (`client`)",
     },
-    Value::Keyword("service"),
+    SettingValue::Keyword("service"),
 );
 
-pub(super) const COMPARED_BY: (Setting, Value) = (
+pub(super) const COMPARED_BY: (Setting, SettingValue) = (
     Setting {
         key: "compared_by",
-        kind: Kind::Keyword(|| vec!["service", "client"]),
+        kind: SettingKind::Keyword(|| vec!["service", "client"]),
         description: "The clock that a lock request or renewal compares the expiry with: the lock \
             service's (`service`) or the requesting client's wall clock (`client`). With `client`, \
             the timeline shows the expiry one TTL after the request",
     },
-    Value::Keyword("service"),
+    SettingValue::Keyword("service"),
 );
 
 /// The settings that keep clients' clocks out of the expiry.
@@ -36,7 +36,7 @@ pub(super) const SERVER_CLOCK_SETTINGS: &[(&str, &str)] =
 impl Rules {
     /// Applies [`STAMPED_BY`] and [`COMPARED_BY`]. The server keeps [`Rules::clock`] only if it
     /// both stamps and compares the expiry.
-    pub(super) fn with_timestamp(self, settings: &Settings) -> Self {
+    pub(super) fn with_timestamp(self, settings: &ServiceSettings) -> Self {
         let is_stamped_by_client = settings.is_set_to(STAMPED_BY.0.key, "client");
         let is_compared_by_client = settings.is_set_to(COMPARED_BY.0.key, "client");
         let clock = if is_compared_by_client {

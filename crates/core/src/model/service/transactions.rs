@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 
 use crate::model::service::record::{FAILOVER, Record, Rules};
-use crate::model::service::{Effects, Features, Machine, Node, Requester, Settings};
+use crate::model::service::{Effects, Features, Machine, Node, Requester, ServiceSettings};
 use crate::sim::id::GrantId;
 use crate::sim::kernel::{Effect, Readings, Wake};
 use crate::sim::protocol::{DenialReason, MessageName, Note, Payload, RequestKind};
@@ -30,7 +30,7 @@ struct Transaction {
 }
 
 impl Transactions {
-    pub(super) fn machine(make_rules: fn(&Settings) -> Rules) -> Box<dyn Machine> {
+    pub(super) fn machine(make_rules: fn(&ServiceSettings) -> Rules) -> Box<dyn Machine> {
         Box::new(Self { record: Record::new(make_rules), open: None, blocked: VecDeque::new() })
     }
 
@@ -130,12 +130,12 @@ impl Transactions {
     }
 }
 
-fn uses_transactions(settings: &Settings) -> bool {
+fn uses_transactions(settings: &ServiceSettings) -> bool {
     settings.is_set_to("autocommit", "no")
 }
 
 impl Machine for Transactions {
-    fn features(&self, settings: &Settings) -> Features {
+    fn features(&self, settings: &ServiceSettings) -> Features {
         Features { has_transactions: uses_transactions(settings), ..self.record.features(settings) }
     }
 

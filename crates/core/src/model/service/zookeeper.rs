@@ -9,13 +9,13 @@ use crate::model::service::sessions::{
 };
 use crate::model::service::{
     CodeLine, CodeValue, Description, Effects, FaultEffect, Node, Owner, Requester, ServiceFault,
-    Settings, Vocabulary,
+    ServiceSettings, Vocabulary,
 };
 use crate::sim::protocol::{
     AfterLoss, ErrorNames, LeaseSettings, LocalCheck, LossDetection, MessageName, OnDoubt, Payload,
     RequestKind, SessionNames, Transport, Ttl,
 };
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::{Duration, LocalTime};
 
 /// The default `tickTime`.
@@ -68,31 +68,31 @@ pub(super) const DESCRIPTION: Description = Description {
         (
             Setting {
                 key: "tick",
-                kind: Kind::POSITIVE,
+                kind: SettingKind::POSITIVE,
                 description: "The server's unit of time (`tickTime`). Sessions expire only at \
                     multiples of it",
             },
-            Value::Duration(TICK),
+            SettingValue::Duration(TICK),
         ),
         (
             Setting {
                 key: "token_from",
-                kind: Kind::Keyword(|| vec!["czxid", "sequence", "version"]),
+                kind: SettingKind::Keyword(|| vec!["czxid", "sequence", "version"]),
                 description: "The source of the token: the id of the transaction that created the \
                     node (`czxid`); the `sequence` number in its name, which resets to 0 whenever \
                     the once-a-minute cleanup finds the parent node empty, however briefly; or the \
                     node's `version`, which is always 0",
             },
-            Value::Keyword("czxid"),
+            SettingValue::Keyword("czxid"),
         ),
         (
             Setting {
                 key: "owner_id",
-                kind: Kind::Keyword(|| vec!["session", "label"]),
+                kind: SettingKind::Keyword(|| vec!["session", "label"]),
                 description: "The meaning of a client's `identity`: its `session`, so that clients \
                     with the same identity share a lock node, or a `label` that nothing compares",
             },
-            Value::Keyword("session"),
+            SettingValue::Keyword("session"),
         ),
     ],
     faults: &[
@@ -144,10 +144,10 @@ pub(super) const fn server_rules(tick: Duration) -> Rules {
     }
 }
 
-fn rules(settings: &Settings) -> Rules {
+fn rules(settings: &ServiceSettings) -> Rules {
     let tokens = match settings.value("token_from") {
-        Some(Value::Keyword("sequence")) => TokenSource::Counter,
-        Some(Value::Keyword("version")) => TokenSource::Constant,
+        Some(SettingValue::Keyword("sequence")) => TokenSource::Counter,
+        Some(SettingValue::Keyword("version")) => TokenSource::Constant,
         _ => TokenSource::Revision,
     };
     Rules {

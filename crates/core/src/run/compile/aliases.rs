@@ -8,15 +8,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::model::client::{self, OpKind};
-use crate::model::resource::Kind;
+use crate::model::resource::ResourceKind;
 use crate::sim::id::{KeyId, ResourceId, ValueId};
 use crate::trace::{Alias, Aliases};
 
 /// Finds the aliases in the clients' programs, given the kind of each resource.
-pub(super) fn find(clients: &[client::Settings], kinds: &[Kind]) -> Aliases {
+pub(super) fn find(clients: &[client::ClientSettings], kinds: &[ResourceKind]) -> Aliases {
     let mut entries = Vec::new();
     for (index, kind) in kinds.iter().enumerate() {
-        if *kind != Kind::Register {
+        if *kind != ResourceKind::Register {
             entries.extend(resource_aliases(clients, ResourceId(index as u8)));
         }
     }
@@ -24,7 +24,7 @@ pub(super) fn find(clients: &[client::Settings], kinds: &[Kind]) -> Aliases {
 }
 
 /// Returns the aliases at one resource, sorted by value.
-fn resource_aliases(clients: &[client::Settings], resource: ResourceId) -> Vec<Alias> {
+fn resource_aliases(clients: &[client::ClientSettings], resource: ResourceId) -> Vec<Alias> {
     // A disjoint-set forest in which each value points to a lower one, or to itself.
     let mut forest: BTreeMap<ValueId, Alias> = BTreeMap::new();
     for (key, values) in values_by_key(clients, resource) {
@@ -54,7 +54,7 @@ fn root(forest: &BTreeMap<ValueId, Alias>, mut value: ValueId) -> ValueId {
 /// Returns the values that are sent with each key, except for keys that one program uses for
 /// several values.
 fn values_by_key(
-    clients: &[client::Settings],
+    clients: &[client::ClientSettings],
     resource: ResourceId,
 ) -> BTreeMap<KeyId, BTreeSet<ValueId>> {
     let mut values: BTreeMap<KeyId, BTreeSet<ValueId>> = BTreeMap::new();

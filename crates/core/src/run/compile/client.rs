@@ -1,6 +1,6 @@
 //! Compiles client settings, programs and pauses.
 
-use crate::model::client::{Else, Op, OpKind, Settings, TokenChoice, WriteElse, WriteOp};
+use crate::model::client::{ClientSettings, Else, Op, OpKind, TokenChoice, WriteElse, WriteOp};
 use crate::model::service::Owner;
 use crate::run::compile::Compiler;
 use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
@@ -15,7 +15,7 @@ use crate::sim::sort::SortCompact as _;
 use crate::trace::{PauseInfo, StepInfo};
 
 impl<'a> Compiler<'a> {
-    pub(super) fn compile_client(&mut self, client: &'a Client) -> Settings {
+    pub(super) fn compile_client(&mut self, client: &'a Client) -> ClientSettings {
         let flat = flatten(client);
         let process = self.names.client(&client.name).unwrap_or(ProcessId(0));
         let mut program: Vec<Op> = Vec::with_capacity(flat.len());
@@ -45,7 +45,7 @@ impl<'a> Compiler<'a> {
             .and_then(|node| self.names.node(node));
         let lease = defaults::lease_settings(self.scenario, &client.lease);
         let features = self.scenario.service.features();
-        Settings {
+        ClientSettings {
             identity: self.identity(client),
             new_identity_on_restart: match self.scenario.service.system.owner {
                 Owner::Name => false,
@@ -93,7 +93,7 @@ impl<'a> Compiler<'a> {
     }
 
     /// Warns about each client's first write that cannot compute the number it means to store.
-    pub(super) fn warn_about_numeric_writes(&mut self, clients: &[Settings]) {
+    pub(super) fn warn_about_numeric_writes(&mut self, clients: &[ClientSettings]) {
         for (client, settings) in clients.iter().enumerate() {
             let warning = settings.program.iter().enumerate().find_map(|(index, op)| {
                 let OpKind::Write(write) = &op.kind else { return None };

@@ -1,6 +1,6 @@
 //! Compiles faults and warns about those that can never take effect.
 
-use crate::model::client::{OpKind, Settings};
+use crate::model::client::{ClientSettings, OpKind};
 use crate::model::service::{FaultEffect, ServiceFault};
 use crate::run::compile::Compiler;
 use crate::scenario::names::SERVICE;
@@ -14,7 +14,7 @@ use crate::trace::FaultInfo;
 
 impl<'a> Compiler<'a> {
     /// Compiles all faults, checking message faults against the programs of `clients`.
-    pub(super) fn compile_faults(&mut self, clients: &[Settings]) {
+    pub(super) fn compile_faults(&mut self, clients: &[ClientSettings]) {
         for (index, fault) in self.scenario.faults.iter().enumerate() {
             match fault {
                 Fault::Delay { message, by } => {
@@ -88,7 +88,7 @@ impl<'a> Compiler<'a> {
 
     /// Finds the writes that a Raft leader forwards to a resource, and marks their messages as
     /// relayed. This covers every attempt of each write, and the responses.
-    pub(super) fn mark_forwarded_writes(&mut self, clients: &[Settings]) {
+    pub(super) fn mark_forwarded_writes(&mut self, clients: &[ClientSettings]) {
         for (client, settings) in self.run_info.clients().zip(clients) {
             for op in &settings.program {
                 if let OpKind::Write(write) = &op.kind
@@ -117,7 +117,7 @@ impl<'a> Compiler<'a> {
         kind: &str,
         message: &str,
         fault: MessageFault,
-        clients: &[Settings],
+        clients: &[ClientSettings],
     ) {
         let Ok(name) = self.names.message(message) else { return };
         let client = &clients[name.client.index()];

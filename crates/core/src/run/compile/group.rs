@@ -1,7 +1,7 @@
 //! Compiles a Raft group.
 
 use crate::model::client::{self, Op, OpKind, TokenChoice};
-use crate::model::raft::{ReplicaSettings, Settings};
+use crate::model::raft::{GroupSettings, ReplicaSettings};
 use crate::model::resource::{self, Check};
 use crate::run::compile::Compiler;
 use crate::scenario::{Group, defaults};
@@ -13,8 +13,8 @@ impl Compiler<'_> {
     /// Warns about settings that cannot work without a lock service.
     pub(super) fn warn_about_lock_settings(
         &mut self,
-        clients: &[client::Settings],
-        resources: &[resource::Settings],
+        clients: &[client::ClientSettings],
+        resources: &[resource::ResourceSettings],
     ) {
         let rereads = |op: &Op| match &op.kind {
             OpKind::Write(write) => write.token == TokenChoice::Reread,
@@ -34,14 +34,14 @@ impl Compiler<'_> {
         }
     }
 
-    pub(super) fn compile_group(&mut self, group: &Group) -> Settings {
+    pub(super) fn compile_group(&mut self, group: &Group) -> GroupSettings {
         let leader = group.start.leader.as_deref().and_then(|name| self.names.node(name));
         let resources = self.run_info.resources().zip(&self.scenario.resources);
         let external = group.writes_to.as_deref().and_then(|name| {
             resources.into_iter().find(|(_, resource)| resource.name == name).map(|entry| entry.0)
         });
         let heartbeat = group.heartbeat.unwrap_or(defaults::HEARTBEAT);
-        let settings = Settings {
+        let settings = GroupSettings {
             first_replica: self.run_info.service(),
             election_timeout: group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT),
             heartbeat,

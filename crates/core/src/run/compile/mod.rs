@@ -82,7 +82,7 @@ struct Compiler<'a> {
     names: Names<'a>,
     run_info: RunInfo,
     kernel: kernel::Setup,
-    service: service::Settings,
+    service: service::ServiceSettings,
     warnings: Vec<String>,
 }
 
@@ -108,7 +108,7 @@ impl<'a> Compiler<'a> {
                 ..RunInfo::default()
             },
             kernel: kernel::Setup { until, ..kernel::Setup::default() },
-            service: service::Settings {
+            service: service::ServiceSettings {
                 seed: scenario.seed.unwrap_or_default(),
                 ..defaults::service(
                     &scenario.service,
@@ -123,7 +123,7 @@ impl<'a> Compiler<'a> {
     fn compile(mut self) -> Compiled {
         self.compile_processes();
         self.compile_network();
-        let clients: Vec<lease_client::Settings> =
+        let clients: Vec<lease_client::ClientSettings> =
             self.scenario.clients.iter().map(|client| self.compile_client(client)).collect();
         for (node, process) in self.scenario.nodes().iter().zip(self.run_info.nodes()) {
             for (index, pause) in node.pauses.iter().enumerate() {
@@ -178,9 +178,9 @@ impl<'a> Compiler<'a> {
         self.kernel.processes = clients.chain(nodes).chain(resources).collect();
     }
 
-    fn compile_resources(&mut self) -> Vec<resource::Settings> {
+    fn compile_resources(&mut self) -> Vec<resource::ResourceSettings> {
         let settings =
-            |(index, resource): (usize, &crate::scenario::Resource)| resource::Settings {
+            |(index, resource): (usize, &crate::scenario::Resource)| resource::ResourceSettings {
                 checks: resource.check.clone().unwrap_or_default(),
                 kind: self.scenario.resource_kind(index),
                 highest_token: FencingToken(resource.highest_token.unwrap_or(0)),
@@ -219,7 +219,7 @@ fn process_setup(clock: &Clock) -> ProcessSetup {
 }
 
 /// Returns the longest TTL that any client requests. Monitors use it to detect excessive waits.
-fn longest_ttl(clients: &[lease_client::Settings]) -> Option<Duration> {
+fn longest_ttl(clients: &[lease_client::ClientSettings]) -> Option<Duration> {
     clients.iter().filter_map(|client| client.lease.ttl.duration()).max()
 }
 

@@ -1,6 +1,6 @@
 //! Links and their delays.
 
-use crate::model::client::Settings;
+use crate::model::client::ClientSettings;
 use crate::model::resource::Check;
 use crate::run::compile::Compiler;
 use crate::scenario::Resource;
@@ -38,7 +38,7 @@ impl Compiler<'_> {
     }
 
     /// Connects the clients that use TCP to the lock service.
-    pub(super) fn compile_connections(&mut self, clients: &[Settings]) {
+    pub(super) fn compile_connections(&mut self, clients: &[ClientSettings]) {
         for (id, client) in self.run_info.clients().zip(clients) {
             let LeaseSettings { retry, deadline, renew_every, .. } = client.lease;
             // The silence began one renewal interval before the first renewal was lost.

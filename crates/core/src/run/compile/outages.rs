@@ -1,6 +1,6 @@
 //! Derives the periods in which a client cannot reach the lock service.
 
-use crate::model::client::Settings;
+use crate::model::client::ClientSettings;
 use crate::run::compile::Compiler;
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::{FaultKind, Setup};
@@ -11,7 +11,7 @@ use crate::trace::LeaseInfo;
 
 impl Compiler<'_> {
     /// Records what the monitors need in order to tell whether a holder could have kept its lease.
-    pub(super) fn compile_outages(&mut self, clients: &[Settings]) {
+    pub(super) fn compile_outages(&mut self, clients: &[ClientSettings]) {
         for (client, settings) in self.run_info.clients().zip(clients) {
             let ttl = self.service.idle_timeout().or(settings.lease.ttl.duration());
             let renew_every = settings.lease.renew_every;
@@ -42,7 +42,7 @@ fn watches_timestamp(lease: &LeaseSettings) -> bool {
 }
 
 /// Returns the periods in which a client cannot reach a majority of the nodes that it uses.
-fn quorum_outages(kernel: &Setup, client: ProcessId, settings: &Settings) -> Vec<TimeRange> {
+fn quorum_outages(kernel: &Setup, client: ProcessId, settings: &ClientSettings) -> Vec<TimeRange> {
     let mut changes = Vec::new();
     for offset in 0..settings.fanout {
         let node = ProcessId(settings.node.0 + offset);

@@ -42,7 +42,7 @@ use crate::scenario::document::MAX_VARIANTS;
 use crate::scenario::error::Path;
 use crate::scenario::model::ScenarioKeys;
 use crate::scenario::start_time::{infer_start, resolve_times_of_day, restore_times_of_day};
-use crate::scenario::{Error, ErrorKind, Errors, Lesson, Operation, Scenario, Timestamp};
+use crate::scenario::{Error, ErrorKind, Errors, Lesson, PatchStep, Scenario, Timestamp};
 
 /// The version of the file format.
 const VERSION: u64 = 1;
@@ -82,7 +82,7 @@ pub(super) struct VariantKeys {
     /// The title shown instead of the variant's name.
     pub(super) title: Option<String>,
     /// A JSON Patch (RFC 6902) to apply to the scenario.
-    pub(super) patch: Vec<Operation>,
+    pub(super) patch: Vec<PatchStep>,
     /// The expected outcome of the variant.
     // Parsed after patching, because its times of day depend on the variant's `began`.
     #[schemars(with = "Option<Expectation>")]

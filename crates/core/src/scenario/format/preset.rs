@@ -20,7 +20,7 @@ struct Object(Library);
 
 impl Serialize for Library {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let name = setting::Value::Keyword(&self.preset.name);
+        let name = setting::SettingValue::Keyword(&self.preset.name);
         if self.entries().next().is_none() {
             return name.serialize(serializer);
         }

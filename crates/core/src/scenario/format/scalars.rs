@@ -8,10 +8,10 @@ use serde_json::Value;
 use crate::check::{FindingId, Verdict};
 use crate::codec::{Parse, describe_value, one_of};
 use crate::model::client::{Else, TokenChoice, WriteElse};
-use crate::model::resource::{Check, Kind};
+use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::System;
 use crate::report::Answer;
-use crate::scenario::patch::Op;
+use crate::scenario::patch::PatchOp;
 use crate::scenario::{CheckMethod, FenceOn, PauseCause, ServedBy, Timestamp, ViewMode, duration};
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{Outcome, ReadMode, Reason, SafetyRule, Ttl};
@@ -44,7 +44,7 @@ macro_rules! impl_keywords {
 }
 
 impl_keywords! {
-    Answer, Check, CheckMethod, Else, FenceOn, FindingId, Kind, Op, Outcome, PauseCause, ReadMode,
+    Answer, Check, CheckMethod, Else, FenceOn, FindingId, ResourceKind, PatchOp, Outcome, PauseCause, ReadMode,
     Reason, SafetyRule, ServedBy, System, Thread, TokenChoice, Verdict, ViewMode, WriteElse
 }
 

@@ -13,37 +13,39 @@ use super::scalars::{duration, keyword_index, ttl};
 use crate::codec::{FromMap, MapVisitor, Parse, pairs};
 use crate::model::service::System;
 use crate::sim::protocol::{LeaseOverrides, Ttl};
-use crate::sim::setting::{self, Kind, Setting, SettingType as _};
+use crate::sim::setting::{self, Setting, SettingKind, SettingType as _};
 use crate::sim::time::Duration;
 
 impl Setting {
-    fn parse(&self, value: &Value) -> Result<setting::Value, String> {
+    fn parse(&self, value: &Value) -> Result<setting::SettingValue, String> {
         match self.kind {
-            Kind::Duration { allow_never: true, .. } => ttl(value).map(Ttl::to_value),
-            Kind::Duration { .. } => duration(value).map(setting::Value::Duration),
-            Kind::Number(max) => match value.as_u64() {
-                Some(number) if number <= max => Ok(setting::Value::Number(number)),
+            SettingKind::Duration { allow_never: true, .. } => ttl(value).map(Ttl::to_value),
+            SettingKind::Duration { .. } => duration(value).map(setting::SettingValue::Duration),
+            SettingKind::Number(max) => match value.as_u64() {
+                Some(number) if number <= max => Ok(setting::SettingValue::Number(number)),
                 _ => Err(out_of_range(0, max, value)),
             },
-            Kind::Keyword(keywords) => {
-                Ok(setting::Value::Keyword(keywords()[keyword_index(&keywords(), value)?]))
+            SettingKind::Keyword(keywords) => {
+                Ok(setting::SettingValue::Keyword(keywords()[keyword_index(&keywords(), value)?]))
             }
         }
     }
 
     fn schema(&self, description: String, generator: &mut SchemaGenerator) -> (String, Value) {
         let mut schema: Schema = match self.kind {
-            Kind::Duration { allow_never: true, .. } => generator.subschema_for::<Ttl>(),
-            Kind::Duration { .. } => generator.subschema_for::<Duration>(),
-            Kind::Number(max) => json_schema!({ "type": "integer", "minimum": 0, "maximum": max }),
-            Kind::Keyword(keywords) => json_schema!({ "enum": keywords() }),
+            SettingKind::Duration { allow_never: true, .. } => generator.subschema_for::<Ttl>(),
+            SettingKind::Duration { .. } => generator.subschema_for::<Duration>(),
+            SettingKind::Number(max) => {
+                json_schema!({ "type": "integer", "minimum": 0, "maximum": max })
+            }
+            SettingKind::Keyword(keywords) => json_schema!({ "enum": keywords() }),
         };
         schema.insert("description".to_owned(), description.into());
         (self.key.to_owned(), schema.into())
     }
 }
 
-impl Serialize for setting::Value {
+impl Serialize for setting::SettingValue {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
             Self::Number(number) => number.serialize(serializer),
@@ -82,7 +84,7 @@ impl_schema!(LeaseOverrides, named: true, |generator| {
     json_schema!({ "type": "object", "properties": properties, "additionalProperties": false })
 });
 
-type Settings = Vec<(&'static str, setting::Value)>;
+type Settings = Vec<(&'static str, setting::SettingValue)>;
 
 /// The keys of `service` that depend on its `system`, for `#[serde(with)]`.
 pub(crate) struct SystemSettings(Settings);

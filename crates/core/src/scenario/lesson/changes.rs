@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::codec::{describe_value, quoted};
 use crate::scenario::error::Path;
 use crate::scenario::format::decode;
-use crate::scenario::{Document, ErrorKind, Errors, Op, Operation, Scenario, patch, print};
+use crate::scenario::{Document, ErrorKind, Errors, PatchOp, PatchStep, Scenario, patch, print};
 
 /// The maximum number of keys in a JSON Pointer whose missing parents are created.
 const MAX_DEPTH: usize = 64;
@@ -26,7 +26,7 @@ pub enum Changes {
     /// New values by JSON Pointer. Missing parents are created, and `null` removes a value.
     Values(#[schemars(with = "BTreeMap<String, Value>")] Vec<(String, Value)>),
     /// A JSON Patch.
-    Patch(Vec<Operation>),
+    Patch(Vec<PatchStep>),
 }
 
 impl<'de> Deserialize<'de> for Changes {
@@ -83,7 +83,7 @@ impl Changes {
                     // The patch may target a default value that is in the file but is not printed.
                     let is_printed = json.pointer(&operation.path).is_some();
                     match (operation.op, &operation.value) {
-                        (Op::Add | Op::Replace, Some(value)) if !is_printed => {
+                        (PatchOp::Add | PatchOp::Replace, Some(value)) if !is_printed => {
                             set(&mut json, &operation.path, value)?;
                         }
                         _ => operation.apply(

@@ -18,7 +18,7 @@ use serde::Deserialize;
 pub use changes::Changes;
 pub use control::{Control, SwitchOption, ValueRange};
 pub(super) use resolve::resolve;
-pub use task::{Answer, AnswerStyle, Claim, Goal, Task};
+pub use task::{AnswerStyle, Claim, Goal, Task, TaskAnswer};
 pub use text::{Mark, Paragraph, Span};
 
 use crate::codec::pairs;
@@ -96,7 +96,7 @@ pub struct LessonStep<Text: Default = Vec<Paragraph>, Line: Default = Paragraph>
     pub hide: Option<Vec<String>>,
     /// The possible answers to the question in the last paragraph.
     #[serde(default)]
-    pub ask: Vec<Answer<Line>>,
+    pub ask: Vec<TaskAnswer<Line>>,
     /// A task to solve.
     pub task: Option<Task<Line>>,
     /// Further tasks, each of which starts where the previous task ended.

@@ -9,7 +9,7 @@ use crate::scenario::error::Path;
 use crate::scenario::lesson::changes::validate_pointer;
 use crate::scenario::lesson::text::{parse_paragraphs, parse_spans};
 use crate::scenario::lesson::{
-    Answer, Changes, Claim, Control, Goal, Lesson, LessonStep, Mark, Span, Task,
+    Changes, Claim, Control, Goal, Lesson, LessonStep, Mark, Span, Task, TaskAnswer,
 };
 use crate::scenario::names::Names;
 use crate::scenario::{Errors, Scenario, Variant, validate};
@@ -281,12 +281,16 @@ impl<'a> Resolver<'a> {
         variant
     }
 
-    fn resolve_answers(&mut self, answers: Vec<Answer<String>>, path: &Path<'_>) -> Vec<Answer> {
+    fn resolve_answers(
+        &mut self,
+        answers: Vec<TaskAnswer<String>>,
+        path: &Path<'_>,
+    ) -> Vec<TaskAnswer> {
         self.check_length(answers.len(), *path);
         if !answers.is_empty() && !answers.iter().any(|answer| answer.right) {
             self.errors.add(path, "must have an answer marked \"right\"");
         }
-        let placement = |answer: &Answer<String>| (answer.lane.is_some(), answer.at.is_some());
+        let placement = |answer: &TaskAnswer<String>| (answer.lane.is_some(), answer.at.is_some());
         if answers
             .iter()
             .map(placement)
@@ -302,8 +306,8 @@ impl<'a> Resolver<'a> {
             .collect()
     }
 
-    fn resolve_answer(&mut self, answer: Answer<String>, path: &Path<'_>) -> Answer {
-        let Answer { answer, reply, right, variant, set, lane, at, claim } = answer;
+    fn resolve_answer(&mut self, answer: TaskAnswer<String>, path: &Path<'_>) -> TaskAnswer {
+        let TaskAnswer { answer, reply, right, variant, set, lane, at, claim } = answer;
         if answer.is_empty() {
             self.errors.add(path.key("answer"), "must not be empty");
         }
@@ -317,7 +321,7 @@ impl<'a> Resolver<'a> {
         let answer =
             self.unwrap_or_report(path.key("answer"), parse_spans(&answer, &self.scenario));
         let reply = self.unwrap_or_report(path.key("reply"), parse_spans(&reply, &self.scenario));
-        Answer {
+        TaskAnswer {
             answer,
             reply,
             right,

@@ -35,7 +35,7 @@ pub struct Task<Line: Default = Paragraph> {
     pub attack: Option<Vec<Changes>>,
     /// The possible answers to a question. Choosing a right answer solves the task.
     #[serde(default)]
-    pub ask: Vec<Answer<Line>>,
+    pub ask: Vec<TaskAnswer<Line>>,
     /// The name of the thing to drop on a lane, or of the switch that offers the answers.
     pub label: Option<String>,
     /// The changes that solve the task.
@@ -96,7 +96,7 @@ pub struct Claim {
 /// A possible answer to a question.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Answer<Line: Default = Paragraph> {
+pub struct TaskAnswer<Line: Default = Paragraph> {
     /// The text of the answer.
     #[schemars(extend("x-kind" = "prose"))]
     pub answer: Line,
@@ -146,8 +146,8 @@ impl Task {
     /// Returns the way in which the task offers its answers.
     pub fn answer_style(&self) -> AnswerStyle {
         match self.ask.first() {
-            Some(Answer { lane: Some(_), .. }) => AnswerStyle::Lanes,
-            Some(Answer { at: Some(_), .. }) => AnswerStyle::Instants,
+            Some(TaskAnswer { lane: Some(_), .. }) => AnswerStyle::Lanes,
+            Some(TaskAnswer { at: Some(_), .. }) => AnswerStyle::Instants,
             _ if self.label.is_some() => AnswerStyle::Switch,
             _ => AnswerStyle::Buttons,
         }
@@ -159,7 +159,7 @@ impl Task {
     }
 }
 
-impl Answer {
+impl TaskAnswer {
     /// Returns the scenario that choosing the answer runs, in a task that began with `start`.
     ///
     /// # Errors

@@ -18,7 +18,7 @@ pub use fault::{Cut, Fault};
 pub use group::{FollowerStart, Group, GroupStart, Transfer};
 
 use crate::codec::is_default;
-use crate::model::resource::{Checks, Kind};
+use crate::model::resource::{Checks, ResourceKind};
 use crate::model::service::{IDLE_TIMEOUT, System};
 use crate::report::AvailabilityLimits;
 use crate::scenario::format::{Integer, Shorthand, SystemSettings};
@@ -232,7 +232,7 @@ pub struct Service {
     pub nodes: Vec<Node>,
     /// The settings that are specific to the system.
     #[serde(rename = "$flatten", with = "SystemSettings")]
-    pub settings: Vec<(&'static str, setting::Value)>,
+    pub settings: Vec<(&'static str, setting::SettingValue)>,
 }
 
 /// A node of a lock service, or a replica of a Raft group.
@@ -288,7 +288,7 @@ pub struct Resource {
     /// Whether a write replaces the value, appends to a log, or has an effect such as a charge
     /// (default `log`; `register` with `initial`; `effects` if the resource is `external`).
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub kind: Option<Kind>,
+    pub kind: Option<ResourceKind>,
     /// The number that a register holds at the start, such as a balance.
     #[serde(default, with = "Amount", skip_serializing_if = "Option::is_none")]
     pub initial: Option<i64>,

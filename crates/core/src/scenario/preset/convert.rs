@@ -3,7 +3,7 @@
 use super::Library;
 use crate::scenario::{Action, Client, Scenario, Service, Step};
 use crate::sim::protocol::Ttl;
-use crate::sim::setting::{SettingType as _, Value};
+use crate::sim::setting::{SettingType as _, SettingValue};
 
 impl From<Library> for Service {
     fn from(library: Library) -> Self {
@@ -24,8 +24,8 @@ impl Scenario {
     /// The values that the library derives from that setting change too, as they would in reality.
     ///
     /// Returns the library's settings that changed.
-    pub fn fold_into_preset(&mut self, before: &Self) -> Vec<(&'static str, Value)> {
-        let mut changes: Vec<(&str, Value)> = Vec::new();
+    pub fn fold_into_preset(&mut self, before: &Self) -> Vec<(&'static str, SettingValue)> {
+        let mut changes: Vec<(&str, SettingValue)> = Vec::new();
         let Some(mut library) = self.service.preset.clone() else { return changes };
         for key in library.formulas().into_iter().map(|(setting, _)| setting.key) {
             let (None, Some(value)) = (before.shared_value(key), self.shared_value(key)) else {
@@ -53,7 +53,7 @@ impl Scenario {
     }
 
     /// Returns the value of a general setting, if the service or every holder sets it explicitly.
-    fn shared_value(&self, key: &str) -> Option<Value> {
+    fn shared_value(&self, key: &str) -> Option<SettingValue> {
         if key == "ttl" {
             return self.service.ttl.map(Ttl::to_value);
         }
@@ -69,7 +69,7 @@ impl Scenario {
 impl Library {
     /// Changes one setting so that the general setting `key` gets `value`. Returns the name of that
     /// setting and the changed library.
-    fn solve(&self, key: &str, value: Value) -> Option<(&'static str, Self)> {
+    fn solve(&self, key: &str, value: SettingValue) -> Option<(&'static str, Self)> {
         let direct = self.name_of(key).map(|name| (name, value.to_string()));
         let choices = self.preset.settings.iter().flat_map(|setting| {
             setting.choices.iter().map(|choice| (setting.name.as_str(), choice.clone()))

@@ -12,21 +12,21 @@
 //! Operators are surrounded by spaces. `never` is longer than every duration.
 
 use crate::scenario::parse_duration;
-use crate::sim::setting::Value;
+use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
 
 /// Returns the value of the setting with a name, if there is such a setting.
-type Lookup<'a> = &'a dyn Fn(&str) -> Option<Value>;
+type Lookup<'a> = &'a dyn Fn(&str) -> Option<SettingValue>;
 
-pub(super) fn evaluate(formula: &'static str, lookup: Lookup<'_>) -> Value {
+pub(super) fn evaluate(formula: &'static str, lookup: Lookup<'_>) -> SettingValue {
     let operand = |formula| magnitude(evaluate(formula, lookup));
     let arguments = formula.strip_prefix("max(").and_then(|rest| rest.strip_suffix(')'));
     let micros = if let Some((left, right)) = arguments.and_then(|list| list.split_once(", ")) {
         operand(left).max(operand(right))
     } else if let Some((left, right)) = formula.split_once(" + ") {
         let sum = operand(left).saturating_add(operand(right));
-        if let Value::Number(_) = evaluate(left, lookup) {
-            return Value::Number(sum);
+        if let SettingValue::Number(_) = evaluate(left, lookup) {
+            return SettingValue::Number(sum);
         }
         sum
     } else if let Some((rest, right)) = formula.rsplit_once(' ') {
@@ -41,7 +41,11 @@ pub(super) fn evaluate(formula: &'static str, lookup: Lookup<'_>) -> Value {
     } else {
         return lookup(formula).unwrap_or_else(|| literal(formula));
     };
-    if micros == u64::MAX { Value::Never } else { Value::Duration(Duration::from_micros(micros)) }
+    if micros == u64::MAX {
+        SettingValue::Never
+    } else {
+        SettingValue::Duration(Duration::from_micros(micros))
+    }
 }
 
 pub(super) fn holds(comparison: &'static str, lookup: Lookup<'_>) -> bool {
@@ -66,21 +70,21 @@ pub(super) fn words(formula: &str) -> impl Iterator<Item = &str> {
     formula.split([' ', '(', ')', ','])
 }
 
-fn literal(text: &'static str) -> Value {
+fn literal(text: &'static str) -> SettingValue {
     if text == "never" {
-        Value::Never
+        SettingValue::Never
     } else if let Ok(number) = text.parse() {
-        Value::Number(number)
+        SettingValue::Number(number)
     } else {
-        parse_duration(text).map_or(Value::Keyword(text), Value::Duration)
+        parse_duration(text).map_or(SettingValue::Keyword(text), SettingValue::Duration)
     }
 }
 
-fn magnitude(value: Value) -> u64 {
+fn magnitude(value: SettingValue) -> u64 {
     match value {
-        Value::Duration(duration) => duration.micros(),
-        Value::Number(number) => number,
-        Value::Never => u64::MAX,
-        Value::Keyword(keyword) => panic!("{keyword} is neither a duration nor a count"),
+        SettingValue::Duration(duration) => duration.micros(),
+        SettingValue::Number(number) => number,
+        SettingValue::Never => u64::MAX,
+        SettingValue::Keyword(keyword) => panic!("{keyword} is neither a duration nor a count"),
     }
 }

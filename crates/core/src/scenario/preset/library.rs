@@ -3,7 +3,7 @@
 use super::{Preset, PresetRule, formula};
 use crate::codec::unknown;
 use crate::sim::protocol::{LeaseOverrides, Ttl};
-use crate::sim::setting::{Kind, Setting, SettingType as _, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingType as _, SettingValue};
 use crate::sim::time::{Duration, HORIZON};
 
 /// A configured client library.
@@ -12,7 +12,7 @@ pub struct Library {
     /// The description of the library.
     pub preset: &'static Preset,
     /// The value of each of the preset's settings. `None` selects the default.
-    values: Vec<Option<Value>>,
+    values: Vec<Option<SettingValue>>,
 }
 
 impl Library {
@@ -38,12 +38,12 @@ impl Library {
     }
 
     /// Returns the value of a setting, or `None` if the setting is unset or unknown.
-    pub fn get(&self, name: &str) -> Option<Value> {
+    pub fn get(&self, name: &str) -> Option<SettingValue> {
         self.values[self.preset.index_of(name)?]
     }
 
     /// Returns the names and values of the settings that are set.
-    pub fn entries(&self) -> impl Iterator<Item = (&'static str, Value)> {
+    pub fn entries(&self) -> impl Iterator<Item = (&'static str, SettingValue)> {
         let entries = self.preset.settings.iter().zip(&self.values);
         entries.filter_map(|(setting, value)| Some((setting.name.as_str(), (*value)?)))
     }
@@ -56,14 +56,14 @@ impl Library {
     }
 
     /// Replaces the value of a setting, which must suit the setting. `None` selects the default.
-    pub(crate) fn replace(&mut self, name: &str, value: Option<Value>) {
+    pub(crate) fn replace(&mut self, name: &str, value: Option<SettingValue>) {
         if let Some(index) = self.preset.index_of(name) {
             self.values[index] = value;
         }
     }
 
     /// Returns the value of a setting, or `None` if the setting is unknown.
-    pub fn get_or_default(&self, name: &str) -> Option<Value> {
+    pub fn get_or_default(&self, name: &str) -> Option<SettingValue> {
         let index = self.preset.index_of(name)?;
         Some(self.values[index].unwrap_or_else(|| self.preset.settings[index].default_value()))
     }
@@ -88,15 +88,17 @@ impl Library {
         self.formulas().into_iter().find(|(setting, _)| setting.key == key)
     }
 
-    fn evaluate(&self, setting: &Setting, formula: &'static str) -> Value {
+    fn evaluate(&self, setting: &Setting, formula: &'static str) -> SettingValue {
         match setting.kind {
-            Kind::Keyword(_) => self.get_or_default(formula).unwrap_or(Value::Keyword(formula)),
+            SettingKind::Keyword(_) => {
+                self.get_or_default(formula).unwrap_or(SettingValue::Keyword(formula))
+            }
             _ => formula::evaluate(formula, &|name| self.get_or_default(name)),
         }
     }
 
     /// Returns the value that the library gives to the general setting `key`, if any.
-    pub fn general_value(&self, key: &str) -> Option<Value> {
+    pub fn general_value(&self, key: &str) -> Option<SettingValue> {
         self.formula(key).map(|(setting, formula)| self.evaluate(setting, formula))
     }
 
@@ -158,15 +160,16 @@ impl Library {
     }
 }
 
-fn range_error(setting: &Setting, value: Value) -> Option<String> {
+fn range_error(setting: &Setting, value: SettingValue) -> Option<String> {
     match (setting.kind, value) {
-        (Kind::Duration { allow_zero: false, .. }, Value::Duration(Duration::ZERO)) => {
-            Some("must be longer than 0s".to_owned())
-        }
-        (_, Value::Duration(duration)) if duration > HORIZON => {
+        (
+            SettingKind::Duration { allow_zero: false, .. },
+            SettingValue::Duration(Duration::ZERO),
+        ) => Some("must be longer than 0s".to_owned()),
+        (_, SettingValue::Duration(duration)) if duration > HORIZON => {
             Some(format!("must not make {} longer than 30 days", setting.key))
         }
-        (Kind::Number(max), Value::Number(number)) if number > max => {
+        (SettingKind::Number(max), SettingValue::Number(number)) if number > max => {
             Some(format!("must be at most {max}"))
         }
         _ => None,

@@ -19,7 +19,7 @@ use crate::codec::{self, describe_value, one_of, pairs};
 use crate::model::service::System;
 use crate::scenario::{Source, parse_duration};
 use crate::sim::protocol::LeaseOverrides;
-use crate::sim::setting::{Setting, Value};
+use crate::sim::setting::{Setting, SettingValue};
 
 macro_rules! presets {
     ($($name:literal,)*) => {
@@ -194,39 +194,41 @@ impl fmt::Debug for Preset {
 
 impl PresetSetting {
     /// Returns the parsed default.
-    pub fn default_value(&'static self) -> Value {
+    pub fn default_value(&'static self) -> SettingValue {
         self.parse(&self.default).expect("a preset has valid defaults")
     }
 
     /// Formats a value as the library's own configuration has it.
-    pub fn format(&self, value: Value) -> String {
+    pub fn format(&self, value: SettingValue) -> String {
         match value {
-            Value::Duration(time) if !self.is_number => time.with_one_unit(),
-            Value::Duration(time) if self.unit.as_deref() == Some("ms") => {
+            SettingValue::Duration(time) if !self.is_number => time.with_one_unit(),
+            SettingValue::Duration(time) if self.unit.as_deref() == Some("ms") => {
                 (time.micros() / 1000).to_string()
             }
-            Value::Duration(time) => time.seconds().to_string(),
+            SettingValue::Duration(time) => time.seconds().to_string(),
             other => other.to_string(),
         }
     }
 
-    fn parse(&'static self, text: &str) -> Result<Value, String> {
+    fn parse(&'static self, text: &str) -> Result<SettingValue, String> {
         if !self.choices.is_empty() {
             let choices: Vec<_> = self.choices.iter().map(String::as_str).collect();
             let choice = choices.iter().copied().find(|choice| *choice == text);
-            return choice.map(Value::Keyword).ok_or_else(|| one_of(&choices, &text.into()));
+            return choice.map(SettingValue::Keyword).ok_or_else(|| one_of(&choices, &text.into()));
         }
         let result = if is_number(&self.default) {
-            text.parse().map(Value::Number).map_err(|_| "must be a whole number, 0 or more".into())
+            text.parse()
+                .map(SettingValue::Number)
+                .map_err(|_| "must be a whole number, 0 or more".into())
         } else if matches!(text, "never" | "None" | "-1") && self.default == "never" {
-            Ok(Value::Never)
+            Ok(SettingValue::Never)
         } else if let Some(iso_8601) = text.strip_prefix("PT") {
-            parse_duration(&iso_8601.to_ascii_lowercase()).map(Value::Duration)
+            parse_duration(&iso_8601.to_ascii_lowercase()).map(SettingValue::Duration)
         } else if is_number(text) {
             let unit = self.unit.as_deref().unwrap_or("s");
-            parse_duration(&format!("{text}{unit}")).map(Value::Duration)
+            parse_duration(&format!("{text}{unit}")).map(SettingValue::Duration)
         } else {
-            parse_duration(text).map(Value::Duration)
+            parse_duration(text).map(SettingValue::Duration)
         };
         result.map_err(|message| format!("{message} (found {})", describe_value(&text.into())))
     }

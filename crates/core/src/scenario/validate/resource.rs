@@ -1,6 +1,6 @@
 //! Rules for resources and for combining their checks.
 
-use crate::model::resource::{Check, Checks, Kind};
+use crate::model::resource::{Check, Checks, ResourceKind};
 use crate::scenario::error::Path;
 use crate::scenario::{Keyword as _, Resource, Write, quoted};
 
@@ -16,7 +16,7 @@ impl Validator<'_> {
         self.check_clock(&path.key("clock"), &resource.clock);
         self.check_amount(&path.key("initial"), resource.initial);
         self.check_non_empty(&path.key("unit"), resource.unit.as_deref());
-        if let (Some(_), Some(kind @ (Kind::Log | Kind::Effects))) =
+        if let (Some(_), Some(kind @ (ResourceKind::Log | ResourceKind::Effects))) =
             (resource.initial, resource.kind)
         {
             let found = quoted(kind.as_keyword());
@@ -25,7 +25,7 @@ impl Validator<'_> {
         }
         if resource.unit.is_some()
             && resource.initial.is_none()
-            && resource.kind != Some(Kind::Effects)
+            && resource.kind != Some(ResourceKind::Effects)
         {
             self.errors.add(path.key("unit"), "requires \"initial\" or the kind \"effects\"");
         }

@@ -5,7 +5,7 @@ use crate::scenario::names::{NODE_NAMES, SERVICE};
 use crate::scenario::validate::{MAX_NAME_CHARS, Validator, too_large};
 use crate::scenario::{Node, PauseStart, Service, quoted};
 use crate::sim::protocol::Ttl;
-use crate::sim::setting::{Kind, Setting, Value};
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::Duration;
 
 impl Validator<'_> {
@@ -82,17 +82,17 @@ impl Validator<'_> {
         &mut self,
         path: &Path<'_>,
         setting: &Setting,
-        value: Option<Value>,
+        value: Option<SettingValue>,
     ) {
         let path = path.key(setting.key);
         match (setting.kind, value) {
-            (Kind::Duration { allow_zero, .. }, Some(Value::Duration(duration))) => {
+            (SettingKind::Duration { allow_zero, .. }, Some(SettingValue::Duration(duration))) => {
                 self.check_duration(&path, Some(duration));
                 if duration == Duration::ZERO && !allow_zero {
                     self.errors.add(path, "must be longer than 0s (found \"0s\")");
                 }
             }
-            (Kind::Number(max), Some(Value::Number(number))) if number > max => {
+            (SettingKind::Number(max), Some(SettingValue::Number(number))) if number > max => {
                 self.errors.add(path, too_large(max, number));
             }
             _ => {}

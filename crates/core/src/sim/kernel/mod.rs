@@ -20,7 +20,7 @@ pub use process::Readings;
 pub(crate) use process::{TIMER_SLOTS, When};
 pub(crate) use random::{scramble_seed, splitmix64};
 pub use readings::readings_at;
-pub use record::{Label, LossCause, Observer, Record, RecordKind};
+pub use record::{KernelRecord, KernelRecordKind, Label, LossCause, Observer};
 pub(crate) use setup::Connections;
 pub use setup::{FaultKind, FaultSetup, MessageFault, PauseSetup, ProcessSetup, Setup, Thread};
 pub(crate) use simulation::Kernel;

@@ -2,7 +2,7 @@
 
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::process::Process;
-use crate::sim::kernel::{Readings, Record, RecordKind, Setup};
+use crate::sim::kernel::{KernelRecord, KernelRecordKind, Readings, Setup};
 use crate::sim::time::Instant;
 
 /// Returns a process's clock readings after all records up to and including `at`.
@@ -11,7 +11,7 @@ use crate::sim::time::Instant;
 /// reads zero.
 pub fn readings_at<P, N>(
     setup: &Setup,
-    records: &[Record<P, N>],
+    records: &[KernelRecord<P, N>],
     process: ProcessId,
     at: Instant,
 ) -> Readings {
@@ -22,12 +22,12 @@ pub fn readings_at<P, N>(
     let past_records = records.iter().take_while(|record| record.at <= at);
     for record in past_records.filter(|record| record.process == process) {
         match record.kind {
-            RecordKind::PauseStarted { pause, .. } => {
+            KernelRecordKind::PauseStarted { pause, .. } => {
                 if let Some(pause) = setup.pauses.get(usize::from(pause)) {
                     clocks.pause(record.at, pause);
                 }
             }
-            RecordKind::ClockStepped { by } => clocks.wall_offset += by.micros(),
+            KernelRecordKind::ClockStepped { by } => clocks.wall_offset += by.micros(),
             _ => {}
         }
     }
@@ -60,7 +60,7 @@ mod tests {
             pauses: vec![suspend],
             ..Setup::default()
         };
-        let record = |n, at, kind: RecordKind<(), ()>| Record {
+        let record = |n, at, kind: KernelRecordKind<(), ()>| KernelRecord {
             number: RecordId::after(n),
             cause: None,
             at,
@@ -68,8 +68,12 @@ mod tests {
             kind,
         };
         let records = [
-            record(0, seconds(2), RecordKind::PauseStarted { pause: 0, until: seconds(5) }),
-            record(1, seconds(8), RecordKind::ClockStepped { by: Offset::from_micros(-500_000) }),
+            record(0, seconds(2), KernelRecordKind::PauseStarted { pause: 0, until: seconds(5) }),
+            record(
+                1,
+                seconds(8),
+                KernelRecordKind::ClockStepped { by: Offset::from_micros(-500_000) },
+            ),
         ];
         let millis_at = |at| {
             let now = readings_at(&setup, &records, ProcessId(0), seconds(at));

@@ -9,7 +9,7 @@ pub struct Label(pub u64);
 
 /// One event in a trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Record<P, N> {
+pub struct KernelRecord<P, N> {
     /// The position in the trace.
     pub number: RecordId,
     /// The record that directly caused this one.
@@ -19,12 +19,12 @@ pub struct Record<P, N> {
     /// The process at which the event happened.
     pub process: ProcessId,
     /// The event itself.
-    pub kind: RecordKind<P, N>,
+    pub kind: KernelRecordKind<P, N>,
 }
 
-/// The kind and details of a [`Record`].
+/// The kind and details of a [`KernelRecord`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum RecordKind<P, N> {
+pub enum KernelRecordKind<P, N> {
     /// The process sent a message. This record's number identifies the message.
     Sent {
         /// The receiver.
@@ -113,7 +113,7 @@ pub enum LossCause {
 /// A consumer of records as a run produces them.
 pub trait Observer<P, N> {
     /// Called for each record, in order.
-    fn observe(&mut self, record: &Record<P, N>);
+    fn observe(&mut self, record: &KernelRecord<P, N>);
 
     /// Returns whether the observer needs this note. Skipped records are numbered but not built.
     fn wants_note(&self, _note: &N) -> bool {

@@ -3,7 +3,9 @@
 
 use crate::sim::kernel::{Readings, When};
 use crate::sim::protocol::RequestKind;
-use crate::sim::setting::{Keyword as _, Kind, Setting, SettingType, Value, keyword_enums};
+use crate::sim::setting::{
+    Keyword as _, Setting, SettingKind, SettingType, SettingValue, keyword_enums,
+};
 use crate::sim::time::{Duration, LocalTime};
 
 const DEFAULT_TIMEOUT: Duration = Duration::from_seconds(5);
@@ -28,11 +30,11 @@ impl Ttl {
 }
 
 impl SettingType for Ttl {
-    fn to_value(self) -> Value {
+    fn to_value(self) -> SettingValue {
         self.duration().to_value()
     }
 
-    fn from_value(value: Value) -> Option<Self> {
+    fn from_value(value: SettingValue) -> Option<Self> {
         Option::from_value(value).map(|duration| duration.map_or(Self::Never, Self::After))
     }
 }
@@ -99,7 +101,7 @@ macro_rules! lease_overrides {
             pub const KEYS: &'static [&'static str] = &[$(stringify!($key)),*];
 
             /// Returns the value of `key`, or `None` if it is unset or unknown.
-            pub fn get(&self, key: &str) -> Option<Value> {
+            pub fn get(&self, key: &str) -> Option<SettingValue> {
                 match key {
                     $(stringify!($key) => self.$key.map(SettingType::to_value),)*
                     _ => None,
@@ -107,7 +109,7 @@ macro_rules! lease_overrides {
             }
 
             /// Sets `key`, if it exists. A value of the wrong type clears the setting.
-            pub(crate) fn set(&mut self, key: &str, value: Value) {
+            pub(crate) fn set(&mut self, key: &str, value: SettingValue) {
                 match key {
                     $(stringify!($key) => self.$key = SettingType::from_value(value),)*
                     _ => {}
@@ -141,85 +143,85 @@ macro_rules! lease_overrides {
 lease_settings! {
     {
         /// The lease duration that the client requests, or `never`
-        ttl: Ttl, Kind::POSITIVE_OR_NEVER;
+        ttl: Ttl, SettingKind::POSITIVE_OR_NEVER;
         /// The delay between a response and the next renewal, or `never`
-        renew_every: Option<Duration>, Kind::POSITIVE_OR_NEVER;
+        renew_every: Option<Duration>, SettingKind::POSITIVE_OR_NEVER;
     }
 
     /// Timeouts and retries of requests.
     retry: Retry {
         /// The minimum time between attempts. A retry also waits for the response or timeout
-        retry_every: Duration = Duration::from_millis(500), Kind::POSITIVE;
+        retry_every: Duration = Duration::from_millis(500), SettingKind::POSITIVE;
         /// The maximum random delay added between attempts
-        retry_jitter: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        retry_jitter: Duration = Duration::ZERO, SettingKind::NON_NEGATIVE;
         /// The time limit of an acquire step without `give_up_after`, or `never`. At the limit, a
         /// client that is not in a queue makes one last attempt before it exits
-        acquire_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        acquire_timeout: Option<Duration> = None, SettingKind::POSITIVE_OR_NEVER;
         /// The number of failed attempts after which an acquire step exits, or 0 for no limit
-        acquire_attempts: u16 = 0, Kind::Number(1000);
+        acquire_attempts: u16 = 0, SettingKind::Number(1000);
         /// The responses that the client waits for if the lock service has independent nodes: a
         /// `quorum`, or `all`. With `all`, one silent node delays every request until its timeout.
         /// With `connect_attempts`, the first connection that a node refuses counts as a denial
-        waits_for: WaitsFor = WaitsFor::Quorum, Kind::Keyword(WaitsFor::keywords);
+        waits_for: WaitsFor = WaitsFor::Quorum, SettingKind::Keyword(WaitsFor::keywords);
         /// The time that the client waits for a response, or `never`. With `never`, reads, writes
         /// and checks still time out after 5 s
         request_timeout: Option<Duration> = Some(DEFAULT_TIMEOUT),
-            Kind::POSITIVE_OR_NEVER;
+            SettingKind::POSITIVE_OR_NEVER;
         /// The maximum number of retries after a timeout
-        retries: u16 = 0, Kind::Number(1000);
+        retries: u16 = 0, SettingKind::Number(1000);
         /// The number of refused connections after which a request fails while the lock service is
         /// down. With 0, the client keeps connecting until the request times out
-        connect_attempts: u16 = 0, Kind::Number(1000);
+        connect_attempts: u16 = 0, SettingKind::Number(1000);
         /// The delay before a request is retried after a timeout or a refused connection
-        retry_backoff: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        retry_backoff: Duration = Duration::ZERO, SettingKind::NON_NEGATIVE;
         /// The delay between an unanswered renewal and the next one. With `never`, the client waits
         /// for the request timeout
-        renewal_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        renewal_timeout: Option<Duration> = None, SettingKind::POSITIVE_OR_NEVER;
         /// The time without a response after which the client stops renewing, or `never`
-        renewal_window: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        renewal_window: Option<Duration> = None, SettingKind::POSITIVE_OR_NEVER;
         /// The transport to the lock service. A partition loses `datagram` messages. With `tcp`,
         /// messages are retransmitted until the request times out. With `persistent-tcp`, later
         /// messages also wait for the retransmission, until `doubt_timeout` or `reconnect_timeout`
-        transport: Transport = Transport::Tcp, Kind::Keyword(Transport::keywords);
+        transport: Transport = Transport::Tcp, SettingKind::Keyword(Transport::keywords);
         /// The time after which the client replaces a silent `persistent-tcp` connection, and loses
         /// the messages in it. With `never`, the operating system gives up after 15 minutes
-        reconnect_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        reconnect_timeout: Option<Duration> = None, SettingKind::POSITIVE_OR_NEVER;
     }
 
     /// The client's own estimate of when its lease ends.
     deadline: Deadline {
         /// The time without a successful renewal after which the client considers its lease lost.
         /// Implies `loss_detection`: `deadline`
-        renew_deadline: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        renew_deadline: Option<Duration> = None, SettingKind::POSITIVE_OR_NEVER;
         /// The time subtracted from the TTL to get the deadline. Implies `loss_detection`:
         /// `deadline`
-        safety_margin: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        safety_margin: Duration = Duration::ZERO, SettingKind::NON_NEGATIVE;
         /// The time added to the TTL to get the deadline. With `never`, the TTL sets no deadline
         grace_period: Option<Duration> = Some(Duration::ZERO),
-            Kind::Duration { allow_zero: true, allow_never: true };
+            SettingKind::Duration { allow_zero: true, allow_never: true };
         /// The interval between deadline checks. With `0s`, the client checks continuously
-        poll_interval: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        poll_interval: Duration = Duration::ZERO, SettingKind::NON_NEGATIVE;
         /// The time without a response after which the client's lease is in doubt
-        doubt_timeout: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        doubt_timeout: Option<Duration> = None, SettingKind::POSITIVE_OR_NEVER;
         /// The reaction when the lease is in doubt: `ignore` it, or treat it as a `loss`
-        on_doubt: OnDoubt = OnDoubt::Ignore, Kind::Keyword(OnDoubt::keywords);
+        on_doubt: OnDoubt = OnDoubt::Ignore, SettingKind::Keyword(OnDoubt::keywords);
         /// The event that the deadline counts from: sending the `request`; the `first-request` for
         /// the lock, even if a later one was granted; handling the `reply`; or starting the next
         /// `renewal`, so that a client gets the full time to renew even after a pause. With
         /// `renewal`, the deadline cancels the renewal, even if its response is waiting. With
         /// `timestamp`, the client compares the lease's stored expiry with its own wall clock
         counted_from: CountedFrom = CountedFrom::Reply,
-            Kind::Keyword(CountedFrom::keywords);
+            SettingKind::Keyword(CountedFrom::keywords);
         /// The clock that measures the deadline, and a candidate's wait before it takes over a lock
         /// record: `monotonic` or `wall`
         deadline_clock: ClockKind = ClockKind::Monotonic,
-            Kind::Keyword(ClockKind::keywords);
+            SettingKind::Keyword(ClockKind::keywords);
         /// The state that a local check reads: the `deadline`; the `ttl`, which ignores
         /// `renew_deadline`; a `flag` that is cleared once a loss is detected and `stop_delay` has
         /// passed; or a `hold-count`, which a loss does not change. A hold count also lets a holder
         /// acquire again without a request
         local_check: LocalCheck = LocalCheck::Deadline,
-            Kind::Keyword(LocalCheck::keywords);
+            SettingKind::Keyword(LocalCheck::keywords);
     }
 
     /// Detection of a lost lease, and the reaction to it.
@@ -227,28 +229,28 @@ lease_settings! {
         /// The way the client detects a lost lease: `never`, from a `reply`, from its own
         /// `deadline`, or from a lock service `event`. Each option includes the previous ones
         loss_detection: LossDetection = LossDetection::Reply,
-            Kind::Keyword(LossDetection::keywords);
+            SettingKind::Keyword(LossDetection::keywords);
         /// The reaction to a denied renewal: treat it as a `loss`, or `ignore` it. Setting
         /// `loss_detection` to `reply` implies `loss`
         on_denied_renewal: OnDeniedRenewal = OnDeniedRenewal::Loss,
-            Kind::Keyword(OnDeniedRenewal::keywords);
+            SettingKind::Keyword(OnDeniedRenewal::keywords);
         /// The reaction to a lost lease: `ignore` the loss, or `stop` or `restart` the program
-        on_loss: OnLoss = OnLoss::Stop, Kind::Keyword(OnLoss::keywords);
+        on_loss: OnLoss = OnLoss::Stop, SettingKind::Keyword(OnLoss::keywords);
         /// The reaction to a read or write that is rejected as stale: treat it as a `loss`, or
         /// `ignore` it
         on_rejection: OnRejection = OnRejection::Loss,
-            Kind::Keyword(OnRejection::keywords);
+            SettingKind::Keyword(OnRejection::keywords);
         /// Whether the client will `give-up` a lost lock, or `reacquire` it in the background. If
         /// that succeeds before the program has stopped, the program continues with its old token
-        after_loss: AfterLoss = AfterLoss::GiveUp, Kind::Keyword(AfterLoss::keywords);
+        after_loss: AfterLoss = AfterLoss::GiveUp, SettingKind::Keyword(AfterLoss::keywords);
         /// Whether a restarted client will `forget` its lease, or restore it from disk and
         /// `believe` in it until the deadline
         after_restart: AfterRestart = AfterRestart::Forget,
-            Kind::Keyword(AfterRestart::keywords);
+            SettingKind::Keyword(AfterRestart::keywords);
         /// The time that the client keeps working after it detects a loss
-        stop_delay: Duration = Duration::ZERO, Kind::NON_NEGATIVE;
+        stop_delay: Duration = Duration::ZERO, SettingKind::NON_NEGATIVE;
         /// Whether the client will `finish` or `cancel` its current step after a loss
-        in_flight: InFlight = InFlight::Finish, Kind::Keyword(InFlight::keywords);
+        in_flight: InFlight = InFlight::Finish, SettingKind::Keyword(InFlight::keywords);
     }
 
     /// The conditions for taking over and releasing the lock.
@@ -256,45 +258,45 @@ lease_settings! {
         /// The lease duration that a candidate waits before taking over a lock record: the one in
         /// the `record`, or its `own`. Applies only to systems in which clients decide expiry
         takeover_ttl: TakeoverTtl = TakeoverTtl::Record,
-            Kind::Keyword(TakeoverTtl::keywords);
+            SettingKind::Keyword(TakeoverTtl::keywords);
         /// The condition for a release: `none`, a matching `owner`, a matching `grant`, or a
         /// matching owner in the client's `cached` copy of the lock record, which may be out of
         /// date
         release_checks: ReleaseChecks = ReleaseChecks::Owner,
-            Kind::Keyword(ReleaseChecks::keywords);
+            SettingKind::Keyword(ReleaseChecks::keywords);
         /// Whether the client releases the lock by itself: `off`, or `on-stop`, which means at a
         /// clean shutdown, at an `exit` step and at its deadline. At the deadline, it keeps
         /// working until that release ends or times out
         auto_release: AutoRelease = AutoRelease::Off,
-            Kind::Keyword(AutoRelease::keywords);
+            SettingKind::Keyword(AutoRelease::keywords);
         /// The handling of a lock request that timed out and may have been granted: `ignore` it,
         /// `release` the lock, or retry and `adopt` the lock
         unknown_acquire: UnknownAcquire = UnknownAcquire::Ignore,
-            Kind::Keyword(UnknownAcquire::keywords);
+            SettingKind::Keyword(UnknownAcquire::keywords);
         /// Whether an `acquire` step will `retry` after a timeout, a lost connection or an expired
         /// session, or `fail` and end the program
         on_unanswered_acquire: OnUnansweredAcquire = OnUnansweredAcquire::Retry,
-            Kind::Keyword(OnUnansweredAcquire::keywords);
+            SettingKind::Keyword(OnUnansweredAcquire::keywords);
         /// Whether a holder that acquires the lock again will send another `request`, or `fail`
         /// without asking the lock service
-        on_reentry: OnReentry = OnReentry::Request, Kind::Keyword(OnReentry::keywords);
+        on_reentry: OnReentry = OnReentry::Request, SettingKind::Keyword(OnReentry::keywords);
     }
 
     /// The way renewals are sent.
     renewal: Renewal {
         /// The effect of a renewal: extend this `grant` only, extend any grant of the same `owner`,
         /// `reacquire` the lock, or `overwrite` the current lease regardless of its holder
-        renewal_mode: RenewalMode = RenewalMode::Grant, Kind::Keyword(RenewalMode::keywords);
+        renewal_mode: RenewalMode = RenewalMode::Grant, SettingKind::Keyword(RenewalMode::keywords);
         /// The sender of renewals: a background `thread`, or the `worker` between steps
-        renewed_by: RenewedBy = RenewedBy::Thread, Kind::Keyword(RenewedBy::keywords);
+        renewed_by: RenewedBy = RenewedBy::Thread, SettingKind::Keyword(RenewedBy::keywords);
         /// The end of renewals: when the client sends its `release`; when the release completes or
         /// the program ends (`exit`); or only when the process crashes (`for-ever`)
         renews_until: RenewsUntil = RenewsUntil::Exit,
-            Kind::Keyword(RenewsUntil::keywords);
+            SettingKind::Keyword(RenewsUntil::keywords);
         /// The longest time that a holder may work without polling, or `never`. It polls in every
         /// acquire or wait step. After this time, the library releases the lock, and the program
         /// is told at its next poll
-        work_limit: Option<Duration> = None, Kind::POSITIVE_OR_NEVER;
+        work_limit: Option<Duration> = None, SettingKind::POSITIVE_OR_NEVER;
     }
 }
 

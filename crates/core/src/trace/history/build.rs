@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::model::resource::Kind;
+use crate::model::resource::ResourceKind;
 use crate::sim::id::{FencingToken, GrantId, ProcessId, RecordId};
 use crate::sim::kernel::{Label, LossCause};
 use crate::sim::protocol::{
@@ -13,7 +13,7 @@ use crate::trace::history::activity::ActivityTracker;
 use crate::trace::history::data::Addition;
 use crate::trace::history::types::Lapse;
 use crate::trace::history::{
-    Arrival, Belief, ClientHistory, ClientNote, ClockStep, DeniedRequest, FaultSpan, Fence, Grant,
+    Arrival, Belief, ClientHistory, ClientNote, ClockJump, DeniedRequest, FaultSpan, Fence, Grant,
     GroupHistory, History, Message, Operation, Outage, PauseSpan, ResourceHistory, ServiceState,
     StepStart, Wait, Waiter,
 };
@@ -29,7 +29,7 @@ impl History {
         let resources =
             run_info.resources().zip(&run_info.kinds).map(|(process, kind)| ResourceHistory {
                 process,
-                keeps_all_values: *kind != Kind::Register,
+                keeps_all_values: *kind != ResourceKind::Register,
                 numeric: run_info.numeric(process).cloned(),
                 fences: Vec::new(),
             });
@@ -138,7 +138,7 @@ impl Builder<'_> {
             }
             RecordKind::Restarted => self.on_restart(process, at),
             RecordKind::ClockStepped { by } => {
-                self.history.clock_steps.push(ClockStep { process, at, by, record: record_id });
+                self.history.clock_steps.push(ClockJump { process, at, by, record: record_id });
             }
             RecordKind::Note {
                 note: ref note @ Note::Exited { reason: ExitCause::Shutdown },

@@ -21,7 +21,7 @@ pub use group::{
 pub use queue::QueueSlot;
 use types::ResourceHistory;
 pub use types::{
-    Arrival, Belief, ClientHistory, ClientNote, ClockStep, DeniedRequest, FaultSpan, Fence, Grant,
+    Arrival, Belief, ClientHistory, ClientNote, ClockJump, DeniedRequest, FaultSpan, Fence, Grant,
     LockBlocker, Message, Operation, Outage, PauseSpan, ServiceState, SessionChange, SessionState,
     StepStart, Wait, Waiter,
 };
@@ -56,7 +56,7 @@ pub struct History {
     /// The periods in which processes were down.
     pub(crate) outages: Vec<Outage>,
     /// All wall clock steps, in chronological order.
-    pub clock_steps: Vec<ClockStep>,
+    pub clock_steps: Vec<ClockJump>,
     /// The history of the Raft group, if the run has one.
     pub group: Option<GroupHistory>,
     /// The clients that waited at the lock service, in arrival order.

@@ -376,7 +376,7 @@ pub struct Outage {
 
 /// A sudden jump (a "step") of a process's wall clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ClockStep {
+pub struct ClockJump {
     /// The affected process.
     pub process: ProcessId,
     /// The true time of the step.

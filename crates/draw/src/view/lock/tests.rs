@@ -246,7 +246,7 @@ fn labels_do_not_overlap_with_any_lock_service() {
 #[test]
 fn adjacent_writes_share_a_label() {
     let mut run = gallery_run("billing-twice, never asks");
-    run.plan.run_info.kinds[0] = leaseline::model::resource::Kind::Log;
+    run.plan.run_info.kinds[0] = leaseline::model::resource::ResourceKind::Log;
     let scene = wide_scene(&run);
     for text in ["“charge customer 1” to “charge customer 3”", "same values"] {
         assert_eq!(count_labels(scene.lanes.last().unwrap(), text), 1, "{text}");

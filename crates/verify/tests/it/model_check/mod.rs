@@ -7,7 +7,7 @@ mod model;
 use leaseline::analysis::guarantee::Breach;
 use leaseline::model::service::System;
 use leaseline::sim::protocol::{ReadMode, SafetyRule};
-use leaseline::sim::setting::{Kind, Value};
+use leaseline::sim::setting::{SettingKind, SettingValue};
 use leaseline::{Check, Document, Scenario};
 use leaseline_verify::files;
 use serde_json::json;
@@ -108,7 +108,7 @@ fn answer(design: &Scenario) -> String {
 fn service_table() -> String {
     let mut table = "| Lock service | `token` | `lock-key` |\n|---|---|---|\n".to_owned();
     for &system in System::ALL {
-        let cells = |settings: &[(&'static str, Value)]| {
+        let cells = |settings: &[(&'static str, SettingValue)]| {
             let cell = |check| {
                 let mut design = Row::new("", check).design(Usage::Overwrite);
                 design.service.system = system;
@@ -121,9 +121,9 @@ fn service_table() -> String {
         let default = cells(&[]);
         table += &format!("| {} | {default} |\n", system.name);
         for (setting, _) in system.settings {
-            let Kind::Keyword(keywords) = setting.kind else { continue };
+            let SettingKind::Keyword(keywords) = setting.kind else { continue };
             for keyword in keywords() {
-                let cells = cells(&[(setting.key, Value::Keyword(keyword))]);
+                let cells = cells(&[(setting.key, SettingValue::Keyword(keyword))]);
                 if cells != default {
                     table +=
                         &format!("| {}, `{}: {keyword}` | {cells} |\n", system.name, setting.key);

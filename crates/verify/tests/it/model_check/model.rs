@@ -8,7 +8,7 @@ use std::num::NonZeroU32;
 
 use leaseline::Scenario;
 use leaseline::model::client::{OpKind, TokenChoice, WriteElse, WriteOp};
-use leaseline::model::resource::{self, Kind, Resource};
+use leaseline::model::resource::{self, ResourceKind, ResourceMachine};
 use leaseline::run::compile;
 use leaseline::sim::id::{FencingToken, GrantId, ProcessId, ResourceId};
 use leaseline::sim::kernel::Readings;
@@ -102,7 +102,7 @@ struct Message {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Store {
-    resource: Resource,
+    resource: ResourceMachine,
     data: Data,
     newest_writer: Option<GrantId>,
 }
@@ -123,8 +123,8 @@ struct State {
 }
 
 struct Untimed {
-    clients: Vec<leaseline::model::client::Settings>,
-    resources: Vec<resource::Settings>,
+    clients: Vec<leaseline::model::client::ClientSettings>,
+    resources: Vec<resource::ResourceSettings>,
     lock: Lock,
     fault: Option<Fault>,
 }
@@ -321,7 +321,7 @@ impl Untimed {
             state.network[index].was_applied = true;
         }
         let store = &mut state.stores[to.index()];
-        let is_effect = self.resources[to.index()].kind == Kind::Effects;
+        let is_effect = self.resources[to.index()].kind == ResourceKind::Effects;
         state.is_harmed |= if is_effect {
             // All holders perform the same effect.
             store.data.version > 0

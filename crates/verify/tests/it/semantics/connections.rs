@@ -1,6 +1,6 @@
 //! Retransmission, refused connections and backoff.
 
-use leaseline::analysis::availability::{Design, Metric};
+use leaseline::analysis::availability::{AvailabilityMetric, Design};
 use leaseline::sim::protocol::{Note, RequestError};
 use leaseline::trace::RecordKind;
 use leaseline::{Document, Run};
@@ -131,7 +131,8 @@ fn a_long_backoff_limits_the_outage_tolerance() {
             "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }],
         });
         let design = Design::of(&Document::from_value(file).unwrap().scenario).unwrap();
-        design.figure(Metric::OutageTolerance).value.duration().unwrap().micros() / 1_000_000
+        design.figure(AvailabilityMetric::OutageTolerance).value.duration().unwrap().micros()
+            / 1_000_000
     };
     // The retry comes 31 s after the last successful renewal.
     assert_eq!(tolerance("30s"), 0);
@@ -161,8 +162,8 @@ fn a_client_without_a_request_timeout_can_keep_the_lock_forever() {
     });
     let design = Design::of(&Document::from_value(file.clone()).unwrap().scenario).unwrap();
     assert_eq!(
-        design.figure(Metric::StuckLock).value,
-        leaseline::analysis::availability::Value::Yes
+        design.figure(AvailabilityMetric::StuckLock).value,
+        leaseline::analysis::availability::FigureValue::Yes
     );
 
     // The run still ends by itself, although A's request never does.
@@ -183,7 +184,7 @@ fn a_pause_counts_toward_the_work_limit() {
         "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "4s" }, { "release": {} }] }],
     });
     let design = Design::of(&Document::from_value(file).unwrap().scenario).unwrap();
-    let figure = design.figure(Metric::PauseTolerance);
+    let figure = design.figure(AvailabilityMetric::PauseTolerance);
     assert_eq!(figure.value.duration().unwrap().micros() / 100_000, 59);
     let records = figure.schedule.unwrap().run().unwrap().trace.records;
     let is_exceeded =

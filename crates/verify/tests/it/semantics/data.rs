@@ -1,7 +1,7 @@
 //! Harm as seen in the data: balances, effects, and the kinds of resources.
 
 use super::assert_scenario;
-use leaseline::model::resource::Kind;
+use leaseline::model::resource::ResourceKind;
 use leaseline::report::Report;
 use leaseline::scenario::Document;
 use leaseline::sim::time::Instant;
@@ -175,14 +175,14 @@ fn the_kind_of_a_resource_follows_from_its_description() {
     let b = &json!("2");
     let keyed = &json!({"value": "1", "idempotency_key": "k"});
     for (resource, writes, kind) in [
-        (json!({}), [a, a], Kind::Log),
-        (json!({ "initial": 1, "check": "external" }), [a, b], Kind::Register),
-        (json!({ "check": "external" }), [a, b], Kind::Effects),
-        (json!({ "check": "external", "kind": "register" }), [a, a], Kind::Register),
-        (json!({ "check": "external", "kind": "log" }), [a, a], Kind::Effects),
-        (json!({ "check": "external", "kind": "log" }), [a, b], Kind::Log),
-        (json!({ "kind": "log" }), [keyed, keyed], Kind::Effects),
-        (json!({ "kind": "log" }), [keyed, a], Kind::Log),
+        (json!({}), [a, a], ResourceKind::Log),
+        (json!({ "initial": 1, "check": "external" }), [a, b], ResourceKind::Register),
+        (json!({ "check": "external" }), [a, b], ResourceKind::Effects),
+        (json!({ "check": "external", "kind": "register" }), [a, a], ResourceKind::Register),
+        (json!({ "check": "external", "kind": "log" }), [a, a], ResourceKind::Effects),
+        (json!({ "check": "external", "kind": "log" }), [a, b], ResourceKind::Log),
+        (json!({ "kind": "log" }), [keyed, keyed], ResourceKind::Effects),
+        (json!({ "kind": "log" }), [keyed, a], ResourceKind::Log),
     ] {
         let document = parse(resource.clone(), writes).expect("a valid scenario");
         assert_eq!(document.scenario.resource_kind(0), kind, "{resource} {writes:?}");

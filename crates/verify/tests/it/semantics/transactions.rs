@@ -1,6 +1,6 @@
 //! A lease row that clients acquire in a transaction and check against their own clocks.
 
-use leaseline::analysis::availability::{Design, Metric, Value as Figure};
+use leaseline::analysis::availability::{AvailabilityMetric, Design, FigureValue as Figure};
 use leaseline::{Document, Scenario, Verdict};
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use serde_json::{Value, json};
@@ -22,7 +22,7 @@ fn scenario(file: Value) -> Scenario {
     Document::from_value(file).expect("a valid file").scenario
 }
 
-fn figure(file: Value, metric: Metric) -> Figure {
+fn figure(file: Value, metric: AvailabilityMetric) -> Figure {
     Design::of(&scenario(file)).expect("a lock design").figure(metric).value
 }
 
@@ -33,7 +33,9 @@ fn only_the_difference_between_client_clocks_shortens_the_pause_tolerance() {
         file["clients"][0]["clock"] = json!({ "offset": a });
         file["clients"][1]["clock"] = json!({ "offset": b });
         file["service"]["clock"] = json!({ "offset": database });
-        figure(file, Metric::PauseTolerance).duration().map(|time| time.micros() / 1_000_000)
+        figure(file, AvailabilityMetric::PauseTolerance)
+            .duration()
+            .map(|time| time.micros() / 1_000_000)
     };
     assert_eq!(seconds(["0s", "0s", "0s"]), Some(595));
     assert_eq!(seconds(["0s", "0s", "1h"]), Some(595));
@@ -71,5 +73,5 @@ fn a_transaction_that_never_ends_is_an_outage() {
 fn a_transaction_can_leave_the_lock_stuck_even_without_latency() {
     let mut file = tasks();
     file["network"]["one_way"] = json!("0s");
-    assert_eq!(figure(file, Metric::StuckLock), Figure::Yes);
+    assert_eq!(figure(file, AvailabilityMetric::StuckLock), Figure::Yes);
 }

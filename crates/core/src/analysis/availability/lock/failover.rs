@@ -3,7 +3,7 @@
 use crate::analysis::availability::lock::pair::{HOLDER, MAX_ATTEMPTS, Pair, open_ended, repeat};
 use crate::analysis::availability::search::{GRAIN, Result, Runner, peak, upper_bound};
 use crate::analysis::availability::watch::Watch;
-use crate::analysis::availability::{Figure, Metric, Value};
+use crate::analysis::availability::{AvailabilityMetric, Figure, FigureValue};
 use crate::model::client::Else;
 use crate::scenario::{Action, Cut, Fault, Scenario};
 use crate::sim::protocol::{GrantEnd, RenewsUntil, TakeoverTtl};
@@ -45,14 +45,18 @@ impl Handover {
 
 impl Pair<'_> {
     /// Returns whether the holder releases the lock in the experiments for `metric`.
-    pub(super) fn releases(&self, metric: Metric) -> bool {
-        metric == Metric::CleanFailover && self.holder.releases(&self.lease)
+    pub(super) fn releases(&self, metric: AvailabilityMetric) -> bool {
+        metric == AvailabilityMetric::CleanFailover && self.holder.releases(&self.lease)
     }
 
     /// Returns the figure for successors that must time the lease themselves, but give up before
     /// it has passed. Each of them starts counting again, so none replaces a holder that has
     /// stopped.
-    pub(super) fn abandoned(&self, metric: Metric, runner: &mut Runner) -> Result<Option<Figure>> {
+    pub(super) fn abandoned(
+        &self,
+        metric: AvailabilityMetric,
+        runner: &mut Runner,
+    ) -> Result<Option<Figure>> {
         let Some((patience, ttl)) = self.successor.usage.patience.zip(self.awaited_ttl()) else {
             return Ok(None);
         };
@@ -75,7 +79,11 @@ impl Pair<'_> {
         if runner.run(&schedule, &|watch| watch.takeover_at.is_some())?.takeover_at.is_some() {
             return Ok(None);
         }
-        let value = if metric == Metric::StuckLock { Value::Yes } else { Value::Never };
+        let value = if metric == AvailabilityMetric::StuckLock {
+            FigureValue::Yes
+        } else {
+            FigureValue::Never
+        };
         Ok(Some(Figure::new(metric, value, self.explain_abandoned(metric, patience), schedule)))
     }
 
@@ -87,7 +95,11 @@ impl Pair<'_> {
         self.ttl.and(self.base.service.granted_ttl(requested).duration())
     }
 
-    pub(super) fn failover(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
+    pub(super) fn failover(
+        &self,
+        metric: AvailabilityMetric,
+        runner: &mut Runner,
+    ) -> Result<Figure> {
         let releases = self.releases(metric);
         // A lease has the most time left just after it was renewed or granted.
         let renewed = self.baseline.round_times(1).first().map(|at| at.since(self.acquired_at));
@@ -100,12 +112,13 @@ impl Pair<'_> {
             }
         }
         let value = match worst.time {
-            Some(time) => Value::Time(upper_bound(time)),
-            None if worst.is_unnecessary() => Value::NotApplicable,
-            None => Value::Never,
+            Some(time) => FigureValue::Time(upper_bound(time)),
+            None if worst.is_unnecessary() => FigureValue::NotApplicable,
+            None => FigureValue::Never,
         };
         let mut wording = self.explain_failover(metric, value, &worst.alone);
-        if metric == Metric::Failover && self.base.service.system.releases_on_disconnect {
+        if metric == AvailabilityMetric::Failover && self.base.service.system.releases_on_disconnect
+        {
             let dead = runner.run(&self.dying(GRAIN.times(2)), &|watch| watch.freed.is_some())?;
             let held_for = dead.freed.map(|(at, _)| at.since(self.acquired_at));
             wording.sentence = self.explain_disconnect(held_for);
@@ -308,13 +321,23 @@ impl Pair<'_> {
             let handover = self.handover(&scenario, &alone, starts, Vec::new(), runner)?;
             if handover.time.is_none() && !handover.is_unnecessary() {
                 let wording = self.explain_stuck(mishap);
-                return Ok(Figure::new(Metric::StuckLock, Value::Yes, wording, handover.scenario));
+                return Ok(Figure::new(
+                    AvailabilityMetric::StuckLock,
+                    FigureValue::Yes,
+                    wording,
+                    handover.scenario,
+                ));
             }
             recovery.get_or_insert(handover.scenario);
         }
 
         let schedule = open_ended(recovery.unwrap_or_default());
-        Ok(Figure::new(Metric::StuckLock, Value::No, self.explain_recovery(), schedule))
+        Ok(Figure::new(
+            AvailabilityMetric::StuckLock,
+            FigureValue::No,
+            self.explain_recovery(),
+            schedule,
+        ))
     }
 
     /// Returns an experiment for each fault that might orphan the lock.

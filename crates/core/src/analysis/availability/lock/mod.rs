@@ -8,7 +8,7 @@ mod terms;
 mod tolerance;
 
 use crate::analysis::availability::search::{Result, Runner};
-use crate::analysis::availability::{Figure, Metric, clear_faults, scaled};
+use crate::analysis::availability::{AvailabilityMetric, Figure, clear_faults, scaled};
 use crate::run::{Plan, compile};
 use crate::scenario::defaults::lease_settings;
 use crate::scenario::{Client, Network, Scenario};
@@ -37,7 +37,11 @@ impl LockDesign {
     }
 
     /// Measures `metric` with each kind of client as the holder and as the successor.
-    pub(super) fn measure(&self, metric: Metric, runner: &mut Runner) -> Result<Vec<Figure>> {
+    pub(super) fn measure(
+        &self,
+        metric: AvailabilityMetric,
+        runner: &mut Runner,
+    ) -> Result<Vec<Figure>> {
         let mut figures = Vec::new();
         for holder in &self.contenders {
             if metric.is_tolerance() {
@@ -52,7 +56,7 @@ impl LockDesign {
     /// Measures a failover time, or whether the lock can get stuck, with each kind of successor.
     fn handovers(
         &self,
-        metric: Metric,
+        metric: AvailabilityMetric,
         holder: &Contender,
         runner: &mut Runner,
     ) -> Result<Vec<Figure>> {
@@ -62,7 +66,9 @@ impl LockDesign {
             let pair = Pair::new(&self.base, holder, successor, runner)?;
             match pair.abandoned(metric, runner)? {
                 Some(figure) => abandoned.push(figure),
-                None if metric == Metric::StuckLock => figures.push(pair.stuck_lock(runner)?),
+                None if metric == AvailabilityMetric::StuckLock => {
+                    figures.push(pair.stuck_lock(runner)?)
+                }
                 None => figures.push(pair.failover(metric, runner)?),
             }
         }
@@ -73,7 +79,7 @@ impl LockDesign {
     /// Measures a tolerance with each kind of successor.
     fn tolerances(
         &self,
-        metric: Metric,
+        metric: AvailabilityMetric,
         holder: &Contender,
         runner: &mut Runner,
     ) -> Result<Vec<Figure>> {
@@ -84,7 +90,7 @@ impl LockDesign {
             let mut figure =
                 Pair::new(&self.base, holder, successor, runner)?.tolerance(metric, runner)?;
             if let Some((_, interval)) = slower
-                && metric == Metric::OutageTolerance
+                && metric == AvailabilityMetric::OutageTolerance
                 && figure.value.duration() > Some(interval)
             {
                 figure.sentence +=
@@ -98,7 +104,7 @@ impl LockDesign {
     /// Returns whether every kind of holder survives an outage or a pause of the given length.
     pub(super) fn survives(
         &self,
-        metric: Metric,
+        metric: AvailabilityMetric,
         length: Duration,
         runner: &mut Runner,
     ) -> Result<bool> {
@@ -117,11 +123,11 @@ impl LockDesign {
 
     /// Returns the time that the lock stays unavailable after the stop that `metric` is about,
     /// without any delays. Returns `None` if a successor does not wait for a lease to expire.
-    pub(super) fn expiry_wait(&self, metric: Metric) -> Option<Duration> {
+    pub(super) fn expiry_wait(&self, metric: AvailabilityMetric) -> Option<Duration> {
         let releases = |contender: &Contender| {
             contender.releases(&lease_settings(&self.base, &contender.client.lease))
         };
-        if metric == Metric::CleanFailover && self.contenders.iter().all(releases) {
+        if metric == AvailabilityMetric::CleanFailover && self.contenders.iter().all(releases) {
             return None;
         }
         let features = self.base.service.features();

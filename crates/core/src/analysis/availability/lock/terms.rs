@@ -1,9 +1,9 @@
 //! The words in which a design is explained: the library's, or else the lock service's.
 
-use crate::analysis::availability::Metric;
+use crate::analysis::availability::AvailabilityMetric;
 use crate::analysis::availability::lock::pair::Pair;
 use crate::analysis::availability::switch::Switch;
-use crate::sim::setting::Value;
+use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
 use crate::trace::describe;
 
@@ -18,7 +18,7 @@ pub(super) fn amount(duration: Duration) -> String {
 
 /// Returns whether [`amount`] shows `duration` without rounding it.
 pub(super) fn is_exact(duration: Duration) -> bool {
-    Metric::Failover.round(duration) == duration
+    AvailabilityMetric::Failover.round(duration) == duration
 }
 
 impl Pair<'_> {
@@ -43,7 +43,8 @@ impl Pair<'_> {
     /// setting and has given it `value`. `None` stands for "never".
     pub(super) fn setting(&self, key: &str, value: Option<Duration>) -> Option<String> {
         let service = &self.base.service;
-        let applies = service.preset_value(key)? == value.map_or(Value::Never, Value::Duration);
+        let applies =
+            service.preset_value(key)? == value.map_or(SettingValue::Never, SettingValue::Duration);
         Some(format!("`{}`", service.setting_name(key).filter(|_| applies)?))
     }
 

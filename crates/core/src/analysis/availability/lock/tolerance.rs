@@ -3,7 +3,7 @@
 use crate::analysis::availability::lock::pair::{HOLDER, MAX_ATTEMPTS, Pair, open_ended};
 use crate::analysis::availability::search::{GRAIN, Result, Runner, Threshold, around, peak};
 use crate::analysis::availability::watch::{Loss, Watch};
-use crate::analysis::availability::{Figure, Metric, Value};
+use crate::analysis::availability::{AvailabilityMetric, Figure, FigureValue};
 use crate::scenario::{Action, Cut, Fault, Pause, PauseStart, SERVICE, Scenario};
 use crate::sim::protocol::CountedFrom;
 use crate::sim::time::{Duration, Instant};
@@ -43,9 +43,9 @@ pub(super) struct Failure {
 
 impl Disruption {
     /// Returns the disruptions that a tolerance covers.
-    const fn of(metric: Metric) -> &'static [Self] {
+    const fn of(metric: AvailabilityMetric) -> &'static [Self] {
         match metric {
-            Metric::PauseTolerance => &[Self::Pause],
+            AvailabilityMetric::PauseTolerance => &[Self::Pause],
             _ => &[Self::Partition, Self::Restart],
         }
     }
@@ -59,17 +59,23 @@ impl Trial {
 
 impl Pair<'_> {
     /// Measures the pause tolerance or the outage tolerance.
-    pub(super) fn tolerance(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
+    pub(super) fn tolerance(
+        &self,
+        metric: AvailabilityMetric,
+        runner: &mut Runner,
+    ) -> Result<Figure> {
         if let Some(figure) = self.overwork(metric) {
             return Ok(figure);
         }
         let mut figure = self.renewal_tolerance(metric, runner)?;
         let is_tighter = |slack: &Duration| match figure.value {
-            Value::Time(time) => *slack <= time,
-            value => value == Value::Unlimited,
+            FigureValue::Time(time) => *slack <= time,
+            value => value == FigureValue::Unlimited,
         };
         match self.holder.usage.work_slack.filter(is_tighter) {
-            Some(slack) if metric == Metric::PauseTolerance => figure = self.overlong_pause(slack),
+            Some(slack) if metric == AvailabilityMetric::PauseTolerance => {
+                figure = self.overlong_pause(slack)
+            }
             Some(slack) => figure.sentence = self.explain_blocked_write(&figure.sentence, slack),
             None => {}
         }
@@ -79,11 +85,12 @@ impl Pair<'_> {
     /// Returns whether the tolerance is at least `length`, by trying only faults of that length.
     pub(super) fn survives(
         &self,
-        metric: Metric,
+        metric: AvailabilityMetric,
         length: Duration,
         runner: &mut Runner,
     ) -> Result<bool> {
-        let slack = self.holder.usage.work_slack.filter(|_| metric == Metric::PauseTolerance);
+        let slack =
+            self.holder.usage.work_slack.filter(|_| metric == AvailabilityMetric::PauseTolerance);
         if self.lease.renewal.work_limit.is_some()
             || slack.is_some_and(|slack| slack.saturating_sub(GRAIN) < length)
             || self.failure(self.calm(), runner)?.is_some()
@@ -119,7 +126,7 @@ impl Pair<'_> {
 
     /// Returns the pause tolerance of a holder whose work leaves only `slack` of its work limit.
     fn overlong_pause(&self, slack: Duration) -> Figure {
-        let metric = Metric::PauseTolerance;
+        let metric = AvailabilityMetric::PauseTolerance;
         let work = self.margin();
         let time = slack.saturating_sub(GRAIN);
         let mut schedule = self.holding(Duration::ZERO, work, true);
@@ -133,21 +140,21 @@ impl Pair<'_> {
         });
         Figure::new(
             metric,
-            Value::Time(time),
+            FigureValue::Time(time),
             self.explain_work_slack(slack, time),
             open_ended(schedule),
         )
     }
 
     /// Finds the longest disruption that the holder's lease survives.
-    fn renewal_tolerance(&self, metric: Metric, runner: &mut Runner) -> Result<Figure> {
+    fn renewal_tolerance(&self, metric: AvailabilityMetric, runner: &mut Runner) -> Result<Figure> {
         let disruptions = Disruption::of(metric);
         let calm = self.calm();
         if let Some(failure) = self.failure(calm, runner)? {
             let schedule = self.schedule(calm, Some(failure));
             return Ok(Figure::new(
                 metric,
-                Value::Never,
+                FigureValue::Never,
                 self.explain_calm_loss(failure.loss),
                 schedule,
             ));
@@ -155,7 +162,7 @@ impl Pair<'_> {
         if let Some(schedule) = self.step_down_after_waiting(runner)? {
             return Ok(Figure::new(
                 metric,
-                Value::Never,
+                FigureValue::Never,
                 self.explain_used_up_deadline(),
                 schedule,
             ));
@@ -182,7 +189,7 @@ impl Pair<'_> {
         let Some(failure) = failure else {
             return Ok(Figure::new(
                 metric,
-                Value::Unlimited,
+                FigureValue::Unlimited,
                 self.explain_unlimited(metric),
                 schedule,
             ));
@@ -190,14 +197,19 @@ impl Pair<'_> {
         let time = threshold.tolerance();
         let partition = without_restart.filter(|other| metric.round(*other) > metric.round(time));
         let wording = self.explain_tolerance(worst.disruption, failure, time, partition);
-        Ok(Figure::new(metric, Value::Time(time), wording, schedule))
+        Ok(Figure::new(metric, FigureValue::Time(time), wording, schedule))
     }
 
     /// Returns the figure of a holder whose program exceeds its work limit.
-    fn overwork(&self, metric: Metric) -> Option<Figure> {
+    fn overwork(&self, metric: AvailabilityMetric) -> Option<Figure> {
         let limit = self.lease.renewal.work_limit?;
         let schedule = self.holding(Duration::ZERO, limit + self.margin(), false);
-        Some(Figure::new(metric, Value::Never, self.explain_overwork(limit), open_ended(schedule)))
+        Some(Figure::new(
+            metric,
+            FigureValue::Never,
+            self.explain_overwork(limit),
+            open_ended(schedule),
+        ))
     }
 
     /// Returns an experiment, if any, in which waiting for the lock uses up the holder's deadline.

@@ -8,7 +8,9 @@ mod wording;
 
 use serde::{Deserialize, Serialize};
 
-use crate::analysis::availability::{Availability, Design, Figure, Metric, Value};
+use crate::analysis::availability::{
+    Availability, AvailabilityMetric, Design, Figure, FigureValue,
+};
 use crate::report::AvailabilityLimits;
 use crate::scenario::{Errors, Scenario};
 
@@ -61,8 +63,8 @@ impl Scenario {
     ) -> Result<Tuning, Errors> {
         let design = Design::of(self)?;
         // Tolerances come first, because testing them is cheaper.
-        let need = |metric: Metric| Some(Need { metric, time: metric.need(needs)? });
-        let needs: Vec<_> = Metric::ALL.into_iter().rev().filter_map(need).collect();
+        let need = |metric: AvailabilityMetric| Some(Need { metric, time: metric.need(needs)? });
+        let needs: Vec<_> = AvailabilityMetric::ALL.into_iter().rev().filter_map(need).collect();
         let mut tuner =
             Tuner { original: self, figures, solver: Solver::new(self, design, &needs) };
         for &need in &needs {
@@ -102,7 +104,7 @@ impl Tuner<'_> {
             return Tuning::Met;
         }
         let is_moot = |figure: &&Figure| {
-            matches!(figure.value, Value::NotApplicable)
+            matches!(figure.value, FigureValue::NotApplicable)
                 && needs.iter().any(|need| need.metric == figure.metric)
         };
         if let Some(figure) = self.figures.figures.iter().find(is_moot) {
@@ -150,7 +152,7 @@ impl Tuner<'_> {
         let mut figures = scenario.availability().ok()?;
         figures.figures.iter_mut().for_each(|figure| figure.schedule = None);
         let breaks = |figure: &Figure| {
-            matches!(figure.value, Value::Never | Value::Yes | Value::NotKnown)
+            matches!(figure.value, FigureValue::Never | FigureValue::Yes | FigureValue::NotKnown)
                 && figure.value != self.figures.value(figure.metric)
         };
         let changes = settings::changes(self.original, &scenario);

@@ -5,7 +5,7 @@ use crate::analysis::availability::{Design, scaled};
 use crate::scenario::defaults::{HEARTBEAT, lease_settings};
 use crate::scenario::{Library, PresetSetting, Scenario};
 use crate::sim::protocol::Ttl;
-use crate::sim::setting::Value;
+use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
 
 const SECOND: Duration = Duration::from_seconds(1);
@@ -96,7 +96,7 @@ impl Knob {
         };
         let mut scenario = scenario.clone();
         if let Some(library) = &mut scenario.service.preset {
-            library.replace(self.name, value.map(Value::Duration).or(before.get(self.name)));
+            library.replace(self.name, value.map(SettingValue::Duration).or(before.get(self.name)));
         }
         scenario
     }
@@ -159,7 +159,7 @@ fn setting_for(library: &Library, key: &str) -> Option<&'static PresetSetting> {
     // A value such as 0 can stand for the default, which hides the setting from the formulas.
     let name = library.name_of(key).or_else(|| {
         let name = Library::new(library.preset).name_of(key)?;
-        (library.get(name) == Some(Value::Duration(Duration::ZERO))).then_some(name)
+        (library.get(name) == Some(SettingValue::Duration(Duration::ZERO))).then_some(name)
     })?;
     library.preset.settings.iter().find(|setting| setting.name == name)
 }
@@ -183,9 +183,9 @@ pub(super) fn overridden(scenario: &Scenario) -> Option<&'static str> {
     keys.find_map(|key| scenario.service.setting_name(key))
 }
 
-const fn duration(value: Value) -> Option<Duration> {
+const fn duration(value: SettingValue) -> Option<Duration> {
     match value {
-        Value::Duration(duration) => Some(duration),
+        SettingValue::Duration(duration) => Some(duration),
         _ => None,
     }
 }
@@ -220,7 +220,7 @@ pub(super) fn changes(before: &Scenario, after: &Scenario) -> Vec<Change> {
         let name = setting.name.as_str();
         let value =
             new.get_or_default(name).filter(|value| Some(*value) != old.get_or_default(name))?;
-        let text = (value != Value::Never).then(|| setting.format(value));
+        let text = (value != SettingValue::Never).then(|| setting.format(value));
         let is_ceiling =
             |(key, role): &(&str, Role)| *role == Role::Ceiling && new.name_of(key) == Some(name);
         Some(Change { name, text, is_on_server: ROLES.iter().any(is_ceiling) })

@@ -9,7 +9,7 @@ use crate::analysis::availability::switch::Switch;
 use crate::analysis::availability::tune::ladder::{Ladder, first_passing};
 use crate::analysis::availability::tune::limits::{Limits, RENEWALS_PER_TTL, Refusal};
 use crate::analysis::availability::tune::settings::{Knob, Role, changes};
-use crate::analysis::availability::{Design, Kind, Metric};
+use crate::analysis::availability::{AvailabilityMetric, Design, Kind};
 use crate::scenario::Scenario;
 use crate::sim::time::Duration;
 
@@ -21,7 +21,7 @@ const MAX_SQUEEZE: u64 = 20;
 /// A maximum failover time or a minimum tolerance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Need {
-    pub(super) metric: Metric,
+    pub(super) metric: AvailabilityMetric,
     pub(super) time: Duration,
 }
 
@@ -169,7 +169,7 @@ impl<'a> Solver<'a> {
         let switches = self.original.service.preset.iter().flat_map(Switch::all).filter(helps);
 
         let wants_failover = needs.iter().any(|need| !need.metric.is_tolerance());
-        let outage = needs.iter().find(|need| need.metric == Metric::OutageTolerance);
+        let outage = needs.iter().find(|need| need.metric == AvailabilityMetric::OutageTolerance);
         let set = |knob: Knob| {
             let at_least =
                 |time| Ladder::Round.rungs(knob.shortest).into_iter().find(|rung| *rung >= time);
@@ -270,9 +270,9 @@ impl<'a> Solver<'a> {
     fn path(&self, candidate: &Candidate, needs: &[Need], is_longer: bool) -> Path {
         // The TTL plays no part in a handover after a release.
         let is_released = |design: Design| {
-            needs.iter().all(|need| need.metric == Metric::CleanFailover)
+            needs.iter().all(|need| need.metric == AvailabilityMetric::CleanFailover)
                 && design.ttl().is_some()
-                && design.expiry_wait(Metric::CleanFailover).is_none()
+                && design.expiry_wait(AvailabilityMetric::CleanFailover).is_none()
         };
         if Design::of(&candidate.scenario).is_ok_and(is_released) {
             return Path::default();

@@ -3,7 +3,7 @@
 use crate::analysis::availability::tune::limits::{Refusal, server_subject};
 use crate::analysis::availability::tune::settings::{Change, overridden};
 use crate::analysis::availability::tune::solver::{Extreme, Need};
-use crate::analysis::availability::{Availability, Figure, Metric, Value};
+use crate::analysis::availability::{Availability, AvailabilityMetric, Figure, FigureValue};
 use crate::scenario::Scenario;
 use crate::sim::time::Duration;
 use crate::trace::describe::{capitalized, list, short_duration};
@@ -37,9 +37,9 @@ pub(super) fn effect(needs: &[Need], before: &Availability, after: &Availability
     });
     // Without a release, the two failover times are one and the same.
     let repeats = |figure: &&Figure| {
-        figure.metric == Metric::CleanFailover
-            && figure.value == after.value(Metric::Failover)
-            && needed.iter().any(|other| other.metric == Metric::Failover)
+        figure.metric == AvailabilityMetric::CleanFailover
+            && figure.value == after.value(AvailabilityMetric::Failover)
+            && needed.iter().any(|other| other.metric == AvailabilityMetric::Failover)
     };
     let worse: Vec<_> = worse.map(|(new, _)| new).filter(|figure| !repeats(figure)).collect();
     let sentences = [
@@ -61,7 +61,7 @@ impl Availability {
 fn failovers(figures: &[&Figure], verb: &str) -> Option<String> {
     let text =
         |metric| figures.iter().find(|figure| figure.metric == metric).map(|figure| figure.text());
-    Some(match (text(Metric::Failover), text(Metric::CleanFailover)) {
+    Some(match (text(AvailabilityMetric::Failover), text(AvailabilityMetric::CleanFailover)) {
         (Some(crash), Some(clean)) if crash != clean => {
             format!("Failover {verb} {crash}, and {clean} after a shutdown.")
         }
@@ -77,8 +77,8 @@ fn tolerances(figures: &[&Figure]) -> Option<String> {
     (!faults.is_empty()).then(|| list(&faults))
 }
 
-fn fault(metric: Metric) -> &'static str {
-    if metric == Metric::OutageTolerance { "an outage" } else { "a pause" }
+fn fault(metric: AvailabilityMetric) -> &'static str {
+    if metric == AvailabilityMetric::OutageTolerance { "an outage" } else { "a pause" }
 }
 
 /// Returns a verb phrase for needs, which follows "No settings".
@@ -86,8 +86,8 @@ fn goal(needs: &[Need]) -> String {
     let phrase = |need: &Need| {
         let time = short_duration(need.time);
         match need.metric {
-            Metric::Failover => format!("fail over within {time}"),
-            Metric::CleanFailover => format!("fail over within {time} of a shutdown"),
+            AvailabilityMetric::Failover => format!("fail over within {time}"),
+            AvailabilityMetric::CleanFailover => format!("fail over within {time} of a shutdown"),
             metric => format!("survive {} of {time}", fault(metric)),
         }
     };
@@ -118,11 +118,11 @@ pub(super) fn out_of_reach(need: Need, extreme: &Extreme, best: &Figure) -> Stri
     let name = service.setting_name("ttl");
     let reason = match (overridden(&extreme.scenario), &extreme.end) {
         (Some(name), _) => format!("The scenario overrides `{name}`."),
-        _ if best.value == Value::Never && service.preset.is_some() && name.is_none() => {
+        _ if best.value == FigureValue::Never && service.preset.is_some() && name.is_none() => {
             "The library has no setting that makes the lock expire.".to_owned()
         }
         // No duration affects a tolerance of zero.
-        _ if best.value == Value::Time(Duration::ZERO) => best.consequence.clone(),
+        _ if best.value == FigureValue::Time(Duration::ZERO) => best.consequence.clone(),
         (_, Some(Refusal::Limit(sentence) | Refusal::Mismatch(sentence))) => sentence.clone(),
         (_, Some(Refusal::Invalid)) if extreme.scenario.group.is_none() => format!(
             "{} accepts no `{}` {} than {}.",

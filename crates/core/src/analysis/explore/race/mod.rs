@@ -14,7 +14,7 @@ use crate::analysis::explore::moves::Move;
 use crate::analysis::explore::runner::Runner;
 use crate::analysis::explore::search::Baseline;
 use crate::analysis::explore::staging::without_faults;
-use crate::analysis::explore::{Bounds, Task};
+use crate::analysis::explore::{FaultBounds, SearchTask};
 use crate::analysis::guarantee::{Access, Breach, Guarantee};
 use crate::model::client::OpKind;
 use crate::scenario::Scenario;
@@ -32,7 +32,7 @@ const FAULT_OFFSET: Duration = Duration::from_millis(1);
 #[derive(Debug)]
 pub(super) struct Races {
     original: Harness,
-    bounds: Bounds,
+    bounds: FaultBounds,
     /// The assumptions that the races may break.
     breaches: Vec<Breach>,
     /// The remaining races, in reverse order.
@@ -55,7 +55,7 @@ impl Races {
     pub(super) fn new(
         original: &Harness,
         guarantee: &Guarantee,
-        bounds: Bounds,
+        bounds: FaultBounds,
         breaches: Vec<Breach>,
         max_records: u64,
     ) -> Self {
@@ -135,7 +135,7 @@ impl Races {
     }
 }
 
-impl Task for Races {
+impl SearchTask for Races {
     fn step(&mut self, records: u64) {
         let end = self.runner.record_count.saturating_add(records);
         while !self.should_stop()

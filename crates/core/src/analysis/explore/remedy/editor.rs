@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::analysis::guarantee::Gap;
-use crate::model::resource::{Check, Checks, Kind};
+use crate::model::resource::{Check, Checks, ResourceKind};
 use crate::model::service::{IDLE_TIMEOUT, Vocabulary};
 use crate::scenario::{Action, Client, ProcessName, Resource, Scenario, Step, Write};
 use crate::sim::time::Duration;
@@ -70,14 +70,14 @@ impl Editor<'_> {
         }
     }
 
-    pub(super) fn kind(&self) -> Option<Kind> {
+    pub(super) fn kind(&self) -> Option<ResourceKind> {
         let exists = self.resource < self.original.resources.len();
         exists.then(|| self.original.resource_kind(self.resource))
     }
 
     /// Returns whether the resource is storage to which the user can add checks.
     pub(super) fn can_add_checks(&self) -> bool {
-        self.kind().is_some_and(|kind| kind != Kind::Effects)
+        self.kind().is_some_and(|kind| kind != ResourceKind::Effects)
             && !checks(&self.original.resources[self.resource]).contains(&Check::External)
     }
 

@@ -9,7 +9,7 @@ use crate::analysis::explore::remedy::editor::{
 };
 use crate::analysis::guarantee::Gap;
 use crate::model::client::{Else, TokenChoice};
-use crate::model::resource::{Check, Kind};
+use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::Vocabulary;
 use crate::scenario::{Action, FenceOn, Resource, ServedBy, Step};
 use crate::trace::describe::leading_name;
@@ -129,7 +129,7 @@ pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
     let kind = editor.kind()?;
     let checks_keys = checks(editor.resource()?).contains(&Check::IdempotencyKey);
     editor.snippets.push(Vocabulary::KEY_SNIPPET);
-    if kind == Kind::Register && editor.has_gap(Gap::CountedTwice) {
+    if kind == ResourceKind::Register && editor.has_gap(Gap::CountedTwice) {
         return key_additions(editor);
     }
     let name = editor.resource()?.name.clone();
@@ -139,13 +139,18 @@ pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
         writes.iter().map(|write| (&write.value, write.idempotency_key.as_ref())).collect();
     let values: BTreeSet<_> = pairs.iter().map(|(value, _)| value).collect();
     let keys: BTreeSet<_> = pairs.iter().filter_map(|(_, key)| *key).collect();
-    if !(checks_keys || kind == Kind::Effects || kind == Kind::Log && !keys.is_empty()) {
+    if !(checks_keys
+        || kind == ResourceKind::Effects
+        || kind == ResourceKind::Log && !keys.is_empty())
+    {
         return None;
     }
     // On effects and logs, clients may send different values for the work that a key names.
     let names_work = match kind {
-        Kind::Register => keys.len() == pairs.len(),
-        Kind::Effects | Kind::Log => !has_coarse_key && pairs.iter().all(|(_, key)| key.is_some()),
+        ResourceKind::Register => keys.len() == pairs.len(),
+        ResourceKind::Effects | ResourceKind::Log => {
+            !has_coarse_key && pairs.iter().all(|(_, key)| key.is_some())
+        }
     };
     if names_work && values.len() == pairs.len() {
         let title = format!("Have {name} detect duplicates by their idempotency key");

@@ -15,7 +15,7 @@ mod safeguard;
 
 use crate::analysis::explore::progress::find_blocked;
 use crate::analysis::explore::search::{Baseline, Search};
-use crate::analysis::explore::{Explorer, Options, Rating, Safety, Task, without_faults};
+use crate::analysis::explore::{Explorer, Options, Rating, Safety, SearchTask, without_faults};
 use crate::analysis::guarantee::store_caveat;
 use crate::scenario::Scenario;
 use crate::trace::describe::capitalized;
@@ -140,7 +140,7 @@ impl Trial {
     }
 }
 
-impl Task for Trial {
+impl SearchTask for Trial {
     fn step(&mut self, records: u64) {
         self.search.step(records);
     }

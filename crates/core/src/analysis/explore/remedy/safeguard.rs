@@ -6,7 +6,7 @@ use crate::analysis::explore::remedy::editor::{
 };
 use crate::analysis::explore::remedy::guard::check_title;
 use crate::analysis::explore::remedy::raft;
-use crate::model::resource::{Check, Kind};
+use crate::model::resource::{Check, ResourceKind};
 use crate::scenario::{FenceOn, Scenario};
 
 /// The identifier of the change that makes clients read before they write.
@@ -46,7 +46,9 @@ fn without_check(original: &Scenario, check: Check) -> Option<Proposal> {
         if checks(resource).contains(&check) {
             titles.push(check_title(resource, check, original.service.system.vocabulary)?);
             remove_checks(resource, |other| other == check);
-            if original.resource_kind(index) == Kind::Effects && checks(resource) == [Check::None] {
+            if original.resource_kind(index) == ResourceKind::Effects
+                && checks(resource) == [Check::None]
+            {
                 resource.check = Some(Check::External.into());
             }
         }

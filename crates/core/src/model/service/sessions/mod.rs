@@ -13,7 +13,7 @@ use std::fmt;
 
 use crate::model::service::promises::ComparedValue;
 use crate::model::service::{
-    Effects, Features, Machine, Node, Requester, Settings, note_until, notify_client,
+    Effects, Features, Machine, Node, Requester, ServiceSettings, note_until, notify_client,
 };
 use crate::sim::id::{FencingToken, GrantId, IdentityId};
 use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake, When, scramble_seed};
@@ -53,7 +53,7 @@ pub(super) struct Rules {
     /// The interval at which the server deletes an unused lock, for hooks that model this.
     pub(super) cleanup_interval: Duration,
     pub(super) token_source: TokenSource,
-    /// Whether the system ignores [`Settings::first_token`].
+    /// Whether the system ignores [`ServiceSettings::first_token`].
     pub(super) has_fixed_first_token: bool,
     pub(super) hooks: &'static dyn Hooks,
 }
@@ -182,7 +182,7 @@ enum Status {
 /// The state of a session-based lock service.
 #[derive(Clone, Debug)]
 pub(super) struct Sessions {
-    make_rules: fn(&Settings) -> Rules,
+    make_rules: fn(&ServiceSettings) -> Rules,
     pub(super) rules: Rules,
     /// The open sessions, oldest first.
     pub(super) sessions: Vec<Session>,
@@ -215,7 +215,7 @@ mod slot {
 }
 
 impl Machine for Sessions {
-    fn features(&self, settings: &Settings) -> Features {
+    fn features(&self, settings: &ServiceSettings) -> Features {
         let rules = (self.make_rules)(settings);
         Features {
             has_ttl: true,
@@ -287,11 +287,11 @@ impl Machine for Sessions {
         self.next_revision();
     }
 
-    fn granted_ttl(&self, settings: &Settings, requested: Ttl) -> Ttl {
+    fn granted_ttl(&self, settings: &ServiceSettings, requested: Ttl) -> Ttl {
         (self.make_rules)(settings).granted_ttl(requested)
     }
 
-    fn failover_time(&self, settings: &Settings, ttl: Duration) -> Duration {
+    fn failover_time(&self, settings: &ServiceSettings, ttl: Duration) -> Duration {
         let rules = (self.make_rules)(settings);
         let ttl = ttl.clamp(rules.min_ttl, rules.max_ttl) + rules.ttl_unit;
         let slack = rules.scan_interval + rules.failover_grace + rules.commit_time;
@@ -300,11 +300,11 @@ impl Machine for Sessions {
 }
 
 impl Sessions {
-    pub(super) fn machine(make_rules: fn(&Settings) -> Rules) -> Box<dyn Machine> {
+    pub(super) fn machine(make_rules: fn(&ServiceSettings) -> Rules) -> Box<dyn Machine> {
         Box::new(Self::new(make_rules))
     }
 
-    fn new(make_rules: fn(&Settings) -> Rules) -> Self {
+    fn new(make_rules: fn(&ServiceSettings) -> Rules) -> Self {
         Self {
             make_rules,
             rules: Rules::DEFAULT,

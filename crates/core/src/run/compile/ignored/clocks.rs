@@ -3,14 +3,14 @@
 //! An offset cancels out of every duration that a process measures. It matters only where a reading
 //! of one clock is compared with a reading of another.
 
-use crate::model::client::Settings;
+use crate::model::client::ClientSettings;
 use crate::model::service::Features;
 use crate::run::compile::Compiler;
 use crate::run::compile::ignored::lease::{LeaseUsage, NEVER_ACQUIRES, NO_TTL};
 use crate::scenario::Clock;
 use crate::scenario::error::Path;
 use crate::sim::protocol::{ClockKind, CountedFrom};
-use crate::sim::setting::Value;
+use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
 
 const NO_TIMESTAMP: &str = "this lock never compares one machine's clock with another's";
@@ -18,7 +18,7 @@ const NO_TIMESTAMP: &str = "this lock never compares one machine's clock with an
 impl Compiler<'_> {
     /// Warns about each offset of a clock that is never compared with another clock, and about the
     /// jumps of a client's clock that is never read.
-    pub(super) fn check_clocks(&mut self, clients: &[Settings], features: Features) {
+    pub(super) fn check_clocks(&mut self, clients: &[ClientSettings], features: Features) {
         let scenario = self.scenario;
         let root = Path::Root;
         let usage = ClockUsage { clients, features, node_count: self.run_info.node_count };
@@ -58,7 +58,8 @@ impl Compiler<'_> {
         }
         for &(key, default) in scenario.service.system.vocabulary.server_clock_settings {
             let mut settings = scenario.service.settings.iter();
-            let is_changed = settings.any(|set| set.0 == key && set.1 != Value::Keyword(default));
+            let is_changed =
+                settings.any(|set| set.0 == key && set.1 != SettingValue::Keyword(default));
             if is_changed && !usage.has_expiry() && !usage.holder_reads_timestamp() {
                 self.warn_no_effect(path.key(key), NO_TTL);
             }
@@ -76,13 +77,13 @@ impl Compiler<'_> {
 
 /// The way a lock and its clients use wall clocks.
 struct ClockUsage<'a> {
-    clients: &'a [Settings],
+    clients: &'a [ClientSettings],
     features: Features,
     node_count: usize,
 }
 
 impl ClockUsage<'_> {
-    fn lease_usage<'a>(&self, client: &'a Settings) -> LeaseUsage<'a> {
+    fn lease_usage<'a>(&self, client: &'a ClientSettings) -> LeaseUsage<'a> {
         LeaseUsage::new(client, self.features)
     }
 
@@ -93,7 +94,7 @@ impl ClockUsage<'_> {
     }
 
     /// Returns whether the client checks a deadline that it computes from the lease's timestamp.
-    fn reads_timestamp(&self, client: &Settings) -> bool {
+    fn reads_timestamp(&self, client: &ClientSettings) -> bool {
         let usage = self.lease_usage(client);
         // A holder whose next lock request times out also consults its deadline.
         let uses_deadline =
@@ -107,7 +108,7 @@ impl ClockUsage<'_> {
         self.clients.iter().any(|client| self.reads_timestamp(client))
     }
 
-    fn why_client_offset_is_unused(&self, client: &Settings) -> Option<&'static str> {
+    fn why_client_offset_is_unused(&self, client: &ClientSettings) -> Option<&'static str> {
         let features = self.features;
         let deadline = &client.lease.deadline;
         if !self.lease_usage(client).acquires() {

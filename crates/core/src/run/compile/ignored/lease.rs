@@ -1,6 +1,6 @@
 //! The conditions under which each lease setting takes effect.
 
-use crate::model::client::{OpKind, Settings};
+use crate::model::client::{ClientSettings, OpKind};
 use crate::model::resource::Check;
 use crate::model::service::Features;
 use crate::run::compile::Compiler;
@@ -34,7 +34,7 @@ impl Compiler<'_> {
         &mut self,
         path: &Path<'_>,
         client: &Client,
-        settings: &Settings,
+        settings: &ClientSettings,
         features: Features,
     ) {
         let mut checks =
@@ -86,7 +86,7 @@ impl Compiler<'_> {
 
 /// The way one client uses its lock service.
 pub(super) struct LeaseUsage<'a> {
-    settings: &'a Settings,
+    settings: &'a ClientSettings,
     lease: &'a LeaseSettings,
     features: Features,
     has_fenced_resource: bool,
@@ -96,7 +96,7 @@ pub(super) struct LeaseUsage<'a> {
 
 impl<'a> LeaseUsage<'a> {
     /// Returns the usage of a client whose resources have no fence.
-    pub(super) const fn new(settings: &'a Settings, features: Features) -> Self {
+    pub(super) const fn new(settings: &'a ClientSettings, features: Features) -> Self {
         Self {
             settings,
             lease: &settings.lease,

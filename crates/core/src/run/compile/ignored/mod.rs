@@ -8,20 +8,20 @@ mod lease;
 use std::fmt::Display;
 
 use crate::model::client::{self, TokenChoice};
-use crate::model::resource::{Check, Kind};
+use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::Features;
 use crate::run::compile::Compiler;
 use crate::scenario::error::Path;
 use crate::scenario::{Action, FenceOn, Group, Pause, PauseCause, Resource, Step, Write};
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{LeaseSettings, ReadMode, RenewedBy, SafetyRule, Ttl};
-use crate::sim::setting::Value;
+use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
 
 use lease::{RETRIES_AT_EXPIRY, retries_at_expiry};
 
 impl Compiler<'_> {
-    pub(super) fn warn_about_ignored_settings(&mut self, clients: &[client::Settings]) {
+    pub(super) fn warn_about_ignored_settings(&mut self, clients: &[client::ClientSettings]) {
         let scenario = self.scenario;
         let root = Path::Root;
         let features = (self.service.system.machine)().features(&self.service);
@@ -80,7 +80,10 @@ impl Compiler<'_> {
             );
         }
         if let Some((key, used)) = features.capped_setting
-            && service.settings.iter().any(|set| set.0 == key && set.1 != Value::Duration(used))
+            && service
+                .settings
+                .iter()
+                .any(|set| set.0 == key && set.1 != SettingValue::Duration(used))
         {
             self.warn_at(path.key(key), &format!("the server changes it to {used}"));
         }
@@ -106,7 +109,7 @@ impl Compiler<'_> {
                 self.warn_no_effect(path.key(name), format!("\"{}\" overrides it", keys[0]));
             } else if let Some((key, used)) = features.capped_setting
                 && keys.contains(&key)
-                && value != Value::Duration(used)
+                && value != SettingValue::Duration(used)
             {
                 self.warn_at(path.key(name), &format!("the server changes it to {used}"));
             }
@@ -239,7 +242,7 @@ impl Compiler<'_> {
         let checks_keys = checks.is_some_and(|checks| checks.contains(Check::IdempotencyKey));
         // Except on a register, even an unchecked key marks the write as a side effect.
         let is_register = resource.is_none_or(|resource| {
-            resource.kind == Some(Kind::Register) || resource.initial.is_some()
+            resource.kind == Some(ResourceKind::Register) || resource.initial.is_some()
         });
         if write.idempotency_key.is_some() && !checks_keys && is_register {
             let path = path.key("idempotency_key");

@@ -3,7 +3,7 @@
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::queue::{Class, Event};
 use crate::sim::kernel::{
-    FaultKind, Kernel, Observer, PauseSetup, RecordKind, Setup, Thread, Wake, When,
+    FaultKind, Kernel, KernelRecordKind, Observer, PauseSetup, Setup, Thread, Wake, When,
 };
 use crate::sim::time::{Duration, Instant, Offset};
 
@@ -18,7 +18,7 @@ impl<P: Copy> Kernel<P> {
         self.charge_cpu_time(process);
         self.processes[process.index()].pause(self.now, &setup.pauses[pause as usize]);
         let until = self.now + duration;
-        self.record(process, RecordKind::PauseStarted { pause, until }, observer);
+        self.record(process, KernelRecordKind::PauseStarted { pause, until }, observer);
         self.queue.push(until, Class::Resume, Event::PauseEnd { pause });
         self.reschedule_cpu_timers(process);
     }
@@ -32,7 +32,7 @@ impl<P: Copy> Kernel<P> {
         let process = setup.pauses[pause as usize].process;
         self.charge_cpu_time(process);
         self.processes[process.index()].remove_ended_throttles(self.now);
-        let number = self.record(process, RecordKind::PauseEnded { pause }, observer);
+        let number = self.record(process, KernelRecordKind::PauseEnded { pause }, observer);
         self.processes[process.index()].resumed_by = Some(number);
         self.reschedule_cpu_timers(process);
     }
@@ -44,7 +44,7 @@ impl<P: Copy> Kernel<P> {
         observer: &mut O,
     ) -> (ProcessId, Wake<P>) {
         self.processes[process.index()].wall_offset += by.micros();
-        self.cause = Some(self.record(process, RecordKind::ClockStepped { by }, observer));
+        self.cause = Some(self.record(process, KernelRecordKind::ClockStepped { by }, observer));
         // Reschedule wall clock timers, except those that a pause has already deferred.
         for slot in 0..self.processes[process.index()].timers.len() {
             let timer = self.processes[process.index()].timers[slot];
@@ -68,7 +68,7 @@ impl<P: Copy> Kernel<P> {
             return Some(self.step_clock(process, by, observer));
         }
         let process = affected_process(&spec.kind);
-        let number = self.record(process, RecordKind::FaultStarted { fault }, observer);
+        let number = self.record(process, KernelRecordKind::FaultStarted { fault }, observer);
         self.cause = Some(number);
         let ends_at = spec.duration.map(|duration| self.now + duration);
         match spec.kind {
@@ -104,7 +104,7 @@ impl<P: Copy> Kernel<P> {
         // The crash replaces any shutdown in progress.
         self.processes[process.index()].restarts_at = None;
         self.take_down(process);
-        let number = self.record(process, RecordKind::Crashed, observer);
+        let number = self.record(process, KernelRecordKind::Crashed, observer);
         self.cause = Some(number);
         if let Some(downtime) = restart_after {
             let event = Event::Restart { process, cause: number };

@@ -3,7 +3,9 @@
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::network::{Message, duplicate_delays};
 use crate::sim::kernel::queue::{Class, Event, Key};
-use crate::sim::kernel::{Kernel, Label, LossCause, Observer, RecordKind, Setup, Thread, Wake};
+use crate::sim::kernel::{
+    Kernel, KernelRecordKind, Label, LossCause, Observer, Setup, Thread, Wake,
+};
 use crate::sim::time::Duration;
 
 impl<P: Copy> Kernel<P> {
@@ -32,10 +34,10 @@ impl<P: Copy> Kernel<P> {
         };
         let arrives_at = loss.is_none().then_some(self.now + delivery.delay);
         let is_wanted = observer.wants_message(&payload);
-        let kind = || RecordKind::Sent { to, label, payload, arrives_at };
+        let kind = || KernelRecordKind::Sent { to, label, payload, arrives_at };
         let sent = self.record_if(is_wanted, from, self.cause, kind, observer);
         if let Some(reason) = loss {
-            let kind = RecordKind::Lost { message: sent, from, label, reason };
+            let kind = KernelRecordKind::Lost { message: sent, from, label, reason };
             self.record_with_cause(to, Some(sent), kind, observer);
             return;
         }
@@ -95,7 +97,7 @@ impl<P: Copy> Kernel<P> {
                 self.queue.push(arrives_at, Class::Delivery, Event::Deliver { message: index });
                 return None;
             }
-            let kind = RecordKind::Lost { message: sent, from, label, reason };
+            let kind = KernelRecordKind::Lost { message: sent, from, label, reason };
             let lost = self.record_with_cause(to, Some(sent), kind, observer);
             if is_refused {
                 self.refuse(setup, index, lost);
@@ -104,7 +106,7 @@ impl<P: Copy> Kernel<P> {
             }
             return None;
         }
-        let kind = RecordKind::Delivered { message: sent, from, label };
+        let kind = KernelRecordKind::Delivered { message: sent, from, label };
         let number = self.record_with_cause(to, Some(sent), kind, observer);
         self.messages[index as usize].delivery_record = Some(number);
         self.dispatch(key, index)

@@ -6,7 +6,7 @@ use crate::sim::kernel::network::{Message, Network};
 use crate::sim::kernel::process::{Process, TIMER_SLOTS};
 use crate::sim::kernel::queue::{Class, Event, Key, Queue};
 use crate::sim::kernel::{
-    Effect, FaultKind, Observer, Readings, Record, RecordKind, Setup, Thread, Wake,
+    Effect, FaultKind, KernelRecord, KernelRecordKind, Observer, Readings, Setup, Thread, Wake,
 };
 use crate::sim::time::Instant;
 
@@ -216,7 +216,7 @@ impl<P: Copy> Kernel<P> {
                 let kind = &setup.faults[fault as usize].kind;
                 self.network.revert(fault, kind);
                 let process = affected_process(kind);
-                let number = self.record(process, RecordKind::FaultEnded { fault }, observer);
+                let number = self.record(process, KernelRecordKind::FaultEnded { fault }, observer);
                 if matches!(kind, FaultKind::Stall(_)) {
                     self.processes[process.index()].resumed_by = Some(number);
                 }
@@ -225,8 +225,12 @@ impl<P: Copy> Kernel<P> {
             Event::Restart { process, cause } => {
                 self.processes[process.index()].is_down = false;
                 self.processes[process.index()].restarts_at = None;
-                let number =
-                    self.record_with_cause(process, Some(cause), RecordKind::Restarted, observer);
+                let number = self.record_with_cause(
+                    process,
+                    Some(cause),
+                    KernelRecordKind::Restarted,
+                    observer,
+                );
                 self.cause = Some(number);
                 Some((process, Wake::Restarted))
             }
@@ -266,13 +270,13 @@ impl<P: Copy> Kernel<P> {
             match *effect {
                 Effect::Note(ref note) => {
                     let is_wanted = observer.wants_note(note);
-                    let kind = || RecordKind::Note { note: *note, refers_to: None };
+                    let kind = || KernelRecordKind::Note { note: *note, refers_to: None };
                     self.cause =
                         Some(self.record_if(is_wanted, process, self.cause, kind, observer));
                 }
                 Effect::NoteUntil(note, when) => {
                     let at = self.processes[process.index()].reached_at(self.now, when);
-                    let kind = RecordKind::Note { note, refers_to: Some(at) };
+                    let kind = KernelRecordKind::Note { note, refers_to: Some(at) };
                     self.cause = Some(self.record(process, kind, observer));
                 }
                 Effect::Send { to, thread, label, payload } => {
@@ -317,7 +321,7 @@ impl<P: Copy> Kernel<P> {
     fn record<N: Copy, O: Observer<P, N>>(
         &mut self,
         process: ProcessId,
-        kind: RecordKind<P, N>,
+        kind: KernelRecordKind<P, N>,
         observer: &mut O,
     ) -> RecordId {
         self.record_with_cause(process, self.cause, kind, observer)
@@ -327,7 +331,7 @@ impl<P: Copy> Kernel<P> {
         &mut self,
         process: ProcessId,
         cause: Option<RecordId>,
-        kind: RecordKind<P, N>,
+        kind: KernelRecordKind<P, N>,
         observer: &mut O,
     ) -> RecordId {
         self.record_if(true, process, cause, || kind, observer)
@@ -340,7 +344,7 @@ impl<P: Copy> Kernel<P> {
         is_wanted: bool,
         process: ProcessId,
         cause: Option<RecordId>,
-        kind: impl FnOnce() -> RecordKind<P, N>,
+        kind: impl FnOnce() -> KernelRecordKind<P, N>,
         observer: &mut O,
     ) -> RecordId {
         if self.record_count + 1 >= RECORD_LIMIT {
@@ -349,7 +353,7 @@ impl<P: Copy> Kernel<P> {
         let number = RecordId::after(self.record_count);
         self.record_count += 1;
         if is_wanted {
-            observer.observe(&Record { number, cause, at: self.now, process, kind: kind() });
+            observer.observe(&KernelRecord { number, cause, at: self.now, process, kind: kind() });
         }
         number
     }
@@ -368,12 +372,12 @@ impl<P: Copy> Kernel<P> {
         self.is_truncated = true;
         let number = RecordId::after(self.record_count);
         self.record_count += 1;
-        observer.observe(&Record {
+        observer.observe(&KernelRecord {
             number,
             cause,
             at: self.now,
             process,
-            kind: RecordKind::Truncated,
+            kind: KernelRecordKind::Truncated,
         });
         number
     }

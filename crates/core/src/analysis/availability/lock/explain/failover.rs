@@ -5,7 +5,7 @@ use crate::analysis::availability::lock::failover::Mishap;
 use crate::analysis::availability::lock::pair::Pair;
 use crate::analysis::availability::lock::terms::{amount, aside, is_exact};
 use crate::analysis::availability::watch::Watch;
-use crate::analysis::availability::{Metric, Value};
+use crate::analysis::availability::{AvailabilityMetric, FigureValue};
 use crate::sim::protocol::GrantEnd;
 use crate::sim::setting;
 use crate::sim::time::Duration;
@@ -17,18 +17,18 @@ impl Pair<'_> {
     /// Explains a failover time. `alone` is the worst experiment without its successor.
     pub(in crate::analysis::availability::lock) fn explain_failover(
         &self,
-        metric: Metric,
-        value: Value,
+        metric: AvailabilityMetric,
+        value: FigureValue,
         alone: &Watch,
     ) -> Wording {
         let holder = self.holder_noun();
         let successor = self.successor_noun();
         let releases = self.releases(metric);
         let sentence = match value {
-            Value::NotApplicable => {
+            FigureValue::NotApplicable => {
                 format!("The {holder} finishes the job, which leaves nothing to take over.")
             }
-            _ if metric == Metric::CleanFailover && !releases && self.ttl.is_some() => {
+            _ if metric == AvailabilityMetric::CleanFailover && !releases && self.ttl.is_some() => {
                 match self.switch("auto_release") {
                     Some(switch) => {
                         format!("The {holder} does not release the lock, because {switch} is off.")
@@ -39,24 +39,27 @@ impl Pair<'_> {
                     ),
                 }
             }
-            Value::Time(time) if releases => self.explain_release(time) + &self.assumption(),
-            Value::Time(_) if self.ttl.is_none() => format!(
+            FigureValue::Time(time) if releases => self.explain_release(time) + &self.assumption(),
+            FigureValue::Time(_) if self.ttl.is_none() => format!(
                 "A {successor} gets the lock as soon as it asks. Its startup time is not included."
             ),
-            Value::Time(time) => self.explain_expiry(time, alone) + &self.assumption(),
+            FigureValue::Time(time) => self.explain_expiry(time, alone) + &self.assumption(),
             _ if releases => format!("The {holder}'s release does not free the lock."),
             _ => self.explain_no_expiry(),
         };
         Wording { sentence, consequence: self.failover_consequence(metric, value) }
     }
 
-    fn failover_consequence(&self, metric: Metric, value: Value) -> String {
-        let stop = if metric == Metric::CleanFailover { "shuts down" } else { "crashes" };
+    fn failover_consequence(&self, metric: AvailabilityMetric, value: FigureValue) -> String {
+        let stop =
+            if metric == AvailabilityMetric::CleanFailover { "shuts down" } else { "crashes" };
         let outcome = match value {
-            Value::Time(time) => {
+            FigureValue::Time(time) => {
                 format!("a {} takes over within {}", self.successor_noun(), metric.format(time))
             }
-            Value::NotApplicable => "its job is done, and nobody needs to take over".to_owned(),
+            FigureValue::NotApplicable => {
+                "its job is done, and nobody needs to take over".to_owned()
+            }
             _ => UNTIL_AN_OPERATOR.to_owned(),
         };
         format!("If the {} {stop}, {outcome}.", self.holder_noun())
@@ -95,7 +98,7 @@ impl Pair<'_> {
 
     /// Splits the displayed failover time into the settings that it consists of and a remainder.
     fn explain_expiry(&self, time: Duration, alone: &Watch) -> String {
-        let total = Metric::Failover.round(time);
+        let total = AvailabilityMetric::Failover.round(time);
         let features = self.base.service.features();
         let ttl = self.awaited_ttl().unwrap_or_default();
         let lifetime = if features.doubles_ttl { ttl.times(2) } else { ttl };
@@ -161,7 +164,7 @@ impl Pair<'_> {
     /// Returns the interval of the server's expiry scan, if a setting determines it.
     fn tick(&self) -> Duration {
         match self.base.service.configured("tick") {
-            Some(setting::Value::Duration(tick)) => tick,
+            Some(setting::SettingValue::Duration(tick)) => tick,
             _ => Duration::ZERO,
         }
     }
@@ -214,7 +217,7 @@ impl Pair<'_> {
 
     pub(in crate::analysis::availability::lock) fn explain_abandoned(
         &self,
-        metric: Metric,
+        metric: AvailabilityMetric,
         patience: Duration,
     ) -> Wording {
         let habit = match patience {
@@ -227,7 +230,7 @@ impl Pair<'_> {
                 self.successor_noun(),
                 self.ttl_phrase()
             ),
-            consequence: self.failover_consequence(metric, Value::Never),
+            consequence: self.failover_consequence(metric, FigureValue::Never),
         }
     }
 

@@ -1,6 +1,6 @@
 //! The sentences about outages and pauses.
 
-use crate::analysis::availability::Metric;
+use crate::analysis::availability::AvailabilityMetric;
 use crate::analysis::availability::figure::Wording;
 use crate::analysis::availability::lock::pair::Pair;
 use crate::analysis::availability::lock::terms::{amount, aside};
@@ -21,7 +21,7 @@ impl Pair<'_> {
         let Failure { loss, was_denied, .. } = failure;
         let holder = self.holder_noun();
         let server = self.server();
-        let format = |time| Metric::OutageTolerance.format(time);
+        let format = |time| AvailabilityMetric::OutageTolerance.format(time);
         let length = match time {
             Duration::ZERO => "even briefly".to_owned(),
             _ => format!("for more than {}", format(time)),
@@ -199,7 +199,7 @@ impl Pair<'_> {
             consequence: format!(
                 "The {} can lose the lock if it pauses for more than {}.",
                 self.holder_noun(),
-                Metric::PauseTolerance.format(time)
+                AvailabilityMetric::PauseTolerance.format(time)
             ),
         }
     }
@@ -216,11 +216,11 @@ impl Pair<'_> {
 
     pub(in crate::analysis::availability::lock) fn explain_unlimited(
         &self,
-        metric: Metric,
+        metric: AvailabilityMetric,
     ) -> Wording {
         let holder = self.holder_noun();
         let server = self.server();
-        let is_pause = metric == Metric::PauseTolerance;
+        let is_pause = metric == AvailabilityMetric::PauseTolerance;
         let sentence = match self.base.service.system.vocabulary.tolerance_limits {
             Some(limits) => limits.to_owned(),
             None if is_pause && self.base.service.system.releases_on_disconnect => {

@@ -1,7 +1,11 @@
 //! A scenario's run, with everything computed from it.
 
-use crate::app::alternative_runs::CutOff;
-use crate::app::event::Events;
+pub(super) mod alternatives;
+#[cfg(test)]
+mod tests;
+
+use crate::app::explanation::event::Events;
+use crate::app::run::alternatives::CutOff;
 use leaseline::run::Plan;
 use leaseline::scenario::{Errors, Scenario};
 use leaseline::sim::id::ProcessId;
@@ -30,8 +34,8 @@ pub(crate) struct ShownScenario {
     plan: Plan,
     warnings: Vec<String>,
     run: OnceCell<Shared<Run>>,
-    pub(super) toggled_fencing_run: OnceCell<Option<Shared<Run>>>,
-    pub(super) cut_off: OnceCell<Option<CutOff>>,
+    pub(in crate::app) toggled_fencing_run: OnceCell<Option<Shared<Run>>>,
+    pub(in crate::app) cut_off: OnceCell<Option<CutOff>>,
 }
 
 impl From<leaseline::Run> for Run {
@@ -91,7 +95,7 @@ impl ShownScenario {
     }
 
     /// Returns a copy whose run ends at `until`.
-    pub(super) fn truncated(&self, until: Instant) -> Self {
+    pub(in crate::app) fn truncated(&self, until: Instant) -> Self {
         let mut plan = self.plan.clone();
         plan.kernel.until = until;
         Self::from_plan(self.scenario.clone(), plan, Vec::new())

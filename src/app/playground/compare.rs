@@ -1,10 +1,10 @@
 //! Compares the current run with another one.
 
 use crate::app::document::OpenDocument;
+use crate::app::document::version::Version;
 use crate::app::edit::fencing::is_fenced;
 use crate::app::panels::Compare;
 use crate::app::run::Run;
-use crate::app::version::Version;
 use leaseline::report::Report;
 use leaseline::trace::describe::capitalized;
 use leaseline::trace::history::Operation;

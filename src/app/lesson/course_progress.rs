@@ -31,7 +31,7 @@ impl CourseProgress {
     }
 
     /// Records the current step of a built-in lesson, if the step is solved.
-    pub(super) fn record(&mut self, lesson: &OpenLesson) {
+    pub(in crate::app) fn record(&mut self, lesson: &OpenLesson) {
         let Some(name) = lesson.source.lesson_name().filter(|_| lesson.is_solved()) else { return };
         let score = self.0.entry(name.to_owned()).or_default();
         score.solved.insert(lesson.index());

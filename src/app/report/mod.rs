@@ -1,5 +1,6 @@
 //! Relates the results of the explorer, which runs in a web worker, to the scenario on display.
 
+pub(super) mod checklist;
 mod form;
 mod safety_map;
 mod worst_case;

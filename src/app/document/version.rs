@@ -1,7 +1,7 @@
 //! Versions of a scenario: the original, a variant or an edited copy.
 
-use crate::app::design::WorstCase;
 use crate::app::edit::{Path, ValueEdit};
+use crate::app::report::WorstCase;
 use leaseline::scenario::{self, Document, Errors, Scenario};
 use serde_json::Value;
 use std::rc::Rc;
@@ -109,7 +109,11 @@ impl Version {
     }
 
     /// Returns a copy with an edited lesson. The copy no longer belongs to the gallery.
-    pub(super) fn with_lesson_edit(&self, path: &Path, edit: &ValueEdit) -> Result<Self, String> {
+    pub(in crate::app) fn with_lesson_edit(
+        &self,
+        path: &Path,
+        edit: &ValueEdit,
+    ) -> Result<Self, String> {
         let mut value = self.lesson_document();
         edit.apply_unchecked(path, &mut value).map_err(|error| error.to_string())?;
         let variant = self.variant.clone().filter(|_| !self.edited);

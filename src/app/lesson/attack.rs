@@ -15,17 +15,17 @@ const FRAME_MS: f64 = 450.0;
 /// The schedules of an attack, and the outcome that is applied after them.
 #[derive(Debug)]
 pub(crate) struct AttackReel {
-    pub(super) attack: Attack,
+    pub(in crate::app) attack: Attack,
     /// The number of simulated schedules that did no harm.
-    pub(super) survived: u64,
+    pub(in crate::app) survived: u64,
     /// The schedules in order. There is at least one.
-    pub(super) frames: Vec<AttackFrame>,
+    pub(in crate::app) frames: Vec<AttackFrame>,
 }
 
 /// One schedule of an attack.
 #[derive(Debug)]
 pub(crate) struct AttackFrame {
-    pub(super) shown: Shared<ShownScenario>,
+    pub(in crate::app) shown: Shared<ShownScenario>,
     /// The running line, such as "Attack 4: rejected".
     pub(crate) caption: String,
     /// The fault that was tried, such as "A pauses for 8.5 s".
@@ -46,7 +46,7 @@ pub(crate) enum FrameOutcome {
 impl AttackReel {
     /// Lines up the volley and then the harmful schedule, if there is one. `searched` is the number
     /// of harmless schedules in the search. Returns `None` if there is nothing to show.
-    pub(super) fn new(
+    pub(in crate::app) fn new(
         attempt: &Scenario,
         attack: Attack,
         volley: Volley,
@@ -79,12 +79,12 @@ impl AttackReel {
     }
 
     /// Returns the duration in milliseconds.
-    pub(super) const fn duration_ms(&self) -> f64 {
+    pub(in crate::app) const fn duration_ms(&self) -> f64 {
         (self.frames.len() + 1) as f64 * FRAME_MS
     }
 
     /// Returns the frame at `fraction` (0 to 1) of the duration.
-    pub(super) fn frame_at(&self, fraction: f64) -> &AttackFrame {
+    pub(in crate::app) fn frame_at(&self, fraction: f64) -> &AttackFrame {
         let index = (fraction * self.duration_ms() / FRAME_MS) as usize;
         &self.frames[index.min(self.frames.len() - 1)]
     }

@@ -1,12 +1,12 @@
 //! Drafts: the part of the state that survives a reload.
 
 use crate::app::command::Command;
+use crate::app::document::version::Version;
 use crate::app::edit::Edit;
 use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson};
 use crate::app::place::Place;
 use crate::app::route::Route;
 use crate::app::state::App;
-use crate::app::version::Version;
 use leaseline::scenario::{self, Document, Scenario};
 use leaseline::sim::setting::Keyword as _;
 use serde::{Deserialize, Serialize};
@@ -41,7 +41,7 @@ pub(crate) struct Draft {
     origin: Option<Box<Origin>>,
 }
 
-/// The saved form of a [`WorstCase`](crate::app::design::WorstCase).
+/// The saved form of a [`WorstCase`](crate::app::report::WorstCase).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct Origin {
     caption: String,
@@ -90,7 +90,7 @@ impl Draft {
     }
 
     /// Opens the draft. Does nothing if its document is missing or invalid.
-    pub(super) fn open(&self, app: &mut App) {
+    pub(in crate::app) fn open(&self, app: &mut App) {
         let Some(version) = self.version() else { return };
         let Some(step) = self.step else {
             // Back and Forward between the places of one document keep its undo history.

@@ -37,7 +37,7 @@ impl SystemRun {
 
 impl OpenDocument {
     /// Restores token checks that were removed because the previous lock service issued no tokens.
-    pub(super) fn restore_token_checks(&self, scenario: &mut Scenario) {
+    pub(in crate::app) fn restore_token_checks(&self, scenario: &mut Scenario) {
         let has_tokens = |scenario: &Scenario| {
             Run::from_scenario(scenario).is_ok_and(|run| issues_tokens(&run) == Some(true))
         };
@@ -57,7 +57,7 @@ impl OpenDocument {
     }
 
     /// Describes the side effects of the latest change, if it switched the lock service.
-    pub(super) fn system_change_summary(&self) -> Option<String> {
+    pub(in crate::app) fn system_change_summary(&self) -> Option<String> {
         let before = &self.history().previous()?.scenario;
         let after = &self.version().scenario;
         let is_change = before.service.system != after.service.system
@@ -174,7 +174,7 @@ mod tests {
     use crate::app::{Command, page};
     use leaseline::course::gallery::gallery;
     use leaseline::scenario::Document;
-    use leaseline::sim::setting::Value;
+    use leaseline::sim::setting::SettingValue;
     use leaseline_draw::view::{Layout, Scene};
 
     fn find_system(predicate: impl Fn(&Run) -> bool) -> System {
@@ -249,7 +249,7 @@ mod tests {
     fn summary_lists_every_side_effect() {
         let has_leaders = |system: &System| system.fault("leader-change").is_some();
         let with_keyword_setting = |system: &System| match system.settings {
-            [(setting, Value::Keyword(keyword)), ..] if has_leaders(system) => {
+            [(setting, SettingValue::Keyword(keyword)), ..] if has_leaders(system) => {
                 Some((*system, setting.key, *keyword))
             }
             _ => None,

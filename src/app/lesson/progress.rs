@@ -40,29 +40,29 @@ pub(crate) struct StepProgress {
     /// The number of schedules that `attempt` survived, if it has won an attack.
     pub survived: Option<u64>,
     /// The schedule that the latest attack ended on, if it differs from the attempt.
-    pub(super) attack_run: Option<Rc<Scenario>>,
+    pub(in crate::app) attack_run: Option<Rc<Scenario>>,
     /// The scenario that the step started with.
-    pub(super) start: Rc<Scenario>,
+    pub(in crate::app) start: Rc<Scenario>,
     /// The scenario that the current task started with.
-    pub(super) task_start: Rc<Scenario>,
+    pub(in crate::app) task_start: Rc<Scenario>,
     /// The scenario that `status` refers to.
     pub attempt: Rc<Scenario>,
     /// The playhead position that `status` refers to.
-    pub(super) playhead: Instant,
+    pub(in crate::app) playhead: Instant,
     /// The latest attempt that solved the step. It survives later attempts that fail.
-    pub(super) solution: Option<Rc<Scenario>>,
+    pub(in crate::app) solution: Option<Rc<Scenario>>,
     /// The latest attempt that solved each of the tasks so far.
     solved_attempts: Vec<Rc<Attempt>>,
 }
 
 impl TaskStatus {
-    pub(super) fn failed(reason: impl Into<String>) -> Self {
+    pub(in crate::app) fn failed(reason: impl Into<String>) -> Self {
         Self::Failed(vec![Span::Text(reason.into())])
     }
 }
 
 impl StepProgress {
-    pub(super) fn new(start: Rc<Scenario>, playhead: Instant) -> Self {
+    pub(in crate::app) fn new(start: Rc<Scenario>, playhead: Instant) -> Self {
         Self {
             task_index: 0,
             status: TaskStatus::Unattempted,
@@ -88,7 +88,7 @@ impl StepProgress {
     }
 
     /// Records that `scenario` solves the current task of `step`.
-    pub(super) fn record_solution(&mut self, step: &LessonStep, scenario: &Scenario) {
+    pub(in crate::app) fn record_solution(&mut self, step: &LessonStep, scenario: &Scenario) {
         let mut attempt = self.to_attempt(step, scenario);
         // A successful attack leaves its schedule in the scenario. If the student then solves the
         // task again, that schedule must not look like a change to locked values.
@@ -107,7 +107,7 @@ impl StepProgress {
     }
 
     /// Returns the solution of each solved task, followed by any failed attempt at the next task.
-    pub(super) fn attempts(&self, step: &LessonStep) -> Vec<Attempt> {
+    pub(in crate::app) fn attempts(&self, step: &LessonStep) -> Vec<Attempt> {
         let has_failed = self.solution.is_none() && matches!(self.status, TaskStatus::Failed(_));
         let failed = has_failed.then(|| self.to_attempt(step, &self.attempt));
         self.solved_attempts.iter().map(|attempt| Attempt::clone(attempt)).chain(failed).collect()
@@ -123,7 +123,7 @@ impl StepProgress {
     }
 
     /// Starts the next task from the current attempt.
-    pub(super) fn next_task(&mut self, previous_success: Paragraph) {
+    pub(in crate::app) fn next_task(&mut self, previous_success: Paragraph) {
         *self = Self {
             task_index: self.task_index + 1,
             previous_success,

@@ -126,7 +126,7 @@ fn rate_path(setting: RateSetting) -> Path {
 }
 
 /// Describes an edit to a clock rate, the drift allowance or a leader transfer.
-pub(super) fn describe_group_edit(
+pub(in crate::app) fn describe_group_edit(
     scenario: &Scenario,
     path: &Path,
     value: &Value,
@@ -196,7 +196,7 @@ mod tests {
         app
     }
 
-    const PAUSED: &str = include_str!("../../scenarios/leader-paused.json");
+    const PAUSED: &str = include_str!("../../../scenarios/leader-paused.json");
 
     #[test]
     fn each_read_mode_has_its_own_run() {
@@ -230,7 +230,7 @@ mod tests {
 
     #[test]
     fn reports_an_unreachable_replica_instead_of_a_missing_quorum() {
-        let text = include_str!("../../scenarios/read-index-waits.json");
+        let text = include_str!("../../../scenarios/read-index-waits.json");
         let mut app = page(text);
         let faults = Path::default().key("faults");
         let partition = serde_json::json!([{ "at": "300ms", "partition": "A" }]);

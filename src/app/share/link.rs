@@ -2,11 +2,11 @@
 
 use crate::app::command::Command;
 use crate::app::describe;
+use crate::app::document::version::{Source, Version};
 use crate::app::lesson::LessonCommand;
 use crate::app::place::Place;
-use crate::app::snippet::LinkTarget;
+use crate::app::share::snippet::LinkTarget;
 use crate::app::state::App;
-use crate::app::version::{Source, Version};
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{Document, Errors};
 use std::rc::Rc;

@@ -80,7 +80,7 @@ fn choice(keyword: &str) -> (String, String) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::version::built_in;
+    use crate::app::document::version::built_in;
 
     #[test]
     fn field_has_the_type_and_value_of_its_key() {

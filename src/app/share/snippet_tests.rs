@@ -1,6 +1,6 @@
 //! Checks that `docs/guides/embedding.md` matches the generated snippets.
 
-use crate::app::snippet::{HEIGHT, LinkTarget, Snippet, Tool};
+use crate::app::share::snippet::{HEIGHT, LinkTarget, Snippet, Tool};
 use crate::app::{Settings, Ui};
 
 use leaseline_verify::files;

@@ -1,12 +1,12 @@
 //! The answers in the form of "Check my design", as the user typed them.
 
 use crate::app::describe::parse_seconds;
-use leaseline::analysis::questionnaire::{Guard, Questionnaire, Work};
+use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::model::service::System;
 use leaseline::sim::protocol::Ttl;
 
 use leaseline::scenario::{Library, Preset, Scenario, Service, parse_duration};
-use leaseline::sim::setting::{SettingType as _, Value};
+use leaseline::sim::setting::{SettingType as _, SettingValue};
 use leaseline::sim::time::Duration;
 
 /// The answer to "What do you lock with?".
@@ -64,9 +64,9 @@ pub(crate) struct DesignForm {
     /// The text of the work's duration.
     pub duration: String,
     /// The check that was chosen last. [`DesignForm::guard`] returns the check in effect.
-    pub chosen_guard: Guard,
+    pub chosen_guard: TargetCheck,
     /// The settings of the lock service that a fix has added to the check of the lock.
-    pub lock_check_settings: Vec<(&'static str, Value)>,
+    pub lock_check_settings: Vec<(&'static str, SettingValue)>,
 }
 
 /// An invalid answer.
@@ -92,7 +92,7 @@ impl Default for DesignForm {
             settings: lock.defaults(),
             work: Work::Update,
             duration: Questionnaire::DEFAULT_DURATION.to_string(),
-            chosen_guard: Guard::None,
+            chosen_guard: TargetCheck::None,
             lock_check_settings: Vec::new(),
         }
     }
@@ -108,8 +108,8 @@ impl DesignForm {
     /// titles are not part of the design.
     pub(crate) fn describing(scenario: &Scenario) -> Option<Self> {
         let Questionnaire { service, work, duration, guard } = Questionnaire::describing(scenario)?;
-        let text = |value: Option<Value>| match value {
-            Some(Value::Duration(duration)) => duration.with_one_unit(),
+        let text = |value: Option<SettingValue>| match value {
+            Some(SettingValue::Duration(duration)) => duration.with_one_unit(),
             Some(value) => value.to_string(),
             None => String::new(),
         };
@@ -136,19 +136,23 @@ impl DesignForm {
     }
 
     /// Returns the checks that are possible with the first two answers.
-    pub(crate) fn guards(&self) -> Vec<Guard> {
-        Guard::choices(self.lock.system(), self.work)
+    pub(crate) fn guards(&self) -> Vec<TargetCheck> {
+        TargetCheck::choices(self.lock.system(), self.work)
     }
 
     /// Returns the chosen check, or no check if another answer has ruled the choice out.
-    pub(crate) fn guard(&self) -> Guard {
-        if self.guards().contains(&self.chosen_guard) { self.chosen_guard } else { Guard::None }
+    pub(crate) fn guard(&self) -> TargetCheck {
+        if self.guards().contains(&self.chosen_guard) {
+            self.chosen_guard
+        } else {
+            TargetCheck::None
+        }
     }
 
     /// Returns the design as a scenario without faults, or the first invalid answer.
     pub(crate) fn design(&self) -> Result<Scenario, InvalidAnswer> {
         let mut service = self.service()?;
-        if self.guard() == Guard::LockKey {
+        if self.guard() == TargetCheck::LockKey {
             service.settings.clone_from(&self.lock_check_settings);
         }
         let duration = match self.duration.trim() {
@@ -215,7 +219,7 @@ mod tests {
 
     #[test]
     fn every_lock_is_valid_as_offered_even_if_it_rules_out_the_chosen_check() {
-        let mut form = DesignForm { chosen_guard: Guard::LockKey, ..DesignForm::default() };
+        let mut form = DesignForm { chosen_guard: TargetCheck::LockKey, ..DesignForm::default() };
         for lock in Lock::all() {
             form.choose(lock);
             assert_eq!(form.design().err(), None, "{lock:?}");

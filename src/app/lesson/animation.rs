@@ -1,7 +1,7 @@
 //! The animations of a lesson. Their frames are displayed but never become the student's attempt.
 
 use crate::app::control::interpolate_controls;
-use crate::app::lesson_attack::AttackReel;
+use crate::app::lesson::attack::AttackReel;
 use crate::app::run::ShownScenario;
 use leaseline::scenario::{Control, Scenario};
 use leaseline::sim::time::Instant;
@@ -38,7 +38,7 @@ impl Animation {
     }
 
     /// Returns the scenario at `fraction` (0 to 1) of the way, or `None` if it is invalid.
-    pub(super) fn frame(
+    pub(in crate::app) fn frame(
         &self,
         from: &ShownScenario,
         controls: &[Control],
@@ -59,7 +59,7 @@ impl Animation {
 
 /// Interpolates between two times in microseconds. The distance covered is rounded to two or three
 /// digits, so that labels stay short.
-pub(super) fn interpolate(from: u64, to: u64, fraction: f64) -> u64 {
+pub(in crate::app) fn interpolate(from: u64, to: u64, fraction: f64) -> u64 {
     let distance = from.abs_diff(to);
     let tick = 10_u64.pow((distance / 10).max(1).ilog10()).min(100_000);
     let covered = (distance as f64 * fraction) as u64 / tick * tick;

@@ -1,9 +1,13 @@
 //! The scenario being edited, with its undo history.
 
+pub(super) mod draft;
+pub(super) mod history;
+pub(super) mod version;
+
+use crate::app::document::history::History;
+use crate::app::document::version::Version;
 use crate::app::edit::{Edit, Moment, fencing, takeover_notice};
-use crate::app::history::History;
 use crate::app::run::ShownScenario;
-use crate::app::version::Version;
 use leaseline::scenario::{Errors, Scenario};
 use leaseline_draw::Shared;
 use std::rc::Rc;
@@ -34,7 +38,7 @@ struct Preview {
 
 /// The way the end of the run responds to an edit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum RunEnd {
+pub(in crate::app) enum RunEnd {
     /// It stays where it is, as a lesson's task requires.
     Fixed,
     /// It moves if the edit would cut the story short.
@@ -43,7 +47,7 @@ pub(super) enum RunEnd {
 
 impl OpenDocument {
     /// Opens a version with an empty undo history.
-    pub(super) fn new(version: Version) -> Result<Self, Errors> {
+    pub(in crate::app) fn new(version: Version) -> Result<Self, Errors> {
         let shown = Shared::new(ShownScenario::new(version.scenario.clone())?);
         let last_change = version.description();
         Ok(Self {
@@ -62,11 +66,11 @@ impl OpenDocument {
     }
 
     /// Returns the scenario on display, which includes the edit in progress.
-    pub(super) fn shown(&self) -> &Shared<ShownScenario> {
+    pub(in crate::app) fn shown(&self) -> &Shared<ShownScenario> {
         &self.shown
     }
 
-    pub(super) fn history(&self) -> &History<Version> {
+    pub(in crate::app) fn history(&self) -> &History<Version> {
         &self.history
     }
 
@@ -96,7 +100,7 @@ impl OpenDocument {
     }
 
     /// Returns `true` if `edit` belongs to the same gesture as the edit in progress.
-    pub(super) fn is_continued_by(&self, edit: &Edit) -> bool {
+    pub(in crate::app) fn is_continued_by(&self, edit: &Edit) -> bool {
         self.preview.as_ref().is_some_and(|preview| edit.continues(&preview.edit))
     }
 
@@ -111,7 +115,11 @@ impl OpenDocument {
     }
 
     /// Switches to another version as one undo step.
-    pub(super) fn replace(&mut self, version: Version, description: String) -> Result<(), Errors> {
+    pub(in crate::app) fn replace(
+        &mut self,
+        version: Version,
+        description: String,
+    ) -> Result<(), Errors> {
         self.shown = Shared::new(ShownScenario::new(version.scenario.clone())?);
         self.preview = None;
         self.record(version, description);
@@ -119,7 +127,7 @@ impl OpenDocument {
     }
 
     /// Displays `scenario`, the result of `edit`, without committing it.
-    pub(super) fn preview(
+    pub(in crate::app) fn preview(
         &mut self,
         edit: Edit,
         scenario: Scenario,
@@ -140,7 +148,7 @@ impl OpenDocument {
 
     /// Commits the edit in progress as one undo step. Returns the edit, or `None` if the scenario
     /// did not change.
-    pub(super) fn commit(&mut self) -> Option<Edit> {
+    pub(in crate::app) fn commit(&mut self) -> Option<Edit> {
         let Preview { edit, .. } = self.preview.take()?;
         let scenario = self.shown.scenario.clone();
         if scenario == self.version.scenario {
@@ -163,7 +171,7 @@ impl OpenDocument {
     }
 
     /// Discards the edit in progress. Returns `false` if there is none.
-    pub(super) fn cancel(&mut self) -> bool {
+    pub(in crate::app) fn cancel(&mut self) -> bool {
         let was_previewing = self.is_previewing();
         if was_previewing {
             self.show_version();
@@ -172,16 +180,16 @@ impl OpenDocument {
     }
 
     /// Undoes the latest committed change. Returns `false` if there is none.
-    pub(super) fn undo(&mut self) -> bool {
+    pub(in crate::app) fn undo(&mut self) -> bool {
         self.traverse(History::undo, "Undone.")
     }
 
     /// Redoes the latest undone change. Returns `false` if there is none.
-    pub(super) fn redo(&mut self) -> bool {
+    pub(in crate::app) fn redo(&mut self) -> bool {
         self.traverse(History::redo, "Redone.")
     }
 
-    pub(super) fn clear_history(&mut self) {
+    pub(in crate::app) fn clear_history(&mut self) {
         self.history = Rc::default();
     }
 

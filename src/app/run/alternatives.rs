@@ -36,7 +36,7 @@ impl ShownScenario {
 
     /// Returns this scenario with a later end, if the edit that turned `before` into it pushed a
     /// read, a write, a pause or a fault past the end of the run.
-    pub(super) fn extended_after_edit(&self, before: &Self) -> Option<Scenario> {
+    pub(in crate::app) fn extended_after_edit(&self, before: &Self) -> Option<Scenario> {
         let until = self.scenario.until.filter(|until| Some(*until) == before.scenario.until)?;
         let mut longer = Scenario::clone(&self.scenario);
         let was_complete = before.run().report.cut_off_clause.is_none();

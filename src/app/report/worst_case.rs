@@ -1,6 +1,6 @@
 //! Opens the schedules behind a report's figures and assumptions.
 
-use crate::app::version::{Source, Version};
+use crate::app::document::version::{Source, Version};
 use leaseline::scenario::{self, Document, Errors, Scenario};
 use std::rc::Rc;
 
@@ -31,7 +31,7 @@ impl Version {
 mod tests {
     use crate::app::route::Route;
     use crate::app::{App, Command, Draft, Edit, Place, page};
-    use leaseline::analysis::availability::{Design, Metric};
+    use leaseline::analysis::availability::{AvailabilityMetric, Design};
     use leaseline::sim::protocol::Ttl;
     use leaseline::sim::time::Duration;
 
@@ -41,7 +41,7 @@ mod tests {
         app.apply(Command::Edit(Edit::Ttl(Ttl::After(Duration::from_seconds(12)))));
         let origin = app.document.version().clone();
         let design = Design::of(&origin.scenario).unwrap();
-        for metric in [Metric::Failover, Metric::PauseTolerance] {
+        for metric in [AvailabilityMetric::Failover, AvailabilityMetric::PauseTolerance] {
             let figure = design.figure(metric);
             app.apply(Command::OpenWorstCase(
                 figure.schedule.clone().unwrap().into(),

@@ -1,7 +1,7 @@
 //! Links for embedding a lesson from a given step, with or without solutions.
 
-use crate::app::snippet::LinkTarget;
-use crate::app::version::Source;
+use crate::app::document::version::Source;
+use crate::app::share::snippet::LinkTarget;
 use leaseline::course::judge::{WorkBudget, requires_progress};
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{Document, Lesson, LessonStep};
@@ -25,7 +25,7 @@ impl Source {
     }
 
     /// Returns the document with a lesson that starts at step index `first_step`.
-    pub(super) fn lesson_json(&self, first_step: usize, include_answers: bool) -> Value {
+    pub(in crate::app) fn lesson_json(&self, first_step: usize, include_answers: bool) -> Value {
         let mut value = self.document.value.clone();
         if let Some(lesson) = &self.document.lesson
             && let Some(steps) = value.pointer_mut("/lesson/steps").and_then(Value::as_array_mut)
@@ -75,7 +75,7 @@ fn strip_answers(step: &LessonStep, json: &mut Value, budget: &mut WorkBudget) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::version::built_in;
+    use crate::app::document::version::built_in;
 
     #[test]
     fn gallery_lesson_is_linked_by_name() {

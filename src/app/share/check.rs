@@ -89,7 +89,7 @@ fn slug(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use crate::app::{Command, DesignForm, Edit, page};
-    use leaseline::analysis::availability::Metric;
+    use leaseline::analysis::availability::AvailabilityMetric;
     use leaseline::analysis::questionnaire::Work;
     use leaseline::scenario::{Changes, Document};
     use leaseline::sim::time::Duration;
@@ -132,7 +132,7 @@ mod tests {
         let mut app = page("paused-holder");
         app.apply(Command::Answer(Rc::default()));
         let minute = Some(Duration::from_seconds(60));
-        app.apply(Command::Edit(app.need_edit(Metric::OutageTolerance, minute)));
+        app.apply(Command::Edit(app.need_edit(AvailabilityMetric::OutageTolerance, minute)));
         let form = DesignForm { work: Work::Failover, ..DesignForm::default() };
         app.apply(Command::Answer(Rc::new(form)));
         let text = app.document.version().to_design_check(false).expect("serializable");

@@ -1,13 +1,22 @@
 //! The state of an open lesson: its current step, answers and tasks.
 
-use crate::app::lesson_animation::Animation;
-use crate::app::lesson_attack::AttackFrame;
-use crate::app::lesson_progress::{StepProgress, TaskStatus};
+pub(super) mod animation;
+pub(super) mod attack;
+pub(super) mod course_progress;
+pub(super) mod field;
+pub(super) mod link;
+pub(super) mod progress;
+#[cfg(test)]
+mod tests;
+
+use crate::app::document::version::{Source, Version};
+use crate::app::lesson::animation::Animation;
+use crate::app::lesson::attack::AttackFrame;
+use crate::app::lesson::progress::{StepProgress, TaskStatus};
 use crate::app::run::ShownScenario;
-use crate::app::version::{Source, Version};
 use leaseline::scenario::link::Solution;
 use leaseline::scenario::{
-    Answer, AnswerStyle, Control, LessonStep, Mark, Scenario, Span, Task, ViewMode, print,
+    AnswerStyle, Control, LessonStep, Mark, Scenario, Span, Task, TaskAnswer, ViewMode, print,
 };
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::Instant;
@@ -75,8 +84,8 @@ pub(crate) struct OpenLesson {
     /// The shape that the hovered word refers to.
     pub(crate) highlighted: Option<Mark>,
     /// Whether the user has switched to the playground. Progress is kept for their return.
-    pub(super) is_suspended: bool,
-    pub(super) is_resumed: bool,
+    pub(in crate::app) is_suspended: bool,
+    pub(in crate::app) is_resumed: bool,
     index: usize,
     /// The index of the step at which the lesson was opened.
     first_index: usize,
@@ -109,7 +118,7 @@ impl OpenLesson {
 
     /// Goes to a step. The step resumes where the user left it, unless its start state has changed
     /// because of a new solution to the previous step.
-    pub(super) fn go_to(&mut self, index: usize) {
+    pub(in crate::app) fn go_to(&mut self, index: usize) {
         self.saved_progress[self.index] = Some(self.progress.clone());
         self.index = index.min(self.saved_progress.len() - 1);
         let previous = self.saved_progress[..self.index].last().and_then(Option::as_ref);
@@ -224,7 +233,7 @@ impl OpenLesson {
     }
 
     /// Returns the answers to the current question, in file order.
-    pub(crate) fn answers(&self) -> &[Answer] {
+    pub(crate) fn answers(&self) -> &[TaskAnswer] {
         self.task().map_or(&self.step().ask, |task| &task.ask)
     }
 
@@ -236,7 +245,7 @@ impl OpenLesson {
 
     /// Returns the answers with their indices, in display order. A task's answers are sorted by
     /// their instants, or else shuffled by their text, so that a whole class sees the same order.
-    pub(crate) fn ordered_answers(&self) -> Vec<(usize, &Answer)> {
+    pub(crate) fn ordered_answers(&self) -> Vec<(usize, &TaskAnswer)> {
         let mut answers: Vec<_> = self.answers().iter().enumerate().collect();
         if self.task().is_some() {
             answers.sort_compact_by_key(|(_, answer)| {
@@ -247,7 +256,7 @@ impl OpenLesson {
     }
 
     /// Returns the latest answer to the current question.
-    pub(crate) fn chosen_answer(&self) -> Option<&Answer> {
+    pub(crate) fn chosen_answer(&self) -> Option<&TaskAnswer> {
         self.answers().get(*self.progress.chosen_answers.last()?)
     }
 
@@ -304,7 +313,7 @@ impl OpenLesson {
     }
 
     /// Returns the attempt at this step. It counts as edited if it differs from the step's start.
-    pub(super) fn version(&self) -> Version {
+    pub(in crate::app) fn version(&self) -> Version {
         let StepProgress { start, attempt, .. } = &self.progress;
         Version {
             source: self.source.clone(),
@@ -317,7 +326,7 @@ impl OpenLesson {
 
     /// Hides the part of the run after the step's end time, which would give a question away. The
     /// right answer reveals it, and so does an answer that changes the scenario.
-    pub(super) fn truncate(&mut self, shown: &ShownScenario) {
+    pub(in crate::app) fn truncate(&mut self, shown: &ShownScenario) {
         let is_open_question = !self.answers().is_empty() && self.progress.solution.is_none();
         let hides_rest = (self.task().is_none() || is_open_question)
             && self.progress.attempt == self.progress.start;
@@ -342,7 +351,7 @@ pub(crate) fn plain_text(spans: &[Span]) -> String {
 }
 
 /// Returns the 32-bit FNV-1a hash, which is the same on every platform and in every release.
-pub(super) fn stable_hash(text: &str) -> u32 {
+pub(in crate::app) fn stable_hash(text: &str) -> u32 {
     text.bytes().fold(0x811c_9dc5, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193))
 }
 

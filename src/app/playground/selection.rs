@@ -89,7 +89,7 @@ impl Selection {
     }
 
     /// Updates a selection after an edit that added, removed or renumbered an item.
-    pub(super) fn after_edit(
+    pub(in crate::app) fn after_edit(
         selection: Option<Self>,
         edit: &Edit,
         before: &Scenario,

@@ -2,7 +2,7 @@
 //! the report.
 
 use crate::app::Run;
-use crate::app::event::EventOutcome;
+use crate::app::explanation::event::EventOutcome;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Thread;
 use leaseline::sim::protocol::Outcome;

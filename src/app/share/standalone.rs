@@ -1,8 +1,8 @@
 //! The contents of a single HTML file. `www/standalone.js` packs the file itself.
 
-use crate::app::snippet::LinkTarget;
+use crate::app::document::version::Source;
+use crate::app::share::snippet::LinkTarget;
 use crate::app::state::App;
-use crate::app::version::Source;
 use leaseline::sim::setting::keyword_enums;
 use std::rc::Rc;
 
@@ -64,7 +64,7 @@ impl StandaloneFile {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::version::built_in;
+    use crate::app::document::version::built_in;
     use crate::app::{Command, Draft, LessonCommand, Route};
 
     /// Opens `file` at a URL that has the route `url`.

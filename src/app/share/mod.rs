@@ -1,0 +1,8 @@
+//! What leaves the page: links, embed snippets, checks and the single HTML file.
+
+pub(super) mod check;
+pub(super) mod link;
+pub(crate) mod snippet;
+#[cfg(test)]
+mod snippet_tests;
+pub(super) mod standalone;
