@@ -33,6 +33,7 @@ struct Attempt {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Execution {
     client: ProcessId,
+    /// The number of the write in the client's program.
     n: u16,
     restarts: u32,
 }
@@ -54,6 +55,7 @@ pub(super) enum Application {
     /// A copy of an earlier set, or a set that its client's later write has overtaken. It erases
     /// the addition with this record.
     OutdatedSet(RecordId),
+    /// The write adds to the number for the first time.
     Addition,
     /// The addition was applied before, but this write does not build on the result.
     RepeatedAddition,
@@ -102,6 +104,7 @@ impl Additions {
         sent.map_or(0, |attempt| attempt.restarts)
     }
 
+    /// Records an accepted write and returns its relation to the writes before it.
     pub(super) fn on_accepted(
         &mut self,
         resource: ResourceId,
@@ -113,8 +116,8 @@ impl Additions {
         }
         let MessageName { client, n, .. } = decision.request;
         let execution = Execution { client, n, restarts: self.restarts_before(decision.request) };
-        let base =
-            decision.computed_from.filter(|_| self.steps.binary_search(&(client, n)).is_ok());
+        let is_addition = self.steps.binary_search(&(client, n)).is_ok();
+        let base = decision.computed_from.filter(|_| is_addition);
         let earlier = self.applied.iter().rev().filter(|applied| applied.resource == resource);
         let application = match base {
             Some(base) => classify_addition(execution, base, earlier),
@@ -143,9 +146,10 @@ fn classify_addition<'a>(
             return Application::RepeatedAddition;
         }
         if !is_erased {
-            application = match applied.write.version <= base {
-                true => Application::CountedTwice(applied.write.record),
-                false => Application::RepeatedAddition,
+            application = if applied.write.version <= base {
+                Application::CountedTwice(applied.write.record)
+            } else {
+                Application::RepeatedAddition
             };
         }
     }
@@ -162,7 +166,8 @@ fn classify_set<'a>(
     let Some(addition) = earlier.clone().next().filter(|applied| applied.base.is_some()) else {
         return Application::Set;
     };
-    if computed_from >= Some(addition.write.version) {
+    let has_seen_addition = computed_from >= Some(addition.write.version);
+    if has_seen_addition {
         return Application::Set;
     }
     let is_outdated = earlier.any(|applied| {

@@ -26,9 +26,13 @@ pub(crate) struct Availability {
     /// The last time at which the lock was free or had a working holder.
     last_used_at: Instant,
     cursor: Cursor,
+    /// The intervals in which clients waited and no holder could work.
     pub(crate) unavailable: Intervals,
+    /// The intervals in which clients waited for a dead holder.
     dead: Intervals,
+    /// The intervals in which clients waited for a paused holder.
     stuck: Intervals,
+    /// The intervals in which clients waited for a holder that did not know of its grant.
     unaware: Intervals,
 }
 
@@ -69,7 +73,10 @@ impl Clients {
 
 impl Availability {
     pub(crate) fn reset(&mut self, run_info: &RunInfo) {
-        (self.clients, self.must_release, self.last_used_at, self.cursor) = Default::default();
+        self.clients = Clients::default();
+        self.must_release = ClientSet::EMPTY;
+        self.last_used_at = Instant::ZERO;
+        self.cursor = Cursor::default();
         for (client, lease) in run_info.clients().zip(&run_info.leases) {
             if lease.ttl.or(lease.renew_every).is_none() {
                 self.must_release.insert(client);
@@ -155,6 +162,7 @@ impl Availability {
             let matching = intervals.as_slice().iter().filter(|interval| predicate(interval));
             findings.extend(matching.map(|interval| interval.finding(id)));
         };
+
         let without_ttl = ttl.is_none();
         let still_held = self.clients.holding.intersection(self.clients.dead);
         let is_abandoned = |interval: &Interval| {
@@ -166,7 +174,7 @@ impl Availability {
         let lasts_to_end = |interval: &Interval| interval.range.to == at;
         let is_stuck =
             |interval: &Interval| too_long(interval) || without_ttl && lasts_to_end(interval);
-        let is_orphaned = |interval: &Interval| {
+        let is_never_used_again = |interval: &Interval| {
             interval.range.from >= self.last_used_at
                 && still_held.is_empty()
                 && self.clients.is_held_but_unused()
@@ -174,8 +182,9 @@ impl Availability {
         // A grant whose response was lost lasts exactly one TTL, so the bound is inclusive.
         let is_unaware = |interval: &Interval| {
             interval.range.duration() >= max_wait
-                || without_ttl && (lasts_to_end(interval) || is_orphaned(interval))
+                || without_ttl && (lasts_to_end(interval) || is_never_used_again(interval))
         };
+
         report(FindingId::Unavailability, &self.unavailable, &too_long);
         report(FindingId::OrphanedLock, &self.dead, &is_abandoned);
         report(FindingId::StuckHolder, &self.stuck, &is_stuck);

@@ -10,8 +10,7 @@ use crate::trace::Record;
 
 #[derive(Debug, Default)]
 pub(crate) struct Beliefs {
-    /// The grant that each client believes it holds, and the record that started the belief.
-    by_client: Vec<Option<(GrantId, RecordId)>>,
+    by_client: Vec<Option<Belief>>,
     believing: ClientSet,
     /// The clients whose programs have finished.
     finished: ClientSet,
@@ -32,6 +31,13 @@ clone_in_place!(Beliefs {
     overlaps,
     after_expiry
 });
+
+/// A client's belief that it holds a grant.
+#[derive(Clone, Copy, Debug)]
+struct Belief {
+    grant: GrantId,
+    start_record: RecordId,
+}
 
 impl Beliefs {
     pub(crate) fn reset(&mut self, client_count: usize) {
@@ -54,7 +60,7 @@ impl Beliefs {
         let client = record.process;
         self.advance(record.at, Some(record.number));
         if let Some(belief) = self.by_client.get_mut(client.index()) {
-            *belief = Some((grant, record.number));
+            *belief = Some(Belief { grant, start_record: record.number });
             self.believing.insert(client);
             self.update_mistaken(client, grant, grants);
         }
@@ -92,11 +98,12 @@ impl Beliefs {
         grants: &GrantTable,
     ) {
         for index in 0..self.by_client.len() {
-            if self.by_client[index].is_some_and(|(believed_grant, _)| believed_grant == grant) {
+            if self.by_client[index].is_some_and(|belief| belief.grant == grant) {
+                let client = ProcessId(index as u8);
                 // The change can start or end an overlap only if the client has finished.
-                let is_finished = self.finished.contains(ProcessId(index as u8));
+                let is_finished = self.finished.contains(client);
                 self.advance(record.at, is_finished.then_some(record.number));
-                self.update_mistaken(ProcessId(index as u8), grant, grants);
+                self.update_mistaken(client, grant, grants);
             }
         }
     }
@@ -111,7 +118,9 @@ impl Beliefs {
         findings
             .extend(self.overlaps.as_slice().iter().map(|span| span.finding(FindingId::Overlap)));
         for client in self.mistaken.iter() {
-            let Some((grant, start_record)) = self.by_client[client.index()] else { continue };
+            let Some(Belief { grant, start_record }) = self.by_client[client.index()] else {
+                continue;
+            };
             if let Some(successor) = grants.successor(grant) {
                 findings.push(RawFinding {
                     records: [Some(start_record), Some(successor.record)],
@@ -123,12 +132,14 @@ impl Beliefs {
     }
 
     fn update_mistaken(&mut self, client: ProcessId, grant: GrantId, grants: &GrantTable) {
-        match grants.is_active(grant) {
-            true => self.mistaken.remove(client),
-            false => self.mistaken.insert(client),
+        if grants.is_active(grant) {
+            self.mistaken.remove(client);
+        } else {
+            self.mistaken.insert(client);
         }
     }
 
+    /// Accounts for the time up to `at`. Must be called before the client sets change.
     fn advance(&mut self, at: Instant, record: Option<RecordId>) {
         let Some(mut elapsed) = self.cursor.advance(at, record) else { return };
         // A finished client cannot act on a mistaken belief, so it counts only while it really

@@ -21,7 +21,14 @@ clone_in_place!(ConfirmedWrites { client_count, pending, last_confirmed });
 #[derive(Clone, Copy, Debug)]
 struct PendingWrite {
     response: Label,
-    accepted: Option<(ResourceId, AcceptedWrite)>,
+    /// `None` until a resource accepts the write.
+    accepted: Option<Acceptance>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Acceptance {
+    resource: ResourceId,
+    write: AcceptedWrite,
 }
 
 impl ConfirmedWrites {
@@ -45,11 +52,11 @@ impl ConfirmedWrites {
         decision: &Decision,
         write: AcceptedWrite,
     ) {
-        let pending = self.pending[decision.client.index()].as_mut();
-        if let Some(pending) =
-            pending.filter(|write| write.response == decision.request.response().label())
+        let response = decision.request.response().label();
+        if let Some(pending) = &mut self.pending[decision.client.index()]
+            && pending.response == response
         {
-            pending.accepted = Some((resource, write));
+            pending.accepted = Some(Acceptance { resource, write });
         }
     }
 
@@ -57,7 +64,8 @@ impl ConfirmedWrites {
     pub(crate) fn on_delivered(&mut self, client: ProcessId, message: Label) {
         let pending = &mut self.pending[client.index()];
         let completed = pending.take_if(|pending| pending.response == message);
-        if let Some((resource, write)) = completed.and_then(|pending| pending.accepted) {
+        if let Some(Acceptance { resource, write }) = completed.and_then(|pending| pending.accepted)
+        {
             self.last_confirmed[resource.index() * self.client_count + client.index()] =
                 Some(write);
         }

@@ -13,6 +13,14 @@ use crate::trace::{Record, RunInfo};
 /// The authority behind an operation: a grant's ordinal or a leader's term. Higher is newer.
 pub(crate) type Epoch = u64;
 
+/// The records that started and ended an epoch.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct EpochRecords {
+    pub(super) start: RecordId,
+    /// `None` while the epoch lasts.
+    pub(super) end: Option<RecordId>,
+}
+
 /// The monitors for both kinds of coordinator. A run uses only one kind, but an enum would drop
 /// the other kind's buffers instead of keeping them for later runs.
 #[derive(Debug, Default)]
@@ -56,23 +64,25 @@ impl CoordinatorMonitor {
         }
     }
 
+    /// Returns the epoch of an operation. In a Raft group, the token is the leader's term.
     pub(super) fn epoch(&self, decision: &Decision) -> Option<Epoch> {
         let term = decision.token.filter(|_| self.is_raft).map(|token| token.0);
         decision.grant.map(|grant| grant.0.get().into()).or(term)
     }
 
     /// Returns the records that started and, if applicable, ended an operation's epoch.
-    pub(super) fn epoch_records(
-        &self,
-        decision: &Decision,
-    ) -> Option<(RecordId, Option<RecordId>)> {
+    pub(super) fn epoch_records(&self, decision: &Decision) -> Option<EpochRecords> {
         if let Some(grant) = decision.grant {
-            return self.lock.grants.get(grant).map(|grant| (grant.record, grant.end_record));
+            let grant = self.lock.grants.get(grant)?;
+            return Some(EpochRecords { start: grant.record, end: grant.end_record });
         }
         let epoch = self.epoch(decision)?;
         let terms = &self.leaders.terms;
         let current = terms.iter().find(|term| Epoch::from(term.number) == epoch)?;
         let next = terms.iter().find(|term| term.number > current.number);
-        Some((current.election_record, next.map(|term| term.election_record)))
+        Some(EpochRecords {
+            start: current.election_record,
+            end: next.map(|term| term.election_record),
+        })
     }
 }

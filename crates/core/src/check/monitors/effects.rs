@@ -16,8 +16,8 @@ pub(crate) struct Effects {
     aliases: Aliases,
     /// The last accepted write, indexed by resource and idempotency key.
     by_key: Vec<Option<KeyedWrite>>,
-    /// The last accepted write and all writers, indexed by resource and value.
-    by_value: Vec<(Option<RecordId>, ClientSet)>,
+    /// The accepted writes, indexed by resource and value.
+    by_value: Vec<ValueWrites>,
     /// The last accepted write, indexed by write step and client.
     by_step: Vec<Option<RecordId>>,
     /// The id of the empty string. Two writes are not the same effect just because both are empty.
@@ -49,6 +49,20 @@ struct KeyedWrite {
     value: ValueId,
 }
 
+/// The accepted writes of one value to one resource.
+#[derive(Clone, Copy, Debug, Default)]
+struct ValueWrites {
+    last: Option<RecordId>,
+    writers: ClientSet,
+}
+
+/// A write that repeats an earlier one, or reuses its idempotency key.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Repetition {
+    pub(crate) finding: FindingId,
+    pub(crate) earlier: RecordId,
+}
+
 impl Effects {
     pub(crate) fn reset(&mut self, run_info: &RunInfo) {
         self.key_count = run_info.keys.len();
@@ -65,23 +79,23 @@ impl Effects {
         self.by_key.clear();
         self.by_key.resize(self.resources.len() * self.key_count, None);
         self.by_value.clear();
-        self.by_value.resize(self.resources.len() * self.value_count, (None, ClientSet::EMPTY));
+        self.by_value.resize(self.resources.len() * self.value_count, ValueWrites::default());
         self.client_count = run_info.client_count;
         self.by_step.clear();
     }
 
-    /// Records a write. Returns the finding that it causes, if any, and the earlier write involved.
+    /// Records a write. Returns the earlier write that it clashes with, if any.
     pub(crate) fn on_decision(
         &mut self,
         record: RecordId,
         resource: ResourceId,
         decision: &Decision,
-    ) -> Option<(FindingId, RecordId)> {
+    ) -> Option<Repetition> {
         let same_key = decision.key.and_then(|key| self.by_key[self.key_index(resource, key)]);
         let canonical = self.aliases.canonical(resource, decision.value);
         if decision.outcome == Outcome::Deduplicated {
             let other = same_key.filter(|first| first.value != canonical)?;
-            return Some((FindingId::KeyCollision, other.record));
+            return Some(Repetition { finding: FindingId::KeyCollision, earlier: other.record });
         }
         if decision.outcome != Outcome::Accepted {
             return None;
@@ -90,7 +104,7 @@ impl Effects {
         let earlier = match kind {
             // Writing the same value to a register again changes nothing.
             ResourceKind::Register => None,
-            ResourceKind::Effects => self.by_value[self.value_index(resource, decision.value)].0,
+            ResourceKind::Effects => self.by_value[self.value_index(resource, decision.value)].last,
             ResourceKind::Log => {
                 let same_entry = same_key.filter(|first| first.value == canonical);
                 same_entry.map(|first| first.record).or(self.same_effect(resource, decision))
@@ -99,8 +113,8 @@ impl Effects {
         self.record_write(record, resource, decision);
         // A log entry is also an effect if it has an idempotency key or goes to an external system.
         let is_harm = kind == ResourceKind::Effects || decision.key.is_some() || is_external;
-        let id = if is_harm { FindingId::DuplicateEffect } else { FindingId::RepeatedWrite };
-        earlier.map(|earlier| (id, earlier))
+        let finding = if is_harm { FindingId::DuplicateEffect } else { FindingId::RepeatedWrite };
+        earlier.map(|earlier| Repetition { finding, earlier })
     }
 
     /// Returns the earlier write that a log entry duplicates: one from the same step (a retry,
@@ -108,7 +122,8 @@ impl Effects {
     /// its own value in a different step, that is assumed to be intentional.
     fn same_effect(&self, resource: ResourceId, decision: &Decision) -> Option<RecordId> {
         let same_step = self.by_step.get(self.step_index(decision)).copied().flatten();
-        let (last, writers) = self.by_value[self.value_index(resource, decision.value)];
+        let ValueWrites { last, writers } =
+            self.by_value[self.value_index(resource, decision.value)];
         let has_value = self.empty_value != Some(decision.value);
         let by_other_client = last.filter(|_| has_value && !writers.contains(decision.client));
         same_step.or(by_other_client)
@@ -121,7 +136,7 @@ impl Effects {
             self.by_key[index] = Some(KeyedWrite { record, value });
         }
         let index = self.value_index(resource, decision.value);
-        let (last, writers) = &mut self.by_value[index];
+        let ValueWrites { last, writers } = &mut self.by_value[index];
         *last = Some(record);
         writers.insert(decision.client);
         let index = self.step_index(decision);

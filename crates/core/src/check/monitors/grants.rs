@@ -13,6 +13,13 @@ pub(crate) struct GrantState {
     pub(crate) end_record: Option<RecordId>,
 }
 
+/// A token and the record of the grant that came with it.
+#[derive(Clone, Copy, Debug)]
+struct IssuedToken {
+    token: FencingToken,
+    record: RecordId,
+}
+
 /// All grants so far. Grant `n` is at index `n - 1`.
 #[derive(Debug, Default)]
 pub(crate) struct GrantTable {
@@ -20,8 +27,7 @@ pub(crate) struct GrantTable {
     /// The number of active grants per client. It exceeds one if mutual exclusion fails.
     held_counts: Vec<u16>,
     pub(crate) holders: ClientSet,
-    /// The highest token issued, and the record of its grant.
-    highest_token: Option<(FencingToken, RecordId)>,
+    highest_token: Option<IssuedToken>,
 }
 
 clone_in_place!(GrantTable { grants, held_counts, holders, highest_token });
@@ -69,9 +75,9 @@ impl GrantTable {
         self.add_holder(client);
         let token = token?;
         match self.highest_token {
-            Some((highest_token, earlier)) if token <= highest_token => Some(earlier),
+            Some(highest) if token <= highest.token => Some(highest.record),
             _ => {
-                self.highest_token = Some((token, record));
+                self.highest_token = Some(IssuedToken { token, record });
                 None
             }
         }
@@ -90,14 +96,14 @@ impl GrantTable {
         }
     }
 
-    /// Reactivates an ended grant. Returns its client and the record that had ended it.
-    pub(crate) fn revive(&mut self, grant: GrantId) -> Option<(ProcessId, Option<RecordId>)> {
+    /// Reactivates an ended grant. Returns its previous state.
+    pub(crate) fn revive(&mut self, grant: GrantId) -> Option<GrantState> {
         let state = self.grants.get_mut(grant.index()).filter(|state| !state.is_active)?;
+        let ended = *state;
         state.is_active = true;
-        let client = state.client;
-        let end_record = state.end_record.take();
-        self.add_holder(client);
-        Some((client, end_record))
+        state.end_record = None;
+        self.add_holder(ended.client);
+        Some(ended)
     }
 
     fn add_holder(&mut self, client: ProcessId) {

@@ -10,8 +10,8 @@ const MIN_HERD_SIZE: u32 = 3;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Handover {
-    /// The current grant, its validity period, and the record that created or last renewed it.
-    lease: Option<(GrantId, TimeRange, RecordId)>,
+    /// The current grant, if it has an expiry.
+    lease: Option<Lease>,
     /// The current lock-delay and the clients that waited during it.
     delay: Option<RawFinding>,
     /// The clients notified at the most recent instant.
@@ -19,11 +19,22 @@ pub(crate) struct Handover {
     herd_size: u32,
 }
 
+#[derive(Clone, Copy, Debug)]
+struct Lease {
+    grant: GrantId,
+    /// The period from the grant or its last renewal to the expiry.
+    validity: TimeRange,
+    renewal_record: RecordId,
+}
+
 impl Handover {
     /// Records the expiry of a new or renewed grant.
     pub(crate) fn set_expiry(&mut self, record: &Record, grant: GrantId, until: Option<Instant>) {
-        let range = until.map(|until| TimeRange::new(record.at, until));
-        self.lease = range.map(|range| (grant, range, record.number));
+        self.lease = until.map(|until| Lease {
+            grant,
+            validity: TimeRange::new(record.at, until),
+            renewal_record: record.number,
+        });
     }
 
     /// Ends the grant. Reports it if it overran by more than half a TTL and clients are waiting.
@@ -34,14 +45,14 @@ impl Handover {
         waiting: ClientSet,
         findings: &mut Vec<RawFinding>,
     ) {
-        let Some((grant, lease, renewal_record)) = self.lease.take() else { return };
-        let overrun = at.since(lease.to);
-        if overrun.times(2) > lease.duration() && !waiting.is_empty() {
+        let Some(Lease { grant, validity, renewal_record }) = self.lease.take() else { return };
+        let overrun = at.since(validity.to);
+        if overrun.times(2) > validity.duration() && !waiting.is_empty() {
             findings.push(RawFinding {
                 duration: Some(overrun),
                 grant: Some(grant),
                 records: [Some(renewal_record), record],
-                ..RawFinding::new(FindingId::ExpiredLate, lease.to, waiting)
+                ..RawFinding::new(FindingId::ExpiredLate, validity.to, waiting)
             });
         }
     }

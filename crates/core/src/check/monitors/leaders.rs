@@ -8,12 +8,16 @@ use crate::sim::protocol::{Note, Payload, RaftNote, ReadMode, ReplicaRole};
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::{GroupInfo, Record, RecordKind};
 
+/// The number of heartbeats without a quorum that is still normal.
+const TOLERATED_HEARTBEATS: u64 = 3;
+
 #[derive(Debug, Default)]
 pub(super) struct Leaders {
     settings: Settings,
     /// Every term that had a leader, in order of election.
     pub(super) terms: Vec<Term>,
-    pauses: Vec<(ProcessId, TimeRange)>,
+    pauses: Vec<Pause>,
+    /// The last time at which a quorum acknowledged a leader.
     last_quorum: Instant,
     pub(super) longest_gap: Duration,
 }
@@ -37,11 +41,21 @@ pub(super) struct Term {
     lease: Lease,
 }
 
+#[derive(Clone, Copy, Debug)]
+struct Pause {
+    process: ProcessId,
+    range: TimeRange,
+}
+
+/// A leader's read lease, in true time.
 #[derive(Clone, Copy, Debug, Default)]
 struct Lease {
     expires_at: Option<Instant>,
+    /// The time at which the leader gave the lease up to transfer its leadership.
     released_at: Option<Instant>,
+    /// Whether the leader's last check found the lease valid.
     passed_check: bool,
+    /// The last time at which the leader read or wrote on the strength of the lease.
     last_used: Instant,
 }
 
@@ -56,19 +70,25 @@ impl Leaders {
     }
 
     pub(super) fn observe(&mut self, record: &Record, findings: &mut Vec<RawFinding>) {
-        let Record { process: leader, at, number: election_record, .. } = *record;
-        if let Some(term) = self.terms.iter_mut().rfind(|term| term.leader == leader) {
+        let Record { process, at, .. } = *record;
+        if let Some(term) = self.terms.iter_mut().rfind(|term| term.leader == process) {
             term.update(record, self.settings.leases_by_wall_clock);
         }
         match record.kind {
             RecordKind::PauseStarted { until, .. } => {
-                self.pauses.push((leader, TimeRange::new(at, until)))
+                self.pauses.push(Pause { process, range: TimeRange::new(at, until) })
             }
             RecordKind::Note { note: Note::Raft(note), .. } => match note {
                 RaftNote::RoleChanged { role: ReplicaRole::Leader, term: number } => {
                     let range = TimeRange::new(at, Instant::MAX);
                     let lease = Lease::default();
-                    self.terms.push(Term { number, election_record, leader, range, lease });
+                    self.terms.push(Term {
+                        number,
+                        election_record: record.number,
+                        leader: process,
+                        range,
+                        lease,
+                    });
                 }
                 RaftNote::RoundAcked { .. } => self.close_gap(at, findings),
                 _ => {}
@@ -100,8 +120,10 @@ impl Leaders {
     /// Reports the time since the last quorum if it is longer than a few heartbeats.
     fn close_gap(&mut self, at: Instant, findings: &mut Vec<RawFinding>) {
         let since = std::mem::replace(&mut self.last_quorum, at);
+        // A leader that the scenario starts with has had no chance to gather a quorum yet.
         let is_initial = |term: &Term| since == Instant::ZERO && term.range.from == since;
-        if at.since(since) <= self.settings.heartbeat.times(3) || self.terms.iter().any(is_initial)
+        if at.since(since) <= self.settings.heartbeat.times(TOLERATED_HEARTBEATS)
+            || self.terms.iter().any(is_initial)
         {
             return;
         }
@@ -133,10 +155,12 @@ impl Leaders {
             ReadMode::Lease => {
                 // A lease that expires during a pause is unusable from the start of the pause,
                 // unless the leader acts on a check that it made earlier.
-                let pauses = self.pauses.iter().filter(|(process, _)| *process == term.leader);
-                let end = pauses.fold(lease.expires_at?.min(range.to), |end, (_, pause)| {
-                    if pause.contains(end) { pause.from } else { end }
-                });
+                let mut end = lease.expires_at?.min(range.to);
+                for pause in &self.pauses {
+                    if pause.process == term.leader && pause.range.contains(end) {
+                        end = pause.range.from;
+                    }
+                }
                 Some(end.min(lease.released_at.unwrap_or(end)).max(lease.last_used))
             }
         }
@@ -152,6 +176,7 @@ impl Term {
             RecordKind::Crashed => self.range.to = self.range.to.min(at),
             RecordKind::ClockStepped { by } if uses_wall_clock => {
                 if let Some(end) = lease.expires_at.as_mut().filter(|end| **end > at) {
+                    // A step forward makes the lease expire earlier in true time.
                     let moved = end.micros().saturating_add_signed(-by.micros());
                     *end = Instant::from_micros(moved).max(at);
                 }

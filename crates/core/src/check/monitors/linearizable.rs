@@ -17,13 +17,21 @@ pub fn is_linearizable(group: &GroupHistory) -> bool {
 
 /// Returns a minimal set of operations that is not linearizable; empty if there is none.
 pub(crate) fn counterexample(group: &GroupHistory) -> Vec<RegisterOperation> {
-    let applied = group.operations.iter().filter_map(|op| {
-        let invoked = op.sent_record;
-        let returned = op.response_record;
-        Some((op, RegisterCall { invoked, returned, is_write: op.is_write, version: op.version? }))
-    });
-    let (operations, calls): (Vec<&RegisterOperation>, Vec<_>) = applied.unzip();
-    minimal_violation(&calls).into_iter().flatten().map(|index| operations[index].clone()).collect()
+    let mut operations = Vec::new();
+    let mut calls = Vec::new();
+    for operation in &group.operations {
+        // An operation without a version never took effect.
+        let Some(version) = operation.version else { continue };
+        operations.push(operation);
+        calls.push(RegisterCall {
+            invoked: operation.sent_record,
+            returned: operation.response_record,
+            is_write: operation.is_write,
+            version,
+        });
+    }
+    let violation = minimal_violation(&calls).unwrap_or_default();
+    violation.into_iter().map(|index| operations[index].clone()).collect()
 }
 
 /// One operation. Record ids serve as timestamps.
@@ -41,10 +49,18 @@ struct RegisterCall {
 #[derive(Clone, Copy, Debug)]
 struct Cluster {
     version: u32,
-    /// The earliest response and the index of its call. Always `None` for the initial value.
-    first_return: Option<(RecordId, usize)>,
-    /// The latest request and the index of its call.
-    last_invocation: Option<(RecordId, usize)>,
+    /// The earliest response. Always `None` for the initial value.
+    first_return: Option<CallEvent>,
+    /// The latest request.
+    last_invocation: Option<CallEvent>,
+}
+
+/// The request or the response of a call.
+#[derive(Clone, Copy, Debug)]
+struct CallEvent {
+    at: RecordId,
+    /// The index of the call.
+    call: usize,
 }
 
 /// Returns the indices of a minimal non-linearizable subset in invocation order, or `None` if the
@@ -66,7 +82,7 @@ fn minimal_violation(calls: &[RegisterCall]) -> Option<Vec<usize>> {
             let writes = calls.iter().enumerate().filter(|(_, call)| {
                 call.is_write && (call.version == cluster.version || call.version == other.version)
             });
-            let mut subset: Vec<usize> = ends.iter().flatten().map(|(_, index)| *index).collect();
+            let mut subset: Vec<usize> = ends.iter().flatten().map(|end| end.call).collect();
             subset.extend(writes.map(|(index, _)| index));
             subset.sort_compact_by_key(|index| calls[*index].invoked);
             subset.dedup();
@@ -113,13 +129,15 @@ impl Cluster {
     /// Returns whether this write took effect before some operation of `other` was invoked.
     fn is_before(&self, other: &Self) -> bool {
         match (self.first_return, other.last_invocation) {
-            (Some((returned, _)), Some((invoked, _))) => returned < invoked,
+            (Some(returned), Some(invoked)) => returned.at < invoked.at,
+            // The initial value precedes every operation.
             (None, Some(_)) => self.version == 0,
             _ => false,
         }
     }
 }
 
+/// Groups the calls by version, starting with the initial value.
 fn clusters(calls: &[RegisterCall]) -> Vec<Cluster> {
     let mut clusters = vec![Cluster { version: 0, first_return: None, last_invocation: None }];
     for (index, call) in calls.iter().enumerate() {
@@ -138,12 +156,12 @@ fn clusters(calls: &[RegisterCall]) -> Vec<Cluster> {
         });
         let cluster = &mut clusters[position];
         if let Some(returned) = call.returned.filter(|_| call.version != 0)
-            && cluster.first_return.is_none_or(|(first, _)| returned < first)
+            && cluster.first_return.is_none_or(|first| returned < first.at)
         {
-            cluster.first_return = Some((returned, index));
+            cluster.first_return = Some(CallEvent { at: returned, call: index });
         }
-        if cluster.last_invocation.is_none_or(|(last, _)| call.invoked > last) {
-            cluster.last_invocation = Some((call.invoked, index));
+        if cluster.last_invocation.is_none_or(|last| call.invoked > last.at) {
+            cluster.last_invocation = Some(CallEvent { at: call.invoked, call: index });
         }
     }
     clusters
@@ -155,19 +173,23 @@ mod tests {
 
     use super::*;
 
-    fn call(invoked: u32, returned: Option<u32>, is_write: bool, version: u32) -> RegisterCall {
+    fn read(invoked: u32, returned: Option<u32>, version: u32) -> RegisterCall {
         let invoked = RecordId::after(invoked);
         let returned = returned.map(RecordId::after);
-        RegisterCall { invoked, returned, is_write, version }
+        RegisterCall { invoked, returned, is_write: false, version }
+    }
+
+    fn write(invoked: u32, returned: Option<u32>, version: u32) -> RegisterCall {
+        RegisterCall { is_write: true, ..read(invoked, returned, version) }
     }
 
     #[test]
     fn read_after_a_confirmed_write_must_see_it() {
-        let fresh = [call(1, Some(2), true, 1), call(3, Some(4), false, 1)];
+        let fresh = [write(1, Some(2), 1), read(3, Some(4), 1)];
         assert_eq!(minimal_violation(&fresh), None);
-        let stale = [call(1, Some(2), true, 1), call(3, Some(4), false, 0)];
+        let stale = [write(1, Some(2), 1), read(3, Some(4), 0)];
         assert_eq!(minimal_violation(&stale), Some(vec![0, 1]));
-        let early = [call(1, Some(3), true, 1), call(2, Some(4), false, 0)];
+        let early = [write(1, Some(3), 1), read(2, Some(4), 0)];
         assert_eq!(
             minimal_violation(&early),
             None,
@@ -177,12 +199,8 @@ mod tests {
 
     #[test]
     fn reads_are_monotonic() {
-        let calls = [
-            call(1, None, true, 1),
-            call(2, Some(3), false, 1),
-            call(4, Some(5), false, 0),
-            call(6, Some(7), false, 1),
-        ];
+        let calls =
+            [write(1, None, 1), read(2, Some(3), 1), read(4, Some(5), 0), read(6, Some(7), 1)];
         assert_eq!(minimal_violation(&calls), Some(vec![0, 1, 2]));
     }
 
@@ -213,21 +231,53 @@ mod tests {
         false
     }
 
+    /// The shape of a random call, before it gets its timestamps and version.
+    #[derive(Clone, Copy, Debug)]
+    struct Draft {
+        start: u32,
+        length: u32,
+        is_write: bool,
+        /// For a read, selects the version that it sees.
+        seen: u32,
+    }
+
+    const MAX_CALLS: u32 = 5;
+
+    prop_compose! {
+        fn draft()(
+            start in 0_u32..12,
+            length in 1_u32..16,
+            is_write in any::<bool>(),
+            seen in 0_u32..4,
+        ) -> Draft {
+            Draft { start, length, is_write, seen }
+        }
+    }
+
+    fn history(drafts: &[Draft]) -> Vec<RegisterCall> {
+        let write_count = drafts.iter().filter(|draft| draft.is_write).count() as u32;
+        let mut version = 0;
+        let mut calls = Vec::new();
+        for (index, draft) in (0..).zip(drafts) {
+            // Each call has its own remainder, so no two timestamps are equal.
+            let invoked = draft.start * MAX_CALLS + index;
+            let returned = Some(invoked + draft.length * MAX_CALLS);
+            if draft.is_write {
+                version += 1;
+                calls.push(write(invoked, returned, version));
+            } else {
+                calls.push(read(invoked, returned, draft.seen % (write_count + 1)));
+            }
+        }
+        calls
+    }
+
     proptest! {
         #[test]
         fn agrees_with_brute_force(
-            ops in proptest::collection::vec((0_u32..12, 1_u32..8, any::<bool>(), 0_u32..4), 1..6),
+            drafts in proptest::collection::vec(draft(), 1..=MAX_CALLS as usize),
         ) {
-            let write_count = ops.iter().filter(|op| op.2).count() as u32;
-            let mut version = 0;
-            let calls: Vec<_> = ops.iter().enumerate().map(|(i, (start, len, is_write, saw))| {
-                // Keep timestamps distinct.
-                let start = start * 6 + i as u32;
-                let len = len * 6 + 3;
-                version += u32::from(*is_write);
-                let write = if *is_write { version } else { saw % (write_count + 1) };
-                call(start, Some(start + len * 6), *is_write, write)
-            }).collect();
+            let calls = history(&drafts);
             // Skip histories in which a read returns a value before its write is invoked.
             let writes = |write| calls.iter().find(move |op| op.is_write && op.version == write);
             let is_possible = |op: &RegisterCall| {

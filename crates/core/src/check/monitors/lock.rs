@@ -2,7 +2,7 @@
 
 use crate::check::monitors::availability::{Availability, MAX_WAIT_WITHOUT_TTL};
 use crate::check::monitors::beliefs::Beliefs;
-use crate::check::monitors::grants::GrantTable;
+use crate::check::monitors::grants::{GrantState, GrantTable};
 use crate::check::monitors::handover::Handover;
 use crate::check::monitors::step_downs::StepDowns;
 use crate::check::monitors::succession::Succession;
@@ -73,6 +73,7 @@ impl LockMonitor {
         self.availability.finish(end, self.ttl, findings);
     }
 
+    /// Handles a note. `until` is the time that the note refers to, such as an expiry.
     #[inline]
     fn on_note(
         &mut self,
@@ -117,8 +118,8 @@ impl LockMonitor {
                 self.on_grant_changed(grant, record);
             }
             Note::GrantRevived { grant } => {
-                if let Some((client, end)) = self.grants.revive(grant) {
-                    findings.push(finding(FindingId::LeaseResurrected, client, grant, end));
+                if let Some(GrantState { client, end_record, .. }) = self.grants.revive(grant) {
+                    findings.push(finding(FindingId::LeaseResurrected, client, grant, end_record));
                 }
                 self.on_grant_changed(grant, record);
                 self.handover.set_expiry(record, grant, expiry);

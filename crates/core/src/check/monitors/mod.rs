@@ -205,20 +205,27 @@ impl Monitors {
 impl Observer<Payload, Note> for Monitors {
     #[inline]
     fn wants_note(&self, note: &Note) -> bool {
-        use Note::{CheckServed, Checked, Denied, RenewalConfirmed, StepStarted};
-        !matches!(note, StepStarted { .. } | Denied { .. } | RenewalConfirmed { .. })
-            && !matches!(note, Checked { .. } | CheckServed { .. })
+        !matches!(
+            note,
+            Note::StepStarted { .. }
+                | Note::Denied { .. }
+                | Note::RenewalConfirmed { .. }
+                | Note::Checked { .. }
+                | Note::CheckServed { .. }
+        )
     }
 
     #[inline]
     fn wants_message(&self, payload: &Payload) -> bool {
-        use Payload::{Acquire, LockAvailable, Read, ReadResponse, Write, WriteResponse};
         match payload {
-            Read { .. } | ReadResponse { .. } | WriteResponse { .. } => self.coordinator.is_raft,
-            _ => matches!(
-                payload,
-                Write(_) | LockAvailable | Payload::StillHeld { .. } | Acquire { waits: false, .. }
-            ),
+            Payload::Read { .. } | Payload::ReadResponse { .. } | Payload::WriteResponse { .. } => {
+                self.coordinator.is_raft
+            }
+            Payload::Write(_)
+            | Payload::LockAvailable
+            | Payload::StillHeld { .. }
+            | Payload::Acquire { waits: false, .. } => true,
+            _ => false,
         }
     }
 

@@ -8,8 +8,29 @@ use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::protocol::{Command, MessageName, Note, Payload, RaftNote, RequestKind};
 use crate::trace::{Record, RecordKind, RunInfo};
 
-/// A version of the register, and the delivery that first revealed it to a client.
-type Observation = (u32, Option<RecordId>);
+/// A version of the register that some client has seen.
+#[derive(Clone, Copy, Debug, Default)]
+struct Observation {
+    version: u32,
+    /// The delivery that first revealed the version, or `None` for the initial one.
+    delivery: Option<RecordId>,
+}
+
+/// A response that a replica sent.
+#[derive(Clone, Copy, Debug)]
+struct Response {
+    sent: RecordId,
+    version: u32,
+}
+
+/// A read that has not been answered yet.
+#[derive(Clone, Copy, Debug)]
+struct PendingRead {
+    /// The number of the read in the client's program.
+    n: u16,
+    /// The newest version that any client had observed when the read was first sent.
+    must_include: Observation,
+}
 
 #[derive(Debug, Default)]
 pub(super) struct RegisterMonitor {
@@ -17,8 +38,7 @@ pub(super) struct RegisterMonitor {
     writes_externally: bool,
     newest: Observation,
     clients: Vec<ClientState>,
-    /// Each response that a replica sent, with the version in it.
-    responses: Vec<(RecordId, u32)>,
+    responses: Vec<Response>,
     /// The writes sent so far that depend on a read.
     dependent_writes: Vec<Update>,
     updates: Updates,
@@ -38,9 +58,7 @@ clone_in_place!(RegisterMonitor {
 struct ClientState {
     /// The attempt in flight. The client ignores responses to earlier attempts.
     pending_request: Option<MessageName>,
-    /// The current read's sequence number, and the newest version that any client had observed
-    /// when the read was first sent.
-    current_read: Option<(u16, Observation)>,
+    current_read: Option<PendingRead>,
     /// The number of the last write that the group applied.
     last_applied: u16,
 }
@@ -49,7 +67,7 @@ impl RegisterMonitor {
     pub(super) fn reset(&mut self, run_info: &RunInfo, writes_externally: bool) {
         self.node_count = run_info.node_count;
         self.writes_externally = writes_externally;
-        self.newest = (0, None);
+        self.newest = Observation::default();
         self.clients.clear();
         self.clients.resize(run_info.client_count, ClientState::default());
         self.responses.clear();
@@ -80,66 +98,81 @@ impl RegisterMonitor {
     }
 
     pub(super) fn observe(&mut self, record: &Record, findings: &mut Vec<RawFinding>) {
-        let is_resource = record.process.index() >= self.clients.len() + self.node_count;
-        match (&record.kind, self.clients.get_mut(record.process.index())) {
-            (RecordKind::Sent { payload, .. }, None) if !is_resource => match *payload {
-                Payload::WriteResponse { .. } if self.writes_externally => {}
-                Payload::ReadResponse { version, .. } | Payload::WriteResponse { version, .. } => {
-                    self.responses.push((record.number, version));
-                }
-                _ => {}
-            },
-            (RecordKind::Note { note: Note::Raft(RaftNote::Applied { index, entry }), .. }, _) => {
+        // Clients are numbered first, then replicas, then resources.
+        let process = record.process.index();
+        let is_client = process < self.clients.len();
+        let is_replica = !is_client && process < self.clients.len() + self.node_count;
+        match &record.kind {
+            RecordKind::Sent { payload, .. } if is_replica => self.on_replica_sent(record, payload),
+            RecordKind::Sent { label, payload, .. } if is_client => {
+                self.on_request(record.process, MessageName::from_label(*label), payload);
+            }
+            RecordKind::Delivered { message, label, .. } if is_client => {
+                findings.extend(self.on_response(
+                    record,
+                    *message,
+                    MessageName::from_label(*label),
+                ));
+            }
+            RecordKind::Note { note: Note::RequestFailed { .. }, .. } if is_client => {
+                self.clients[process].pending_request = None;
+            }
+            RecordKind::Note { note: Note::Raft(RaftNote::Applied { index, entry }), .. } => {
                 if let Command::Write { client, n, .. } = entry.command {
                     findings.extend(self.on_applied(record, *index, client, n));
                 }
             }
-            (RecordKind::Sent { label, payload, .. }, Some(client)) => {
-                let name = MessageName::from_label(*label);
-                let retried = client.current_read.filter(|(n, _)| *n == name.n);
-                let current_read = retried.unwrap_or((name.n, self.newest));
-                client.current_read = (name.kind == RequestKind::Read).then_some(current_read);
-                client.pending_request = Some(name);
-                if let Payload::Write(write) = payload
-                    && write.computed_from.is_some()
-                {
-                    let update = Update {
-                        client: name.client,
-                        n: name.n,
-                        restarts: 0,
-                        base: write.computed_from,
-                    };
-                    self.dependent_writes.push(update);
-                }
-            }
-            (RecordKind::Note { note: Note::RequestFailed { .. }, .. }, Some(client)) => {
-                client.pending_request = None
-            }
-            (RecordKind::Delivered { message, label, .. }, Some(client)) => {
-                let name = MessageName::from_label(*label);
-                let response = self.responses.iter().rfind(|(sent, _)| sent == message);
-                let Some(&(_, version)) = response else { return };
-                if client.pending_request.take_if(|request| request.response() == name).is_none() {
-                    return;
-                }
-                if let Some((_, (newest, evidence))) = client.current_read.take()
-                    && version < newest
-                {
-                    findings.push(RawFinding {
-                        request: Some(name),
-                        records: [evidence, Some(record.number)],
-                        ..RawFinding::new(
-                            FindingId::StaleRead,
-                            record.at,
-                            ClientSet::only(name.client),
-                        )
-                    });
-                }
-                if version > self.newest.0 {
-                    self.newest = (version, Some(record.number));
-                }
+            _ => {}
+        }
+    }
+
+    fn on_replica_sent(&mut self, record: &Record, payload: &Payload) {
+        match *payload {
+            // The version is that of the external resource, not of the register.
+            Payload::WriteResponse { .. } if self.writes_externally => {}
+            Payload::ReadResponse { version, .. } | Payload::WriteResponse { version, .. } => {
+                self.responses.push(Response { sent: record.number, version });
             }
             _ => {}
         }
+    }
+
+    fn on_request(&mut self, sender: ProcessId, name: MessageName, payload: &Payload) {
+        let client = &mut self.clients[sender.index()];
+        // A retry has to include only what was known at the first attempt.
+        let retried = client.current_read.filter(|read| read.n == name.n);
+        let read = retried.unwrap_or(PendingRead { n: name.n, must_include: self.newest });
+        client.current_read = (name.kind == RequestKind::Read).then_some(read);
+        client.pending_request = Some(name);
+
+        if let Payload::Write(write) = payload
+            && write.computed_from.is_some()
+        {
+            let update =
+                Update { client: name.client, n: name.n, restarts: 0, base: write.computed_from };
+            self.dependent_writes.push(update);
+        }
+    }
+
+    /// Tracks the delivery of the message from record `sent`, and reports a stale read.
+    fn on_response(
+        &mut self,
+        record: &Record,
+        sent: RecordId,
+        name: MessageName,
+    ) -> Option<RawFinding> {
+        let version = self.responses.iter().rfind(|response| response.sent == sent)?.version;
+        let client = &mut self.clients[record.process.index()];
+        client.pending_request.take_if(|request| request.response() == name)?;
+        if version > self.newest.version {
+            self.newest = Observation { version, delivery: Some(record.number) };
+        }
+
+        let required = client.current_read.take()?.must_include;
+        (version < required.version).then(|| RawFinding {
+            request: Some(name),
+            records: [required.delivery, Some(record.number)],
+            ..RawFinding::new(FindingId::StaleRead, record.at, ClientSet::only(name.client))
+        })
     }
 }

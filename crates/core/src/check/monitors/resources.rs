@@ -61,11 +61,27 @@ clone_in_place!(Resources {
 #[derive(Clone, Copy, Debug, Default)]
 struct ResourceState {
     has_effects: bool,
-    /// The latest epoch in which a write was accepted, and the record of that epoch's first write.
-    write_epoch: Option<(Epoch, RecordId)>,
+    /// The latest epoch in which a write was accepted.
+    write_epoch: Option<EpochMark>,
     /// Like `write_epoch`, but includes reads that raised the fence.
-    fence_epoch: Option<(Epoch, RecordId)>,
+    fence_epoch: Option<EpochMark>,
     updates: Updates,
+}
+
+/// An epoch and the record of its first accepted operation.
+#[derive(Clone, Copy, Debug)]
+struct EpochMark {
+    epoch: Epoch,
+    first_record: RecordId,
+}
+
+/// Moves `mark` to `epoch` if that is newer.
+fn raise(mark: &mut Option<EpochMark>, epoch: Option<Epoch>, record: RecordId) {
+    if let Some(epoch) = epoch
+        && mark.is_none_or(|mark| epoch > mark.epoch)
+    {
+        *mark = Some(EpochMark { epoch, first_record: record });
+    }
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -88,6 +104,7 @@ struct SentWrite {
 struct PendingDecision {
     at: Instant,
     decision: Decision,
+    /// The position in `Resources::classifications`.
     index: usize,
     /// Whether the write is harmful without the lock. A new effect is not, and neither is an update
     /// that builds on the current data.
@@ -172,13 +189,15 @@ impl Resources {
     ) {
         let Record { at, number: record, process, .. } = *record;
         let Decision { client, version, request, is_write, outcome, .. } = *decision;
+        // Resources are numbered after the clients and the nodes.
         let resource = ResourceId((process.index() - self.client_count - self.node_count) as u8);
+        // Each of these findings needs an earlier operation to conflict with.
         let mut report = |id, earlier: Option<RecordId>| {
-            findings.extend(
-                earlier
-                    .map(|_| RawFinding::from_decision(id, at, decision, [earlier, Some(record)])),
-            );
+            if earlier.is_some() {
+                findings.push(RawFinding::from_decision(id, at, decision, [earlier, Some(record)]));
+            }
         };
+
         let repeat =
             is_write.then(|| self.effects.on_decision(record, resource, decision)).flatten();
         // An effect that happens for the first time is harmless, whoever holds the lock by then.
@@ -189,18 +208,15 @@ impl Resources {
         let superseded_by = epoch
             .filter(|_| needs_lock)
             .and_then(|epoch| self.superseded_by(resource, epoch, decision));
+
         let state = &mut self.resources[resource.index()];
-        let raise = |mark: &mut Option<(Epoch, RecordId)>| {
-            if epoch > mark.map(|(newest, _)| newest) {
-                *mark = epoch.zip(Some(record));
-            }
-        };
         let mut application = Application::Set;
         match outcome {
             Outcome::Accepted if is_write => {
                 report(FindingId::StaleWriteAccepted, superseded_by);
-                raise(&mut state.write_epoch);
-                raise(&mut state.fence_epoch);
+                raise(&mut state.write_epoch, epoch, record);
+                raise(&mut state.fence_epoch, epoch, record);
+
                 let accepted_write = AcceptedWrite { record, version };
                 application = self.additions.on_accepted(resource, decision, accepted_write);
                 let is_addition = application.is_addition();
@@ -220,6 +236,7 @@ impl Resources {
                     _ => {}
                 }
                 report(FindingId::LostUpdate, lost);
+
                 let version = state.updates.version();
                 needs_lock &= update.base.is_none() || lost.is_some();
                 self.confirmed.on_accepted(resource, decision, accepted_write);
@@ -230,15 +247,17 @@ impl Resources {
                     report(FindingId::OwnWritesReordered, later);
                 }
             }
+            // A read that raised the fence.
             Outcome::Accepted if decision.highest_after > decision.highest_before => {
-                raise(&mut state.fence_epoch);
+                raise(&mut state.fence_epoch, epoch, record);
             }
             Outcome::Rejected if is_write => report(FindingId::StaleWriteRejected, superseded_by),
             _ => {}
         }
-        if let Some((id, earlier)) = repeat {
-            report(id, Some(earlier));
+        if let Some(repetition) = repeat {
+            report(repetition.finding, Some(repetition.earlier));
         }
+
         let index = self.classifications.len();
         let stale = superseded_by.is_some();
         self.pending.push(PendingDecision { at, decision: *decision, index, needs_lock });
@@ -284,10 +303,12 @@ impl Resources {
             Outcome::Accepted => state.write_epoch,
             Outcome::Rejected | Outcome::Deduplicated => state.fence_epoch,
         };
-        let (_, first) = latest.filter(|(later, _)| *later > epoch)?;
+        let latest = latest.filter(|mark| mark.epoch > epoch)?;
+
         let mut later = self.writes.iter().filter(|op| op.resource == resource && op.epoch > epoch);
         let read = decision.computed_from.filter(|_| decision.outcome == Outcome::Accepted);
-        read.is_none_or(|read| later.any(|write| write.version > read)).then_some(first)
+        let misses_later_write = read.is_none_or(|read| later.any(|write| write.version > read));
+        misses_later_write.then_some(latest.first_record)
     }
 
     /// Classifies the pending decisions using the coordinator's state at the end of their instant.
@@ -313,14 +334,14 @@ impl Resources {
             {
                 report(FindingId::WrittenWithoutLock, holder.record);
             }
-            let Some((start_record, end_record)) = coordinator.epoch_records(&decision) else {
+            let Some(epoch) = coordinator.epoch_records(&decision) else {
                 continue;
             };
-            classification.late = end_record.is_some();
-            match (decision.is_write, decision.outcome, end_record) {
+            classification.late = epoch.end.is_some();
+            match (decision.is_write, decision.outcome, epoch.end) {
                 (true, Outcome::Accepted, Some(end)) => report(FindingId::LateWriteAccepted, end),
                 (true, Outcome::Rejected, None) => {
-                    report(FindingId::ValidWriteRejected, start_record)
+                    report(FindingId::ValidWriteRejected, epoch.start)
                 }
                 _ => {}
             }

@@ -22,10 +22,16 @@ pub(crate) struct AcceptedWrite {
     pub(crate) version: u32,
 }
 
+#[derive(Clone, Copy, Debug)]
+struct AppliedUpdate {
+    update: Update,
+    write: AcceptedWrite,
+}
+
 /// The latest updates to one piece of data.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Updates {
-    last: Option<(Update, AcceptedWrite)>,
+    last: Option<AppliedUpdate>,
     /// The last write by any client other than the client in `last`.
     last_by_other: Option<AcceptedWrite>,
 }
@@ -43,19 +49,19 @@ impl Updates {
         is_addition: bool,
         write: AcceptedWrite,
     ) -> Option<RecordId> {
-        if self.last.is_some_and(|(last, _)| last == update) {
+        if self.last.is_some_and(|last| last.update == update) {
             return None;
         }
-        let (previous, previous_write) = self.last.replace((update, write))?;
-        if previous.client != update.client {
-            self.last_by_other = Some(previous_write);
+        let previous = self.last.replace(AppliedUpdate { update, write })?;
+        if previous.update.client != update.client {
+            self.last_by_other = Some(previous.write);
         }
-        let newest = if is_addition { previous_write } else { self.last_by_other? };
+        let newest = if is_addition { previous.write } else { self.last_by_other? };
         (newest.version > update.base?).then_some(newest.record)
     }
 
     /// Returns the first version that contains the last update.
     pub(super) fn version(&self) -> u32 {
-        self.last.map_or(0, |(_, write)| write.version)
+        self.last.map_or(0, |last| last.write.version)
     }
 }

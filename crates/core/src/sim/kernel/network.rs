@@ -30,14 +30,30 @@ pub(crate) struct Delivery {
     pub(crate) is_duplicated: bool,
 }
 
+/// One direction between two processes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Hop {
+    pub(crate) from: ProcessId,
+    pub(crate) to: ProcessId,
+}
+
+/// A latency that overrides the configured one while a fault lasts.
+#[derive(Clone, Copy, Debug)]
+struct Slowdown {
+    link: Hop,
+    latency: Duration,
+    /// An index into [`Setup::faults`].
+    fault: u16,
+}
+
 /// The state of all links.
 #[derive(Debug, Default)]
 pub(crate) struct Network {
     process_count: usize,
     /// The number of active partitions on each link. Empty until the first partition.
     partitions: Vec<u16>,
-    /// Active slowdowns as `(from, to, latency, fault)`. The latest one for a link wins.
-    slowdowns: Vec<(ProcessId, ProcessId, Duration, u16)>,
+    /// Active slowdowns. The latest one for a link wins.
+    slowdowns: Vec<Slowdown>,
     /// The latest stall of each persistent connection that has had one.
     stalls: Vec<Stall>,
 }
@@ -54,7 +70,7 @@ impl Network {
 
     /// Returns the stall that holds up new messages on a link.
     #[inline]
-    pub(crate) fn stall(&self, link: (ProcessId, ProcessId), now: Instant) -> Option<Stall> {
+    pub(crate) fn stall(&self, link: Hop, now: Instant) -> Option<Stall> {
         self.stalls.iter().copied().find(|stall| stall.link == link && now < stall.until)
     }
 
@@ -63,7 +79,7 @@ impl Network {
     pub(crate) fn retransmit(
         &mut self,
         setup: &Setup,
-        link: (ProcessId, ProcessId),
+        link: Hop,
         label: Label,
         now: Instant,
     ) -> Option<Instant> {
@@ -77,7 +93,7 @@ impl Network {
 
     /// Resets the connections of a process that has crashed.
     pub(crate) fn disconnect(&mut self, process: ProcessId) {
-        self.stalls.retain(|Stall { link, .. }| link.0 != process && link.1 != process);
+        self.stalls.retain(|Stall { link, .. }| link.from != process && link.to != process);
     }
 
     fn link_index(&self, from: ProcessId, to: ProcessId) -> usize {
@@ -100,7 +116,13 @@ impl Network {
                 }
             }
             FaultKind::Slow(links, latency) => {
-                self.slowdowns.extend(links.iter().map(|&(from, to)| (from, to, *latency, fault)));
+                for &(from, to) in links {
+                    self.slowdowns.push(Slowdown {
+                        link: Hop { from, to },
+                        latency: *latency,
+                        fault,
+                    });
+                }
             }
             _ => {}
         }
@@ -115,7 +137,7 @@ impl Network {
                     self.partitions[link] -= 1;
                 }
             }
-            FaultKind::Slow(..) => self.slowdowns.retain(|slowdown| slowdown.3 != fault),
+            FaultKind::Slow(..) => self.slowdowns.retain(|slowdown| slowdown.fault != fault),
             _ => {}
         }
     }
@@ -123,9 +145,10 @@ impl Network {
     /// Returns the current latency of a link.
     #[inline]
     pub(crate) fn latency(&self, setup: &Setup, from: ProcessId, to: ProcessId) -> Duration {
-        let slowdown =
-            self.slowdowns.iter().rev().find(|slowdown| (slowdown.0, slowdown.1) == (from, to));
-        slowdown.map_or_else(|| setup.one_way[self.link_index(from, to)], |slowdown| slowdown.2)
+        match self.slowdowns.iter().rfind(|slowdown| slowdown.link == Hop { from, to }) {
+            Some(slowdown) => slowdown.latency,
+            None => setup.one_way[self.link_index(from, to)],
+        }
     }
 
     /// Computes the latency and faults of a message that is sent now.

@@ -3,12 +3,14 @@
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::throttle::{Throttle, Throttles};
 use crate::sim::kernel::{PauseSetup, ProcessSetup, Thread};
-use crate::sim::time::{Duration, Instant, LocalTime};
+use crate::sim::time::{Duration, Instant, LocalTime, TimeRange};
 
 /// The number of timers per process.
 pub(crate) const TIMER_SLOTS: usize = 9;
 
 const MILLION: i64 = 1_000_000;
+
+const NO_SUSPENSION: TimeRange = TimeRange::new(Instant::ZERO, Instant::ZERO);
 
 /// The condition on which a timer fires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,13 +86,14 @@ pub(crate) struct Process {
     throttles: Throttles,
     /// The record that ended the last pause.
     pub(crate) resumed_by: Option<RecordId>,
+    /// The drift of both clocks in parts per million; positive is fast.
     rate_ppm: i64,
     /// The offset of the wall clock in microseconds, excluding drift.
     pub(crate) wall_offset: i64,
     /// The total duration in microseconds of all suspensions before `last_suspension`.
     suspended_before: u64,
-    /// The start and end of the latest suspension (a pause that stops the monotonic clock).
-    last_suspension: (Instant, Instant),
+    /// The latest suspension (a pause that stops the monotonic clock).
+    last_suspension: TimeRange,
     pub(crate) timers: [Timer; TIMER_SLOTS],
     pub(crate) alarm: Timer,
 }
@@ -108,7 +111,7 @@ impl Process {
         rate_ppm: 0,
         wall_offset: 0,
         suspended_before: 0,
-        last_suspension: (Instant::ZERO, Instant::ZERO),
+        last_suspension: NO_SUSPENSION,
         timers: [Timer::UNSET; TIMER_SLOTS],
         alarm: Timer::UNSET,
     };
@@ -149,7 +152,7 @@ impl Process {
         *rate_ppm = i64::from(setup.rate_ppm);
         *wall_offset = setup.offset.micros();
         *suspended_before = 0;
-        *last_suspension = (Instant::ZERO, Instant::ZERO);
+        *last_suspension = NO_SUSPENSION;
         for timer in timers.iter_mut().chain([alarm]) {
             timer.generation = 0;
             timer.queued_for = None;
@@ -177,7 +180,7 @@ impl Process {
     /// Returns whether the monotonic clock equals true time, which is the common case.
     #[inline]
     fn follows_true_time(&self) -> bool {
-        self.rate_ppm == 0 && self.last_suspension.1 == Instant::ZERO
+        self.rate_ppm == 0 && self.last_suspension.to == Instant::ZERO
     }
 
     /// Converts true microseconds to local ones.
@@ -204,7 +207,7 @@ impl Process {
     /// Returns the microseconds for which the monotonic clock has been suspended up to `now`.
     fn suspended_micros(&self, now: Instant) -> u64 {
         self.suspended_before
-            + now.min(self.last_suspension.1).since(self.last_suspension.0).micros()
+            + now.min(self.last_suspension.to).since(self.last_suspension.from).micros()
     }
 
     /// Returns the first instant from `now` on at which `when` holds, assuming no new faults.
@@ -223,8 +226,8 @@ impl Process {
         match when {
             When::TrueTime(at) => at.max(now),
             When::Monotonic(local) => {
-                let suspended_micros = self.suspended_before
-                    + self.last_suspension.1.since(self.last_suspension.0).micros();
+                let suspended_micros =
+                    self.suspended_before + self.last_suspension.duration().micros();
                 let earliest = Instant::from_micros(
                     self.true_micros(local.micros()).saturating_add(suspended_micros),
                 );
@@ -281,12 +284,12 @@ impl Process {
     pub(crate) fn pause(&mut self, now: Instant, pause: &PauseSetup) {
         let until = now + pause.duration;
         if pause.stops_clock {
-            if now >= self.last_suspension.1 {
-                self.suspended_before +=
-                    self.last_suspension.1.since(self.last_suspension.0).micros();
-                self.last_suspension = (now, until);
+            // Suspensions that overlap merge into one.
+            if now >= self.last_suspension.to {
+                self.suspended_before += self.last_suspension.duration().micros();
+                self.last_suspension = TimeRange::new(now, until);
             } else {
-                self.last_suspension.1 = self.last_suspension.1.max(until);
+                self.last_suspension.to = self.last_suspension.to.max(until);
             }
         }
         match Throttle::from_pause(pause, now) {

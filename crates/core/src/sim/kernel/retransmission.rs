@@ -4,7 +4,7 @@
 //! after 0.21, 0.42, 0.85, 1.7, 3.3, 6.8 and 13.4 s. The first attempt is a tail loss probe, which
 //! does not double the timeout.
 
-use crate::sim::id::ProcessId;
+use crate::sim::kernel::network::Hop;
 use crate::sim::kernel::{Connections, FaultKind, FaultSetup, Label, Setup};
 use crate::sim::time::{Duration, Instant};
 
@@ -16,7 +16,7 @@ const ORPHAN_TIMEOUT: Duration = Duration::from_seconds(100);
 /// A period in which one direction of a connection delivers nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Stall {
-    pub(crate) link: (ProcessId, ProcessId),
+    pub(crate) link: Hop,
     /// The first retransmission after the outage, or the time at which the connection is abandoned.
     pub(crate) until: Instant,
     /// Whether the stall ends with a retransmission.
@@ -31,43 +31,28 @@ impl Stall {
     ///
     /// Only faults that have already started count, so that a run's past never depends on later
     /// faults. The explorer relies on this when it resumes from a checkpoint.
-    pub(crate) fn begin(
-        setup: &Setup,
-        link: (ProcessId, ProcessId),
-        label: Label,
-        now: Instant,
-    ) -> Option<Self> {
-        let connections = setup.connections(link.0, link.1)?;
-        let receiver = setup.processes[link.1.index()].hosted_by.unwrap_or(link.1);
-        let outage = |fault: &FaultSetup| {
-            let (duration, shared_timeout) = match &fault.kind {
-                FaultKind::Partition(links) if links.contains(&link) => {
-                    (fault.duration, connections.shared_timeout)
-                }
-                // A crash resets every connection, and each request then tries to open a new one.
-                FaultKind::Crash(process, downtime)
-                    if *process == receiver && connections.servers.contains(process) =>
-                {
-                    (*downtime, None)
-                }
-                _ => return None,
-            };
-            let end = duration.map_or(Instant::MAX, |duration| fault.at + duration);
-            (fault.at <= now && now < end).then_some((end, shared_timeout))
-        };
-        let (reopens_at, shared_timeout) = setup.faults.iter().filter_map(outage).max()?;
+    pub(crate) fn begin(setup: &Setup, link: Hop, label: Label, now: Instant) -> Option<Self> {
+        let connections = setup.connections(link.from, link.to)?;
+        let started = setup.faults.iter().filter(|fault| fault.at <= now);
+        let outages = started.filter_map(|fault| Outage::of(fault, setup, connections, link));
+        let Outage { reopens_at, shared_timeout } =
+            outages.filter(|outage| now < outage.reopens_at).max()?;
+
         let is_notification =
-            connections.servers.contains(&link.0) && connections.notifications.contains(&label);
+            connections.servers.contains(&link.from) && connections.notifications.contains(&label);
         let timeout =
             if is_notification { Connections::KERNEL_TIMEOUT } else { connections.timeout };
         let timeout = shared_timeout.unwrap_or(timeout);
+        // The kernel of a crashed sender keeps retransmitting, but not for as long.
         let is_orphaned = setup.faults.iter().any(|fault| match fault.kind {
-            FaultKind::Crash(process, downtime) if process == link.0 => {
+            FaultKind::Crash(process, downtime) if process == link.from => {
                 fault.at <= now && downtime.is_none_or(|downtime| now < fault.at + downtime)
             }
             _ => false,
         });
         let abandoned_at = now + if is_orphaned { timeout.min(ORPHAN_TIMEOUT) } else { timeout };
+
+        // Waiting as long as has already passed doubles the backoff each time.
         let mut retry_at = now;
         while retry_at < reopens_at.min(abandoned_at) {
             retry_at += retry_at.since(now).clamp(MIN_BACKOFF, MAX_BACKOFF);
@@ -75,5 +60,36 @@ impl Stall {
         let until = retry_at.min(abandoned_at);
         let recovers = retry_at < abandoned_at;
         Some(Self { link, until, recovers, is_shared: shared_timeout.is_some() })
+    }
+}
+
+/// A fault's effect on one link. Outages sort by their end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Outage {
+    reopens_at: Instant,
+    /// The timeout of the connection that all messages share, if it survives the fault.
+    shared_timeout: Option<Duration>,
+}
+
+impl Outage {
+    /// Returns the outage that `fault` causes on `link`, if any.
+    fn of(fault: &FaultSetup, setup: &Setup, connections: &Connections, link: Hop) -> Option<Self> {
+        let receiver = setup.processes[link.to.index()].hosted_by.unwrap_or(link.to);
+        let end_after = |duration: Option<Duration>| {
+            duration.map_or(Instant::MAX, |duration| fault.at + duration)
+        };
+        match &fault.kind {
+            FaultKind::Partition(links) if links.contains(&(link.from, link.to)) => Some(Self {
+                reopens_at: end_after(fault.duration),
+                shared_timeout: connections.shared_timeout,
+            }),
+            // A crash resets every connection, and each request then tries to open a new one.
+            FaultKind::Crash(process, downtime)
+                if *process == receiver && connections.servers.contains(process) =>
+            {
+                Some(Self { reopens_at: end_after(*downtime), shared_timeout: None })
+            }
+            _ => None,
+        }
     }
 }

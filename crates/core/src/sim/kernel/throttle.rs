@@ -4,7 +4,7 @@
 //! over the slices.
 
 use crate::sim::kernel::{PauseSetup, Thread};
-use crate::sim::time::{Duration, Instant};
+use crate::sim::time::{Duration, Instant, TimeRange};
 
 /// Alternates between running for `run` microseconds and stalling for `stall`.
 #[derive(Clone, Copy, Debug)]
@@ -14,6 +14,19 @@ pub(super) struct Throttle {
     run: u64,
     stall: u64,
     scope: Thread,
+}
+
+/// A slice or a stall.
+struct Phase {
+    is_running: bool,
+    until: Instant,
+}
+
+/// The throttles that apply to the worker thread.
+enum WorkerThrottles<'a> {
+    None,
+    One(&'a Throttle),
+    Several,
 }
 
 impl Throttle {
@@ -68,16 +81,16 @@ impl Throttle {
         Some(next.min(self.until))
     }
 
-    /// Returns whether the thread runs at `at`, and the time at which that changes.
-    fn phase(&self, at: Instant) -> (bool, Instant) {
+    /// Returns the slice or stall that contains `at`.
+    fn phase(&self, at: Instant) -> Phase {
         if at >= self.until {
-            return (true, Instant::MAX);
+            return Phase { is_running: true, until: Instant::MAX };
         }
         let elapsed = at.since(self.from).micros();
         let is_running = elapsed % self.period() < self.run;
         let period_start = elapsed / self.period() * self.period();
         let next = period_start + if is_running { self.run } else { self.period() };
-        (is_running, (self.from + Duration::from_micros(next)).min(self.until))
+        Phase { is_running, until: (self.from + Duration::from_micros(next)).min(self.until) }
     }
 }
 
@@ -118,13 +131,14 @@ impl Throttles {
     /// Returns the worker's CPU time in an interval during which no throttle ends.
     pub(super) fn cpu_time(&self, from: Instant, to: Instant) -> Duration {
         match self.for_worker() {
-            (None, _) => to.since(from),
-            (Some(throttle), false) => throttle.cpu_time(from, to),
-            (Some(_), true) => {
-                let slices = self.slices(from).take_while(|(start, _)| *start < to);
-                slices.fold(Duration::ZERO, |cpu_time, (start, end)| {
-                    cpu_time + end.min(to).since(start)
-                })
+            WorkerThrottles::None => to.since(from),
+            WorkerThrottles::One(throttle) => throttle.cpu_time(from, to),
+            WorkerThrottles::Several => {
+                let mut cpu_time = Duration::ZERO;
+                for slice in self.slices(from).take_while(|slice| slice.from < to) {
+                    cpu_time += slice.to.min(to).since(slice.from);
+                }
+                cpu_time
             }
         }
     }
@@ -133,30 +147,32 @@ impl Throttles {
     pub(super) fn finishes_at(&self, now: Instant, remaining: Duration) -> Instant {
         match self.for_worker() {
             _ if remaining == Duration::ZERO => now,
-            (None, _) => now + remaining,
-            (Some(throttle), false) => throttle.finishes_at(now, remaining),
-            (Some(_), true) => {
+            WorkerThrottles::None => now + remaining,
+            WorkerThrottles::One(throttle) => throttle.finishes_at(now, remaining),
+            WorkerThrottles::Several => {
                 let mut remaining = remaining;
-                for (start, end) in self.slices(now) {
-                    let slice = end.since(start);
-                    if remaining <= slice || end == Instant::MAX {
-                        return start + remaining;
+                for slice in self.slices(now) {
+                    if remaining <= slice.duration() || slice.to == Instant::MAX {
+                        return slice.from + remaining;
                     }
-                    remaining = remaining.saturating_sub(slice);
+                    remaining = remaining.saturating_sub(slice.duration());
                 }
                 Instant::MAX
             }
         }
     }
 
-    /// Returns the worker's first throttle, and whether other throttles also apply to the worker.
-    fn for_worker(&self) -> (Option<&Throttle>, bool) {
+    fn for_worker(&self) -> WorkerThrottles<'_> {
         let mut throttles = self.0.iter().filter(|throttle| throttle.applies_to(Thread::Worker));
-        (throttles.next(), throttles.next().is_some())
+        match (throttles.next(), throttles.next()) {
+            (None, _) => WorkerThrottles::None,
+            (Some(only), None) => WorkerThrottles::One(only),
+            (Some(_), Some(_)) => WorkerThrottles::Several,
+        }
     }
 
     /// Returns the intervals in which the worker runs, starting at `from`.
-    fn slices(&self, from: Instant) -> impl Iterator<Item = (Instant, Instant)> {
+    fn slices(&self, from: Instant) -> impl Iterator<Item = TimeRange> {
         let mut at = from;
         std::iter::from_fn(move || {
             loop {
@@ -164,15 +180,18 @@ impl Throttles {
                 let mut end = Instant::MAX;
                 for throttle in self.0.iter().filter(|throttle| throttle.applies_to(Thread::Worker))
                 {
-                    match throttle.phase(at) {
-                        (true, until) => end = end.min(until),
-                        (false, until) => start = start.max(until),
+                    let phase = throttle.phase(at);
+                    if phase.is_running {
+                        end = end.min(phase.until);
+                    } else {
+                        start = start.max(phase.until);
                     }
                 }
                 if start == at {
                     at = end;
-                    return Some((start, end));
+                    return Some(TimeRange::new(start, end));
                 }
+                // Some throttle stalls the worker. Another may stall it when that one ends.
                 at = start;
             }
         })

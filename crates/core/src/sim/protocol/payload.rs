@@ -484,6 +484,12 @@ impl RequestKind {
     }
 }
 
+// The positions of a name's fields in a label. The lowest bit marks a response.
+const CLIENT_SHIFT: u32 = 48;
+const KIND_SHIFT: u32 = 40;
+const NUMBER_SHIFT: u32 = 24;
+const ATTEMPT_SHIFT: u32 = 8;
+
 impl MessageName {
     /// Returns the name of the first attempt of a request.
     pub(crate) const fn new(client: ProcessId, kind: RequestKind, n: u16) -> Self {
@@ -498,26 +504,26 @@ impl MessageName {
     /// Packs the name into a kernel label.
     pub const fn label(self) -> Label {
         Label(
-            (self.client.0 as u64) << 48
-                | (self.kind as u64) << 40
-                | (self.n as u64) << 24
-                | (self.attempt as u64) << 8
+            (self.client.0 as u64) << CLIENT_SHIFT
+                | (self.kind as u64) << KIND_SHIFT
+                | (self.n as u64) << NUMBER_SHIFT
+                | (self.attempt as u64) << ATTEMPT_SHIFT
                 | self.reply as u64,
         )
     }
 
     /// Returns whether `label` has the given kind, without unpacking it.
     pub(crate) const fn has_kind(label: Label, kind: RequestKind) -> bool {
-        label.0 >> 40 & 0xff == kind as u64
+        label.0 >> KIND_SHIFT & 0xff == kind as u64
     }
 
     /// Unpacks a label made by [`MessageName::label`].
     pub const fn from_label(label: Label) -> Self {
         Self {
-            client: ProcessId((label.0 >> 48) as u8),
-            kind: RequestKind::from_code(label.0 >> 40 & 0xff),
-            n: (label.0 >> 24) as u16,
-            attempt: (label.0 >> 8) as u16,
+            client: ProcessId((label.0 >> CLIENT_SHIFT) as u8),
+            kind: RequestKind::from_code(label.0 >> KIND_SHIFT & 0xff),
+            n: (label.0 >> NUMBER_SHIFT) as u16,
+            attempt: (label.0 >> ATTEMPT_SHIFT) as u16,
             reply: label.0 & 1 == 1,
         }
     }

@@ -1,7 +1,7 @@
 //! Sending and delivering messages.
 
 use crate::sim::id::{ProcessId, RecordId};
-use crate::sim::kernel::network::{Message, duplicate_delays};
+use crate::sim::kernel::network::{Hop, Message, duplicate_delays};
 use crate::sim::kernel::queue::{Class, Event, Key};
 use crate::sim::kernel::{
     Kernel, KernelRecordKind, Label, LossCause, Observer, Setup, Thread, Wake,
@@ -24,14 +24,16 @@ impl<P: Copy> Kernel<P> {
         let loss = if delivery.is_dropped {
             Some(LossCause::Dropped)
         } else if self.network.is_partitioned(from, to)
-            || self.network.stall((from, to), self.now).is_some()
+            || self.network.stall(Hop { from, to }, self.now).is_some()
         {
-            let resent_at = self.network.retransmit(setup, (from, to), label, self.now);
+            // TCP turns the outage into a delay, unless it gives up first.
+            let resent_at = self.network.retransmit(setup, Hop { from, to }, label, self.now);
             delivery.delay += resent_at.unwrap_or(self.now).since(self.now);
             resent_at.is_none().then_some(LossCause::Partition)
         } else {
             None
         };
+
         let arrives_at = loss.is_none().then_some(self.now + delivery.delay);
         let is_wanted = observer.wants_message(&payload);
         let kind = || KernelRecordKind::Sent { to, label, payload, arrives_at };
@@ -41,6 +43,7 @@ impl<P: Copy> Kernel<P> {
             self.record_with_cause(to, Some(sent), kind, observer);
             return;
         }
+
         let message = Message {
             sent,
             from,
@@ -70,6 +73,7 @@ impl<P: Copy> Kernel<P> {
         self.queue.push(self.now + delay, Class::Delivery, Event::Deliver { message: index });
     }
 
+    /// Handles the arrival of the message in slot `index`, which may still be lost or retransmitted.
     pub(super) fn deliver<N: Copy, O: Observer<P, N>>(
         &mut self,
         setup: &Setup,
@@ -92,7 +96,7 @@ impl<P: Copy> Kernel<P> {
                 && !self.network.is_partitioned(to, from);
             if !is_refused
                 && let Some(arrives_at) =
-                    self.network.retransmit(setup, (from, to), label, self.now)
+                    self.network.retransmit(setup, Hop { from, to }, label, self.now)
             {
                 self.queue.push(arrives_at, Class::Delivery, Event::Deliver { message: index });
                 return None;

@@ -19,6 +19,9 @@ mod timers;
 /// The maximum number of records in a run.
 const RECORD_LIMIT: u32 = 100_000;
 
+/// The slot under which observers see the alarm: the one after the last timer.
+const ALARM_SLOT: u8 = TIMER_SLOTS as u8;
+
 /// The state of a simulation. Reuses its buffers across runs.
 #[derive(Debug)]
 pub(crate) struct Kernel<P> {
@@ -28,6 +31,7 @@ pub(crate) struct Kernel<P> {
     queue: Queue,
     processes: Vec<Process>,
     network: Network,
+    /// The messages in flight. Events refer to them by index, which keeps the queue small.
     messages: Vec<Message<P>>,
     /// The indexes in `messages` that can be reused.
     free_slots: Vec<u32>,
@@ -77,6 +81,7 @@ impl<P: Copy> Kernel<P> {
         self.free_slots.clear();
         self.cause = None;
         self.current_event = None;
+
         for (index, process) in setup.processes.iter().enumerate() {
             for (step, &(at, _)) in process.clock_steps.iter().enumerate() {
                 let event = Event::ClockStep { process: ProcessId(index as u8), step: step as u16 };
@@ -129,7 +134,11 @@ impl<P: Copy> Kernel<P> {
         for index in &self.free_slots {
             is_free[*index as usize] = true;
         }
-        self.messages.iter().zip(is_free).filter(|(_, is_free)| !is_free).map(|entry| entry.0)
+        self.messages
+            .iter()
+            .zip(is_free)
+            .filter(|(_, is_free)| !is_free)
+            .map(|(message, _)| message)
     }
 
     /// Returns the current readings of a process's clocks.
@@ -158,6 +167,7 @@ impl<P: Copy> Kernel<P> {
         }
     }
 
+    /// Handles one event, and returns the process to wake, if any.
     fn handle<N: Copy, O: Observer<P, N>>(
         &mut self,
         setup: &Setup,
@@ -191,6 +201,7 @@ impl<P: Copy> Kernel<P> {
                 }
                 let when = state.alarm.when;
                 let reached_at = state.reached_at(self.now, when);
+                // The clock has been suspended or set back since the alarm was queued.
                 if reached_at > self.now {
                     self.queue.push(reached_at, Class::Clock, event);
                     return None;
@@ -208,7 +219,7 @@ impl<P: Copy> Kernel<P> {
                 None
             }
             Event::ClockStep { process, step } => {
-                let by = setup.processes[process.index()].clock_steps[step as usize].1;
+                let (_, by) = setup.processes[process.index()].clock_steps[step as usize];
                 Some(self.step_clock(process, by, observer))
             }
             Event::FaultStart { fault } => self.start_fault(setup, fault, observer),
@@ -294,13 +305,13 @@ impl<P: Copy> Kernel<P> {
                 }
                 Effect::SetAlarm { when } => {
                     let due_at = self.set_alarm(process, when);
-                    observer.timer_changed(process, TIMER_SLOTS as u8, Some(due_at));
+                    observer.timer_changed(process, ALARM_SLOT, Some(due_at));
                 }
                 Effect::CancelAlarm => {
                     let alarm = &mut self.processes[process.index()].alarm;
                     alarm.generation += 1;
                     alarm.is_set = false;
-                    observer.timer_changed(process, TIMER_SLOTS as u8, None);
+                    observer.timer_changed(process, ALARM_SLOT, None);
                 }
                 Effect::Step => {
                     let incarnation = self.processes[process.index()].incarnation;
