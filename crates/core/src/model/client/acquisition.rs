@@ -19,7 +19,9 @@ enum QueueEntry {
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Acquisition {
     started_at: Readings,
+    /// Whether a blocking acquire is in progress.
     is_waiting: bool,
+    /// Whether the last attempt was denied or timed out.
     was_denied: bool,
     /// Whether the acquire timeout or the attempt limit has been reached, so that a denial ends the
     /// wait.
@@ -59,7 +61,7 @@ impl Acquisition {
         self.started_at = cx.now;
     }
 
-    /// Starts a blocking acquire.
+    /// Starts a blocking acquire. `timeout` overrides the client's acquire timeout.
     pub(super) fn start_waiting(&mut self, cx: &mut Context<'_>, timeout: Option<Duration>) {
         self.start(cx);
         self.is_waiting = true;
@@ -97,11 +99,15 @@ impl Acquisition {
     /// Remembers that the outcome of `request` is unknown.
     pub(super) fn record_timeout(&mut self, cx: &Context<'_>, request: &mut Request) {
         // With independent nodes, `record_failure` undoes every failed attempt.
-        if cx.settings.fanout == 1 {
-            let previous = self.unanswered.replace(request.name);
-            if self.adopts(cx) && previous.is_none_or(|previous| previous.n != request.name.n) {
-                request.ensure_retry();
-            }
+        if cx.settings.fanout != 1 {
+            return;
+        }
+
+        let previous = self.unanswered.replace(request.name);
+        let is_first_timeout_of_step = previous.is_none_or(|previous| previous.n != request.name.n);
+        if self.adopts(cx) && is_first_timeout_of_step {
+            // Only another attempt can adopt the lock that this one may have created.
+            request.ensure_retry();
         }
     }
 
@@ -117,9 +123,10 @@ impl Acquisition {
 
     /// Returns whether the client takes over the lock record with this version as its own.
     pub(super) fn adopts_record(&self, cx: &Context<'_>, version: Option<Label>) -> bool {
-        self.adopts(cx)
-            && (version.zip(self.unanswered))
-                .is_some_and(|(version, last)| MessageName::is_attempt_up_to(version, last.label()))
+        let Some(version) = version else { return false };
+        let Some(unanswered) = self.unanswered else { return false };
+        // A record's version is the label of the request that wrote it.
+        self.adopts(cx) && MessageName::is_attempt_up_to(version, unanswered.label())
     }
 
     /// Undoes the unanswered attempts, if the client is configured to. The rollback may be lost, so
@@ -205,7 +212,14 @@ fn jitter(cx: &Context<'_>, program: &Program) -> Duration {
     if max == Duration::ZERO {
         return max;
     }
-    let attempt = u64::from(cx.wiring.me.0) << 48 | program.attempt_id();
-    let fraction = splitmix64(scramble_seed(cx.settings.seed) ^ attempt, 0) >> 32;
-    Duration::from_micros(((u128::from(max.micros()) * u128::from(fraction)) >> 32) as u64)
+
+    // `attempt_id` fits in the low 48 bits, so each client and attempt has its own key.
+    let key = u64::from(cx.wiring.me.0) << 48 | program.attempt_id();
+    let random = splitmix64(scramble_seed(cx.settings.seed) ^ key, 0);
+
+    // Scale `max` by a fixed-point fraction in [0, 1), because the simulator uses no floats.
+    const FRACTION_BITS: u32 = 32;
+    let fraction = random >> (u64::BITS - FRACTION_BITS);
+    let micros = (u128::from(max.micros()) * u128::from(fraction)) >> FRACTION_BITS;
+    Duration::from_micros(micros as u64)
 }

@@ -10,34 +10,39 @@ use crate::sim::protocol::{AutoRelease, LossSignal, MessageName, Note, Payload, 
 impl Client {
     /// Handles the deadline timer, which also serves as the timeout of the release.
     pub(super) fn handle_deadline(&mut self, cx: &mut Context<'_>) {
-        let releases = cx.lease().ownership.auto_release == AutoRelease::OnStop
+        let should_release = cx.lease().ownership.auto_release == AutoRelease::OnStop
             && self.lease.is_active()
             && self.lease.auto_release().is_none();
-        let (true, Some(grant), Some(payload)) =
-            (releases, self.lease.grant(), self.lease.release_payload(cx))
-        else {
-            return self.handle_loss(cx, LossSignal::Deadline);
-        };
-        cx.note(Note::AutoReleaseStarted { grant });
-        self.renewal.clear();
-        let name = self.next_auto_release_name(cx);
-        self.send_auto_release(cx, name, payload);
+        if should_release
+            && let Some(grant) = self.lease.grant()
+            && let Some(payload) = self.lease.release_payload(cx)
+        {
+            cx.note(Note::AutoReleaseStarted { grant });
+            self.renewal.clear();
+            let name = self.next_auto_release_name(cx);
+            self.send_auto_release(cx, name, payload);
+        } else {
+            self.handle_loss(cx, LossSignal::Deadline);
+        }
     }
 
     /// Names a release that is not a step. The numbers continue after those of the release steps.
     pub(super) fn next_auto_release_name(&mut self, cx: &Context<'_>) -> MessageName {
         self.auto_release_count = self.auto_release_count.saturating_add(1);
-        let steps = cx.settings.program.iter().filter(|op| op.kind == OpKind::Release);
-        let n = steps.map(|op| op.n).max().unwrap_or(0).saturating_add(self.auto_release_count);
+        let release_steps = cx.settings.program.iter().filter(|op| op.kind == OpKind::Release);
+        let last_step_number = release_steps.map(|op| op.n).max().unwrap_or(0);
+        let n = last_step_number.saturating_add(self.auto_release_count);
         MessageName::new(cx.wiring.me, RequestKind::Release, n)
     }
 
     pub(super) fn handle_auto_release_response(&mut self, cx: &mut Context<'_>, response: Payload) {
+        // If the first request only read the lock record, a second one releases the lock.
         if let Payload::Record(record) = response
             && let Some(payload) = self.lease.record_release_payload(record)
-            && let Some(read) = self.lease.auto_release()
+            && let Some(first_request) = self.lease.auto_release()
         {
-            return self.send_auto_release(cx, MessageName { attempt: 2, ..read }, payload);
+            let name = MessageName { attempt: 2, ..first_request };
+            return self.send_auto_release(cx, name, payload);
         }
         self.end_auto_release(cx);
     }

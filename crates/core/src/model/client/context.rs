@@ -17,13 +17,16 @@ pub(super) mod slot {
     /// The end of work, a wait or a retry delay.
     pub(crate) const STEP: u8 = 0;
     pub(crate) const REQUEST_TIMEOUT: u8 = 1;
+    /// The timeout of a blocking acquire.
     pub(crate) const GIVE_UP: u8 = 2;
     pub(crate) const RENEW: u8 = 3;
     pub(crate) const RENEW_TIMEOUT: u8 = 4;
     pub(crate) const DEADLINE: u8 = 5;
     /// The end of the delay between detecting a loss and stopping.
     pub(crate) const STOP: u8 = 6;
+    /// The end of the time for which the client tolerates silence from the lock service.
     pub(crate) const DOUBT: u8 = 7;
+    /// The end of the time for which the program may work without polling its library.
     pub(crate) const WORK_LIMIT: u8 = 8;
 }
 
@@ -83,8 +86,8 @@ impl<'a> Context<'a> {
 
     /// Returns whether the deadline clock has yet to reach `deadline`. `None` is never reached.
     pub(super) fn is_before(&self, deadline: Option<LocalTime>) -> bool {
-        deadline
-            .is_none_or(|deadline| self.lease().deadline.deadline_clock.read(self.now) < deadline)
+        let now = self.lease().deadline.deadline_clock.read(self.now);
+        deadline.is_none_or(|deadline| now < deadline)
     }
 
     #[inline]

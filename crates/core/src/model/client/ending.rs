@@ -15,6 +15,7 @@ impl Client {
         if self.program.phase() == Phase::Ending(Ending::Shutdown) {
             return;
         }
+
         cx.note(Note::ShutdownStarted);
         if self.program.is_acquiring(cx) {
             self.acquisition.withdraw(cx, &mut self.program);
@@ -30,12 +31,12 @@ impl Client {
 
     /// Starts the final release if one is due, and ends the program once no release is in progress.
     pub(super) fn continue_ending(&mut self, cx: &mut Context<'_>, ending: Ending) {
-        let releases = match ending {
+        let should_release = match ending {
             Ending::Shutdown => cx.settings.releases_at_shutdown,
             Ending::ExitStep => cx.lease().ownership.auto_release == AutoRelease::OnStop,
         };
         // A reentrant lock needs one release for each hold.
-        while releases && self.lease.is_believed() && !self.program.is_busy() {
+        while should_release && self.lease.is_believed() && !self.program.is_busy() {
             let name = self.next_auto_release_name(cx);
             self.program.start_final_release(name);
             self.release(cx);
@@ -43,6 +44,7 @@ impl Client {
         if self.program.is_busy() {
             return;
         }
+
         match ending {
             Ending::ExitStep => self.exit(cx, ExitCause::Step),
             Ending::Shutdown => {

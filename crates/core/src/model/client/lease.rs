@@ -15,23 +15,32 @@ use crate::sim::protocol::{
 };
 use crate::sim::time::LocalTime;
 
+/// The grant and token that the program's reads and writes carry. Empty before the first grant.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Credentials {
+    pub(super) grant: Option<GrantId>,
+    pub(super) token: Option<FencingToken>,
+}
+
 /// The latest grant. It is kept after the client stops believing that it holds the lock, because
 /// later requests still carry the grant's id and token.
 #[derive(Clone, Copy, Debug)]
 struct GrantState {
     grant: GrantId,
     token: Option<FencingToken>,
-    /// The grant and token that the program uses for its reads and writes.
-    credentials: (GrantId, Option<FencingToken>),
+    /// These can belong to an earlier grant; see [`Lease::adopt_from_renewal`].
+    credentials: Credentials,
     /// The end of the lease on the client's deadline clock, or `None` if there is no deadline.
     deadline: Option<LocalTime>,
     /// The deadline that the TTL alone sets, for [`LocalCheck::Ttl`].
     ttl_deadline: Option<LocalTime>,
     /// The time at which the last successful request was sent.
     requested_at: Readings,
+    /// Whether the client believes that it holds the lock.
     is_believed: bool,
     /// Whether the service has confirmed the release.
     is_released: bool,
+    /// The signal from which the client learned that it lost the lease.
     loss: Option<LossSignal>,
     /// The outstanding request of the release that the client sends at its deadline.
     auto_release: Option<MessageName>,
@@ -75,9 +84,8 @@ impl Lease {
     }
 
     /// Returns the grant and token that the program's reads and writes carry.
-    pub(super) fn credentials(&self) -> (Option<GrantId>, Option<FencingToken>) {
-        let (grant, token) = self.latest.map(|latest| latest.credentials).unzip();
-        (grant, token.flatten())
+    pub(super) fn credentials(&self) -> Credentials {
+        self.latest.map(|latest| latest.credentials).unwrap_or_default()
     }
 
     pub(super) fn loss(&self) -> Option<LossSignal> {
@@ -111,12 +119,14 @@ impl Lease {
     }
 
     /// Adds a hold without asking the service, if the client counts holds and already has one.
+    /// Returns whether it did.
     pub(super) fn reenter(&mut self, cx: &mut Context<'_>) -> bool {
         let counts_holds = cx.lease().deadline.local_check == LocalCheck::HoldCount;
-        let Some(latest) = self.latest.as_mut().filter(|latest| counts_holds && latest.is_believed)
-        else {
+        let Some(latest) = &mut self.latest else { return false };
+        if !counts_holds || !latest.is_believed {
             return false;
-        };
+        }
+
         latest.nested_holds = latest.nested_holds.saturating_add(1);
         cx.note(Note::BeliefEnded { grant: latest.grant, reason: BeliefEnd::Replaced });
         cx.note(Note::BeliefStarted { grant: latest.grant, token: latest.token });
@@ -125,8 +135,13 @@ impl Lease {
 
     /// Removes a hold that [`Self::reenter`] added. Returns `false` if there is none.
     pub(super) fn release_nested_hold(&mut self) -> bool {
-        let latest = self.latest.as_mut().filter(|latest| latest.nested_holds > 0);
-        latest.map(|latest| latest.nested_holds -= 1).is_some()
+        match &mut self.latest {
+            Some(latest) if latest.nested_holds > 0 => {
+                latest.nested_holds -= 1;
+                true
+            }
+            _ => false,
+        }
     }
 
     pub(super) fn set_ttl(&mut self, ttl: Ttl) {
@@ -145,11 +160,12 @@ impl Lease {
         if self.loss().is_some() {
             cx.cancel_timer(slot::STOP);
         }
+
         let deadline = deadline(cx, self.negotiated_ttl, sent_at);
         self.latest = Some(GrantState {
             grant,
             token,
-            credentials: (grant, token),
+            credentials: Credentials { grant: Some(grant), token },
             deadline,
             ttl_deadline: ttl_deadline(cx, self.negotiated_ttl, sent_at),
             requested_at: sent_at,
@@ -176,11 +192,15 @@ impl Lease {
     ) {
         let acquires_again =
             cx.lease().renewal.renewal_mode == RenewalMode::Reacquire && !self.uses_record();
-        let previous = self
-            .latest
-            .filter(|latest| !acquires_again || (latest.loss.is_some() && cx.reacquires()));
+        let reacquired_in_background = self.loss().is_some() && cx.reacquires();
+        let keeps_credentials = !acquires_again || reacquired_in_background;
+        let previous = self.latest;
+
         self.adopt(cx, sent_at, grant, token);
-        if let (Some(latest), Some(previous)) = (&mut self.latest, previous) {
+        if keeps_credentials
+            && let Some(previous) = previous
+            && let Some(latest) = &mut self.latest
+        {
             latest.credentials = previous.credentials;
         }
     }
@@ -204,6 +224,7 @@ impl Lease {
             cx.set_timeout(slot::DOUBT, Thread::Any, timeout);
         }
         match cx.lease().deadline.counted_from {
+            // `start_renewal` sets the timer when the next renewal begins.
             CountedFrom::Renewal => cx.cancel_timer(slot::DEADLINE),
             _ => set_deadline_timer(cx, deadline),
         }
@@ -294,6 +315,7 @@ impl Lease {
         });
         self.observed = None;
         self.negotiated_ttl = None;
+
         if let Some(latest) = &mut self.latest {
             latest.is_believed = true;
             latest.auto_release = None;
@@ -314,21 +336,29 @@ impl Lease {
     pub(super) fn renewal_payload(&self, cx: &Context<'_>) -> Option<Payload> {
         let grant = self.grant()?;
         if !self.uses_record() {
-            let identity = cx.identity;
-            let wall = cx.now.wall;
-            let watch = cx.watches_lock();
-            let ttl = cx.lease().ttl;
-            let renewal_mode = cx.lease().renewal.renewal_mode;
-            Some(Payload::Renew { identity, grant, renewal_mode, ttl, watch, wall })
-        } else if self.is_unexpired(cx) {
-            Some(self.record_write_payload(cx, Some(grant)))
-        } else {
-            // A deadline that is earlier than the TTL does not end the renewals.
-            let write = || self.record_write_payload(cx, Some(grant));
-            record_read_payload(cx).or_else(|| self.is_within_ttl(cx).then(write))
+            return Some(Payload::Renew {
+                identity: cx.identity,
+                grant,
+                renewal_mode: cx.lease().renewal.renewal_mode,
+                ttl: cx.lease().ttl,
+                watch: cx.watches_lock(),
+                wall: cx.now.wall,
+            });
         }
+
+        if !self.is_unexpired(cx) {
+            if let Some(read) = record_read_payload(cx) {
+                return Some(read);
+            }
+            // A deadline that is earlier than the TTL does not end the renewals.
+            if !self.is_within_ttl(cx) {
+                return None;
+            }
+        }
+        Some(self.record_write_payload(cx, Some(grant)))
     }
 
+    /// Returns whether less than one TTL has passed since the last successful request was sent.
     fn is_within_ttl(&self, cx: &Context<'_>) -> bool {
         let ttl = cx.lease().ttl.duration();
         let clock = cx.lease().deadline.deadline_clock;
@@ -353,6 +383,7 @@ impl Lease {
         let since = unchanged.map_or(cx.now, |observed| observed.since);
         let is_own = record.identity == Some(cx.identity);
         self.observed = Some(ObservedRecord { version: record.version, since, is_own });
+
         let ttl = match cx.lease().ownership.takeover_ttl {
             TakeoverTtl::Own => cx.lease().ttl,
             TakeoverTtl::Record => record.ttl,
@@ -379,11 +410,13 @@ impl Lease {
         cx: &Context<'_>,
         renews: Option<GrantId>,
     ) -> Payload {
-        let identity = cx.identity;
-        let ttl = cx.lease().ttl;
-        let replaces = self.observed.and_then(|observed| observed.version);
-        let is_expired = !self.is_unexpired(cx);
-        Payload::WriteRecord(RecordWrite { identity, replaces, renews, is_expired, ttl })
+        Payload::WriteRecord(RecordWrite {
+            identity: cx.identity,
+            replaces: self.observed.and_then(|observed| observed.version),
+            renews,
+            is_expired: !self.is_unexpired(cx),
+            ttl: cx.lease().ttl,
+        })
     }
 
     /// Returns the first request of a release, or `None` if there is no grant.
@@ -414,7 +447,12 @@ impl Lease {
     /// Returns the second request of a release with [`ReleaseChecks::Cached`], after the first one
     /// read `record`. Returns `None` if there is nothing to release.
     pub(super) fn record_release_payload(&self, record: LockRecord) -> Option<Payload> {
-        let identity = record.identity.filter(|_| self.observed.is_some_and(|last| last.is_own))?;
+        let last_saw_itself = self.observed.is_some_and(|observed| observed.is_own);
+        if !last_saw_itself {
+            return None;
+        }
+        // The release names whoever holds the lock now, which may no longer be this client.
+        let identity = record.identity?;
         Some(Payload::Release { identity, grant: self.grant()?, checks: ReleaseChecks::Cached })
     }
 }
@@ -424,11 +462,17 @@ pub(super) fn record_read_payload(cx: &Context<'_>) -> Option<Payload> {
     (cx.lease().renewal.renewal_mode == RenewalMode::Owner).then(|| read_payload(cx))
 }
 
+/// Returns a request to read the lock record. A service that only stores a record responds to
+/// `Acquire` with that record.
 fn read_payload(cx: &Context<'_>) -> Payload {
-    let identity = cx.identity;
-    let ttl = cx.lease().ttl;
-    let wall = cx.now.wall;
-    Payload::Acquire { identity, ttl, watch: false, waits: false, adopts: false, wall }
+    Payload::Acquire {
+        identity: cx.identity,
+        ttl: cx.lease().ttl,
+        watch: false,
+        waits: false,
+        adopts: false,
+        wall: cx.now.wall,
+    }
 }
 
 /// Returns the time at which the client thinks that it made the request that `response` confirms.
@@ -443,21 +487,35 @@ pub(super) fn presumed_start(cx: &Context<'_>, sent_at: Readings, response: Payl
 }
 
 /// Returns the deadline of a lease that was requested at `sent_at` and is confirmed now.
-pub(super) fn deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent_at: Readings) -> Option<LocalTime> {
+pub(super) fn deadline(
+    cx: &Context<'_>,
+    negotiated_ttl: Option<Ttl>,
+    sent_at: Readings,
+) -> Option<LocalTime> {
     let settings = &cx.lease().deadline;
     // A limit that counts from the next renewal is applied by `Lease::start_renewal`.
-    let limit = settings.renew_deadline.filter(|_| settings.counted_from != CountedFrom::Renewal);
-    let limit = limit.map(|limit| lease_start(cx, sent_at) + limit);
-    ttl_deadline(cx, ttl, sent_at).into_iter().chain(limit).min()
+    let renew_deadline = settings
+        .renew_deadline
+        .filter(|_| settings.counted_from != CountedFrom::Renewal)
+        .map(|limit| lease_start(cx, sent_at) + limit);
+    [ttl_deadline(cx, negotiated_ttl, sent_at), renew_deadline].into_iter().flatten().min()
 }
 
 /// Like [`deadline`], but ignores `renew_deadline`.
-fn ttl_deadline(cx: &Context<'_>, ttl: Option<Ttl>, sent_at: Readings) -> Option<LocalTime> {
+fn ttl_deadline(
+    cx: &Context<'_>,
+    negotiated_ttl: Option<Ttl>,
+    sent_at: Readings,
+) -> Option<LocalTime> {
     let settings = &cx.lease().deadline;
-    let ttl = ttl.unwrap_or(cx.lease().ttl).duration()?.saturating_sub(settings.safety_margin);
-    Some(lease_start(cx, sent_at) + (ttl + settings.grace_period?))
+    let ttl = negotiated_ttl.unwrap_or(cx.lease().ttl).duration()?;
+    // Without a limit on the grace period, there is no deadline.
+    let grace_period = settings.grace_period?;
+    let validity = ttl.saturating_sub(settings.safety_margin) + grace_period;
+    Some(lease_start(cx, sent_at) + validity)
 }
 
+/// Returns the reading of the deadline clock from which the client counts its lease.
 fn lease_start(cx: &Context<'_>, sent_at: Readings) -> LocalTime {
     let settings = &cx.lease().deadline;
     settings.deadline_clock.read(match settings.counted_from {

@@ -52,6 +52,7 @@ pub(crate) struct Client {
     restart_count: u16,
     /// The number of messages sent outside of steps and renewals.
     event_count: u16,
+    /// The number of releases that were not steps of the program.
     auto_release_count: u16,
 }
 
@@ -94,6 +95,7 @@ impl Client {
         let identity = IdentityId { incarnation, ..settings.identity };
         let cx = &mut Context { settings, wiring, now, identity, out };
         let was_alive = self.program.is_alive();
+
         match wake {
             Wake::Step { scheduled_at } => self.step(cx, scheduled_at),
             Wake::Message { label, payload, .. } => {
@@ -108,6 +110,7 @@ impl Client {
             Wake::Restarted => self.recover(cx),
             Wake::Alarm | Wake::ClockStepped | Wake::Fault { .. } => {}
         }
+
         self.unblock_release(cx);
         if let Phase::Ending(ending) = self.program.phase() {
             self.continue_ending(cx, ending);
@@ -123,9 +126,13 @@ impl Client {
 
     /// Sends the lock service a message that belongs to no step and expects no response.
     fn send_event(&mut self, cx: &mut Context<'_>, thread: Thread, payload: Payload) {
-        self.event_count = self.event_count.saturating_add(1);
-        let name = MessageName::new(cx.wiring.me, RequestKind::Event, self.event_count);
+        let name = self.next_event_name(cx);
         cx.send(cx.wiring.service, thread, name, payload);
+    }
+
+    fn next_event_name(&mut self, cx: &Context<'_>) -> MessageName {
+        self.event_count = self.event_count.saturating_add(1);
+        MessageName::new(cx.wiring.me, RequestKind::Event, self.event_count)
     }
 
     /// Returns whether the client will take no more steps, unless a fault restarts it.
@@ -139,8 +146,10 @@ impl Client {
 
     /// Returns the operations that the client may still run, unless a fault restarts it.
     pub(crate) fn remaining_ops<'a>(&self, settings: &'a ClientSettings) -> &'a [Op] {
+        if self.is_finished(settings) {
+            return &[];
+        }
         match settings.lease.loss.on_loss {
-            _ if self.is_finished(settings) => &[],
             OnLoss::Restart => &settings.program,
             OnLoss::Ignore | OnLoss::Stop => &settings.program[self.program.position()..],
         }
@@ -162,16 +171,10 @@ impl Client {
     fn handle_timer(&mut self, cx: &mut Context<'_>, slot: u8) {
         match slot {
             slot::STEP => self.resume_step(cx),
+            // If the votes received so far decide the request, it completes instead of timing out.
             slot::REQUEST_TIMEOUT | slot::RENEW_TIMEOUT if self.close_vote(cx, slot) => {}
             slot::REQUEST_TIMEOUT => self.handle_request_timer(cx),
-            slot::GIVE_UP => match self.program.op(cx) {
-                Some(OpKind::Acquire { give_up_after: None, .. })
-                    if !self.acquisition.is_queued() =>
-                {
-                    self.acquisition.allow_one_more_attempt();
-                }
-                _ => self.give_up(cx),
-            },
+            slot::GIVE_UP => self.handle_acquire_timeout(cx),
             slot::RENEW => self.renew(cx),
             slot::RENEW_TIMEOUT => {
                 self.renewal.handle_timer(cx, self.renewal_payload(cx), &self.program)
@@ -185,6 +188,18 @@ impl Client {
             }
             slot::DOUBT => self.handle_doubt(cx, LossSignal::Silence),
             _ => {}
+        }
+    }
+
+    /// Handles the timeout of a blocking acquire. A step's own `give_up_after` ends the wait
+    /// immediately. The library's timeout first lets a client that is not queued finish an attempt.
+    fn handle_acquire_timeout(&mut self, cx: &mut Context<'_>) {
+        let is_library_timeout =
+            matches!(self.program.op(cx), Some(OpKind::Acquire { give_up_after: None, .. }));
+        if is_library_timeout && !self.acquisition.is_queued() {
+            self.acquisition.allow_one_more_attempt();
+        } else {
+            self.give_up(cx);
         }
     }
 
@@ -208,17 +223,13 @@ impl Client {
     /// Returns the request that keeps the queue entry or lease alive, if there is either.
     fn renewal_payload(&self, cx: &Context<'_>) -> Option<Payload> {
         if self.renewal.is_reacquiring() {
-            let identity = cx.identity;
-            let ttl = cx.lease().ttl;
-            let wall = cx.now.wall;
-            let watch = cx.watches_lock();
             return Some(Payload::Acquire {
-                identity,
-                ttl,
-                watch,
+                identity: cx.identity,
+                ttl: cx.lease().ttl,
+                watch: cx.watches_lock(),
                 waits: true,
                 adopts: false,
-                wall,
+                wall: cx.now.wall,
             });
         }
         if self.acquisition.is_queued() || self.renews_session_only(cx) {
@@ -243,11 +254,13 @@ impl Client {
         }
     }
 
+    /// Records that the lease is lost, and reacts as the client's `on_loss` setting says.
     fn handle_loss(&mut self, cx: &mut Context<'_>, signal: LossSignal) {
         let is_new = self.lease.mark_lost(cx, signal);
         if !is_new || !matches!(self.program.phase(), Phase::Running | Phase::Idle) {
             return;
         }
+
         // The library does not see the responses from which the program itself infers a loss.
         let is_seen_by_library = !matches!(
             signal,
@@ -258,8 +271,10 @@ impl Client {
             && self.lease.is_believed()
             && !self.program.is_acquiring(cx)
         {
-            self.renewal.start_reacquiring(cx, &self.program, signal == LossSignal::Disconnected);
+            let is_refused = signal == LossSignal::Disconnected;
+            self.renewal.start_reacquiring(cx, &self.program, is_refused);
         }
+
         let loss = &cx.lease().loss;
         match loss.on_loss {
             OnLoss::Ignore => {}
@@ -326,7 +341,7 @@ impl Client {
         self.renewal.clear();
     }
 
-    /// Starts over after a crash or a shutdown. Message counters continue, so that names stay unique.
+    /// Starts over after a crash or a shutdown. Message counters continue, to keep names unique.
     fn recover(&mut self, cx: &mut Context<'_>) {
         self.restart_count = self.restart_count.saturating_add(1);
         self.program.recover();

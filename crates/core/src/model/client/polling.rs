@@ -23,43 +23,57 @@ pub(super) struct Polling {
 }
 
 impl Client {
-    /// Polls if the next step waits, and otherwise starts the timer. Returns `false` if the step
-    /// must not start, because the poll revealed a loss that stops or restarts the program.
+    /// Polls if the next step waits, and otherwise starts the work limit's timer. Returns `false`
+    /// if the step must not start, because the poll revealed a loss that stops or restarts the
+    /// program.
     pub(super) fn poll(&mut self, cx: &mut Context<'_>) -> bool {
         if self.program.op(cx).is_some_and(|op| !op.polls()) {
-            if let Some(limit) = cx.lease().renewal.work_limit
-                && !mem::replace(&mut self.polling.is_working, true)
-            {
-                cx.set_timeout(slot::WORK_LIMIT, Thread::Renewer, limit);
-            }
+            self.start_work_timer(cx);
             return true;
         }
+
         let Polling { is_working, exceeded, revoked, membership } = mem::take(&mut self.polling);
         if is_working {
             cx.cancel_timer(slot::WORK_LIMIT);
         }
-        let ended =
+
+        // An event about any grant but the current one is out of date.
+        let ended_grant =
             exceeded.or(revoked).filter(|grant| self.lease.believed_grant() == Some(*grant));
-        if ended.is_some() || membership != Membership::Original {
+        if ended_grant.is_some() || membership != Membership::Original {
             self.polling.membership = Membership::Rejoined;
         }
-        let Some(grant) = ended else { return true };
+        let Some(grant) = ended_grant else { return true };
+
+        // `exceed_work_limit` has already given up a grant that exceeded the limit.
         if exceeded.is_none() {
             self.give_up_grant(cx, Thread::Worker, Payload::Revoked { grant });
         }
         if self.lease.loss().is_some() {
+            // The client has already detected this loss.
             return true;
         }
+
         let signal = if exceeded.is_some() { LossSignal::WorkLimit } else { LossSignal::Revoked };
         self.handle_reported_loss(cx, signal);
         let restarts = self.lease.loss().is_some() && cx.lease().loss.on_loss == OnLoss::Restart;
         self.program.phase() == Phase::Running && !restarts
     }
 
+    /// Starts the timer for the work limit, unless it has been running since an earlier step.
+    fn start_work_timer(&mut self, cx: &mut Context<'_>) {
+        if let Some(limit) = cx.lease().renewal.work_limit
+            && !self.polling.is_working
+        {
+            self.polling.is_working = true;
+            cx.set_timeout(slot::WORK_LIMIT, Thread::Renewer, limit);
+        }
+    }
+
     /// Returns whether the program is in a step that polls, or has ended without exiting.
     fn is_polling(&self, cx: &Context<'_>) -> bool {
         self.program.phase() == Phase::Idle
-            || self.program.is_busy() && self.program.op(cx).is_some_and(OpKind::polls)
+            || (self.program.is_busy() && self.program.op(cx).is_some_and(OpKind::polls))
     }
 
     /// Gives up `grant` at the next poll.

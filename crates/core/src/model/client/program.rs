@@ -14,6 +14,7 @@ use crate::sim::time::{Duration, Instant, LocalTime};
 /// The maximum nesting depth of periodic repeats.
 pub(crate) const MAX_REPEAT_DEPTH: usize = 8;
 
+/// The stage that a program has reached.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Phase {
     #[default]
@@ -52,7 +53,9 @@ pub(super) struct Program {
     phase: Phase,
     /// The index of the current step, or of the next one if none is in progress.
     pc: u16,
+    /// The index of the step that completed last.
     last_completed: Option<u16>,
+    /// Whether a step is in progress.
     is_busy: bool,
     restarts_after_step: bool,
     request: Option<Request>,
@@ -62,9 +65,11 @@ pub(super) struct Program {
     next_pinned_pause: u16,
     /// The number of attempts so far, by step.
     attempts: Vec<u16>,
+    /// The versions seen so far, by resource.
     versions: Vec<Versions>,
     /// The token fetched for [`TokenChoice::Reread`].
     fetched_token: Option<FencingToken>,
+    /// The monotonic time at which each periodic repeat started, by nesting depth.
     repeat_starts: [LocalTime; MAX_REPEAT_DEPTH],
 }
 
@@ -84,14 +89,17 @@ clone_in_place!(Program {
 });
 
 impl Program {
+    /// Resets the program for a new run, keeping its buffers.
     pub(super) fn reset(&mut self, settings: &ClientSettings, resource_count: usize) {
         let mut attempts = take(&mut self.attempts);
-        let mut versions = take(&mut self.versions);
         attempts.clear();
         attempts.resize(settings.program.len(), 0);
+
+        let mut versions = take(&mut self.versions);
         versions.clear();
         // The extra entry is for the Raft register.
         versions.resize(resource_count + 1, Versions::default());
+
         *self = Self { attempts, versions, ..Self::default() };
     }
 
@@ -132,16 +140,18 @@ impl Program {
         if self.phase != Phase::Running || self.is_busy {
             return false;
         }
+
         let mut is_paused = false;
-        while let Some(&(after, pause)) =
+        while let Some(&(after_step, pause)) =
             cx.settings.pinned_pauses.get(usize::from(self.next_pinned_pause))
-            && Some(after) == self.last_completed
+            && Some(after_step) == self.last_completed
         {
             cx.out.push(Effect::StartPause { pause });
             self.next_pinned_pause += 1;
             is_paused = true;
         }
         if is_paused {
+            // Try again once the pause is over.
             cx.out.push(Effect::Step);
         }
         !is_paused
@@ -228,6 +238,7 @@ impl Program {
     /// Makes a release the current step. Its first message is called `name`.
     pub(super) fn start_final_release(&mut self, name: MessageName) {
         self.is_busy = true;
+        // `next_message_name` increments the attempt before it uses the name.
         self.final_release = Some(MessageName { attempt: 0, ..name });
     }
 
@@ -348,6 +359,7 @@ impl Program {
 
     /// Returns a number that identifies the current step and attempt.
     pub(super) fn attempt_id(&self) -> u64 {
+        // The step and the attempt occupy separate bits. The layout determines the retry jitter.
         u64::from(self.pc) << 24 | u64::from(self.attempts[usize::from(self.pc)])
     }
 

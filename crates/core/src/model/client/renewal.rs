@@ -20,6 +20,7 @@ pub(super) struct Renewal {
     last_response: LocalTime,
     /// The time of the next renewal, if the worker sends it.
     worker_due_at: Option<LocalTime>,
+    /// The number of renewals sent, not counting retries.
     sent_count: u16,
     reacquisition: Option<Reacquisition>,
 }
@@ -67,24 +68,21 @@ impl Renewal {
 
     /// Schedules a request one retry interval from now.
     pub(super) fn schedule_retry(&mut self, cx: &mut Context<'_>, program: &Program) {
-        self.schedule(
-            cx,
-            program,
-            cx.now.monotonic + cx.lease().retry.retry_every.max(MIN_INTERVAL),
-        );
+        let interval = cx.lease().retry.retry_every.max(MIN_INTERVAL);
+        self.schedule(cx, program, cx.now.monotonic + interval);
     }
 
     /// Returns the delay between an unanswered request and the next one, if the client has one.
     fn resend_interval(&self, cx: &Context<'_>) -> Option<Duration> {
         let retry = &cx.lease().retry;
         let is_refused = self.reacquisition.is_some_and(|state| state.is_refused);
-        is_refused.then_some(retry.retry_every).or(retry.renewal_timeout)
+        if is_refused { Some(retry.retry_every) } else { retry.renewal_timeout }
     }
 
     /// Stops renewing, unless the client is configured to continue past `milestone`.
     pub(super) fn stop_at(&mut self, cx: &mut Context<'_>, milestone: RenewsUntil) {
-        if self.is_active && !self.is_reacquiring() && cx.lease().renewal.renews_until <= milestone
-        {
+        let continues = cx.lease().renewal.renews_until > milestone;
+        if self.is_active && !self.is_reacquiring() && !continues {
             self.clear();
             cx.cancel_timer(slot::RENEW);
             cx.cancel_timer(slot::RENEW_TIMEOUT);
@@ -119,6 +117,7 @@ impl Renewal {
         if renewal_thread(cx) == Thread::Worker {
             self.worker_due_at = Some(due_at);
             if program.phase() == Phase::Running {
+                // The worker checks `is_due` before each step, so it needs no timer.
                 return;
             }
         }
@@ -133,11 +132,8 @@ impl Renewal {
     /// Sets a timer for the worker's next renewal, since there are no steps left to trigger it.
     pub(super) fn handle_idle(&self, cx: &mut Context<'_>) {
         if let Some(due_at) = self.worker_due_at {
-            cx.set_timer(
-                slot::RENEW,
-                Thread::Worker,
-                When::Monotonic(due_at.max(cx.now.monotonic)),
-            );
+            let when = When::Monotonic(due_at.max(cx.now.monotonic));
+            cx.set_timer(slot::RENEW, Thread::Worker, when);
         }
     }
 
@@ -152,11 +148,13 @@ impl Renewal {
             return;
         }
         let Some(payload) = payload else { return self.clear() };
+
         self.worker_due_at = None;
         match &mut self.reacquisition {
             Some(reacquisition) => reacquisition.has_requested = true,
             None => lease.start_renewal(cx),
         }
+
         self.sent_count = self.sent_count.saturating_add(1);
         let name = MessageName::new(cx.wiring.me, RequestKind::Renew, self.sent_count);
         self.send(cx, Request::new(cx, name), payload);
@@ -242,12 +240,13 @@ impl Renewal {
         program: &Program,
     ) {
         let Some(mut request) = self.request else { return };
-        if !request.end_backoff(cx) {
-            self.handle_error(cx, RequestError::TimedOut, payload, program);
-        } else if let Some(payload) = payload {
-            self.resend(cx, request, payload);
-        } else {
-            self.clear();
+        let was_backing_off = request.end_backoff(cx);
+        if !was_backing_off {
+            return self.handle_error(cx, RequestError::TimedOut, payload, program);
+        }
+        match payload {
+            Some(payload) => self.resend(cx, request, payload),
+            None => self.clear(),
         }
     }
 
@@ -260,8 +259,6 @@ impl Renewal {
         program: &Program,
     ) {
         let Some(mut request) = self.request.take() else { return };
-        let retry = &cx.lease().retry;
-        let now = cx.now.monotonic;
         if let Some(backoff) = request.take_retry(cx, error)
             && payload.is_some()
         {
@@ -271,7 +268,11 @@ impl Renewal {
                 _ => cx.set_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx), backoff),
             };
         }
+
+        // This renewal has failed. Schedule a new one, unless the service has been silent too long.
         self.unanswered = Some(request);
+        let retry = &cx.lease().retry;
+        let now = cx.now.monotonic;
         if retry.renewal_window.is_some_and(|window| self.last_response + window < now) {
             return self.clear();
         }

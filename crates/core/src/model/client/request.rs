@@ -19,7 +19,9 @@ pub(super) struct Request {
     pub(super) sent_at: Readings,
     /// The number of responses still expected. Exceeds 1 only for a request to several resources.
     pub(super) responses_left: u8,
+    /// The number of retries left after timeouts.
     retries_left: u16,
+    /// The number of retries left after refused connections.
     reconnects_left: u16,
     /// Whether the last attempt has failed, and the next one is waiting for its backoff to end.
     is_backing_off: bool,
@@ -73,8 +75,13 @@ impl Request {
             RequestError::TimedOut => &mut self.retries_left,
             RequestError::ConnectionRefused => &mut self.reconnects_left,
         };
-        cx.note(Note::RequestFailed { request: self.name, error, is_final: *left == 0 });
-        *left = left.checked_sub(1)?;
+        let is_final = *left == 0;
+        cx.note(Note::RequestFailed { request: self.name, error, is_final });
+        if is_final {
+            return None;
+        }
+
+        *left -= 1;
         self.is_backing_off = true;
         Some(cx.lease().retry.retry_backoff)
     }
@@ -107,8 +114,10 @@ impl Request {
             }
             _ => return Some(response),
         }
-        let is_complete = votes.yes_count + votes.no_count >= node_count;
-        self.outcome(cx).filter(|_| is_complete || cx.lease().retry.waits_for == WaitsFor::Quorum)
+
+        let has_all_votes = votes.yes_count + votes.no_count >= node_count;
+        let may_decide = has_all_votes || cx.lease().retry.waits_for == WaitsFor::Quorum;
+        if may_decide { self.outcome(cx) } else { None }
     }
 
     /// Stops waiting for silent nodes. Returns the combined response if the votes so far decide it.
@@ -123,18 +132,26 @@ impl Request {
         let node_count = cx.settings.fanout;
         let votes = &self.votes;
         let quorum = node_count / 2 + 1;
-        if let Some(grant) = votes.grant.filter(|_| votes.yes_count >= quorum) {
+        if votes.yes_count >= quorum
+            && let Some(grant) = votes.grant
+        {
             return Some(match self.name.kind {
                 RequestKind::Acquire if cx.is_before(deadline(cx, None, self.sent_at)) => {
                     Payload::Granted { grant, token: None, stamped_at: None }
                 }
+                // Collecting the votes took up the whole lease.
                 RequestKind::Acquire => Payload::Denied { reason: DenialReason::Expired },
                 RequestKind::Renew => Payload::Renewed { grant, stamped_at: None },
                 RequestKind::Check => Payload::CheckResponse { holds: true },
                 _ => Payload::Released { grant },
             });
         }
-        let reason = votes.denial.filter(|_| votes.no_count > node_count - quorum)?;
+
+        let is_quorum_possible = votes.no_count <= node_count - quorum;
+        if is_quorum_possible {
+            return None;
+        }
+        let reason = votes.denial?;
         Some(match self.name.kind {
             RequestKind::Check => Payload::CheckResponse { holds: false },
             _ => Payload::Denied { reason },

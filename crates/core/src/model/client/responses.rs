@@ -12,7 +12,15 @@ use crate::sim::protocol::{
     Payload, Reason, RenewsUntil, RequestKind,
 };
 
+/// The result of a step that sent a request.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum StepResult {
+    Succeeded,
+    Failed,
+}
+
 impl Client {
+    /// Handles a notification, or passes a response on to the request that it answers.
     pub(super) fn handle_message(
         &mut self,
         cx: &mut Context<'_>,
@@ -50,6 +58,7 @@ impl Client {
             _ if self.lease.auto_release().is_some_and(|request| request.response() == name) => {
                 self.handle_auto_release_response(cx, payload)
             }
+            // The response is too late. The deadline timer is about to report the loss.
             _ if name.kind == RequestKind::Renew && self.lease.is_renewal_overdue(cx) => {}
             _ => self.route_response(cx, name, payload),
         }
@@ -57,17 +66,15 @@ impl Client {
 
     /// Commits the transaction that sent `response`, or rolls it back if its request was abandoned.
     fn commit(&mut self, cx: &mut Context<'_>, response: MessageName) {
-        let attempt = MessageName { reply: false, ..response };
-        match self.program.request().copied().filter(|request| request.is_answered_by(response)) {
-            Some(mut request) => {
-                request.name = self.program.next_message_name(cx, RequestKind::Acquire);
-                self.program.send(cx, cx.wiring.service, request, Payload::Commit);
-            }
-            None => {
-                self.event_count = self.event_count.saturating_add(1);
-                let name = MessageName::new(cx.wiring.me, RequestKind::Event, self.event_count);
-                roll_back(cx, name, attempt);
-            }
+        if let Some(mut request) = self.program.request().copied()
+            && request.is_answered_by(response)
+        {
+            request.name = self.program.next_message_name(cx, RequestKind::Acquire);
+            self.program.send(cx, cx.wiring.service, request, Payload::Commit);
+        } else {
+            let attempt = MessageName { reply: false, ..response };
+            let name = self.next_event_name(cx);
+            roll_back(cx, name, attempt);
         }
     }
 
@@ -76,42 +83,55 @@ impl Client {
         if let Some(request) = self.renewal.request_for(cx, name) {
             let Some(response) = request.tally(cx, response) else { return };
             let request = *request;
-            self.renewal.complete(cx);
-            if self.renewal.is_reacquiring() {
-                self.handle_reacquire_response(cx, request, response);
-            } else if self.acquisition.is_queued() {
-                self.handle_queue_response(cx, request, response);
-            } else if self.renews_session_only(cx) {
-                self.renewal.schedule_next(cx, &self.program);
-            } else {
-                self.handle_renewal_response(cx, request, response);
-            }
+            self.route_renewal_response(cx, request, response);
         } else if let Some(request) = self.program.request()
             && request.is_answered_by(name)
         {
-            match request.tally(cx, response) {
-                Some(Payload::Queued) => {
-                    // The request stays open until it is granted, without a timeout.
-                    cx.cancel_timer(slot::REQUEST_TIMEOUT);
-                    if !self.acquisition.is_queued() {
-                        self.renewal.start(cx, &self.program);
-                    }
-                    self.acquisition.enqueue();
-                    if self.acquisition.is_last_attempt() {
-                        self.give_up(cx);
-                    }
-                }
-                Some(Payload::Redirect { node }) => {
+            let Some(response) = request.tally(cx, response) else { return };
+            match response {
+                Payload::Queued => self.handle_queued(cx),
+                Payload::Redirect { node } => {
                     let request = *request;
                     self.resend(cx, request, Some(node));
                 }
-                Some(_) if request.responses_left > 1 => request.responses_left -= 1,
-                Some(response) => {
+                _ if request.responses_left > 1 => request.responses_left -= 1,
+                _ => {
                     let request = *request;
                     self.handle_response(cx, request, response);
                 }
-                None => {}
             }
+        }
+    }
+
+    /// Handles a response to the renewal loop, according to what the loop is keeping alive.
+    fn route_renewal_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: Request,
+        response: Payload,
+    ) {
+        self.renewal.complete(cx);
+        if self.renewal.is_reacquiring() {
+            self.handle_reacquire_response(cx, request, response);
+        } else if self.acquisition.is_queued() {
+            self.handle_queue_response(cx, request, response);
+        } else if self.renews_session_only(cx) {
+            self.renewal.schedule_next(cx, &self.program);
+        } else {
+            self.handle_renewal_response(cx, request, response);
+        }
+    }
+
+    /// Handles the news that the current step's lock request is in the service's queue.
+    fn handle_queued(&mut self, cx: &mut Context<'_>) {
+        // The request stays open until it is granted, without a timeout.
+        cx.cancel_timer(slot::REQUEST_TIMEOUT);
+        if !self.acquisition.is_queued() {
+            self.renewal.start(cx, &self.program);
+        }
+        self.acquisition.enqueue();
+        if self.acquisition.is_last_attempt() {
+            self.give_up(cx);
         }
     }
 
@@ -131,6 +151,7 @@ impl Client {
     fn handle_response(&mut self, cx: &mut Context<'_>, request: Request, response: Payload) {
         cx.cancel_timer(slot::REQUEST_TIMEOUT);
         match response {
+            // The release has read the lock record, and now clears it.
             Payload::Record(record)
                 if request.name.kind == RequestKind::Release
                     && let Some(payload) = self.lease.record_release_payload(record) =>
@@ -138,6 +159,7 @@ impl Client {
                 let name = self.program.next_message_name(cx, RequestKind::Release);
                 self.program.send(cx, cx.wiring.service, Request::new(cx, name), payload);
             }
+            // The lock request has read a record that the client may overwrite.
             Payload::Record(record)
                 if request.name.kind == RequestKind::Acquire
                     && (self.lease.observe(cx, &request, record)
@@ -148,8 +170,8 @@ impl Client {
                 self.program.send(cx, cx.wiring.service, Request::new(cx, name), payload);
             }
             Payload::Granted { grant, token, .. } | Payload::StillHeld { grant, token } => {
-                let start =
-                    presumed_start(cx, self.acquisition.requested_at(cx, &request), response);
+                let requested_at = self.acquisition.requested_at(cx, &request);
+                let start = presumed_start(cx, requested_at, response);
                 self.handle_grant(cx, &request, start, grant, token)
             }
             Payload::CheckResponse { holds } => {
@@ -157,7 +179,8 @@ impl Client {
                 if !holds {
                     self.handle_reported_loss(cx, LossSignal::CheckFailed);
                 }
-                self.finish_step(cx, holds);
+                let result = if holds { StepResult::Succeeded } else { StepResult::Failed };
+                self.finish_step(cx, result);
             }
             Payload::LatestToken { token } => {
                 self.program.store_token(token);
@@ -171,7 +194,7 @@ impl Client {
             Payload::ReadResponse { rejection: None, version }
             | Payload::WriteResponse { outcome: Outcome::Accepted, version, .. } => {
                 self.program.store_version(cx, version);
-                self.finish_step(cx, true);
+                self.finish_step(cx, StepResult::Succeeded);
             }
             Payload::ReadResponse { rejection: reason, .. }
             | Payload::WriteResponse { reason, .. } => {
@@ -180,7 +203,10 @@ impl Client {
                 {
                     self.handle_reported_loss(cx, LossSignal::WriteRejected);
                 }
-                self.finish_step(cx, reason.is_none());
+                // A deduplicated write has no reason for rejection, and counts as a success.
+                let result =
+                    if reason.is_none() { StepResult::Succeeded } else { StepResult::Failed };
+                self.finish_step(cx, result);
             }
             Payload::FencedOut { .. } => self.program.complete_step(cx),
             _ => self.handle_negative_response(cx, request, response),
@@ -226,7 +252,7 @@ impl Client {
             _ if request.name.kind == RequestKind::Release => {
                 self.renewal.stop_at(cx, RenewsUntil::Exit);
                 self.handle_reported_loss(cx, LossSignal::ReleaseDenied);
-                self.finish_step(cx, false);
+                self.finish_step(cx, StepResult::Failed);
             }
             _ => self.handle_denial(cx, request),
         }
@@ -245,6 +271,7 @@ impl Client {
         self.acquisition.record_success();
         self.polling.membership = Membership::Original;
         self.lease.observe_write(cx, request);
+
         let is_regained = self.lease.has_lost(grant);
         self.lease.adopt(cx, start, grant, token);
         self.renewal.start(cx, &self.program);
@@ -252,22 +279,25 @@ impl Client {
             // The lock was still the client's own, so the request did not restart its TTL.
             self.renewal.schedule_now(cx, &self.program);
         }
+
         self.program.complete_step(cx);
     }
 
     /// Completes the current step, or takes its `else` branch if the step failed.
-    pub(super) fn finish_step(&mut self, cx: &mut Context<'_>, succeeded: bool) {
+    pub(super) fn finish_step(&mut self, cx: &mut Context<'_>, result: StepResult) {
         if !self.program.is_busy() {
             // The response revealed a loss, which canceled the step.
             return;
         }
+
+        let has_failed = result == StepResult::Failed;
         match self.program.op(cx) {
             Some(OpKind::CheckService { on_failure })
-                if !succeeded && !self.program.is_interrupted() =>
+                if has_failed && !self.program.is_interrupted() =>
             {
                 self.fail_step(cx, *on_failure, ExitCause::CheckFailed);
             }
-            Some(OpKind::Write(write)) if !succeeded => match write.on_failure {
+            Some(OpKind::Write(write)) if has_failed => match write.on_failure {
                 WriteElse::Continue => self.program.complete_step(cx),
                 WriteElse::Exit => self.exit(cx, ExitCause::WriteRejected),
                 WriteElse::Again => self.program.jump(cx, write.retry_from),
@@ -276,6 +306,7 @@ impl Client {
         }
     }
 
+    /// Handles a failed lock request: backs off, or fails the step if no attempt is left.
     pub(super) fn handle_denial(&mut self, cx: &mut Context<'_>, request: Request) {
         self.acquisition.record_failure(cx, &request);
         self.lose_membership(cx);
@@ -297,7 +328,8 @@ impl Client {
     }
 
     fn handle_lock_available(&mut self, cx: &mut Context<'_>) {
-        if self.acquisition.handle_lock_available(self.program.request().is_none()) {
+        let is_backing_off = self.program.request().is_none();
+        if self.acquisition.handle_lock_available(is_backing_off) {
             self.retry_acquire_now(cx);
         }
     }
@@ -368,8 +400,9 @@ impl Client {
             Payload::Record(record) => {
                 if self.lease.observe(cx, &request, record) {
                     let is_own = record.identity == Some(cx.identity) || record.version.is_none();
-                    let write =
-                        self.lease.record_write_payload(cx, self.lease.grant().filter(|_| is_own));
+                    // Overwriting another client's record starts a new grant.
+                    let renews = if is_own { self.lease.grant() } else { None };
+                    let write = self.lease.record_write_payload(cx, renews);
                     return self.renewal.resend(cx, request, write);
                 }
             }

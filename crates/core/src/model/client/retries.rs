@@ -3,6 +3,7 @@
 use crate::model::client::Client;
 use crate::model::client::context::{Context, slot};
 use crate::model::client::request::Request;
+use crate::model::client::responses::StepResult;
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{
     DenialReason, ExitCause, MessageName, Note, Payload, RenewsUntil, RequestError, RequestKind,
@@ -50,6 +51,7 @@ impl Client {
         if may_be_granted {
             self.acquisition.record_timeout(cx, &mut request);
         }
+
         let Some(backoff) = request.take_retry(cx, error) else {
             return self.abandon_request(cx, request);
         };
@@ -73,13 +75,14 @@ impl Client {
         }
     }
 
+    /// Continues the current step without a response, because `request` has no retries left.
     fn abandon_request(&mut self, cx: &mut Context<'_>, request: Request) {
         match request.name.kind {
             RequestKind::Acquire => self.handle_failed_acquire(cx, request),
             RequestKind::Check => {
                 cx.note(Note::Checked { at_service: true, holds: false });
                 self.program.forget_request();
-                self.finish_step(cx, false);
+                self.finish_step(cx, StepResult::Failed);
             }
             RequestKind::Token => self.send_request(cx, RequestKind::Write),
             RequestKind::Release => {

@@ -2,6 +2,7 @@
 
 use crate::model::client::acquisition::roll_back;
 use crate::model::client::context::Context;
+use crate::model::client::lease::Credentials;
 use crate::model::client::program::{Ending, Phase};
 use crate::model::client::request::Request;
 use crate::model::client::{Client, Else, OpKind, TokenChoice, WriteElse, WriteOp};
@@ -33,6 +34,7 @@ impl Client {
             self.renewal.stop_reacquiring();
         }
         match *op {
+            // The client already holds the lock, so it sends no request.
             OpKind::Acquire { .. } | OpKind::TryAcquire { .. }
                 if self.lease.take_restored() || self.lease.reenter(cx) =>
             {
@@ -63,6 +65,7 @@ impl Client {
             OpKind::CheckService { .. } if self.lease.grant().is_some() => {
                 self.send_request(cx, RequestKind::Check);
             }
+            // Without a grant to ask about, a check at the service is a local one too.
             OpKind::CheckLocal { on_failure } | OpKind::CheckService { on_failure } => {
                 let holds = self.lease.passes_local_check(cx);
                 cx.note(Note::Checked { at_service: false, holds });
@@ -105,6 +108,7 @@ impl Client {
         }
     }
 
+    /// Returns whether the library refuses to acquire a lock that it believes it already holds.
     fn denies_reentry(&self, cx: &Context<'_>) -> bool {
         cx.lease().ownership.on_reentry == OnReentry::Fail && self.lease.is_believed()
     }
@@ -114,6 +118,7 @@ impl Client {
         if self.lease.release_nested_hold() {
             return self.program.complete_step(cx);
         }
+
         if self.renewal.stop_reacquiring() {
             let name = self.program.next_message_name(cx, RequestKind::Release);
             let payload = Payload::Withdraw { identity: cx.identity };
@@ -123,6 +128,7 @@ impl Client {
             let name = self.program.next_message_name(cx, RequestKind::Release);
             roll_back(cx, name, attempt);
         }
+
         if self.lease.grant().is_none() {
             return self.program.complete_step(cx);
         }
@@ -178,6 +184,7 @@ impl Client {
         }
     }
 
+    /// Takes the current step's `else` branch. `cause` is recorded if that ends the program.
     pub(super) fn fail_step(&mut self, cx: &mut Context<'_>, action: Else, cause: ExitCause) {
         match action {
             Else::Continue => {
@@ -218,25 +225,13 @@ impl Client {
     /// Returns the destination and payload of the current step's request.
     fn build_request(&self, cx: &Context<'_>, kind: RequestKind) -> Option<(ProcessId, Payload)> {
         let identity = cx.identity;
-        let (grant, token) = self.lease.credentials();
         let payload = match (kind, self.program.op(cx)?) {
             (RequestKind::Read, OpKind::Read { from, .. }) => {
+                let Credentials { grant, token } = self.lease.credentials();
                 return Some((cx.wiring.resource(*from), Payload::Read { grant, token }));
             }
             (RequestKind::Write, OpKind::Write(write)) => {
-                let versions = self.program.versions(write.store);
-                // Successive additions build on each other, like updates to a local variable.
-                let base = if write.add.is_some() { versions.latest } else { versions.last_read };
-                let request = WriteRequest {
-                    grant,
-                    token: self.program.token(write.token, token),
-                    value: write.value,
-                    version: versions.latest,
-                    key: write.key,
-                    lock_denied: self.acquisition.was_denied(),
-                    computed_from: write.depends_on_read.then_some(base),
-                    membership: self.polling.membership,
-                };
+                let request = self.write_request(write);
                 return Some((cx.wiring.resource(write.to), Payload::Write(request)));
             }
             (RequestKind::Acquire, op) => Payload::Acquire {
@@ -255,6 +250,23 @@ impl Client {
         Some((cx.wiring.service, payload))
     }
 
+    fn write_request(&self, write: &WriteOp) -> WriteRequest {
+        let Credentials { grant, token } = self.lease.credentials();
+        let versions = self.program.versions(write.store);
+        // Successive additions build on each other, like updates to a local variable.
+        let base = if write.add.is_some() { versions.latest } else { versions.last_read };
+        WriteRequest {
+            grant,
+            token: self.program.token(write.token, token),
+            value: write.value,
+            version: versions.latest,
+            key: write.key,
+            lock_denied: self.acquisition.was_denied(),
+            computed_from: write.depends_on_read.then_some(base),
+            membership: self.polling.membership,
+        }
+    }
+
     /// Tells one resource, or all of them, to reject `client`, and waits for every response.
     fn fence_out(
         &mut self,
@@ -263,7 +275,10 @@ impl Client {
         client: ProcessId,
         target: Option<ResourceId>,
     ) {
-        let resources = target.map_or(0..cx.wiring.resource_count, |target| target.0..target.0 + 1);
+        let resources = match target {
+            Some(ResourceId(index)) => index..index + 1,
+            None => 0..cx.wiring.resource_count,
+        };
         if resources.is_empty() {
             self.program.complete_step(cx);
         }
