@@ -1,9 +1,17 @@
 //! Leader election (Raft §5.2) and leadership transfer (thesis §3.10).
 
+use crate::model::raft::Replica;
 use crate::model::raft::replica::{Context, LeaderState, slot, time_before};
-use crate::model::raft::{Replica, ReplicaSettings};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{Command, LogPosition, RaftMessage, RaftNote, ReplicaRole, SafetyRule};
+
+/// The fields of [`RaftMessage::RequestVote`].
+pub(super) struct VoteRequest {
+    pub(super) term: u32,
+    pub(super) pre_vote: bool,
+    pub(super) is_transfer: bool,
+    pub(super) last_log: LogPosition,
+}
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Campaign {
@@ -34,7 +42,8 @@ impl Replica {
         self.volatile.is_pre_vote = pre_vote;
         self.volatile.votes = replica_mask(cx, cx.me);
         self.set_role(cx, ReplicaRole::Candidate);
-        let term = self.term + u32::from(pre_vote);
+
+        let term = self.campaign_term(pre_vote);
         let message =
             RaftMessage::RequestVote { term, pre_vote, is_transfer, last_log: self.last_log() };
         for peer in cx.settings.peers(cx.me) {
@@ -42,13 +51,18 @@ impl Replica {
         }
     }
 
+    /// Returns the term to campaign for. A pre-vote asks about the next term without entering it.
+    fn campaign_term(&self, pre_vote: bool) -> u32 {
+        if pre_vote { self.term + 1 } else { self.term }
+    }
+
     pub(super) fn handle_request_vote(
         &mut self,
         cx: &mut Context<'_>,
         from: ProcessId,
-        (term, pre_vote, is_transfer): (u32, bool, bool),
-        last_log: LogPosition,
+        request: VoteRequest,
     ) {
+        let VoteRequest { term, pre_vote, is_transfer, last_log } = request;
         if !is_transfer && self.has_promised(cx) {
             // Ignore the request without adopting its term. Leader leases rely on no new leader
             // being elected while a quorum has promised not to vote.
@@ -57,12 +71,15 @@ impl Replica {
         if term > self.term && !pre_vote {
             self.become_follower(cx, term, None);
         }
+
+        // A candidate needs a log that is at least as up to date as the voter's (Raft §5.4.1).
         let own_last_log = self.last_log();
         let is_up_to_date =
             (last_log.term, last_log.index) >= (own_last_log.term, own_last_log.index);
-        let can_vote = match pre_vote {
-            true => term > self.term,
-            false => term == self.term && self.voted_for.is_none_or(|candidate| candidate == from),
+        let can_vote = if pre_vote {
+            term > self.term
+        } else {
+            term == self.term && self.voted_for.is_none_or(|candidate| candidate == from)
         };
         let granted = is_up_to_date && can_vote;
         if granted && !pre_vote {
@@ -73,6 +90,7 @@ impl Replica {
             self.volatile.election_timer_start = cx.now;
             self.set_election_timer(cx);
         }
+
         let term = if granted { term } else { self.term };
         self.send(cx, from, RaftMessage::RequestVoteResponse { term, pre_vote, granted });
     }
@@ -98,11 +116,14 @@ impl Replica {
             }
             return;
         }
-        let campaign_term = self.term + u32::from(pre_vote);
+
         let is_candidate = self.volatile.role == ReplicaRole::Candidate;
-        if !is_candidate || pre_vote != self.volatile.is_pre_vote || term != campaign_term {
+        let is_current_campaign =
+            pre_vote == self.volatile.is_pre_vote && term == self.campaign_term(pre_vote);
+        if !is_candidate || !is_current_campaign {
             return;
         }
+
         self.volatile.votes |= replica_mask(cx, from);
         if cx.settings.is_quorum(self.volatile.votes.count_ones() as usize) {
             if pre_vote { self.campaign(cx, Campaign::Election) } else { self.become_leader(cx) }
@@ -133,17 +154,26 @@ impl Replica {
     /// Starts the run as an established leader.
     pub(super) fn start_as_leader(&mut self, cx: &mut Context<'_>) {
         let settings = cx.settings;
+        // Every replica already stores the no-op, which is the only entry in the log.
+        let noop_index = 1;
         let mut leader_state = LeaderState {
-            next_index: [2; _],
-            match_index: [1; _],
-            noop_index: 1,
+            next_index: [noop_index + 1; _],
+            match_index: [noop_index; _],
+            noop_index,
             ..LeaderState::default()
         };
-        let is_recent = |replica: &&ReplicaSettings| replica.since_heartbeat <= settings.heartbeat;
-        if settings.is_quorum(settings.replicas.iter().filter(is_recent).count()) {
-            leader_state.lease_until =
-                Some(time_before(cx.lease_clock, settings.heartbeat) + settings.lease_duration());
+
+        // The leader holds a lease if its last heartbeat before the run reached a quorum.
+        let reached_count = settings
+            .replicas
+            .iter()
+            .filter(|replica| replica.since_heartbeat <= settings.heartbeat)
+            .count();
+        if settings.is_quorum(reached_count) {
+            let sent_at = time_before(cx.lease_clock, settings.heartbeat);
+            leader_state.lease_until = Some(sent_at + settings.lease_duration());
         }
+
         self.volatile.leader_state = leader_state;
         self.start_leading(cx);
         // Every follower counts as having responded just before the run.
@@ -168,6 +198,7 @@ impl Replica {
         }
         leader_state.recent_active = replica_mask(cx, cx.me);
         cx.set_timer(slot::CHECK_QUORUM, cx.now + cx.settings.election_timeout);
+
         // Abort a transfer that has timed out.
         if std::mem::take(&mut leader_state.is_transferring) {
             leader_state.transferee = None;
@@ -192,12 +223,14 @@ impl Replica {
         if was_leader {
             cx.cancel_timer(slot::HEARTBEAT);
             cx.cancel_timer(slot::CHECK_QUORUM);
+
             // Unfinished requests are redirected to the next leader, which deduplicates writes.
             let LeaderState { proposals, pending_reads, .. } =
                 std::mem::take(&mut self.volatile.leader_state);
-            self.volatile
-                .queued_requests
-                .extend(proposals.into_iter().chain(pending_reads).map(|(_, request)| request));
+            let proposed = proposals.into_iter().map(|proposal| proposal.request);
+            let reads = pending_reads.into_iter().map(|read| read.request);
+            self.volatile.queued_requests.extend(proposed.chain(reads));
+
             self.restart_election_timeout(cx);
         }
     }
@@ -216,11 +249,11 @@ impl Replica {
     /// Starts the scheduled leadership transfer. The leader must give up its lease first, because
     /// the transferee does not wait for the lease to expire (thesis §6.4.1).
     pub(super) fn transfer_leader(&mut self, cx: &mut Context<'_>) {
-        let replica = &cx.settings.replicas[cx.settings.index_of(cx.me)];
-        let Some((_, to)) = replica.transfer else { return };
+        let Some((_, to)) = cx.own_settings().transfer else { return };
         if self.volatile.role != ReplicaRole::Leader {
             return;
         }
+
         let keeps_lease = !cx.settings.enforces(SafetyRule::LeaseEndsAtTransfer);
         self.volatile.leader_state.may_use_lease &= keeps_lease;
         cx.note(RaftNote::TransferStarted { to, keeps_lease });

@@ -2,8 +2,8 @@
 
 use crate::model::raft::Replica;
 use crate::model::raft::election::replica_mask;
-use crate::model::raft::replica::{Context, slot};
-use crate::model::raft::serve::Request;
+use crate::model::raft::replica::{Context, Session, slot};
+use crate::model::raft::serve::Authority;
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{
     Command, LogEntry, LogPosition, Outcome, Payload, RaftMessage, RaftNote, ReplicaRole,
@@ -11,6 +11,23 @@ use crate::sim::protocol::{
 
 /// The maximum number of entries sent to a follower in one batch.
 const MAX_BATCH: usize = 8;
+
+/// The fields of [`RaftMessage::AppendEntries`].
+pub(super) struct AppendRequest {
+    pub(super) term: u32,
+    pub(super) round: u32,
+    pub(super) prev_log: LogPosition,
+    pub(super) entry: Option<LogEntry>,
+    pub(super) leader_commit: u32,
+}
+
+/// The fields of [`RaftMessage::AppendEntriesResponse`].
+pub(super) struct AppendResponse {
+    pub(super) term: u32,
+    pub(super) round: u32,
+    pub(super) success: bool,
+    pub(super) match_index: u32,
+}
 
 impl Replica {
     /// Appends a command to the leader's log and returns its index. The next round replicates it.
@@ -29,10 +46,7 @@ impl Replica {
 
     /// Starts a new round by sending `AppendEntries` to every peer.
     pub(super) fn broadcast_append(&mut self, cx: &mut Context<'_>) {
-        let leader_state = &mut self.volatile.leader_state;
-        leader_state.round += 1;
-        let ring_index = leader_state.round as usize % leader_state.sent_at.len();
-        leader_state.sent_at[ring_index] = cx.lease_clock;
+        self.volatile.leader_state.start_round(cx.lease_clock);
         for peer in cx.settings.peers(cx.me) {
             self.send_append(cx, peer);
         }
@@ -47,14 +61,18 @@ impl Replica {
             if entry.is_none() && sent_count > 0 {
                 break;
             }
-            let prev_log = self.position(next_index - 1);
-            let term = self.term;
-            let round = self.volatile.leader_state.round;
-            let leader_commit = self.volatile.commit_index;
-            let message =
-                RaftMessage::AppendEntries { term, round, prev_log, entry, leader_commit };
+
+            let message = RaftMessage::AppendEntries {
+                term: self.term,
+                round: self.volatile.leader_state.round,
+                prev_log: self.position(next_index - 1),
+                entry,
+                leader_commit: self.volatile.commit_index,
+            };
             self.send(cx, to, message);
-            self.volatile.leader_state.next_index[peer] += u32::from(entry.is_some());
+            if entry.is_some() {
+                self.volatile.leader_state.next_index[peer] += 1;
+            }
         }
     }
 
@@ -62,11 +80,9 @@ impl Replica {
         &mut self,
         cx: &mut Context<'_>,
         from: ProcessId,
-        (term, round): (u32, u32),
-        prev_log: LogPosition,
-        entry: Option<LogEntry>,
-        leader_commit: u32,
+        request: AppendRequest,
     ) {
+        let AppendRequest { term, round, prev_log, entry, leader_commit } = request;
         if term < self.term {
             // The sender may have been reelected in the meantime. It must not mistake a round of
             // its old term for an acknowledgment in its new term.
@@ -79,11 +95,11 @@ impl Replica {
             self.send(cx, from, message);
             return;
         }
-        let volatile = &self.volatile;
-        if term > self.term
-            || volatile.role != ReplicaRole::Follower
-            || volatile.leader != Some(from)
-        {
+
+        let is_following_sender = term == self.term
+            && self.volatile.role == ReplicaRole::Follower
+            && self.volatile.leader == Some(from);
+        if !is_following_sender {
             self.become_follower(cx, term, Some(from));
         }
         self.volatile.election_timer_start = cx.now;
@@ -122,10 +138,9 @@ impl Replica {
         &mut self,
         cx: &mut Context<'_>,
         from: ProcessId,
-        (term, round): (u32, u32),
-        success: bool,
-        match_index: u32,
+        response: AppendResponse,
     ) {
+        let AppendResponse { term, round, success, match_index } = response;
         if term > self.term {
             self.become_follower(cx, term, None);
             return;
@@ -133,10 +148,12 @@ impl Replica {
         if self.volatile.role != ReplicaRole::Leader || term < self.term {
             return;
         }
+
         let peer = cx.settings.index_of(from);
         let leader_state = &mut self.volatile.leader_state;
         leader_state.recent_active |= replica_mask(cx, from);
         leader_state.acked_round[peer] = leader_state.acked_round[peer].max(round);
+
         if success {
             leader_state.match_index[peer] = leader_state.match_index[peer].max(match_index);
             leader_state.next_index[peer] = leader_state.next_index[peer].max(match_index + 1);
@@ -179,31 +196,29 @@ impl Replica {
 
     /// Applies a write unless it is a duplicate (Raft §8). Returns the log index of the client's
     /// latest applied write.
-    fn apply_write(&mut self, client: ProcessId, n: u16) -> u32 {
+    fn apply_write(&mut self, client: ProcessId, serial: u16) -> u32 {
         let volatile = &mut self.volatile;
         if volatile.sessions.len() <= client.index() {
-            volatile.sessions.resize(client.index() + 1, (0, 0));
+            volatile.sessions.resize(client.index() + 1, Session::default());
         }
         let session = &mut volatile.sessions[client.index()];
-        if n > session.0 {
-            *session = (n, volatile.commit_index);
+        if serial > session.serial {
+            *session = Session { serial, log_index: volatile.commit_index };
             volatile.version = volatile.commit_index;
         }
-        session.1
+        session.log_index
     }
 
     /// Responds to the requests that were waiting for the entry just applied.
     fn respond_to_proposals(&mut self, cx: &mut Context<'_>, version: u32) {
         let index = self.volatile.commit_index;
-        let is_applied = |(entry_index, _): &(u32, Request)| *entry_index == index;
-        while let Some(index) = self.volatile.leader_state.proposals.iter().position(is_applied) {
-            let (_, request) = self.volatile.leader_state.proposals.remove(index);
+        while let Some(request) = self.volatile.leader_state.take_proposal(index) {
             if request.is_read() {
-                self.serve_or_forward(cx, request, true);
+                self.serve_or_forward(cx, request, Authority::Quorum);
             } else {
-                let outcome = Outcome::Accepted;
-                let reason = None;
-                request.respond(Payload::WriteResponse { outcome, reason, version }, cx);
+                let response =
+                    Payload::WriteResponse { outcome: Outcome::Accepted, reason: None, version };
+                request.respond(response, cx);
             }
         }
     }

@@ -1,8 +1,9 @@
 //! Replica state (Raft, Figure 2) and event dispatch.
 
-use crate::model::raft::GroupSettings;
-use crate::model::raft::election::Campaign;
+use crate::model::raft::election::{Campaign, VoteRequest};
+use crate::model::raft::log::{AppendRequest, AppendResponse};
 use crate::model::raft::serve::Request;
+use crate::model::raft::{GroupSettings, ReplicaSettings};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::{Effect, Readings, Thread, Wake, When};
 use crate::sim::protocol::{
@@ -43,11 +44,14 @@ impl<'a> Context<'a> {
         clocks: Readings,
         out: &'a mut Effects,
     ) -> Self {
-        let lease_clock = match settings.enforces(SafetyRule::MonotonicClock) {
-            true => clocks.monotonic,
-            false => clocks.wall,
-        };
+        let is_monotonic = settings.enforces(SafetyRule::MonotonicClock);
+        let lease_clock = if is_monotonic { clocks.monotonic } else { clocks.wall };
         Self { settings, me, now: clocks.monotonic, lease_clock, out }
+    }
+
+    /// Returns the settings of this replica.
+    pub(super) fn own_settings(&self) -> &'a ReplicaSettings {
+        &self.settings.replicas[self.settings.index_of(self.me)]
     }
 
     pub(super) fn note(&mut self, note: RaftNote) {
@@ -61,17 +65,13 @@ impl<'a> Context<'a> {
 
     /// Records a note that holds until the lease clock reads `until`.
     pub(super) fn note_lease(&mut self, note: RaftNote, until: LocalTime) {
-        let when = match self.settings.enforces(SafetyRule::MonotonicClock) {
-            true => When::Monotonic(until),
-            false => When::Wall(until),
-        };
+        let is_monotonic = self.settings.enforces(SafetyRule::MonotonicClock);
+        let when = if is_monotonic { When::Monotonic(until) } else { When::Wall(until) };
         self.out.push(Effect::NoteUntil(Note::Raft(note), when));
     }
 
     pub(super) fn set_timer(&mut self, slot: u8, at: LocalTime) {
-        let thread = Thread::Any;
-        let when = When::Monotonic(at);
-        self.out.push(Effect::SetTimer { slot, thread, when });
+        self.out.push(Effect::SetTimer { slot, thread: Thread::Any, when: When::Monotonic(at) });
     }
 
     pub(super) fn cancel_timer(&mut self, slot: u8) {
@@ -87,9 +87,39 @@ pub struct Replica {
     pub(super) voted_for: Option<ProcessId>,
     pub(super) log: Vec<LogEntry>,
     pub(super) volatile: VolatileState,
-    /// Counters for random timeouts and message names, which must not repeat after a crash.
+    /// The number of election timeouts drawn. Survives a crash, so that draws do not repeat.
     pub(super) draw_count: u32,
+    /// The number of peer messages sent. Survives a crash, so that names do not repeat.
     pub(super) message_count: u16,
+}
+
+/// The last write of a client that was applied, for deduplication (Raft §8).
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Session {
+    /// The client's serial number for the write.
+    pub(super) serial: u16,
+    pub(super) log_index: u32,
+}
+
+/// A message from another replica.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct PeerMessage {
+    pub(super) from: ProcessId,
+    pub(super) message: RaftMessage,
+}
+
+/// A request that waits for the log entry at `index` to commit.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Proposal {
+    pub(super) index: u32,
+    pub(super) request: Request,
+}
+
+/// A read, or a write to the external resource, that waits for a quorum to acknowledge `round`.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct PendingRead {
+    pub(super) round: u32,
+    pub(super) request: Request,
 }
 
 /// State that is lost in a crash.
@@ -107,8 +137,9 @@ pub(super) struct VolatileState {
     pub(super) commit_index: u32,
     /// The index of the entry that last wrote the register, or 0.
     pub(super) version: u32,
-    /// The serial number and log index of each client's last applied write.
-    pub(super) sessions: Vec<(u16, u32)>,
+    /// The sessions, by client index.
+    pub(super) sessions: Vec<Session>,
+    /// Whether the current campaign is a pre-vote.
     pub(super) is_pre_vote: bool,
     /// The votes received in the current campaign, as a bit set.
     pub(super) votes: u8,
@@ -121,7 +152,7 @@ pub(super) struct VolatileState {
     /// [`SafetyRule::CheckForEachRead`] is disabled.
     pub(super) batch_has_lease: bool,
     /// Peer messages that arrived during the batch.
-    pub(super) inbox: Vec<(ProcessId, RaftMessage)>,
+    pub(super) inbox: Vec<PeerMessage>,
 }
 
 /// Volatile state of a leader. Per-replica arrays are indexed by [`GroupSettings::index_of`].
@@ -139,19 +170,19 @@ pub(super) struct LeaderState {
     pub(super) confirmed_round: u32,
     /// The replicas that have responded since the last quorum check, as a bit set.
     pub(super) recent_active: u8,
+    /// The end of the lease, on the lease clock.
     pub(super) lease_until: Option<LocalTime>,
     /// Whether lease reads are allowed. A leadership transfer clears this flag for the rest of the
     /// term, even if the transfer is aborted, because its `TimeoutNow` may still be in flight.
     pub(super) may_use_lease: bool,
+    /// The target of a leadership transfer, until it has been sent `TimeoutNow`.
     pub(super) transferee: Option<ProcessId>,
     /// Whether a leadership transfer is in progress. New proposals wait until it ends.
     pub(super) is_transferring: bool,
     /// The index of this term's no-op. Until it commits, the commit index may be stale.
     pub(super) noop_index: u32,
-    /// Requests waiting for a log index to commit.
-    pub(super) proposals: Vec<(u32, Request)>,
-    /// Reads waiting for a quorum to acknowledge a round.
-    pub(super) pending_reads: Vec<(u32, Request)>,
+    pub(super) proposals: Vec<Proposal>,
+    pub(super) pending_reads: Vec<PendingRead>,
 }
 
 impl Default for LeaderState {
@@ -175,6 +206,33 @@ impl Default for LeaderState {
     }
 }
 
+impl LeaderState {
+    /// Starts the next round, which is sent at `now` on the lease clock.
+    pub(super) fn start_round(&mut self, now: LocalTime) {
+        self.round += 1;
+        self.sent_at[self.round as usize % ROUND_HISTORY] = now;
+    }
+
+    /// Returns the send time of `round` on the lease clock, unless it is too old to be remembered.
+    pub(super) fn send_time(&self, round: u32) -> Option<LocalTime> {
+        let is_remembered = self.round - round < ROUND_HISTORY as u32;
+        is_remembered.then(|| self.sent_at[round as usize % ROUND_HISTORY])
+    }
+
+    /// Removes and returns the oldest request that waits for the log entry at `index`.
+    pub(super) fn take_proposal(&mut self, index: u32) -> Option<Request> {
+        let position = self.proposals.iter().position(|proposal| proposal.index == index)?;
+        Some(self.proposals.remove(position).request)
+    }
+
+    /// Removes and returns the oldest pending read whose round a quorum has acknowledged.
+    pub(super) fn take_confirmed_read(&mut self) -> Option<Request> {
+        let position =
+            self.pending_reads.iter().position(|read| read.round <= self.confirmed_round)?;
+        Some(self.pending_reads.remove(position).request)
+    }
+}
+
 impl Replica {
     /// Returns the log. The entry with index 1 comes first.
     pub fn log(&self) -> &[LogEntry] {
@@ -184,29 +242,31 @@ impl Replica {
     /// Resets the replica. If the settings name a leader, the run starts in the middle of its term.
     pub(super) fn reset(&mut self, cx: &mut Context<'_>) {
         let settings = cx.settings;
-        let replica = &settings.replicas[settings.index_of(cx.me)];
         self.term = settings.term;
         self.voted_for = settings.leader;
         self.log.clear();
         self.draw_count = 0;
         self.message_count = 0;
         self.volatile = VolatileState { election_timer_start: cx.now, ..VolatileState::default() };
+
         if let Some(leader) = settings.leader {
             // The leader's no-op was committed before the run.
             let entry = LogEntry { term: self.term, command: Command::Noop };
             self.log.push(entry);
             self.volatile.commit_index = 1;
             self.volatile.leader = Some(leader);
-            self.volatile.election_timer_start = time_before(cx.now, replica.since_heartbeat);
+            self.volatile.election_timer_start =
+                time_before(cx.now, cx.own_settings().since_heartbeat);
         }
         Self::schedule_transfer(cx);
+
         if settings.leader == Some(cx.me) {
             self.start_as_leader(cx);
             return;
         }
+
         self.volatile.randomized_election_timeout = self.next_election_timeout(cx);
-        let note = RaftNote::RoleChanged { role: ReplicaRole::Follower, term: self.term };
-        cx.note(note);
+        cx.note(RaftNote::RoleChanged { role: ReplicaRole::Follower, term: self.term });
         if let Some(leader) = settings.leader {
             self.promise_not_to_vote(cx, leader);
         }
@@ -229,7 +289,7 @@ impl Replica {
                 if self.volatile.batch.is_empty() {
                     self.step(cx, from, message);
                 } else {
-                    self.volatile.inbox.push((from, message));
+                    self.volatile.inbox.push(PeerMessage { from, message });
                 }
             }
             Wake::Message { from, thread, label, payload } => {
@@ -239,10 +299,11 @@ impl Replica {
             Wake::Timer { slot: slot::HEARTBEAT } => self.send_heartbeat(cx),
             Wake::Timer { slot: slot::CHECK_QUORUM } => self.check_quorum(cx),
             Wake::Timer { slot: slot::BATCH } => self.finish_batch(cx),
-            Wake::Timer { .. } => self.transfer_leader(cx),
+            Wake::Timer { slot: slot::TRANSFER } => self.transfer_leader(cx),
             Wake::Restarted => self.restart(cx),
             Wake::Crashed => self.volatile = VolatileState::default(),
             Wake::Alarm
+            | Wake::Timer { .. }
             | Wake::Step { .. }
             | Wake::Shutdown
             | Wake::ConnectionRefused { .. }
@@ -251,16 +312,20 @@ impl Replica {
         }
     }
 
+    /// Handles a message from another replica.
     pub(super) fn step(&mut self, cx: &mut Context<'_>, from: ProcessId, message: RaftMessage) {
         match message {
             RaftMessage::AppendEntries { term, round, prev_log, entry, leader_commit } => {
-                self.handle_append_entries(cx, from, (term, round), prev_log, entry, leader_commit);
+                let request = AppendRequest { term, round, prev_log, entry, leader_commit };
+                self.handle_append_entries(cx, from, request);
             }
             RaftMessage::AppendEntriesResponse { term, round, success, match_index } => {
-                self.handle_append_response(cx, from, (term, round), success, match_index);
+                let response = AppendResponse { term, round, success, match_index };
+                self.handle_append_response(cx, from, response);
             }
             RaftMessage::RequestVote { term, pre_vote, is_transfer, last_log } => {
-                self.handle_request_vote(cx, from, (term, pre_vote, is_transfer), last_log);
+                let request = VoteRequest { term, pre_vote, is_transfer, last_log };
+                self.handle_request_vote(cx, from, request);
             }
             RaftMessage::RequestVoteResponse { term, pre_vote, granted } => {
                 self.handle_vote_response(cx, from, term, pre_vote, granted);
@@ -275,11 +340,9 @@ impl Replica {
     }
 
     fn schedule_transfer(cx: &mut Context<'_>) {
-        if let Some((at, _)) = cx.settings.replicas[cx.settings.index_of(cx.me)].transfer {
-            let slot = slot::TRANSFER;
-            let thread = Thread::Any;
+        if let Some((at, _)) = cx.own_settings().transfer {
             let when = When::TrueTime(at);
-            cx.out.push(Effect::SetTimer { slot, thread, when });
+            cx.out.push(Effect::SetTimer { slot: slot::TRANSFER, thread: Thread::Any, when });
         }
     }
 
@@ -317,11 +380,11 @@ impl Replica {
     }
 
     pub(super) fn next_election_timeout(&mut self, cx: &Context<'_>) -> Duration {
-        let first_timeout = cx.settings.replicas[cx.settings.index_of(cx.me)].first_timeout;
         self.draw_count += 1;
-        let first_timeout = first_timeout.filter(|_| self.draw_count == 1);
-        first_timeout
-            .unwrap_or_else(|| cx.settings.randomized_election_timeout(cx.me, self.draw_count))
+        match cx.own_settings().first_timeout {
+            Some(timeout) if self.draw_count == 1 => timeout,
+            _ => cx.settings.randomized_election_timeout(cx.me, self.draw_count),
+        }
     }
 
     pub(super) fn set_election_timer(&mut self, cx: &mut Context<'_>) {

@@ -1,12 +1,24 @@
 //! Client requests: proposals, redirects, ReadIndex and lease reads (thesis §6.2 to §6.4).
 
 use crate::model::raft::Replica;
-use crate::model::raft::replica::{Context, slot};
+use crate::model::raft::replica::{Context, PeerMessage, PendingRead, Proposal, slot};
 use crate::sim::id::{FencingToken, ProcessId};
 use crate::sim::kernel::{Effect, Label, Thread, When};
 use crate::sim::protocol::{
     Command, MessageName, Payload, RaftNote, ReadMode, ReplicaRole, SafetyRule, WriteRequest,
 };
+
+/// A follower redirects clients only to a leader that it heard from within this many heartbeats.
+const RECENT_HEARTBEATS: u64 = 2;
+
+/// The evidence on which a replica serves a read or forwards a write.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Authority {
+    /// The replica's own state, such as its lease.
+    Local,
+    /// A quorum confirmed the leadership after the request arrived.
+    Quorum,
+}
 
 /// A client request and its return address.
 #[derive(Clone, Copy, Debug)]
@@ -57,12 +69,13 @@ impl Replica {
         let is_local_read = request.is_read() && cx.settings.reads == ReadMode::Local;
         if self.volatile.role != ReplicaRole::Leader && !is_local_read {
             self.volatile.queued_requests.push(request);
-            // Redirect only to a leader that was heard from recently.
-            if cx.now.since(self.volatile.election_timer_start) < cx.settings.heartbeat.times(2) {
+            let silence = cx.now.since(self.volatile.election_timer_start);
+            if silence < cx.settings.heartbeat.times(RECENT_HEARTBEATS) {
                 self.redirect_queued_requests(cx);
             }
             return;
         }
+
         let needs_entry = match request.write {
             Some(_) => cx.settings.writes_to.is_none(),
             None => cx.settings.reads == ReadMode::Log,
@@ -71,11 +84,12 @@ impl Replica {
             self.volatile.queued_requests.push(request);
             return;
         }
+
         match request.write {
             Some(write) if cx.settings.writes_to.is_none() => {
                 let MessageName { client, n, .. } = MessageName::from_label(request.label);
                 let index = self.propose(Command::Write { client, n, value: write.value });
-                self.volatile.leader_state.proposals.push((index, request));
+                self.volatile.leader_state.proposals.push(Proposal { index, request });
                 // A newly elected leader (round 0) is about to broadcast its no-op, and that
                 // broadcast will include this entry.
                 if self.volatile.leader_state.round > 0 {
@@ -107,19 +121,18 @@ impl Replica {
 
     /// Returns whether the read mode allows a response without contacting a quorum.
     fn can_read_locally(&self, cx: &mut Context<'_>) -> bool {
-        let volatile = &self.volatile;
         let leader_state = &self.volatile.leader_state;
-        let is_leader = volatile.role == ReplicaRole::Leader
-            && volatile.commit_index >= leader_state.noop_index;
+        let is_established_leader = self.volatile.role == ReplicaRole::Leader
+            && self.volatile.commit_index >= leader_state.noop_index;
         match cx.settings.reads {
             ReadMode::Lease => {
                 let is_unexpired =
                     leader_state.lease_until.is_some_and(|until| cx.lease_clock < until);
-                let valid = is_leader && leader_state.may_use_lease && is_unexpired;
+                let valid = is_established_leader && leader_state.may_use_lease && is_unexpired;
                 cx.note(RaftNote::LeaseChecked { valid });
                 valid
             }
-            ReadMode::LeaseWithoutClock => is_leader,
+            ReadMode::LeaseWithoutClock => is_established_leader,
             ReadMode::Local => true,
             ReadMode::ReadIndex | ReadMode::Log => false,
         }
@@ -127,30 +140,33 @@ impl Replica {
 
     /// Serves the batch, then handles the peer messages that arrived in the meantime.
     pub(super) fn finish_batch(&mut self, cx: &mut Context<'_>) {
-        let mut is_local = self.volatile.batch_has_lease;
         let mut needs_round = false;
         for request in std::mem::take(&mut self.volatile.batch) {
-            if cx.settings.enforces(SafetyRule::CheckForEachRead) {
-                is_local = self.can_read_locally(cx);
-            }
+            let is_local = if cx.settings.enforces(SafetyRule::CheckForEachRead) {
+                self.can_read_locally(cx)
+            } else {
+                self.volatile.batch_has_lease
+            };
             if is_local {
-                self.serve_or_forward(cx, request, false);
+                self.serve_or_forward(cx, request, Authority::Local);
             } else if self.volatile.role != ReplicaRole::Leader {
                 self.volatile.queued_requests.push(request);
             } else if cx.settings.reads == ReadMode::Log && request.is_read() {
                 let index = self.propose(Command::Read);
-                self.volatile.leader_state.proposals.push((index, request));
+                self.volatile.leader_state.proposals.push(Proposal { index, request });
                 needs_round = true;
             } else {
+                // Only a round that is sent after the request arrived can confirm it.
                 let round = self.volatile.leader_state.round + 1;
-                self.volatile.leader_state.pending_reads.push((round, request));
+                self.volatile.leader_state.pending_reads.push(PendingRead { round, request });
                 needs_round = true;
             }
         }
         if needs_round {
             self.broadcast_append(cx);
         }
-        for (from, message) in std::mem::take(&mut self.volatile.inbox) {
+
+        for PeerMessage { from, message } in std::mem::take(&mut self.volatile.inbox) {
             self.step(cx, from, message);
         }
     }
@@ -162,39 +178,39 @@ impl Replica {
         if round > leader_state.confirmed_round {
             let peers = cx.settings.peers(cx.me).map(|peer| cx.settings.index_of(peer));
             let ack_count = peers.filter(|index| leader_state.acked_round[*index] >= round).count();
+            // The leader counts toward its own quorum.
             if !cx.settings.is_quorum(ack_count + 1) {
                 return;
             }
             leader_state.confirmed_round = round;
-            let note = RaftNote::RoundAcked { term: self.term, round };
-            if !leader_state.may_use_lease {
-                cx.note(note);
-            } else if leader_state.round - round < leader_state.sent_at.len() as u32 {
-                let sent_at = leader_state.sent_at[round as usize % leader_state.sent_at.len()];
-                let until = sent_at + cx.settings.lease_duration();
-                leader_state.lease_until = Some(until);
-                // The lease counts from the send time, so it may already have expired.
-                if cx.lease_clock < until {
-                    cx.note_lease(note, until);
-                } else {
-                    cx.note(note);
-                }
-            }
+            self.extend_lease(cx, round);
         }
+
         // Until its no-op commits, the leader may not have applied the latest writes.
         if self.volatile.commit_index < self.volatile.leader_state.noop_index {
             return;
         }
-        let confirmed = self.volatile.leader_state.confirmed_round;
-        while let Some(index) = self
-            .volatile
-            .leader_state
-            .pending_reads
-            .iter()
-            .position(|(round, _)| *round <= confirmed)
-        {
-            let (_, request) = self.volatile.leader_state.pending_reads.remove(index);
-            self.serve_or_forward(cx, request, true);
+        while let Some(request) = self.volatile.leader_state.take_confirmed_read() {
+            self.serve_or_forward(cx, request, Authority::Quorum);
+        }
+    }
+
+    /// Records that a quorum acknowledged `round`, and extends the lease if the leader may use one.
+    fn extend_lease(&mut self, cx: &mut Context<'_>, round: u32) {
+        let leader_state = &mut self.volatile.leader_state;
+        let note = RaftNote::RoundAcked { term: self.term, round };
+        if !leader_state.may_use_lease {
+            return cx.note(note);
+        }
+
+        let Some(sent_at) = leader_state.send_time(round) else { return };
+        let until = sent_at + cx.settings.lease_duration();
+        leader_state.lease_until = Some(until);
+        // The lease counts from the send time, so it may already have expired.
+        if cx.lease_clock < until {
+            cx.note_lease(note, until);
+        } else {
+            cx.note(note);
         }
     }
 
@@ -203,18 +219,18 @@ impl Replica {
         &mut self,
         cx: &mut Context<'_>,
         request: Request,
-        quorum_confirmed: bool,
+        authority: Authority,
     ) {
-        let MessageName { client, n, .. } = MessageName::from_label(request.label);
         match (request.write, cx.settings.writes_to) {
             (Some(write), Some(to)) => {
                 let token = Some(FencingToken(self.term.into()));
                 let payload = Payload::Write(WriteRequest { token, ..write });
-                let thread = request.thread;
-                let label = request.label;
+                let Request { thread, label, .. } = request;
                 cx.out.push(Effect::Send { to, thread, label, payload });
             }
             _ => {
+                let MessageName { client, n, .. } = MessageName::from_label(request.label);
+                let quorum_confirmed = authority == Authority::Quorum;
                 cx.note(RaftNote::ReadServed { client, n, quorum_confirmed });
                 let version = self.volatile.version;
                 request.respond(Payload::ReadResponse { rejection: None, version }, cx);

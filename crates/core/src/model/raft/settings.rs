@@ -80,7 +80,9 @@ impl GroupSettings {
 
     /// Returns a pseudorandom duration between one and two election timeouts (Raft §5.2).
     pub(super) fn randomized_election_timeout(&self, replica: ProcessId, draw: u32) -> Duration {
-        let hash = splitmix64(self.seed, u64::from(replica.0) << 32 | u64::from(draw));
+        // The replica and the draw occupy separate bits, so each pair has its own key.
+        let key = u64::from(replica.0) << u32::BITS | u64::from(draw);
+        let hash = splitmix64(self.seed, key);
         let min = self.election_timeout;
         min + Duration::from_micros(hash % min.micros().max(1))
     }

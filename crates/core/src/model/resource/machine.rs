@@ -2,7 +2,7 @@
 
 use crate::model::resource::{Check, ResourceSettings};
 use crate::sim::copy::clone_in_place;
-use crate::sim::id::{FencingToken, GrantId, KeyId, ProcessId};
+use crate::sim::id::{FencingToken, GrantId, KeyId, ProcessId, ValueId};
 use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake};
 use crate::sim::protocol::{
     Decision, Effects, MessageName, Note, Outcome, Payload, Reason, RequestKind, WriteRequest,
@@ -13,7 +13,7 @@ use crate::sim::time::LocalTime;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct StoredResult {
     key: KeyId,
-    at: LocalTime,
+    stored_at: LocalTime,
     version: u32,
 }
 
@@ -31,6 +31,7 @@ pub struct ResourceMachine {
     first_token: Option<FencingToken>,
     /// The last client to present the highest token.
     raised_by: Option<ProcessId>,
+    /// The number of writes accepted.
     version: u32,
     results: Vec<StoredResult>,
     /// The clients that are fenced out, as a bit set.
@@ -89,10 +90,12 @@ impl ResourceMachine {
         holds: impl Fn(Option<GrantId>) -> bool,
         out: &mut Effects,
     ) {
+        // The only fault that a resource implements itself is the loss of its fence.
         if let Wake::Fault { .. } = wake {
             self.forget_fence();
             return out.push(Effect::Note(Note::FenceForgotten));
         }
+
         let Wake::Message { from, thread, label, payload } = wake else { return };
         let request = MessageName::from_label(label);
         let response = match payload {
@@ -128,6 +131,7 @@ impl ResourceMachine {
                 (Outcome::Accepted, None, self.version)
             }
         };
+
         out.push(Effect::Note(Note::Decided(Decision {
             request,
             is_write: true,
@@ -157,15 +161,7 @@ impl ResourceMachine {
     ) -> Payload {
         let client = request.client;
         let highest_before = self.reference_token();
-        let fence = settings.checks.fence().filter(|_| settings.fence_on_reads);
-        let rejection = match (fence, token) {
-            _ if self.is_fenced_out(client) => Some(Reason::FencedOut),
-            (Some(fence), Some(token)) => self.check_fence(fence, client, token),
-            _ => None,
-        };
-        if let (None, Some(_), Some(token)) = (rejection, fence, token) {
-            self.raise_fence(client, token);
-        }
+        let rejection = self.admit_read(settings, client, token);
         let outcome = if rejection.is_some() { Outcome::Rejected } else { Outcome::Accepted };
         out.push(Effect::Note(Note::Decided(Decision {
             request,
@@ -173,7 +169,7 @@ impl ResourceMachine {
             client,
             grant,
             token,
-            value: crate::sim::id::ValueId::default(),
+            value: ValueId::default(),
             key: None,
             version: self.version,
             lock_denied: false,
@@ -184,6 +180,29 @@ impl ResourceMachine {
             highest_after: self.reference_token(),
         })));
         Payload::ReadResponse { rejection, version: self.version }
+    }
+
+    /// Checks a read and returns the reason to reject it, if any. With `fence_on_reads`, an
+    /// accepted read raises the fence.
+    fn admit_read(
+        &mut self,
+        settings: &ResourceSettings,
+        client: ProcessId,
+        token: Option<FencingToken>,
+    ) -> Option<Reason> {
+        if self.is_fenced_out(client) {
+            return Some(Reason::FencedOut);
+        }
+        if settings.fence_on_reads
+            && let Some(fence) = settings.checks.fence()
+            && let Some(token) = token
+        {
+            if let Some(reason) = self.check_fence(fence, client, token) {
+                return Some(reason);
+            }
+            self.raise_fence(client, token);
+        }
+        None
     }
 
     /// Runs the checks in order and returns the first failure.
@@ -259,7 +278,11 @@ impl ResourceMachine {
         }
         if let Some(key) = write.key.filter(|_| settings.checks.contains(Check::IdempotencyKey)) {
             self.results.retain(|result| result.key != key);
-            self.results.push(StoredResult { key, at: now.monotonic, version: self.version });
+            self.results.push(StoredResult {
+                key,
+                stored_at: now.monotonic,
+                version: self.version,
+            });
         }
     }
 
@@ -285,12 +308,12 @@ impl ResourceMachine {
     ) -> Option<StoredResult> {
         let result = self.results.iter().find(|result| Some(result.key) == key)?;
         let is_kept =
-            settings.retention.is_none_or(|retention| now.monotonic < result.at + retention);
+            settings.retention.is_none_or(|retention| now.monotonic < result.stored_at + retention);
         is_kept.then_some(*result)
     }
 
     fn is_fenced_out(&self, client: ProcessId) -> bool {
-        self.fenced_out >> client.index() & 1 == 1
+        self.fenced_out & (1 << client.index()) != 0
     }
 
     /// Returns the token that incoming tokens are compared with.
