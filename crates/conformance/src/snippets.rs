@@ -24,7 +24,7 @@ const MAX_LINES: usize = 14;
 pub fn run(system: &'static System) -> Result<Vec<Snippet>> {
     let model =
         leaseline::model::service::System::ALL.iter().find(|model| model.keyword == system.key);
-    let server_count = model.map_or(1, |model| model.nodes.0);
+    let server_count = model.map_or(1, |model| model.nodes.default);
     let cluster = Cluster::start(system, server_count, &Service::default())?;
     let database = Cluster::start_storage()?;
     let storage = database.addresses().remove(0);

@@ -19,7 +19,7 @@ pub(super) fn set(scenario: &mut Scenario, system: System) {
     }
     service.system = system;
     service.settings.retain(|(key, value)| has_setting(system, key, *value));
-    if service.nodes.len() > system.nodes.1 {
+    if service.nodes.len() > system.nodes.max {
         service.nodes.clear();
         scenario.clients.iter_mut().for_each(|client| client.connects_to = None);
     }

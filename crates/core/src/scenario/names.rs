@@ -155,7 +155,7 @@ impl<'a> Names<'a> {
     pub(crate) fn nodes(self) -> impl Iterator<Item = &'a str> {
         let nodes = self.scenario.nodes();
         let system = self.scenario.service.system;
-        let defaults = match (nodes.len(), system.nodes.0) {
+        let defaults = match (nodes.len(), system.nodes.default) {
             _ if self.scenario.group.is_some() => &[],
             (0, 1) => &[SERVICE][..],
             (0, n) => &NODE_NAMES[..n],

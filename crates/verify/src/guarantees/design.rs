@@ -383,7 +383,7 @@ impl Generator {
         let Some(system) = self.system else { return };
         let (key, value) = match self.rng.choice(system.settings) {
             Some((setting, _)) if self.rng.bool() => (setting.key, self.setting_value(setting)),
-            _ if self.rng.bool() => ("nodes", json!(self.rng.usize(1..=system.nodes.1.min(5)))),
+            _ if self.rng.bool() => ("nodes", json!(self.rng.usize(1..=system.nodes.max.min(5)))),
             _ => ("first_token", json!(pick(&mut self.rng, &[0, 33]))),
         };
         self.file["service"][key] = value;

@@ -4,8 +4,8 @@
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::{
-    CodeLine, CodeValue, Description, Effects, Features, IDLE_TIMEOUT, Machine, Node, Owner,
-    Requester, ServiceSettings, Vocabulary, notify_client,
+    ClusterSize, CodeLine, CodeValue, Description, Effects, Features, IDLE_TIMEOUT, Machine, Node,
+    Owner, Requester, ServiceSettings, Vocabulary, notify_about_grant,
 };
 use crate::sim::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake, When};
@@ -34,8 +34,7 @@ pub(super) const DESCRIPTION: Description = Description {
     has_independent_nodes: false,
     supports_lock_key: true,
     promises: |settings| {
-        let tokens =
-            if settings.is_set_to("sequence", "yes") { Tokens::Counter } else { Tokens::Absent };
+        let tokens = if has_sequence(settings) { Tokens::Counter } else { Tokens::Absent };
         Promises::new(tokens, ComparedValue::Grant)
     },
     owner: Owner::Session,
@@ -52,8 +51,8 @@ pub(super) const DESCRIPTION: Description = Description {
             Setting {
                 key: "sequence",
                 kind: SettingKind::Keyword(|| vec!["no", "yes"]),
-                description: "Whether the holder takes a fencing token from a sequence (`nextval`), \
-                which never decreases",
+                description: "Whether the holder takes a fencing token from a sequence \
+                (`nextval`), which never decreases",
             },
             SettingValue::Keyword("no"),
         ),
@@ -61,16 +60,16 @@ pub(super) const DESCRIPTION: Description = Description {
             Setting {
                 key: IDLE_TIMEOUT,
                 kind: SettingKind::POSITIVE_OR_NEVER,
-                description: "The time after which the database closes an idle connection and releases \
-                its lock: `idle_session_timeout` in PostgreSQL, or `wait_timeout` in MySQL. Lock \
-                requests, renewals, checks and `lock-key` writes count as activity. A client that \
-                is waiting for the lock is not idle",
+                description: "The time after which the database closes an idle connection and \
+                releases its lock: `idle_session_timeout` in PostgreSQL, or `wait_timeout` in \
+                MySQL. Lock requests, renewals, checks and `lock-key` writes count as activity. A \
+                client that is waiting for the lock is not idle",
             },
             SettingValue::Never,
         ),
     ],
     faults: &[ADMIN_RELEASE],
-    nodes: (1, 9),
+    nodes: ClusterSize { default: 1, max: 9 },
     acquire_code: &[
         CodeLine("SELECT pg_advisory_lock(1);", Some(CodeValue::Granted)),
         CodeLine("-- or, without waiting:", None),
@@ -82,11 +81,16 @@ pub(super) const DESCRIPTION: Description = Description {
         ttl: Some("idle timeout"),
         renew: "Send a query on the lock's connection",
         own_store_snippet: Some("Write on the lock's connection"),
-        own_store_advice: "Keep the data in PostgreSQL, and write on the connection that holds the lock",
+        own_store_advice: "Keep the data in PostgreSQL, and write on the connection that holds \
+            the lock",
         token_snippet: Some("Get the token"),
         ..Vocabulary::with_token("a PostgreSQL sequence", &[("sequence", "yes")])
     },
 };
+
+fn has_sequence(settings: &ServiceSettings) -> bool {
+    settings.is_set_to("sequence", "yes")
+}
 
 /// The slot of the timer that closes an idle connection.
 const IDLE_TIMER: u8 = 0;
@@ -120,6 +124,7 @@ impl Abandoned {
 
 #[derive(Clone, Copy, Debug)]
 struct Holder {
+    /// The lock request that was granted.
     request: Label,
     client: ProcessId,
     identity: IdentityId,
@@ -129,6 +134,7 @@ struct Holder {
     hold_count: u32,
     /// The time of the last statement on the connection.
     active_at: LocalTime,
+    /// Whether the client subscribes to loss events.
     watch: bool,
 }
 
@@ -136,13 +142,14 @@ struct Holder {
 struct Waiter {
     requester: Requester,
     identity: IdentityId,
+    /// Whether the client subscribes to loss events.
     watch: bool,
 }
 
 impl Machine for AdvisoryLock {
     fn features(&self, settings: &ServiceSettings) -> Features {
         Features {
-            has_tokens: settings.is_set_to("sequence", "yes"),
+            has_tokens: has_sequence(settings),
             has_events: true,
             tracks_requests: true,
             ..Features::default()
@@ -153,7 +160,9 @@ impl Machine for AdvisoryLock {
         self.holder = None;
         self.queue.clear();
         self.abandoned.clear();
-        self.abandoned.resize(node.settings.first_node.index(), Abandoned::default());
+        // Clients have the ids below the first node's.
+        let client_count = node.settings.first_node.index();
+        self.abandoned.resize(client_count, Abandoned::default());
         self.next_token = node.settings.first_token;
         self.latest_token = None;
     }
@@ -211,7 +220,9 @@ impl AdvisoryLock {
 
     /// Closes the holder's connection if it has been idle for too long, or else checks again later.
     fn check_idle_timeout(&mut self, node: &Node<'_>, out: &mut Effects) {
-        let Some((holder, timeout)) = self.holder.zip(node.settings.idle_timeout()) else { return };
+        let Some(holder) = self.holder else { return };
+        let Some(timeout) = node.settings.idle_timeout() else { return };
+
         let closes_at = holder.active_at + timeout;
         if node.now.monotonic < closes_at {
             let when = When::Monotonic(closes_at);
@@ -230,72 +241,53 @@ impl AdvisoryLock {
         out: &mut Effects,
     ) {
         let client = requester.client;
-        let own = self.holder.as_mut().filter(|holder| holder.client == client);
+        let is_holder = self.holder.is_some_and(|holder| holder.client == client);
         match payload {
+            // The client gave up on this request before it arrived.
             Payload::Acquire { identity, .. }
                 if self.abandoned[client.index()].contains(identity, requester.label) => {}
             Payload::Acquire { identity, watch, waits, adopts, .. } => {
                 // A connection runs one statement at a time, so a new request cancels the old one.
-                dequeue(&mut self.queue, client, out);
-                // A restarted client has a new connection, which does not hold the lock.
-                if let Some(holder) = own.filter(|holder| holder.identity == identity) {
-                    holder.hold_count += u32::from(!adopts);
-                    requester.respond(
-                        Payload::Granted {
-                            grant: holder.grant,
-                            token: holder.token,
-                            stamped_at: None,
-                        },
-                        out,
-                    );
-                } else if self.holder.is_none() {
-                    self.grant(node, Waiter { requester, identity, watch }, out);
-                } else if waits {
-                    self.queue.push(Waiter { requester, identity, watch });
-                    out.push(Effect::Note(Note::Queued { client, token: None, is_fifo: true }));
-                    requester.respond(Payload::Queued, out);
-                } else {
-                    requester.deny(RequestKind::Acquire, DenialReason::Held, out);
+                self.dequeue(client, out);
+                match &mut self.holder {
+                    // A restarted client has a new connection, which does not hold the lock.
+                    Some(holder) if is_holder && holder.identity == identity => {
+                        // Adopting the hold of an unanswered attempt does not add another.
+                        if !adopts {
+                            holder.hold_count += 1;
+                        }
+                        let Holder { grant, token, .. } = *holder;
+                        requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
+                    }
+                    Some(_) if waits => {
+                        self.queue.push(Waiter { requester, identity, watch });
+                        out.push(Effect::Note(Note::Queued { client, token: None, is_fifo: true }));
+                        requester.respond(Payload::Queued, out);
+                    }
+                    Some(_) => requester.deny(RequestKind::Acquire, DenialReason::Held, out),
+                    None => self.grant(node, Waiter { requester, identity, watch }, out),
                 }
             }
-            Payload::Release { grant, .. } => {
-                let Some(holder) = own else {
-                    requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
-                    return;
-                };
-                holder.hold_count -= 1;
-                if holder.hold_count > 0 {
-                    let grant = holder.grant;
-                    let token = holder.token;
-                    requester.respond(Payload::StillHeld { grant, token }, out);
-                    return;
-                }
-                requester.respond(Payload::Released { grant }, out);
-                self.end_grant(GrantEnd::Release, out);
-                self.grant_next_waiter(node, out);
-            }
+            Payload::Release { grant, .. } => self.release(node, requester, grant, out),
             // A renewal is a query that confirms that the connection still has the lock.
-            Payload::Renew { grant, .. } => match own {
-                Some(_) => {
-                    out.push(Effect::Note(Note::Renewed { grant }));
-                    requester.respond(Payload::Renewed { grant, stamped_at: None }, out);
-                }
-                None => requester.deny(RequestKind::Renew, DenialReason::NotHolder, out),
-            },
-            Payload::Check { .. } => {
-                let holds = own.is_some();
-                out.push(Effect::Note(Note::CheckServed { client, holds }));
-                requester.respond(Payload::CheckResponse { holds }, out);
+            Payload::Renew { grant, .. } if is_holder => {
+                out.push(Effect::Note(Note::Renewed { grant }));
+                requester.respond(Payload::Renewed { grant, stamped_at: None }, out);
             }
+            Payload::Renew { .. } => {
+                requester.deny(RequestKind::Renew, DenialReason::NotHolder, out)
+            }
+            Payload::Check { .. } => requester.respond_to_check(is_holder, out),
             Payload::GetLatestToken => {
                 requester.respond(Payload::LatestToken { token: self.latest_token }, out);
             }
             Payload::Rollback { attempt } => self.roll_back(node, client, attempt, out),
             Payload::Disconnected => {
-                self.abandoned[client.index()].connection_count =
-                    MessageName::from_label(requester.label).n;
-                dequeue(&mut self.queue, client, out);
-                if own.is_some() {
+                // The number of the client's event serves as the count of its closed connections.
+                let event = MessageName::from_label(requester.label);
+                self.abandoned[client.index()].connection_count = event.n;
+                self.dequeue(client, out);
+                if is_holder {
                     self.end_grant(GrantEnd::Disconnected, out);
                     self.grant_next_waiter(node, out);
                 }
@@ -304,30 +296,49 @@ impl AdvisoryLock {
         }
     }
 
+    /// Removes one of the requester's holds, and passes the lock on if that was the last.
+    fn release(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        grant: GrantId,
+        out: &mut Effects,
+    ) {
+        let own = self.holder.as_mut().filter(|holder| holder.client == requester.client);
+        let Some(holder) = own else {
+            return requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
+        };
+
+        holder.hold_count -= 1;
+        if holder.hold_count > 0 {
+            requester.respond(Payload::StillHeld { grant: holder.grant, token: holder.token }, out);
+        } else {
+            requester.respond(Payload::Released { grant }, out);
+            self.end_grant(GrantEnd::Release, out);
+            self.grant_next_waiter(node, out);
+        }
+    }
+
     /// Undoes `attempt` and the earlier attempts of that request, even if they have yet to arrive.
     fn roll_back(&mut self, node: &Node<'_>, client: ProcessId, attempt: Label, out: &mut Effects) {
         self.abandoned[client.index()].attempt = Some(attempt);
         let is_match = |request| MessageName::is_attempt_up_to(request, attempt);
         if self.queue.iter().any(|waiter| is_match(waiter.requester.label)) {
-            dequeue(&mut self.queue, client, out);
+            self.dequeue(client, out);
         } else if self.holder.is_some_and(|holder| is_match(holder.request)) {
             self.end_grant(GrantEnd::Release, out);
             self.grant_next_waiter(node, out);
         }
     }
 
-    fn grant(
-        &mut self,
-        node: &Node<'_>,
-        Waiter { requester, identity, watch }: Waiter,
-        out: &mut Effects,
-    ) {
-        let token = Some(self.next_token).filter(|_| node.settings.is_set_to("sequence", "yes"));
+    fn grant(&mut self, node: &Node<'_>, waiter: Waiter, out: &mut Effects) {
+        let Waiter { requester, identity, watch } = waiter;
+        let token = has_sequence(node.settings).then_some(self.next_token);
         self.latest_token = token;
         self.next_token = FencingToken(self.next_token.0.saturating_add(1));
+
         let grant = node.next_grant();
         let client = requester.client;
-        let active_at = node.now.monotonic;
         self.holder = Some(Holder {
             request: requester.label,
             client,
@@ -335,7 +346,7 @@ impl AdvisoryLock {
             grant,
             token,
             hold_count: 1,
-            active_at,
+            active_at: node.now.monotonic,
             watch,
         });
         out.push(Effect::Note(Note::Granted { grant, client, token }));
@@ -358,18 +369,17 @@ impl AdvisoryLock {
 
     /// Closes the holder's connection, and notifies the holder if it is watching the lock.
     fn disconnect_holder(&mut self, by: GrantEnd, out: &mut Effects) {
-        if let Some(Holder { client, grant, .. }) =
-            self.end_grant(by, out).filter(|holder| holder.watch)
-        {
-            notify_client(client, grant.0.get() as u16, Payload::LeaseLost { grant }, out);
+        if let Some(Holder { client, grant, watch: true, .. }) = self.end_grant(by, out) {
+            notify_about_grant(client, grant, Payload::LeaseLost { grant }, out);
         }
     }
-}
 
-fn dequeue(queue: &mut Vec<Waiter>, client: ProcessId, out: &mut Effects) {
-    if let Some(index) = queue.iter().position(|waiter| waiter.requester.client == client) {
-        queue.remove(index);
-        out.push(Effect::Note(Note::Dequeued { client }));
+    fn dequeue(&mut self, client: ProcessId, out: &mut Effects) {
+        if let Some(index) = self.queue.iter().position(|waiter| waiter.requester.client == client)
+        {
+            self.queue.remove(index);
+            out.push(Effect::Note(Note::Dequeued { client }));
+        }
     }
 }
 
@@ -377,7 +387,7 @@ fn dequeue(queue: &mut Vec<Waiter>, client: ProcessId, out: &mut Effects) {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::model::service::tests::{decisions, holder};
+    use crate::model::service::tests::{decisions, holder, push_step};
 
     fn run(clients: Value, faults: Value) -> Vec<String> {
         decisions(json!({
@@ -387,9 +397,10 @@ mod tests {
         }))
     }
 
+    /// A holds the lock and is paused from 5 s to 105 s, while B waits from 1 s.
     fn two_clients(faults: Value) -> Vec<String> {
         let mut a = holder("A", "0s", "10s");
-        a["steps"].as_array_mut().expect("steps").push(json!({ "release": {} }));
+        push_step(&mut a, json!({ "release": {} }));
         a["pauses"] = json!([{ "at": "5s", "for": "100s", "cause": "sigstop" }]);
         run(json!([a, holder("B", "1s", "1s")]), faults)
     }
@@ -406,9 +417,11 @@ mod tests {
         let crash = json!({ "at": "20s", "crash": { "process": "A" } });
         let log = two_clients(json!([crash]));
         assert_eq!(log[2..], ["20.1 ends A: disconnected", "20.1 grants B #2"]);
+
         let partition = json!({ "at": "19s", "for": "5s", "partition": "A" });
         let log = two_clients(json!([partition, crash]));
         assert_eq!(log[2..], ["26.8 ends A: disconnected", "26.8 grants B #2"]);
+
         let partition = json!({ "at": "19s", "partition": "A" });
         assert_eq!(two_clients(json!([partition, crash])).len(), 2, "the disconnect is lost");
     }

@@ -4,8 +4,8 @@
 use crate::model::service::promises::{ComparedValue, Promises, TokenReset, Tokens};
 use crate::model::service::record::{AtExpiry, Hooks, Record, Rules};
 use crate::model::service::{
-    CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
-    Vocabulary,
+    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner,
+    ServiceFault, Vocabulary,
 };
 use crate::sim::protocol::{ErrorNames, LeaseSettings, RenewalMode, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -70,7 +70,7 @@ pub(super) const DESCRIPTION: Description = Description {
         SettingValue::Never,
     )],
     faults: &[BREAK_LEASE],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("PUT blob?comp=lease", None),
         CodeLine("x-ms-lease-action: acquire", Some(CodeValue::HeldBy)),
@@ -109,14 +109,17 @@ impl Hooks for Blob {
         if fault != BREAK_LEASE.keyword {
             return;
         }
+        // Only a valid lease can be broken. An expired one is dropped.
         record.lease = record.live_lease(node.now).copied();
         let Some(lease) = &mut record.lease else { return };
+
         let now = node.now.monotonic;
         let period_end = node.settings.duration(BREAK_PERIOD).map(|period| now + period);
-        let expires = period_end.into_iter().chain(lease.expires).min().or(Some(now));
-        lease.expires = expires;
+        // An infinite lease without a break period ends immediately.
+        let ends_at = [period_end, lease.expires].into_iter().flatten().min().unwrap_or(now);
+        lease.expires = Some(ends_at);
         lease.is_broken = true;
-        record.set_alarm(expires, out);
+        record.set_alarm(Some(ends_at), out);
         record.note_expiry(node.now, out);
     }
 }
@@ -134,26 +137,23 @@ fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::model::service::tests::{decisions, holder};
+    use crate::model::service::tests::{decisions, holder, push_step, with_overrides};
     use crate::scenario::Document;
 
     /// A leases the blob for 15 s, pauses from 10 s to 40 s, and then renews.
     fn paused_holder(others: Vec<Value>, overrides: Value) -> Vec<String> {
         let mut a = holder("A", "0s", "11s");
-        a["steps"].as_array_mut().expect("steps").push(json!({ "write": "late" }));
+        push_step(&mut a, json!({ "write": "late" }));
         a["lease"] = json!({ "renew_every": "12s", "on_loss": "ignore" });
         a["pauses"] = json!([{ "at": "10s", "for": "30s" }]);
         let clients = [vec![a], others].concat();
-        let mut scenario = json!({
+        let scenario = json!({
             "until": "50s",
             "service": { "system": "azure-blob", "ttl": "15s" },
             "resources": [{ "name": "blob", "check": "lock-key" }],
             "clients": clients,
         });
-        for (key, value) in overrides.as_object().expect("an object") {
-            scenario[key] = value.clone();
-        }
-        decisions(scenario)
+        decisions(with_overrides(scenario, overrides))
     }
 
     #[test]
@@ -161,6 +161,7 @@ mod tests {
         let log = paused_holder(Vec::new(), json!({}));
         let expected = ["0.1 grants A", "15.1 ends A: expiry", "40.1 revives A"];
         assert_eq!(log[..3], expected);
+
         let log = paused_holder(vec![holder("B", "30s", "1s")], json!({}));
         assert_eq!(log[2..4], ["30.1 grants B", "40.1 denies A renew"]);
         assert!(log.iter().any(|line| line.ends_with("storage rejected A")), "{log:?}");

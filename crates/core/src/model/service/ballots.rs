@@ -20,8 +20,24 @@ pub(super) struct Ballot {
     grant: Option<GrantId>,
     /// Whether a majority still has the key.
     has_quorum: bool,
-    /// The latest renewal and the number of nodes that applied it.
-    renewal: (Label, u32),
+    /// The label of the latest renewal, or of the attempt until there is one.
+    renewal: Label,
+    /// The number of nodes that applied that renewal.
+    renewal_count: u32,
+}
+
+impl Ballot {
+    const fn new(attempt: Label) -> Self {
+        Self {
+            attempt,
+            yes_count: 0,
+            held_by: 0,
+            grant: None,
+            has_quorum: false,
+            renewal: attempt,
+            renewal_count: 0,
+        }
+    }
 }
 
 impl Node<'_> {
@@ -29,6 +45,7 @@ impl Node<'_> {
         u32::from(self.settings.node_count) / 2 + 1
     }
 
+    /// Returns this node's bit in [`Ballot::held_by`].
     fn node_mask(&self) -> u32 {
         1 << (self.me.0 - self.settings.first_node.0)
     }
@@ -42,20 +59,17 @@ impl Node<'_> {
         out: &mut Effects,
     ) -> Option<GrantId> {
         let mut ballots = self.ballots.borrow_mut();
-        let index = ballots.iter().position(|ballot| ballot.attempt == attempt);
-        let index = index.unwrap_or_else(|| {
-            let renewal = (attempt, 0);
-            let yes_count = 0;
-            let held_by = 0;
-            let grant = None;
-            let has_quorum = false;
-            ballots.push(Ballot { attempt, yes_count, held_by, grant, has_quorum, renewal });
+        let existing = ballots.iter().position(|ballot| ballot.attempt == attempt);
+        let index = existing.unwrap_or_else(|| {
+            ballots.push(Ballot::new(attempt));
             ballots.len() - 1
         });
         let ballot = &mut ballots[index];
         ballot.yes_count += 1;
         ballot.held_by |= self.node_mask();
-        if let Some(grant) = ballot.grant.filter(|_| !ballot.has_quorum)
+
+        if let Some(grant) = ballot.grant
+            && !ballot.has_quorum
             && ballot.held_by.count_ones() >= self.majority()
         {
             // Late votes have made up for keys that expired.
@@ -84,11 +98,16 @@ impl Node<'_> {
         let Some(ballot) = ballots.iter_mut().find(|ballot| ballot.attempt == attempt) else {
             return;
         };
-        if ballot.renewal.0 != renewal {
-            ballot.renewal = (renewal, 0);
+
+        if ballot.renewal != renewal {
+            ballot.renewal = renewal;
+            ballot.renewal_count = 0;
         }
-        ballot.renewal.1 += 1;
-        if let Some(grant) = ballot.grant.filter(|_| ballot.renewal.1 == self.majority()) {
+        ballot.renewal_count += 1;
+        // The trace shows the renewal once, when it reaches a majority.
+        if let Some(grant) = ballot.grant
+            && ballot.renewal_count == self.majority()
+        {
             note_until(Note::Renewed { grant }, until, out);
         }
     }
@@ -107,8 +126,10 @@ impl Node<'_> {
         self.ballots.borrow().iter().find(|ballot| ballot.attempt == attempt)?.grant
     }
 
+    /// Ends the grant if a majority no longer has its key.
     fn check_quorum(&self, ballot: &mut Ballot, by: GrantEnd, out: &mut Effects) {
-        if let Some(grant) = ballot.grant.filter(|_| ballot.has_quorum)
+        if let Some(grant) = ballot.grant
+            && ballot.has_quorum
             && ballot.held_by.count_ones() < self.majority()
         {
             ballot.has_quorum = false;

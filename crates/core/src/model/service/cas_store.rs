@@ -43,11 +43,14 @@ struct Holder {
     token: Option<FencingToken>,
 }
 
+/// The lock record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Row {
+    /// The label of the request that last wrote the record.
     version: Label,
     holder: Option<Holder>,
     ttl: Ttl,
+    /// See [`Counts::takeovers`].
     takeovers: u64,
 }
 
@@ -64,6 +67,7 @@ pub(super) struct CasStore {
     row: Option<Row>,
     /// The record as it was before a deletion. Its holder may recreate it.
     deleted_row: Option<Row>,
+    /// See [`Counts::writes`].
     writes: u64,
     credentials: Credentials,
 }
@@ -129,6 +133,7 @@ impl CasStore {
         out: &mut Effects,
     ) {
         match payload {
+            // A lock request only reads the record. The client decides whether to overwrite it.
             Payload::Acquire { ttl, .. } => {
                 let record = LockRecord {
                     version: self.row.map(|row| row.version),
@@ -159,17 +164,15 @@ impl CasStore {
                     requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
                 }
             }
-            Payload::Rollback { attempt }
-                if self
-                    .row
-                    .is_some_and(|row| MessageName::is_attempt_up_to(row.version, attempt)) =>
-            {
-                self.free_lock(requester.label, GrantEnd::Release, out);
+            Payload::Rollback { attempt } => {
+                let wrote_record = |row: Row| MessageName::is_attempt_up_to(row.version, attempt);
+                if self.row.is_some_and(wrote_record) {
+                    self.free_lock(requester.label, GrantEnd::Release, out);
+                }
             }
             Payload::Check { identity, .. } => {
                 let holds = self.holder().is_some_and(|holder| holder.identity == identity);
-                out.push(Effect::Note(Note::CheckServed { client: requester.client, holds }));
-                requester.respond(Payload::CheckResponse { holds }, out);
+                requester.respond_to_check(holds, out);
             }
             Payload::GetLatestToken => {
                 let token = self.holder().and_then(|holder| holder.token);
@@ -194,6 +197,7 @@ impl CasStore {
             requester.deny(kind, reason, out);
             return;
         }
+
         // A holder that finds its record deleted recreates it.
         let previous = self.row.or(self.deleted_row).filter(|row| row.is_held_by(write.identity));
         match (write.renews, previous) {
@@ -220,6 +224,7 @@ impl CasStore {
             self.end_grant(GrantEnd::Takeover, out);
             Note::GrantRevived { grant }
         };
+
         let client = requester.client;
         let holder = previous.holder.map(|holder| Holder { grant, client, ..holder });
         // A holder copies the count from memory only while it trusts its lease.
@@ -238,9 +243,11 @@ impl CasStore {
     ) {
         let is_own = self.row.is_some_and(|row| row.is_held_by(write.identity));
         self.end_grant(if is_own { GrantEnd::Reacquired } else { GrantEnd::Takeover }, out);
+
         let takeovers = self.row.map_or(0, |row| row.takeovers + u64::from(!is_own));
         let counts = Counts { takeovers, writes: self.writes };
         let token = (self.rules.token)(node.settings, counts);
+
         let grant = node.next_grant();
         let client = requester.client;
         self.credentials.push(write.identity, token);
@@ -250,6 +257,7 @@ impl CasStore {
         requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
     }
 
+    /// Writes `row`, with its TTL rounded down, and adds `note` to the trace.
     fn store(&mut self, node: &Node<'_>, row: Row, note: Note, out: &mut Effects) {
         let ttl_unit = self.rules.ttl_unit.micros();
         let truncate =

@@ -8,7 +8,7 @@ use crate::model::service::sessions::{
     ExpiredWaiter, Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource,
 };
 use crate::model::service::{
-    CodeLine, CodeValue, ConfigError, Description, Effects, Node, Owner, Requester,
+    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, Node, Owner, Requester,
     ServiceSettings, Vocabulary,
 };
 use crate::sim::protocol::{ErrorNames, LeaseSettings, LossDetection, Payload, Ttl};
@@ -97,7 +97,7 @@ pub(super) const DESCRIPTION: Description = Description {
         ),
     ],
     faults: &[LEADER_CHANGE, ADMIN_RELEASE, DELETE_RECORD],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("fn acquire(key, session) {", None),
         CodeLine("    if key.session != None { return false }", Some(CodeValue::HeldBy)),
@@ -123,7 +123,7 @@ pub(super) const DESCRIPTION: Description = Description {
 };
 
 const MIN_TTL: Duration = Duration::from_seconds(10);
-const MAX_TTL: Duration = Duration::from_seconds(86_400);
+const MAX_TTL: Duration = Duration::from_seconds(24 * 3600);
 const MAX_LOCK_DELAY: Duration = Duration::from_seconds(60);
 
 fn rules(settings: &ServiceSettings) -> Rules {
@@ -192,8 +192,11 @@ fn fail_watch(server: &mut Sessions, out: &mut Effects) {
 
 fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
     let ttl = lease.ttl.duration()?;
+    if (MIN_TTL..=MAX_TTL).contains(&ttl) {
+        return None;
+    }
     let message = format!("Invalid Session TTL, must be between [10s=24h0m0s] (found \"{ttl}\")");
-    (ttl < MIN_TTL || ttl > MAX_TTL).then_some(ConfigError { settings: &["ttl"], message })
+    Some(ConfigError { settings: &["ttl"], message })
 }
 
 fn client_defaults(ttl: Ttl) -> LeaseSettings {
@@ -213,44 +216,59 @@ mod tests {
 
     use crate::model::service::tests::{beliefs, decisions};
 
-    /// A holds the lock until its session expires at 20 s. The others each try once.
-    fn run(others: &[(&str, &str)]) -> Vec<String> {
-        let contender = |name: &str, at: &str| json!({ "name": name, "starts": at, "steps": [{ "try_acquire": {} }] });
+    /// Returns a client that tries once to acquire the lock.
+    fn contender(name: &str, starts: &str) -> Value {
+        json!({ "name": name, "starts": starts, "steps": [{ "try_acquire": {} }] })
+    }
+
+    /// A holds the lock until its session expires at 20 s. Committing the expiry takes 1 s.
+    fn run(contenders: &[Value]) -> Vec<String> {
         let mut clients = vec![json!({
             "name": "A", "lease": { "renew_every": "never" }, "steps": [{ "acquire": {} }],
         })];
-        clients.extend(others.iter().map(|(name, at)| contender(name, at)));
+        clients.extend_from_slice(contenders);
         decisions(json!({
             "until": "25s",
             "service": { "system": "consul", "ttl": "10s", "commit_time": "1s" },
-            "clients": Value::Array(clients),
+            "clients": clients,
         }))
     }
 
     #[test]
     fn request_during_invalidation_bypasses_the_lock_delay() {
-        let expected = ["0.1 grants A #1", "21.1 ends A: expiry", "21.1 notifies A"];
+        let before_commit = run(&[contender("B", "19.9s")]);
         assert_eq!(
-            run(&[("B", "19.9s")]),
+            before_commit,
             ["0.1 grants A #1", "20.0 denies B acquire", "21.1 ends A: expiry", "21.1 notifies A"]
         );
-        let during_commit = run(&[("B", "20.5s"), ("C", "20.6s")]);
-        assert_eq!(during_commit[..3], expected);
-        assert_eq!(during_commit[3..], ["21.1 grants B #2", "21.1 denies C acquire"]);
-        assert_eq!(run(&[("B", "21.5s")])[3], "21.6 denies B acquire");
+
+        let during_commit = run(&[contender("B", "20.5s"), contender("C", "20.6s")]);
+        let expected = [
+            "0.1 grants A #1",
+            "21.1 ends A: expiry",
+            "21.1 notifies A",
+            "21.1 grants B #2",
+            "21.1 denies C acquire",
+        ];
+        assert_eq!(during_commit, expected);
+
+        let after_commit = run(&[contender("B", "21.5s")]);
+        assert_eq!(after_commit[3], "21.6 denies B acquire");
     }
 
     #[test]
     fn leader_change_fails_the_watch_and_stops_the_holder() {
-        let clients = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "1m" } ] } ],
-            "faults": [ { "at": "5s", "service": "leader-change" }"#;
-        let log = beliefs(r#""system": "consul""#, clients);
-        let lines: Vec<_> = log.lines().collect();
+        let log = beliefs(json!({
+            "service": { "system": "consul" },
+            "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "1m" }] }],
+            "faults": [{ "at": "5s", "service": "leader-change" }],
+        }));
+        let loss = log.lines().find(|line| line.contains("LossDetected")).unwrap_or_default();
+        assert!(loss.starts_with("5.05"), "{log}");
         assert!(
-            lines[2].ends_with("A: LossDetected { grant: GrantId(1), signal: WatchFailed }"),
+            loss.ends_with("A: LossDetected { grant: GrantId(1), signal: WatchFailed }"),
             "{log}"
         );
-        assert!(lines[2].starts_with("5.05"), "{log}");
     }
 
     #[test]

@@ -7,7 +7,9 @@ use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, NotReentrant, Rules};
 use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
 use crate::model::service::transactions::Transactions;
-use crate::model::service::{CodeLine, CodeValue, Description, Owner, ServiceSettings, Vocabulary};
+use crate::model::service::{
+    ClusterSize, CodeLine, CodeValue, Description, Owner, ServiceSettings, Vocabulary,
+};
 use crate::sim::protocol::{ClockKind, ErrorNames, LeaseSettings, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::Duration;
@@ -28,9 +30,12 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |settings| match has_version(settings) {
-        true => Promises::new(Tokens::Counter, ComparedValue::Token),
-        false => Promises::new(Tokens::Absent, ComparedValue::Identity),
+    promises: |settings| {
+        if has_version(settings) {
+            Promises::new(Tokens::Counter, ComparedValue::Token)
+        } else {
+            Promises::new(Tokens::Absent, ComparedValue::Identity)
+        }
     },
     owner: Owner::Name,
     releases_on_disconnect: false,
@@ -39,7 +44,7 @@ pub(super) const DESCRIPTION: Description = Description {
     validate: |_| None,
     settings: &[STAMPED_BY, COMPARED_BY, VERSION_COLUMN, REENTRANT, AUTOCOMMIT],
     faults: &[ADMIN_RELEASE, DELETE_RECORD, FAILOVER],
-    nodes: (1, 5),
+    nodes: ClusterSize { default: 1, max: 5 },
     acquire_code: &[
         CodeLine(
             "UPDATE lease SET holder = :client, version = version + 1,",
@@ -115,70 +120,51 @@ fn has_version(settings: &ServiceSettings) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
+    use serde_json::{Value, json};
 
-    use crate::model::service::tests::{decisions, holder};
-    use crate::run::{compile, simulate};
-    use crate::scenario::Document;
-    use crate::sim::protocol::{GrantEnd, Note};
-    use crate::sim::time::Instant;
-    use crate::trace::RecordKind;
+    use crate::model::service::tests::{decisions, holder, push_step};
 
-    /// Returns the database's notes, with times in tenths of a second.
-    fn notes(service: &str, client: &str, steps: &str) -> Vec<(u64, Note)> {
-        let text = format!(
-            r#"{{ "leaseline": 1, "until": "40s", "network": {{ "one_way": "100ms" }},
-                "service": {{ "system": "database", {service} }},
-                "clients": [ {{ "name": "A", {client} "steps": [ {steps} ] }} ] }}"#
-        );
-        let document = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}"));
-        let plan = compile(&document.scenario).unwrap_or_else(|errors| panic!("{errors}")).plan;
-        let service_notes = simulate(&plan).records.into_iter().filter_map(|record| {
-            let at = record.at.since(Instant::ZERO).micros() / 100_000;
-            match record.kind {
-                RecordKind::Note { note, .. } if record.process == plan.run_info.service() => {
-                    Some((at, note))
-                }
-                _ => None,
-            }
-        });
-        service_notes.collect()
+    /// Runs a single client for 40 s.
+    fn run(service: Value, client: Value) -> Vec<String> {
+        decisions(json!({ "until": "40s", "service": service, "clients": [client] }))
     }
 
-    fn expiry_times(notes: &[(u64, Note)]) -> Vec<u64> {
-        let is_expiry = |note: &Note| matches!(note, Note::GrantEnded { by: GrantEnd::Expiry, .. });
-        notes.iter().filter(|(_, note)| is_expiry(note)).map(|(at, _)| *at).collect()
+    /// Returns a client that acquires the lock and never renews or releases it.
+    fn idle_holder() -> Value {
+        json!({ "name": "A", "steps": [{ "acquire": {} }] })
+    }
+
+    fn expiries(log: &[String]) -> Vec<&str> {
+        log.iter().map(String::as_str).filter(|line| line.ends_with("expiry")).collect()
     }
 
     #[test]
     fn forward_clock_step_expires_the_lease_early() {
-        let with_step = r#""clock": { "steps": [ { "at": "4s", "by": "1h" } ] }"#;
-        assert_eq!(expiry_times(&notes(with_step, "", r#"{ "acquire": {} }"#)), [40]);
-        assert_eq!(expiry_times(&notes(r#""ttl": "10s""#, "", r#"{ "acquire": {} }"#)), [101]);
+        let log = run(json!({ "system": "database", "ttl": "10s" }), idle_holder());
+        assert_eq!(expiries(&log), ["10.1 ends A: expiry"]);
+
+        let clock = json!({ "steps": [{ "at": "4s", "by": "1h" }] });
+        let log = run(json!({ "system": "database", "clock": clock }), idle_holder());
+        assert_eq!(expiries(&log), ["4.0 ends A: expiry"]);
     }
 
     #[test]
     fn backward_clock_step_revives_an_expired_lease() {
-        let steps = r#""clock": { "steps": [ { "at": "15s", "by": "-10s" } ] }"#;
-        let notes = notes(steps, "", r#"{ "acquire": {} }"#);
-        assert_eq!(expiry_times(&notes), [101, 201]);
-        let is_revival =
-            |(at, note): &(u64, Note)| *at == 150 && matches!(note, Note::GrantRevived { .. });
-        assert!(notes.iter().any(is_revival), "{notes:?}");
+        let clock = json!({ "steps": [{ "at": "15s", "by": "-10s" }] });
+        let log = run(json!({ "system": "database", "clock": clock }), idle_holder());
+        assert_eq!(expiries(&log), ["10.1 ends A: expiry", "20.1 ends A: expiry"]);
+        assert!(log.iter().any(|line| line == "15.0 revives A"), "{log:?}");
     }
 
     #[test]
     fn lagging_client_clock_shortens_a_client_stamped_lease() {
-        let clock = r#""clock": { "offset": "-6s" },"#;
-        let expiries = |stamped_by: &str| {
-            expiry_times(&notes(
-                &format!(r#""stamped_by": "{stamped_by}""#),
-                clock,
-                r#"{ "acquire": {} }"#,
-            ))
+        let stamped_by = |stamper: &str| {
+            let mut a = idle_holder();
+            a["clock"] = json!({ "offset": "-6s" });
+            run(json!({ "system": "database", "stamped_by": stamper }), a)
         };
-        assert_eq!(expiries("client"), [40]);
-        assert_eq!(expiries("service"), [101]);
+        assert_eq!(expiries(&stamped_by("client")), ["4.0 ends A: expiry"]);
+        assert_eq!(expiries(&stamped_by("service")), ["10.1 ends A: expiry"]);
     }
 
     #[test]
@@ -186,7 +172,7 @@ mod tests {
         let grants = |compared_by: &str| {
             let mut a = holder("A", "0s", "15s");
             let mut b = holder("B", "1s", "0s");
-            a["steps"].as_array_mut().expect("steps").push(json!({ "release": {} }));
+            push_step(&mut a, json!({ "release": {} }));
             a["lease"] = json!({ "renew_every": "4s" });
             for client in [&mut a, &mut b] {
                 client["clock"] = json!({ "offset": "-1h" });
@@ -213,11 +199,17 @@ mod tests {
 
     #[test]
     fn renewal_succeeds_only_before_expiry() {
-        let renewing = r#""lease": { "renew_every": "4s" },"#;
-        let in_time = notes(r#""ttl": "5s""#, renewing, r#"{ "acquire": {} }, { "work": "1s" }"#);
-        assert!(expiry_times(&in_time).is_empty());
-        assert!(in_time.iter().any(|(_, note)| matches!(note, Note::Renewed { .. })));
-        let late = notes(r#""ttl": "3s""#, renewing, r#"{ "acquire": {} }, { "work": "1s" }"#);
-        assert!(late.iter().any(|(_, note)| matches!(note, Note::Denied { .. })));
+        let with_ttl = |ttl: &str| {
+            let mut a = holder("A", "0s", "1s");
+            a["lease"] = json!({ "renew_every": "4s" });
+            run(json!({ "system": "database", "ttl": ttl }), a)
+        };
+
+        let in_time = with_ttl("5s");
+        assert!(expiries(&in_time).is_empty(), "{in_time:?}");
+        assert!(in_time.iter().any(|line| line.ends_with("renews A")), "{in_time:?}");
+
+        let late = with_ttl("3s");
+        assert!(late.iter().any(|line| line.contains("denies A")), "{late:?}");
     }
 }

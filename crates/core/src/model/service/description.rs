@@ -46,7 +46,7 @@ pub struct Description {
     /// System-specific faults.
     pub(crate) faults: &'static [ServiceFault],
     /// The default and maximum number of nodes.
-    pub nodes: (usize, usize),
+    pub nodes: ClusterSize,
     /// Pseudocode for handling a lock request.
     pub acquire_code: &'static [CodeLine],
     /// Pseudocode for handling a renewal.
@@ -55,6 +55,20 @@ pub struct Description {
     pub(crate) machine: fn() -> Box<dyn Machine>,
     /// The wording that remedies use for this system.
     pub(crate) vocabulary: Vocabulary,
+}
+
+/// The number of nodes that a lock service can have.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ClusterSize {
+    /// The number if the scenario does not choose one.
+    pub default: usize,
+    /// The highest number that a scenario may choose.
+    pub max: usize,
+}
+
+impl ClusterSize {
+    /// A service that is always simulated as a single node.
+    pub(super) const ONE: Self = Self { default: 1, max: 1 };
 }
 
 /// The owner of a lock, which determines whether a client still holds it after a restart.
@@ -139,6 +153,16 @@ pub enum FaultEffect {
     Notify,
 }
 
+pub(super) const RESTART: ServiceFault = ServiceFault {
+    keyword: "restart",
+    predicate: "restarted",
+    title: "lock service restart",
+    short_title: Some("restart"),
+    description: "the service restarts with its state intact; `for` sets the downtime",
+    effect: FaultEffect::Restart,
+    token_reset: TokenReset::Never,
+};
+
 /// The faults that every lock service has.
 const COMMON_FAULTS: &[ServiceFault] = &[
     ServiceFault {
@@ -159,15 +183,7 @@ const COMMON_FAULTS: &[ServiceFault] = &[
         effect: FaultEffect::StepClock,
         token_reset: TokenReset::Never,
     },
-    ServiceFault {
-        keyword: "restart",
-        predicate: "restarted",
-        title: "lock service restart",
-        short_title: Some("restart"),
-        description: "the service restarts with its state intact; `for` sets the downtime",
-        effect: FaultEffect::Restart,
-        token_reset: TokenReset::Never,
-    },
+    RESTART,
 ];
 
 /// A supported lock service. Dereferences to its [`Description`].

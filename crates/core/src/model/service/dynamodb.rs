@@ -3,7 +3,9 @@
 use crate::model::service::cas_store::{CasStore, Rules};
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::DELETE_RECORD;
-use crate::model::service::{CodeLine, CodeValue, ConfigError, Description, Owner, Vocabulary};
+use crate::model::service::{
+    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Owner, Vocabulary,
+};
 use crate::sim::protocol::{
     CountedFrom, ErrorNames, LeaseSettings, LocalCheck, LossDetection, OnDeniedRenewal,
     ReleaseChecks, RenewalMode, RenewsUntil, Ttl,
@@ -60,7 +62,7 @@ pub(super) const DESCRIPTION: Description = Description {
         SettingValue::Keyword("owner"),
     )],
     faults: &[DELETE_RECORD],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("item = getItem(key)", None),
         CodeLine("if (item.version != seen) { seen = item.version; since = now }", None),
@@ -113,8 +115,9 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
 fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
     let ttl = lease.ttl.duration()?;
     let heartbeat = lease.renew_every?;
-    if let Some(limit) =
-        lease.deadline.renew_deadline.filter(|limit| *limit <= heartbeat || ttl <= *limit)
+
+    if let Some(limit) = lease.deadline.renew_deadline
+        && (limit <= heartbeat || ttl <= limit)
     {
         let message = format!(
             "a session monitor's safe time must be longer than the heartbeat period and shorter \
@@ -122,32 +125,43 @@ fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
         );
         return Some(ConfigError { settings: &["renew_deadline", "ttl", "renew_every"], message });
     }
+
+    if ttl >= heartbeat.times(2) {
+        return None;
+    }
     let message = format!(
-        "Heartbeat period must be no more than half the length of the Lease Duration, or locks might \
-         expire due to the heartbeat thread taking too long to update them (found {heartbeat} and \
-         {ttl})"
+        "Heartbeat period must be no more than half the length of the Lease Duration, or locks \
+         might expire due to the heartbeat thread taking too long to update them \
+         (found {heartbeat} and {ttl})"
     );
-    let settings = &["renew_every", "ttl"];
-    (ttl < heartbeat.times(2)).then_some(ConfigError { settings, message })
+    Some(ConfigError { settings: &["renew_every", "ttl"], message })
 }
 
 #[cfg(test)]
 mod tests {
+    use serde_json::{Value, json};
+
     use crate::model::service::tests::beliefs;
 
-    fn run(clients: &str) -> String {
-        beliefs(r#""system": "dynamodb""#, clients)
+    fn run(clients: &[Value]) -> String {
+        beliefs(json!({ "service": { "system": "dynamodb" }, "clients": clients }))
     }
 
-    const OWNER_STEPS: &str = r#"{ "acquire": {} }, { "work": "1m" }, { "check": { "how": "local", "else": "continue" } }"#;
+    /// Returns a client that acquires the lock, works for a minute, and then checks its lease.
+    fn owner(name: &str) -> Value {
+        let check = json!({ "check": { "how": "local", "else": "continue" } });
+        json!({ "name": name, "steps": [{ "acquire": {} }, { "work": "1m" }, check] })
+    }
 
     #[test]
     fn paused_owner_detects_a_takeover_only_by_checking() {
-        let clients = format!(
-            r#"{{ "name": "A", "steps": [ {OWNER_STEPS} ], "pauses": [ {{ "at": "7s", "for": "40s" }} ] }},
-               {{ "name": "B", "starts": "1s", "lease": {{ "acquire_timeout": "never" }}, "steps": [ {OWNER_STEPS} ] }}"#
-        );
-        insta::assert_snapshot!(run(&clients), @r"
+        let mut a = owner("A");
+        a["pauses"] = json!([{ "at": "7s", "for": "40s" }]);
+        let mut b = owner("B");
+        b["starts"] = json!("1s");
+        b["lease"] = json!({ "acquire_timeout": "never" });
+
+        insta::assert_snapshot!(run(&[a, b]), @r"
         150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: None }
         200ms A: BeliefStarted { grant: GrantId(1), token: None }
         26.45s service: GrantEnded { grant: GrantId(1), by: Takeover }
@@ -160,20 +174,31 @@ mod tests {
 
     #[test]
     fn lost_heartbeat_response_makes_the_next_heartbeat_fail() {
-        let lease = r#"{ "request_timeout": "5s" }"#;
-        let clients = format!(r#"{{ "name": "A", "lease": {lease}, "steps": [ {OWNER_STEPS} ] }}"#);
-        let text = run(&format!(
-            r#"{clients} ], "faults": [ {{ "drop": {{ "message": "A.renew#1.reply" }} }}"#
-        ));
-        assert!(text.contains("Denied"), "{text}");
+        let mut a = owner("A");
+        a["lease"] = json!({ "request_timeout": "5s" });
+        let log = beliefs(json!({
+            "service": { "system": "dynamodb" },
+            "clients": [a],
+            "faults": [{ "drop": { "message": "A.renew#1.reply" } }],
+        }));
+        assert!(log.contains("Denied"), "{log}");
     }
 
     #[test]
     fn validates_settings_like_the_lock_client() {
-        insta::assert_snapshot!(run(r#"{ "name": "A", "lease": { "renew_every": "11s" } }"#), @"clients[0].lease.renew_every: Heartbeat period must be no more than half the length of the Lease Duration, or locks might expire due to the heartbeat thread taking too long to update them (found 11s and 20s)");
-        let short = beliefs(r#""system": "dynamodb", "ttl": "9s""#, r#"{ "name": "A" }"#);
-        assert!(short.ends_with("(found 5s and 9s)"), "{short}");
-        let monitor = run(r#"{ "name": "A", "lease": { "renew_deadline": "20s" } }"#);
-        assert!(monitor.ends_with("(found 20s, 5s and 20s)"), "{monitor}");
+        let slow_heartbeat = run(&[json!({ "name": "A", "lease": { "renew_every": "11s" } })]);
+        assert_eq!(
+            slow_heartbeat,
+            "clients[0].lease.renew_every: Heartbeat period must be no more than half the length \
+             of the Lease Duration, or locks might expire due to the heartbeat thread taking too \
+             long to update them (found 11s and 20s)"
+        );
+
+        let service = json!({ "system": "dynamodb", "ttl": "9s" });
+        let short_lease = beliefs(json!({ "service": service, "clients": [{ "name": "A" }] }));
+        assert!(short_lease.ends_with("(found 5s and 9s)"), "{short_lease}");
+
+        let late_monitor = run(&[json!({ "name": "A", "lease": { "renew_deadline": "20s" } })]);
+        assert!(late_monitor.ends_with("(found 20s, 5s and 20s)"), "{late_monitor}");
     }
 }

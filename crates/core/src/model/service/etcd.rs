@@ -8,7 +8,7 @@ use crate::model::service::sessions::{
     ExpiredWaiter, Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, TokenSource,
 };
 use crate::model::service::{
-    CodeLine, CodeValue, Description, Effects, Owner, ServiceSettings, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, Description, Effects, Owner, ServiceSettings, Vocabulary,
 };
 use crate::sim::kernel::Readings;
 use crate::sim::protocol::{
@@ -58,7 +58,7 @@ pub(super) const DESCRIPTION: Description = Description {
         SettingValue::Keyword("3.5"),
     )],
     faults: &[LEADER_CHANGE, OLD_LEADER, EVICT, ADMIN_RELEASE],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("put(prefix + lease, lease);", None),
         CodeLine("while let Some(older) = key_before(mine) {", Some(CodeValue::HeldBy)),
@@ -82,6 +82,7 @@ pub(super) const DESCRIPTION: Description = Description {
 };
 
 fn rules(settings: &ServiceSettings) -> Rules {
+    let is_before_3_5 = settings.is_set_to("release", "3.4");
     Rules {
         min_ttl: Duration::from_seconds(2),
         max_ttl: Duration::from_seconds(9_000_000_000),
@@ -89,12 +90,12 @@ fn rules(settings: &ServiceSettings) -> Rules {
         scan_interval: Duration::from_millis(500),
         failover_grace: Duration::from_seconds(1),
         token_source: TokenSource::Revision,
-        expired_waiter: if settings.is_set_to("release", "3.4") {
+        expired_waiter: if is_before_3_5 {
             ExpiredWaiter::Granted
         } else {
             ExpiredWaiter::Forgotten
         },
-        hooks: if settings.is_set_to("release", "3.4") { &WallClockExpiry } else { &() },
+        hooks: if is_before_3_5 { &WallClockExpiry } else { &() },
         ..Rules::DEFAULT
     }
 }

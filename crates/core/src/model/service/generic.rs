@@ -5,7 +5,7 @@ use crate::model::service::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, RESTART_WITHOUT_STATE, Record, Rules,
 };
 use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
-use crate::model::service::{CodeLine, CodeValue, Description, Owner, Vocabulary};
+use crate::model::service::{ClusterSize, CodeLine, CodeValue, Description, Owner, Vocabulary};
 use crate::sim::protocol::{ErrorNames, LeaseSettings, Transport, Ttl};
 use crate::sim::time::Duration;
 
@@ -18,7 +18,8 @@ pub(super) const DESCRIPTION: Description = Description {
         the service's monotonic clock reaches that time, but nothing happens until the next \
         request. Each grant gets the next token. A holder that requests the lock again gets a new \
         grant with a new token. A renewal keeps the token, and is denied once the lease has \
-        expired. If clients stamp or compare the expiry, it is a time of day on wall clocks instead.",
+        expired. If clients stamp or compare the expiry, it is a time of day on wall clocks \
+        instead.",
     ttl: Ttl::After(Duration::from_seconds(10)),
     first_token: 1,
     has_independent_nodes: false,
@@ -35,7 +36,7 @@ pub(super) const DESCRIPTION: Description = Description {
     validate: |_| None,
     settings: &[STAMPED_BY, COMPARED_BY],
     faults: &[RESTART_WITHOUT_STATE, EVICT, ADMIN_RELEASE, DELETE_RECORD],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("fn acquire(client) {", None),
         CodeLine("    if held && now < expires { return Denied }", Some(CodeValue::HeldBy)),

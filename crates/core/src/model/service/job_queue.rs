@@ -4,8 +4,8 @@
 
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::{
-    CodeLine, CodeValue, ConfigError, Description, Effects, Features, Machine, Node, Owner,
-    Requester, ServiceSettings, Vocabulary, note_until,
+    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, Features, Machine, Node,
+    Owner, Requester, ServiceSettings, Vocabulary, note_until,
 };
 use crate::sim::id::GrantId;
 use crate::sim::kernel::{Effect, Wake, When};
@@ -44,7 +44,7 @@ pub(super) const DESCRIPTION: Description = Description {
     validate,
     settings: &[],
     faults: &[],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("fn receive() {", None),
         CodeLine("    if done || now < hidden_until { return Empty }", Some(CodeValue::HeldBy)),
@@ -121,7 +121,9 @@ impl Machine for Job {
     }
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
-        if matches!(self, Self::Hidden(delivery) if delivery.hidden_until <= node.now.monotonic) {
+        if let Self::Hidden(delivery) = self
+            && delivery.hidden_until <= node.now.monotonic
+        {
             self.end_delivery(GrantEnd::Expiry, out);
         }
         if let Wake::Message { from, thread, label, payload } = wake {
@@ -149,6 +151,7 @@ impl Job {
                 self.extend(requester, grant, timeout_end(ttl), out);
             }
             Payload::Release { grant, .. } => {
+                // An old receipt handle gets the same response, but does not delete the job.
                 if self.latest_delivery(grant).is_some() {
                     self.end_delivery(GrantEnd::Release, out);
                     *self = Self::Acknowledged;
@@ -156,9 +159,7 @@ impl Job {
                 requester.respond(Payload::Released { grant }, out);
             }
             Payload::Check { grant, .. } => {
-                let holds = self.holds(node, grant);
-                out.push(Effect::Note(Note::CheckServed { client: requester.client, holds }));
-                requester.respond(Payload::CheckResponse { holds }, out);
+                requester.respond_to_check(self.holds(node, grant), out)
             }
             Payload::GetLatestToken => requester.respond(Payload::LatestToken { token: None }, out),
             _ => {}
@@ -198,6 +199,7 @@ impl Job {
         if hidden_until > delivery.received_at + MAX_HIDDEN {
             return requester.deny(RequestKind::Renew, DenialReason::TooLong, out);
         }
+
         let note = match self {
             Self::Hidden(_) => Note::Renewed { grant },
             _ => Note::GrantRevived { grant },
@@ -279,7 +281,9 @@ mod tests {
         let service = json!({ "system": "job-queue", "ttl": "6h" });
         let log = decisions(json!({ "until": "9h", "service": service, "clients": [a] }));
         assert_eq!(log[1..], ["14400.3 renews A", "28800.5 denies A renew"]);
-        let error = beliefs(r#""system": "job-queue", "ttl": "never""#, r#"{ "name": "A" }"#);
+
+        let service = json!({ "system": "job-queue", "ttl": "never" });
+        let error = beliefs(json!({ "service": service, "clients": [{ "name": "A" }] }));
         assert!(error.contains("must be at most 12h"), "{error}");
     }
 }

@@ -7,8 +7,8 @@ use crate::model::service::node::ID_EXPIRY_KEY;
 use crate::model::service::promises::{ComparedValue, Precondition, Promises, TokenReset, Tokens};
 use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::{
-    CodeLine, CodeValue, Description, Effects, FaultEffect, Features, Machine, Node, Owner,
-    Requester, ServiceFault, ServiceSettings, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, Description, Effects, FaultEffect, Features, Machine, Node,
+    Owner, Requester, ServiceFault, ServiceSettings, Vocabulary,
 };
 use crate::sim::id::{FencingToken, GrantId};
 use crate::sim::kernel::{Effect, Readings, Wake};
@@ -66,11 +66,8 @@ pub(super) const DESCRIPTION: Description = Description {
     supports_lock_key: true,
     promises: |settings| {
         let expires_early = settings.duration(ID_EXPIRY_KEY).is_some_and(|idle| idle < ID_EXPIRY);
-        let tokens = if expires_early || settings.first_token.0 > MAX_EPOCH - WRAP_MARGIN {
-            Tokens::Repeating
-        } else {
-            Tokens::Counter
-        };
+        let may_wrap = settings.first_token.0 > MAX_EPOCH - WRAP_MARGIN;
+        let tokens = if expires_early || may_wrap { Tokens::Repeating } else { Tokens::Counter };
         Promises {
             preconditions: &[READ_COMMITTED],
             idle_reset: Some(EXPIRE_ID.keyword),
@@ -100,7 +97,7 @@ pub(super) const DESCRIPTION: Description = Description {
         SettingValue::Duration(ID_EXPIRY),
     )],
     faults: &[ADMIN_RELEASE, EXPIRE_ID],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("fn init_producer_id(transactional_id) {", None),
         CodeLine("    if epoch == 32766 { producer_id = new_id(); epoch = 0 }", None),
@@ -127,9 +124,10 @@ pub(super) const DESCRIPTION: Description = Description {
 
 #[derive(Clone, Debug, Default)]
 struct Coordinator {
-    /// The grant with the newest epoch, and whether its producer is still open.
-    newest_grant: Option<(GrantId, bool)>,
-    epoch: Option<FencingToken>,
+    /// The grant of the newest producer, unless that producer has been closed or fenced.
+    open_grant: Option<GrantId>,
+    /// The epoch that the newest producer was given.
+    latest_epoch: Option<FencingToken>,
     next_epoch: FencingToken,
     /// The time of the last initialization or commit, on the monotonic clock.
     last_activity: Option<LocalTime>,
@@ -146,16 +144,17 @@ impl Machine for Coordinator {
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
         let fault = match wake {
-            Wake::Fault { fault } => node.settings.fault_keyword(fault),
-            _ => "",
+            Wake::Fault { fault } => Some(node.settings.fault_keyword(fault)),
+            _ => None,
         };
-        if fault == EXPIRE_ID.keyword || self.is_expired(node) {
+        if fault == Some(EXPIRE_ID.keyword) || self.is_expired(node) {
             self.end_grant(GrantEnd::RecordDeleted, out);
             *self = Self::default();
-        } else if fault == ADMIN_RELEASE.keyword {
+        } else if fault == Some(ADMIN_RELEASE.keyword) {
             self.end_grant(GrantEnd::AdminRelease, out);
             self.advance_epoch(node.now);
         }
+
         let Wake::Message { from, thread, label, payload } = wake else { return };
         let requester = Requester { client: from, thread, label };
         match payload {
@@ -176,18 +175,17 @@ impl Machine for Coordinator {
             }
             Payload::Check { grant, .. } => {
                 let holds = self.holds(node, grant);
-                out.push(Effect::Note(Note::CheckServed { client: from, holds }));
-                requester.respond(Payload::CheckResponse { holds }, out);
+                requester.respond_to_check(holds, out);
             }
             Payload::GetLatestToken => {
-                requester.respond(Payload::LatestToken { token: self.epoch }, out);
+                requester.respond(Payload::LatestToken { token: self.latest_epoch }, out);
             }
             _ => {}
         }
     }
 
     fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool {
-        self.newest_grant == Some((grant, true)) && !self.is_expired(node)
+        self.open_grant == Some(grant) && !self.is_expired(node)
     }
 
     fn store_changed(&mut self, now: Readings) {
@@ -198,8 +196,9 @@ impl Machine for Coordinator {
 impl Coordinator {
     /// Returns whether the id has been idle for too long. A timer would make every run last a week.
     fn is_expired(&self, node: &Node<'_>) -> bool {
-        let times = self.last_activity.zip(node.settings.duration(ID_EXPIRY_KEY));
-        times.is_some_and(|(since, expiry)| since + expiry <= node.now.monotonic)
+        let Some(last_activity) = self.last_activity else { return false };
+        let expiry = node.settings.duration(ID_EXPIRY_KEY);
+        expiry.is_some_and(|expiry| last_activity + expiry <= node.now.monotonic)
     }
 
     fn advance_epoch(&mut self, now: Readings) {
@@ -213,17 +212,16 @@ impl Coordinator {
         let grant = node.next_grant();
         let client = requester.client;
         let token = Some(self.next_epoch);
-        self.newest_grant = Some((grant, true));
-        self.epoch = token;
+        self.open_grant = Some(grant);
+        self.latest_epoch = token;
         self.advance_epoch(node.now);
         out.push(Effect::Note(Note::Granted { grant, client, token }));
         requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
     }
 
     fn end_grant(&mut self, by: GrantEnd, out: &mut Effects) {
-        if let Some((grant, is_open @ true)) = &mut self.newest_grant {
-            *is_open = false;
-            out.push(Effect::Note(Note::GrantEnded { grant: *grant, by }));
+        if let Some(grant) = self.open_grant.take() {
+            out.push(Effect::Note(Note::GrantEnded { grant, by }));
         }
     }
 }

@@ -5,7 +5,7 @@ use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::sessions::{LEADER_CHANGE, Rules, Sessions, SharedIdentity};
 use crate::model::service::zookeeper;
-use crate::model::service::{CodeLine, CodeValue, Description, Owner, Vocabulary};
+use crate::model::service::{ClusterSize, CodeLine, CodeValue, Description, Owner, Vocabulary};
 use crate::sim::protocol::{
     AfterLoss, ErrorNames, LocalCheck, LossDetection, OnDoubt, OnLoss, OnRejection, Ttl,
 };
@@ -59,7 +59,7 @@ pub(super) const DESCRIPTION: Description = Description {
     validate: |_| None,
     settings: &[],
     faults: &[LEADER_CHANGE, ADMIN_RELEASE],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("create(\"/controller\", EPHEMERAL)?;", Some(CodeValue::HeldBy)),
         CodeLine("epoch += 1;", Some(CodeValue::Granted)),
@@ -144,9 +144,11 @@ mod tests {
 
     #[test]
     fn partitioned_controller_resigns_only_after_reconnecting() {
-        let clients = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "2m" } ] } ],
-            "faults": [ { "at": "5s", "for": "40s", "partition": "A" }"#;
-        let log = beliefs(r#""system": "kafka-controller""#, clients);
+        let log = beliefs(json!({
+            "service": { "system": "kafka-controller" },
+            "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "2m" }] }],
+            "faults": [{ "at": "5s", "for": "40s", "partition": "A" }],
+        }));
         let loss_line = log.lines().find(|line| line.contains("LossDetected")).unwrap_or_default();
         assert!(loss_line.contains("RenewalDenied") && loss_line.starts_with("46."), "{log}");
     }

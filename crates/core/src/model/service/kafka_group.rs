@@ -9,8 +9,8 @@ use crate::model::service::promises::{
 use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::sessions::{Hooks, LEADER_CHANGE, Rules, Sessions, SharedIdentity};
 use crate::model::service::{
-    CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
-    ServiceSettings, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner,
+    ServiceFault, ServiceSettings, Vocabulary,
 };
 use crate::sim::protocol::{ErrorNames, LeaseSettings, OnLoss, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -142,7 +142,7 @@ pub(super) const DESCRIPTION: Description = Description {
         ),
     ],
     faults: &[LEADER_CHANGE, ADMIN_RELEASE, DELETE_GROUP, REBALANCE],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("fn rebalance(group) {", None),
         CodeLine("    group.generation += 1;", None),
@@ -186,10 +186,12 @@ fn promises(settings: &ServiceSettings) -> Promises {
     } else {
         ComparedValue::Membership { needs_poll: is_classic }
     };
-    let preconditions: &[_] = match (is_classic, lock_key) {
-        (true, ComparedValue::Grant) => &[READ_COMMITTED],
-        (true, _) => &[READ_COMMITTED, NO_POLL_BEFORE_COMMIT],
-        (false, _) => &[READ_COMMITTED, REBALANCE_LISTENER],
+    let preconditions: &[_] = if !is_classic {
+        &[READ_COMMITTED, REBALANCE_LISTENER]
+    } else if lock_key == ComparedValue::Grant {
+        &[READ_COMMITTED]
+    } else {
+        &[READ_COMMITTED, NO_POLL_BEFORE_COMMIT]
     };
     Promises { preconditions, ..Promises::new(Tokens::ResetBy(DELETE_GROUP.keyword), lock_key) }
 }
@@ -214,6 +216,7 @@ struct Group;
 
 impl Hooks for Group {
     fn on_create_entry(&self, server: &mut Sessions, now: LocalTime) {
+        // The generation restarts if a cleanup has run since the group became empty.
         let interval = server.rules.cleanup_interval;
         if server.idle_since().is_some_and(|idle| idle.next_multiple(interval) <= now) {
             server.reset_counter();
@@ -231,13 +234,15 @@ impl Hooks for Group {
 
 fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
     let ttl = lease.ttl.duration()?;
-    let min = RULES.min_ttl;
-    let max = RULES.max_ttl;
+    let Rules { min_ttl, max_ttl, .. } = RULES;
+    if (min_ttl..=max_ttl).contains(&ttl) {
+        return None;
+    }
     let message = format!(
-        "must be from {min} to {max}, or the broker returns INVALID_SESSION_TIMEOUT \
+        "must be from {min_ttl} to {max_ttl}, or the broker returns INVALID_SESSION_TIMEOUT \
          (found \"{ttl}\")"
     );
-    (ttl < min || ttl > max).then_some(ConfigError { settings: &["ttl"], message })
+    Some(ConfigError { settings: &["ttl"], message })
 }
 
 #[cfg(test)]
@@ -273,18 +278,20 @@ mod tests {
         ");
     }
 
-    /// Returns the grants of two consumers. B starts at `starts`.
+    /// Returns the grants and their ends that follow A's first grant. A runs `step` while it has
+    /// the partition, and B starts at `starts`.
     fn grants(step: Value, starts: &str, fault: Value) -> Vec<String> {
+        let steps = json!([{ "acquire": {} }, step, { "wait": "1s" }, { "release": {} }]);
         let mut log = decisions(json!({
             "service": { "system": "kafka-group" },
             "clients": [
-                { "name": "A", "steps": [{ "acquire": {} }, step, { "wait": "1s" }, { "release": {} }] },
+                { "name": "A", "steps": steps },
                 { "name": "B", "starts": starts, "steps": [{ "acquire": {} }] },
             ],
             "faults": [fault],
         }));
         log.retain(|line| line.contains("grants") || line.contains("ends"));
-        log.split_off(1)
+        log[1..].to_vec()
     }
 
     #[test]
@@ -308,7 +315,12 @@ mod tests {
 
     #[test]
     fn rejects_an_out_of_range_session_timeout() {
-        let log = beliefs(r#""system": "kafka-group", "ttl": "5s""#, r#"{ "name": "A" }"#);
-        insta::assert_snapshot!(log, @r#"service.ttl: must be from 6s to 30m, or the broker returns INVALID_SESSION_TIMEOUT (found "5s")"#);
+        let service = json!({ "system": "kafka-group", "ttl": "5s" });
+        let log = beliefs(json!({ "service": service, "clients": [{ "name": "A" }] }));
+        assert_eq!(
+            log,
+            "service.ttl: must be from 6s to 30m, or the broker returns INVALID_SESSION_TIMEOUT \
+             (found \"5s\")"
+        );
     }
 }

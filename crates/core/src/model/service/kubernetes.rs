@@ -1,10 +1,11 @@
 //! A Kubernetes Lease with the `leaderelection` package of client-go 0.37.
 
-use crate::model::service::cas_store::{CasStore, Rules};
+use crate::model::service::cas_store::{CasStore, Counts, Rules};
 use crate::model::service::promises::{ComparedValue, Promises, TokenReset, Tokens};
 use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::model::service::{
-    CodeLine, CodeValue, ConfigError, Description, Owner, ServiceFault, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Owner, ServiceFault,
+    ServiceSettings, Vocabulary,
 };
 use crate::sim::id::FencingToken;
 use crate::sim::protocol::{
@@ -63,7 +64,7 @@ pub(super) const DESCRIPTION: Description = Description {
             ..DELETE_RECORD
         },
     ],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("lease := get()", None),
         CodeLine("if lease != seen { seen, since = lease, now }", None),
@@ -79,17 +80,7 @@ pub(super) const DESCRIPTION: Description = Description {
         CasStore::machine(Rules {
             ttl_unit: Duration::from_seconds(1),
             release_deletes: false,
-            token: |settings, counts| {
-                let FencingToken(first) = settings.first_token;
-                // Resource versions start at 1.
-                let by_version = settings.is_set_to("token_field", "resource-version");
-                let (first, count) = if by_version {
-                    (first.max(1), counts.writes)
-                } else {
-                    (first, counts.takeovers)
-                };
-                Some(FencingToken(first.saturating_add(count)))
-            },
+            token,
         })
     },
     vocabulary: Vocabulary {
@@ -105,13 +96,30 @@ pub(super) const DESCRIPTION: Description = Description {
     },
 };
 
+/// Returns the token of a new grant, from the field that `token_field` selects.
+fn token(settings: &ServiceSettings, counts: Counts) -> Option<FencingToken> {
+    let FencingToken(first) = settings.first_token;
+    let token = if settings.is_set_to("token_field", "resource-version") {
+        // Resource versions start at 1.
+        first.max(1).saturating_add(counts.writes)
+    } else {
+        first.saturating_add(counts.takeovers)
+    };
+    Some(FencingToken(token))
+}
+
+/// Multiplies a retry period by client-go's `JitterFactor`, which is 1.2.
+fn times_jitter_factor(period: Duration) -> Duration {
+    Duration::from_micros(period.micros() * 6 / 5)
+}
+
 /// Returns kube-scheduler's defaults, which do not scale with the lease duration.
 fn client_defaults(ttl: Ttl) -> LeaseSettings {
     const RETRY_PERIOD: Duration = Duration::from_seconds(2);
     let mut lease = LeaseSettings::plain(ttl);
     lease.renew_every = Some(RETRY_PERIOD);
     lease.retry.retry_every = RETRY_PERIOD;
-    lease.retry.retry_jitter = Duration::from_micros(RETRY_PERIOD.micros() * 6 / 5);
+    lease.retry.retry_jitter = times_jitter_factor(RETRY_PERIOD);
     lease.retry.request_timeout = Some(Duration::from_seconds(5));
     // Requests share one HTTP/2 connection.
     lease.retry.transport = Transport::PersistentTcp;
@@ -130,58 +138,75 @@ fn client_defaults(ttl: Ttl) -> LeaseSettings {
 
 /// Mirrors the validation in `NewLeaderElector` and the API server.
 fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
-    let with_values = |message: &str, left: Option<Duration>, right: Option<Duration>| {
-        let display = |duration: Option<Duration>| {
-            duration.map_or("never".to_owned(), |duration| duration.to_string())
-        };
-        format!("{message} (found {} and {})", display(left), display(right))
-    };
     let duration = lease.ttl.duration();
     let deadline = lease.deadline.renew_deadline;
-    let is_longer = |left: Option<Duration>, right: Option<Duration>| match (left, right) {
-        (_, None) => false,
-        (None, Some(_)) => true,
-        (Some(left), Some(right)) => left > right,
-    };
+
+    // A Lease stores whole seconds, so a shorter duration is rounded down to zero.
     if duration.is_some_and(|duration| duration < Duration::from_seconds(1)) {
         let message = "spec.leaseDurationSeconds: Invalid value: 0: must be greater than 0";
         return Some(ConfigError { settings: &["ttl"], message: message.to_owned() });
     }
+
     if !is_longer(duration, deadline) {
-        let message = "leaseDuration must be greater than renewDeadline";
-        let message = with_values(message, duration, deadline);
+        let rule = "leaseDuration must be greater than renewDeadline";
+        let message = with_values(rule, duration, deadline);
         return Some(ConfigError { settings: &["renew_deadline", "ttl"], message });
     }
-    let periods = [Some(lease.retry.retry_every), lease.renew_every];
-    let period = periods.into_iter().find(|period| {
-        let with_jitter = period.map(|period| Duration::from_micros(period.micros() * 6 / 5));
-        !is_longer(deadline, with_jitter)
-    })?;
-    let message = "renewDeadline must be greater than retryPeriod*JitterFactor";
-    let message = with_values(message, deadline, period);
-    Some(ConfigError {
-        settings: &["retry_every", "renew_every", "renew_deadline", "ttl"],
-        message,
-    })
+
+    // client-go's single `RetryPeriod` stands for both of these settings.
+    for period in [Some(lease.retry.retry_every), lease.renew_every] {
+        if !is_longer(deadline, period.map(times_jitter_factor)) {
+            let rule = "renewDeadline must be greater than retryPeriod*JitterFactor";
+            let settings = &["retry_every", "renew_every", "renew_deadline", "ttl"];
+            return Some(ConfigError { settings, message: with_values(rule, deadline, period) });
+        }
+    }
+    None
+}
+
+/// Returns whether `left` is longer than `right`. `None` stands for "never".
+fn is_longer(left: Option<Duration>, right: Option<Duration>) -> bool {
+    match (left, right) {
+        (_, None) => false,
+        (None, Some(_)) => true,
+        (Some(left), Some(right)) => left > right,
+    }
+}
+
+/// Appends the two durations that break `rule`.
+fn with_values(rule: &str, left: Option<Duration>, right: Option<Duration>) -> String {
+    let display = |duration: Option<Duration>| {
+        duration.map_or("never".to_owned(), |duration| duration.to_string())
+    };
+    format!("{rule} (found {} and {})", display(left), display(right))
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::model::service::tests::beliefs;
+    use serde_json::{Value, json};
 
-    const LEADER_STEPS: &str = r#"{ "acquire": {} }, { "work": "2m" }"#;
+    use crate::model::service::tests::{beliefs, holder};
 
-    fn run(rest_of_service: &str, clients: &str) -> String {
-        beliefs(&format!(r#""system": "kubernetes" {rest_of_service}"#), clients)
+    fn run(clients: &[Value]) -> String {
+        beliefs(json!({ "service": { "system": "kubernetes" }, "clients": clients }))
+    }
+
+    /// Returns a client that becomes the leader and then works until the end of the run.
+    fn candidate(name: &str, starts: &str) -> Value {
+        holder(name, starts, "2m")
+    }
+
+    /// Returns a client that becomes the leader and exits without releasing the Lease.
+    fn exiting_leader(name: &str) -> Value {
+        let steps = json!([{ "acquire": {} }, { "exit": {} }]);
+        json!({ "name": name, "lease": { "auto_release": "off" }, "steps": steps })
     }
 
     #[test]
     fn paused_leader_stops_one_renew_deadline_after_resuming() {
-        let clients = format!(
-            r#"{{ "name": "A", "steps": [ {LEADER_STEPS} ], "pauses": [ {{ "at": "5s", "for": "40s" }} ] }},
-               {{ "name": "B", "starts": "1s", "steps": [ {LEADER_STEPS} ] }}"#
-        );
-        insta::assert_snapshot!(run("", &clients), @r"
+        let mut a = candidate("A", "0s");
+        a["pauses"] = json!([{ "at": "5s", "for": "40s" }]);
+        insta::assert_snapshot!(run(&[a, candidate("B", "1s")]), @r"
         150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: Some(FencingToken(0)) }
         200ms A: BeliefStarted { grant: GrantId(1), token: Some(FencingToken(0)) }
         24.023058s service: GrantEnded { grant: GrantId(1), by: Takeover }
@@ -194,12 +219,7 @@ mod tests {
 
     #[test]
     fn candidate_waits_a_full_lease_regardless_of_record_age() {
-        let clients = format!(
-            r#"{{ "name": "A", "lease": {{ "auto_release": "off" }},
-                  "steps": [ {{ "acquire": {{}} }}, {{ "exit": {{}} }} ] }},
-               {{ "name": "B", "starts": "50s", "steps": [ {LEADER_STEPS} ] }}"#
-        );
-        insta::assert_snapshot!(run("", &clients), @r"
+        insta::assert_snapshot!(run(&[exiting_leader("A"), candidate("B", "50s")]), @r"
         150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: Some(FencingToken(0)) }
         200ms A: BeliefStarted { grant: GrantId(1), token: Some(FencingToken(0)) }
         200ms A: BeliefEnded { grant: GrantId(1), reason: Exited }
@@ -211,12 +231,11 @@ mod tests {
 
     #[test]
     fn same_identity_reacquires_with_the_same_token() {
-        let clients = format!(
-            r#"{{ "name": "A", "identity": "pod", "lease": {{ "auto_release": "off" }},
-                  "steps": [ {{ "acquire": {{}} }}, {{ "exit": {{}} }} ] }},
-               {{ "name": "B", "identity": "pod", "starts": "3s", "steps": [ {LEADER_STEPS} ] }}"#
-        );
-        insta::assert_snapshot!(run("", &clients), @r"
+        let mut a = exiting_leader("A");
+        let mut b = candidate("B", "3s");
+        a["identity"] = json!("pod");
+        b["identity"] = json!("pod");
+        insta::assert_snapshot!(run(&[a, b]), @r"
         150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: Some(FencingToken(0)) }
         200ms A: BeliefStarted { grant: GrantId(1), token: Some(FencingToken(0)) }
         200ms A: BeliefEnded { grant: GrantId(1), reason: Exited }
@@ -228,11 +247,9 @@ mod tests {
 
     #[test]
     fn release_allows_immediate_takeover_and_advances_the_version() {
-        let clients = format!(
-            r#"{{ "name": "A", "steps": [ {{ "acquire": {{}} }}, {{ "work": "5s" }}, {{ "release": {{}} }} ] }},
-               {{ "name": "B", "starts": "1s", "steps": [ {LEADER_STEPS} ] }}"#
-        );
-        insta::assert_snapshot!(run("", &clients), @r"
+        let steps = json!([{ "acquire": {} }, { "work": "5s" }, { "release": {} }]);
+        let clients = [json!({ "name": "A", "steps": steps }), candidate("B", "1s")];
+        insta::assert_snapshot!(run(&clients), @r"
         150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: Some(FencingToken(0)) }
         200ms A: BeliefStarted { grant: GrantId(1), token: Some(FencingToken(0)) }
         5.2s A: BeliefEnded { grant: GrantId(1), reason: Released }
@@ -240,7 +257,9 @@ mod tests {
         5.476095s service: Granted { grant: GrantId(2), client: ProcessId(1), token: Some(FencingToken(1)) }
         5.526095s B: BeliefStarted { grant: GrantId(2), token: Some(FencingToken(1)) }
         ");
-        insta::assert_snapshot!(run(r#", "token_field": "resource-version""#, &clients), @r"
+
+        let service = json!({ "system": "kubernetes", "token_field": "resource-version" });
+        insta::assert_snapshot!(beliefs(json!({ "service": service, "clients": clients })), @r"
         150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: Some(FencingToken(1)) }
         200ms A: BeliefStarted { grant: GrantId(1), token: Some(FencingToken(1)) }
         5.2s A: BeliefEnded { grant: GrantId(1), reason: Released }
@@ -252,46 +271,67 @@ mod tests {
 
     #[test]
     fn validates_settings_like_client_go() {
-        let with_lease = |lease: &str| {
-            run(
-                "",
-                &format!(
-                    r#"{{ "name": "A", "lease": {{ {lease} }}, "steps": [ {LEADER_STEPS} ] }}"#
-                ),
-            )
+        let with_lease = |lease: Value| {
+            let mut a = candidate("A", "0s");
+            a["lease"] = lease;
+            run(&[a])
         };
-        let error = with_lease(r#""renew_deadline": "15s""#);
-        insta::assert_snapshot!(error, @"clients[0].lease.renew_deadline: leaseDuration must be greater than renewDeadline (found 15s and 15s)");
-        insta::assert_snapshot!(with_lease(r#""retry_every": "9s""#), @"clients[0].lease.retry_every: renewDeadline must be greater than retryPeriod*JitterFactor (found 10s and 9s)");
-        insta::assert_snapshot!(run(r#", "ttl": "500ms""#, r#"{ "name": "A" }, { "name": "B" }"#), @"service.ttl: spec.leaseDurationSeconds: Invalid value: 0: must be greater than 0");
+        assert_eq!(
+            with_lease(json!({ "renew_deadline": "15s" })),
+            "clients[0].lease.renew_deadline: leaseDuration must be greater than renewDeadline \
+             (found 15s and 15s)"
+        );
+        assert_eq!(
+            with_lease(json!({ "retry_every": "9s" })),
+            "clients[0].lease.retry_every: renewDeadline must be greater than \
+             retryPeriod*JitterFactor (found 10s and 9s)"
+        );
+
         // This is valid, although a candidate can take over before the leader stops.
-        let overlapping = with_lease(r#""ttl": "11s""#);
+        let overlapping = with_lease(json!({ "ttl": "11s" }));
         assert!(overlapping.contains("Granted"), "{overlapping}");
+    }
+
+    #[test]
+    fn validates_the_lease_duration_of_the_service() {
+        let with_ttl = |ttl: &str, clients: Value| {
+            let service = json!({ "system": "kubernetes", "ttl": ttl });
+            beliefs(json!({ "service": service, "clients": clients }))
+        };
+        assert_eq!(
+            with_ttl("500ms", json!([{ "name": "A" }, { "name": "B" }])),
+            "service.ttl: spec.leaseDurationSeconds: Invalid value: 0: must be greater than 0"
+        );
         // The other intervals do not shrink with the lease duration.
-        insta::assert_snapshot!(run(r#", "ttl": "10s""#, r#"{ "name": "A" }"#), @"service.ttl: leaseDuration must be greater than renewDeadline (found 10s and 10s)");
+        assert_eq!(
+            with_ttl("10s", json!([{ "name": "A" }])),
+            "service.ttl: leaseDuration must be greater than renewDeadline (found 10s and 10s)"
+        );
     }
 
     #[test]
     fn short_lease_duration_allows_two_leaders() {
-        let clients = format!(
-            r#"{{ "name": "A", "steps": [ {LEADER_STEPS} ] }},
-               {{ "name": "B", "starts": "100ms", "lease": {{ "retry_every": "500ms", "retry_jitter": "0s" }}, "steps": [ {LEADER_STEPS} ] }} ],
-               "faults": [ {{ "at": "1s", "partition": "A" }}"#
-        );
-        let log = run(r#", "ttl": "11s""#, &clients);
-        let line = |needle: &str| log.lines().position(|line| line.contains(needle));
-        assert!(line("B: BeliefStarted") < line("A: BeliefEnded"), "{log}");
+        let mut b = candidate("B", "100ms");
+        b["lease"] = json!({ "retry_every": "500ms", "retry_jitter": "0s" });
+        let log = beliefs(json!({
+            "service": { "system": "kubernetes", "ttl": "11s" },
+            "clients": [candidate("A", "0s"), b],
+            "faults": [{ "at": "1s", "partition": "A" }],
+        }));
+        let position = |needle: &str| log.lines().position(|line| line.contains(needle));
+        assert!(position("B: BeliefStarted") < position("A: BeliefEnded"), "{log}");
     }
 
     #[test]
     fn restarted_process_waits_under_a_new_identity() {
-        let clients = format!(
-            r#"{{ "name": "A", "steps": [ {LEADER_STEPS} ] }} ],
-               "faults": [ {{ "at": "5s", "crash": {{ "process": "A", "restart_after": "1s" }} }}"#
-        );
-        let log = run("", &clients);
-        let second = log.lines().find(|line| line.contains("GrantId(2)")).unwrap_or_default();
-        assert!(second.contains("by: Takeover") || second.contains("Granted"), "{log}");
-        assert!(second.starts_with("21") || second.starts_with("22"), "{log}");
+        let log = beliefs(json!({
+            "service": { "system": "kubernetes" },
+            "clients": [candidate("A", "0s")],
+            "faults": [{ "at": "5s", "crash": { "process": "A", "restart_after": "1s" } }],
+        }));
+        // The process restarts at 6 s, and then waits for the lease duration of 15 s.
+        let second_grant = log.lines().find(|line| line.contains("GrantId(2)")).unwrap_or_default();
+        assert!(second_grant.contains("by: Takeover") || second_grant.contains("Granted"), "{log}");
+        assert!(second_grant.starts_with("21") || second_grant.starts_with("22"), "{log}");
     }
 }

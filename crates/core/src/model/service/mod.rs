@@ -25,7 +25,9 @@ mod vocabulary;
 use std::cell::{Cell, RefCell};
 
 pub(crate) use description::ConfigError;
-pub use description::{CodeLine, CodeValue, Description, FaultEffect, Owner, ServiceFault, System};
+pub use description::{
+    ClusterSize, CodeLine, CodeValue, Description, FaultEffect, Owner, ServiceFault, System,
+};
 pub(crate) use features::Features;
 pub(crate) use node::IDLE_TIMEOUT;
 pub use node::ServiceSettings;
@@ -40,7 +42,7 @@ use crate::sim::kernel::{Readings, Wake};
 use crate::sim::protocol::{Effects, Membership, Payload};
 
 use ballots::Ballot;
-use node::{Machine, Node, Requester, note_until, notify_client};
+use node::{Machine, Node, Requester, note_until, notify_about_grant, notify_client};
 
 mod advisory;
 mod azure;
@@ -97,7 +99,9 @@ impl System {
 pub(crate) struct Service {
     system: System,
     nodes: Vec<Box<dyn Machine>>,
+    /// The number of grants across all nodes.
     grant_count: Cell<u32>,
+    /// The votes of independent nodes, by attempt.
     ballots: RefCell<Vec<Ballot>>,
 }
 
@@ -143,8 +147,9 @@ impl Service {
     ) {
         let node =
             Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
-        let index = index_of(settings, me);
-        let index = if index > 0 && self.nodes[0].is_shared() { 0 } else { index };
+        let own_index = index_of(settings, me);
+        // The hosts of a shared store all use the first node's state machine.
+        let index = if own_index > 0 && self.nodes[0].is_shared() { 0 } else { own_index };
         self.nodes[index].wake(&node, wake, out);
     }
 
@@ -160,12 +165,12 @@ impl Service {
         let me = settings.first_node;
         let node =
             Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
+        let machine = &self.nodes[0];
         match grant {
             Some(grant) => {
-                self.nodes[0].holds(&node, grant)
-                    || self.nodes[0].is_member(&node, grant, membership)
+                machine.holds(&node, grant) || machine.is_member(&node, grant, membership)
             }
-            None => self.nodes[0].accepts_write_without_grant(now),
+            None => machine.accepts_write_without_grant(now),
         }
     }
 

@@ -33,7 +33,7 @@ pub(crate) trait Machine: fmt::Debug + Send + CloneMachine {
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects);
 
     /// Returns whether a write made under `grant` passes the `lock-key` check, which must compare
-    /// only the value that the system's [promises](Settings::promises) declare.
+    /// only the value that the system's [promises](ServiceSettings::promises) declare.
     fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool;
 
     /// Returns whether the `lock-key` check passes for the former holder of `grant`, because it has
@@ -174,6 +174,12 @@ impl Requester {
         out.push(Effect::Send { to: self.client, thread: self.thread, label, payload });
     }
 
+    /// Records the result of a check of the lock and sends it.
+    pub(super) fn respond_to_check(self, holds: bool, out: &mut Effects) {
+        out.push(Effect::Note(Note::CheckServed { client: self.client, holds }));
+        self.respond(Payload::CheckResponse { holds }, out);
+    }
+
     /// Records a denial and sends it.
     pub(super) fn deny(self, request: RequestKind, reason: DenialReason, out: &mut Effects) {
         out.push(Effect::Note(Note::Denied { client: self.client, request, reason }));
@@ -185,6 +191,16 @@ impl Requester {
 pub(super) fn notify_client(client: ProcessId, n: u16, payload: Payload, out: &mut Effects) {
     let label = MessageName::new(client, RequestKind::Event, n).label();
     out.push(Effect::Send { to: client, thread: Thread::Any, label, payload });
+}
+
+/// Sends an unsolicited event about `grant`, whose number goes into the message's name.
+pub(super) fn notify_about_grant(
+    client: ProcessId,
+    grant: GrantId,
+    payload: Payload,
+    out: &mut Effects,
+) {
+    notify_client(client, grant.0.get() as u16, payload, out);
 }
 
 /// Adds `note` to the trace, along with the time at which the lease is due to expire, if any.

@@ -3,9 +3,13 @@
 //! A read followed by a write with `If-Match` is simulated as one request.
 
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
-use crate::model::service::record::{ADMIN_RELEASE, AtExpiry, DELETE_RECORD, Hooks, Record, Rules};
+use crate::model::service::record::{
+    ADMIN_RELEASE, AtExpiry, DELETE_RECORD, NotReentrant, Record, Rules,
+};
 use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
-use crate::model::service::{CodeLine, CodeValue, Description, Owner, ServiceSettings, Vocabulary};
+use crate::model::service::{
+    ClusterSize, CodeLine, CodeValue, Description, Owner, ServiceSettings, Vocabulary,
+};
 use crate::sim::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
 
@@ -14,11 +18,11 @@ pub(super) const DESCRIPTION: Description = Description {
     name: "Object store lock file",
     title: "lock file in an object store",
     server: Some("the object store"),
-    description: "A client creates the lock file with `If-None-Match: *`, and deletes it to release \
-        the lock. The store does not know who wrote the file, so after a lost response, a client's \
-        retry is denied by its own file. By default, the file stays until its holder or an \
-        administrator removes it. With a TTL, a client may replace a file that is older than the \
-        TTL, using `If-Match`. It takes the file's age from the store's wall clock, unless \
+    description: "A client creates the lock file with `If-None-Match: *`, and deletes it to \
+        release the lock. The store does not know who wrote the file, so after a lost response, a \
+        client's retry is denied by its own file. By default, the file stays until its holder or \
+        an administrator removes it. With a TTL, a client may replace a file that is older than \
+        the TTL, using `If-Match`. It takes the file's age from the store's wall clock, unless \
         `stamped_by` or `compared_by` is `client`. Until the file is replaced, the holder can \
         still renew by rewriting it. Every write includes a nonce, because the same bytes would \
         bring back an old ETag. ETags are not ordered, so they cannot serve as fencing tokens. A \
@@ -44,7 +48,7 @@ pub(super) const DESCRIPTION: Description = Description {
     validate: |_| None,
     settings: &[EPOCH, STAMPED_BY, COMPARED_BY],
     faults: &[ADMIN_RELEASE, DELETE_RECORD],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("PUT lock { owner, nonce }", Some(CodeValue::Granted)),
         CodeLine("If-None-Match: *", Some(CodeValue::HeldBy)),
@@ -63,7 +67,8 @@ pub(super) const DESCRIPTION: Description = Description {
                 has_tokens: has_epoch(settings),
                 has_events: false,
                 at_expiry: AtExpiry::Revivable,
-                hooks: &CreateOnly,
+                // `If-None-Match: *` fails if the file exists, whoever created the file.
+                hooks: &NotReentrant,
                 ..Rules::DEFAULT
             }
             .with_timestamp(settings)
@@ -72,13 +77,14 @@ pub(super) const DESCRIPTION: Description = Description {
     vocabulary: Vocabulary {
         version: "ETag",
         server_clock_settings: SERVER_CLOCK_SETTINGS,
-        ..Vocabulary::with_token("an epoch kept in the lock file", &[(EPOCH.0.key, "yes")])
+        ..Vocabulary::with_token("an epoch kept in the lock file", &[(EPOCH_KEY, "yes")])
     },
 };
 
+const EPOCH_KEY: &str = "epoch";
 const EPOCH: (Setting, SettingValue) = (
     Setting {
-        key: "epoch",
+        key: EPOCH_KEY,
         kind: SettingKind::Keyword(|| vec!["no", "yes"]),
         description: "Whether each holder increments a number in the lock file and uses it as a \
             fencing token. A release then marks the file as free instead of deleting it",
@@ -87,30 +93,21 @@ const EPOCH: (Setting, SettingValue) = (
 );
 
 fn has_epoch(settings: &ServiceSettings) -> bool {
-    settings.is_set_to(EPOCH.0.key, "yes")
-}
-
-/// `If-None-Match: *` fails if the file exists, whoever created the file.
-#[derive(Debug)]
-struct CreateOnly;
-
-impl Hooks for CreateOnly {
-    fn on_reentry(&self, _hold_count: u32) -> Option<u32> {
-        None
-    }
+    settings.is_set_to(EPOCH_KEY, "yes")
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::{Value, json};
+    use serde_json::json;
 
     use crate::model::service::tests::{decisions, holder};
 
     #[test]
     fn retry_is_denied_by_its_own_lock_file_which_never_expires() {
+        let a = json!({ "name": "A", "lease": { "retries": 1 }, "steps": [{ "try_acquire": {} }] });
         let log = decisions(json!({
             "service": { "system": "object-store" },
-            "clients": [{ "name": "A", "lease": { "retries": 1 }, "steps": [{ "try_acquire": {} }] }],
+            "clients": [a],
             "faults": [{ "drop": { "message": "A.acquire#1.reply" } }],
         }));
         assert_eq!(log, ["0.1 grants A", "5.1 denies A acquire"]);
@@ -133,15 +130,16 @@ mod tests {
 
     #[test]
     fn epoch_restarts_only_if_the_file_is_deleted() {
-        let second_grant = |fault: Value| {
-            decisions(json!({
+        let second_grant = |fault: &str| {
+            let log = decisions(json!({
                 "service": { "system": "object-store", "epoch": "yes" },
                 "clients": [holder("A", "0s", "1s"), holder("B", "5s", "1s")],
                 "faults": [{ "at": "3s", "service": fault }],
-            }))
-            .remove(2)
+            }));
+            // A's grant and its end come first.
+            log[2].clone()
         };
-        assert_eq!(second_grant(json!("admin-release")), "5.1 grants B #2");
-        assert_eq!(second_grant(json!("delete-record")), "5.1 grants B #1");
+        assert_eq!(second_grant("admin-release"), "5.1 grants B #2");
+        assert_eq!(second_grant("delete-record"), "5.1 grants B #1");
     }
 }

@@ -4,8 +4,8 @@
 
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::{
-    Description, Effects, Features, Machine, Node, Owner, Requester, ServiceSettings, Vocabulary,
-    notify_client,
+    ClusterSize, Description, Effects, Features, Machine, Node, Owner, Requester, ServiceSettings,
+    Vocabulary, notify_client,
 };
 use crate::sim::id::{FencingToken, GrantId, ProcessId};
 use crate::sim::kernel::{Effect, Thread, Wake, When};
@@ -50,7 +50,7 @@ pub(super) const DESCRIPTION: Description = Description {
         ),
     ],
     faults: &[],
-    nodes: (2, 2),
+    nodes: ClusterSize { default: 2, max: 2 },
     acquire_code: &[],
     renew_code: &[],
     machine: || Box::new(Pair::default()),
@@ -59,11 +59,19 @@ pub(super) const DESCRIPTION: Description = Description {
 
 #[derive(Clone, Debug, Default)]
 struct Pair {
-    holder: Option<(ProcessId, GrantId)>,
+    holder: Option<Holder>,
     queue: Vec<Requester>,
+    /// The clients to notify when the lock becomes free.
     denied_clients: Vec<ProcessId>,
+    /// Whether a heartbeat has arrived since the last tick.
     heard_from_peer: bool,
     tick_count: u16,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Holder {
+    client: ProcessId,
+    grant: GrantId,
 }
 
 impl Machine for Pair {
@@ -81,43 +89,49 @@ impl Machine for Pair {
             Wake::Timer { .. } => self.tick(node, out),
             Wake::Message { from, thread, label, payload } => {
                 let requester = Requester { client: from, thread, label };
-                match payload {
-                    Payload::Peer { .. } => self.heard_from_peer = true,
-                    Payload::Acquire { .. } if self.holder.is_none() => {
-                        self.grant(node, requester, out)
-                    }
-                    Payload::Acquire { waits: true, .. }
-                        if node.settings.is_set_to("queue", "yes") =>
-                    {
-                        self.queue.push(requester);
-                        out.push(Effect::Note(Note::Queued {
-                            client: from,
-                            token: None,
-                            is_fifo: true,
-                        }));
-                        requester.respond(Payload::Queued, out);
-                    }
-                    Payload::Acquire { .. } => {
-                        self.denied_clients.push(from);
-                        requester.deny(RequestKind::Acquire, DenialReason::Held, out);
-                    }
-                    Payload::Release { grant, .. } => {
-                        requester.respond(Payload::Released { grant }, out);
-                        self.free_lock(node, GrantEnd::Release, out);
-                    }
-                    _ => {}
-                }
+                self.handle_request(node, requester, payload, out);
             }
             _ => {}
         }
     }
 
     fn holds(&self, _: &Node<'_>, grant: GrantId) -> bool {
-        self.holder.is_some_and(|(_, held)| held == grant)
+        self.holder.is_some_and(|holder| holder.grant == grant)
     }
 }
 
 impl Pair {
+    fn handle_request(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        payload: Payload,
+        out: &mut Effects,
+    ) {
+        match payload {
+            Payload::Peer { .. } => self.heard_from_peer = true,
+            Payload::Acquire { .. } if self.holder.is_none() => self.grant(node, requester, out),
+            Payload::Acquire { waits: true, .. } if node.settings.is_set_to("queue", "yes") => {
+                self.queue.push(requester);
+                out.push(Effect::Note(Note::Queued {
+                    client: requester.client,
+                    token: None,
+                    is_fifo: true,
+                }));
+                requester.respond(Payload::Queued, out);
+            }
+            Payload::Acquire { .. } => {
+                self.denied_clients.push(requester.client);
+                requester.deny(RequestKind::Acquire, DenialReason::Held, out);
+            }
+            Payload::Release { grant, .. } => {
+                requester.respond(Payload::Released { grant }, out);
+                self.free_lock(node, GrantEnd::Release, out);
+            }
+            _ => {}
+        }
+    }
+
     /// Sends a heartbeat, and revokes the lease if none has arrived since the last tick.
     fn tick(&mut self, node: &Node<'_>, out: &mut Effects) {
         self.tick_count += 1;
@@ -126,9 +140,9 @@ impl Pair {
         let label = MessageName::new(node.me, RequestKind::Peer, self.tick_count).label();
         let payload = Payload::Peer { description: "says hello", data: [0, 0] };
         out.push(Effect::Send { to, thread: Thread::Any, label, payload });
-        if !std::mem::take(&mut self.heard_from_peer)
-            && let Some((client, grant)) = self.holder
-        {
+
+        let heard_from_peer = std::mem::take(&mut self.heard_from_peer);
+        if !heard_from_peer && let Some(Holder { client, grant }) = self.holder {
             notify_client(client, self.tick_count, Payload::LeaseLost { grant }, out);
             self.free_lock(node, GrantEnd::StateLost, out);
         }
@@ -139,14 +153,14 @@ impl Pair {
         let grant = node.next_grant();
         let client = requester.client;
         let token = Some(FencingToken(grant.0.get().into()));
-        self.holder = Some((client, grant));
+        self.holder = Some(Holder { client, grant });
         out.push(Effect::Note(Note::Granted { grant, client, token }));
         requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
     }
 
     /// Ends the lease, grants it to the next waiter, and notifies the clients that were denied.
     fn free_lock(&mut self, node: &Node<'_>, by: GrantEnd, out: &mut Effects) {
-        let Some((_, grant)) = self.holder.take() else {
+        let Some(Holder { grant, .. }) = self.holder.take() else {
             return;
         };
         out.push(Effect::Note(Note::GrantEnded { grant, by }));

@@ -145,16 +145,24 @@ impl ServiceSettings {
 ///
 /// A real write carries these values itself. A simulated write carries only the ID of its grant.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Credentials(Vec<(IdentityId, Option<FencingToken>)>);
+pub(super) struct Credentials {
+    by_grant: Vec<Credential>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Credential {
+    identity: IdentityId,
+    token: Option<FencingToken>,
+}
 
 impl Credentials {
     pub(super) fn clear(&mut self) {
-        self.0.clear();
+        self.by_grant.clear();
     }
 
     /// Records the next grant.
     pub(super) fn push(&mut self, identity: IdentityId, token: Option<FencingToken>) {
-        self.0.push((identity, token));
+        self.by_grant.push(Credential { identity, token });
     }
 
     /// Returns whether the `lock-key` check accepts a write made under `grant` while `current`
@@ -165,13 +173,13 @@ impl Credentials {
         grant: GrantId,
         current: GrantId,
     ) -> bool {
-        let (identity, token) = self.0[grant.index()];
-        let (current_identity, current_token) = self.0[current.index()];
+        let writer = self.by_grant[grant.index()];
+        let holder = self.by_grant[current.index()];
         match settings.promises().lock_key {
             ComparedValue::Grant => grant == current,
-            ComparedValue::Token => token == current_token,
+            ComparedValue::Token => writer.token == holder.token,
             ComparedValue::Identity | ComparedValue::Membership { .. } => {
-                identity == current_identity
+                writer.identity == holder.identity
             }
         }
     }

@@ -3,7 +3,7 @@
 
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::{ADMIN_RELEASE, AtExpiry, Record, Rules};
-use crate::model::service::{CodeLine, CodeValue, Description, Owner, Vocabulary};
+use crate::model::service::{ClusterSize, CodeLine, CodeValue, Description, Owner, Vocabulary};
 use crate::sim::protocol::{ErrorNames, LeaseSettings, LossDetection, ReadMode, Transport, Ttl};
 use crate::sim::time::Duration;
 
@@ -43,7 +43,7 @@ pub(super) const DESCRIPTION: Description = Description {
     validate: |_| None,
     settings: &[],
     faults: &[ADMIN_RELEASE],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("fn request_vote(candidate) {", None),
         CodeLine("    if now < heard_from_leader + timeout { return No }", Some(CodeValue::HeldBy)),
@@ -82,7 +82,7 @@ pub fn systems_using(mode: ReadMode) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::{Value, json};
+    use serde_json::json;
 
     use crate::model::service::tests::{decisions, holder};
 
@@ -91,7 +91,7 @@ mod tests {
         let mut a = holder("A", "0s", "20s");
         a["lease"] = json!({ "loss_detection": "reply" });
         a["pauses"] = json!([{ "at": "2s", "for": "5s" }]);
-        let clients: Value = json!([a, holder("B", starts, "20s")]);
+        let clients = json!([a, holder("B", starts, "20s")]);
         let scenario =
             json!({ "service": { "system": "raft-term" }, "until": "10s", "clients": clients });
         let mut log = decisions(scenario);

@@ -5,10 +5,11 @@
 
 use std::fmt;
 
+use crate::model::service::description::RESTART;
 use crate::model::service::promises::{Credentials, TokenReset};
 use crate::model::service::{
     Effects, FaultEffect, Features, Machine, Node, Requester, ServiceFault, ServiceSettings,
-    note_until, notify_client,
+    note_until, notify_about_grant,
 };
 use crate::sim::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::sim::kernel::{Effect, Label, Readings, Wake};
@@ -178,6 +179,7 @@ pub(super) struct Lease {
     hold_count: u32,
     /// The expiry in the record. It differs from `expires` only if clients compare it.
     stamp: Option<LocalTime>,
+    /// Whether the holder subscribes to loss events.
     watch: bool,
     /// Whether the end of the lease has been recorded in the trace.
     has_ended: bool,
@@ -186,8 +188,9 @@ pub(super) struct Lease {
 }
 
 impl Lease {
-    fn new(grant: GrantId, request: Request) -> Self {
-        let Request { requester, identity, ttl, expires, stamp, watch, .. } = request;
+    fn new(grant: GrantId, request: Request, expiry: Expiry) -> Self {
+        let Request { requester, identity, ttl, watch, .. } = request;
+        let Expiry { expires, stamp } = expiry;
         Self {
             grant,
             identity,
@@ -241,9 +244,15 @@ struct Request {
     ttl: Ttl,
     /// The client's wall clock when it sent the request.
     wall: LocalTime,
+    /// Whether the client subscribes to loss events, and the server has them.
+    watch: bool,
+}
+
+/// The end of a lease. See the fields of [`Lease`] with the same names.
+#[derive(Clone, Copy)]
+struct Expiry {
     expires: Option<LocalTime>,
     stamp: Option<LocalTime>,
-    watch: bool,
 }
 
 impl Machine for Record {
@@ -282,26 +291,17 @@ impl Machine for Record {
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
         match wake {
             Wake::Message { from, thread, label, payload } => {
-                if self.host.replace(node.me).is_some_and(|host| host != node.me) {
-                    self.handle_clock_step(node.now, out);
-                }
-                let requester = Requester { client: from, thread, label };
-                if self.rules.has_replica {
-                    let before = self.snapshot();
-                    self.handle_request(node, requester, payload, out);
-                    if before != self.snapshot() {
-                        self.replica = before;
-                    }
-                } else {
-                    self.handle_request(node, requester, payload, out);
-                }
+                self.handle_message(node, Requester { client: from, thread, label }, payload, out);
             }
+            // Only the current host's clock decides when the lease ends.
             Wake::Alarm | Wake::ClockStepped if self.host != Some(node.me) => {}
             Wake::Alarm => self.note_expiry(node.now, out),
             Wake::ClockStepped => self.handle_clock_step(node.now, out),
             Wake::Fault { fault } => self.apply_fault(node, fault, out),
             Wake::Crashed => {
-                if self.rules.is_in_memory && self.saved_at != Some(node.now.monotonic) {
+                // A `restart` fault saves the record and takes the node down at the same instant.
+                let is_saved = self.saved_at == Some(node.now.monotonic);
+                if self.rules.is_in_memory && !is_saved {
                     self.delete(node.settings, GrantEnd::StateLost, out);
                 }
             }
@@ -395,22 +395,52 @@ impl Record {
         lease.expires.is_none_or(|expires| self.rules.clock.read(now) < expires)
     }
 
-    /// Returns the expiry and the stamp of a lease that starts now. `wall` is the client's clock.
-    fn expiry(&self, now: Readings, ttl: Ttl, wall: LocalTime) -> Option<(LocalTime, LocalTime)> {
-        let ttl = ttl.duration()?;
+    /// Returns the end of the lease that `request` would start now.
+    fn expiry(&self, now: Readings, request: &Request) -> Expiry {
+        let Some(ttl) = request.ttl.duration() else {
+            return Expiry { expires: None, stamp: None };
+        };
         let by_server = self.rules.clock.read(now) + ttl;
-        Some(match (self.rules.is_stamped_by_client, self.rules.is_compared_by_client) {
-            (false, false) => (by_server, by_server),
-            (true, false) => (wall + ttl, wall + ttl),
-            (false, true) => (by_server, now.wall + ttl),
-            (true, true) => (by_server, wall + ttl),
-        })
+        let stamp = if self.rules.is_stamped_by_client {
+            request.wall + ttl
+        } else if self.rules.is_compared_by_client {
+            now.wall + ttl
+        } else {
+            by_server
+        };
+        // If clients compare the stamp, the server's own expiry serves only the trace.
+        let expires = if self.rules.is_compared_by_client { by_server } else { stamp };
+        Expiry { expires: Some(expires), stamp: Some(stamp) }
     }
 
     /// Returns the timestamp that the response to `request` reports.
     fn stamped_at(&self, now: Readings, request: &Request) -> Option<LocalTime> {
         let wall = if self.rules.is_stamped_by_client { request.wall } else { now.wall };
         self.rules.has_timestamp.then_some(wall)
+    }
+
+    /// Handles a request, and keeps the host and the replica up to date.
+    fn handle_message(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        payload: Payload,
+        out: &mut Effects,
+    ) {
+        // Changing to another host's clock has the same effect as a clock step.
+        let previous_host = self.host.replace(node.me);
+        if previous_host.is_some_and(|host| host != node.me) {
+            self.handle_clock_step(node.now, out);
+        }
+
+        let before = self.rules.has_replica.then(|| self.snapshot());
+        self.handle_request(node, requester, payload, out);
+        // The replica lags one write behind.
+        if let Some(before) = before
+            && before != self.snapshot()
+        {
+            self.replica = before;
+        }
     }
 
     fn handle_request(
@@ -423,25 +453,18 @@ impl Record {
         let now = node.now;
         match payload {
             Payload::Acquire { identity, ttl, watch, adopts, wall, .. } => {
-                let is_earlier = |lease: Lease| lease.request != requester.label;
-                if adopts && self.lease_created_by(now, requester.label).is_some_and(is_earlier) {
-                    self.end_grant(GrantEnd::Reacquired, out);
-                    // Otherwise the lease would still look valid by the client's clock.
-                    self.lease = None;
+                if adopts {
+                    self.drop_lease_of_earlier_attempt(now, requester.label, out);
                 }
-                let (expires, stamp) = self.expiry(now, ttl, wall).unzip();
                 let kind = RequestKind::Acquire;
                 let watch = watch && self.rules.has_events;
-                let request =
-                    Request { requester, kind, identity, ttl, wall, expires, stamp, watch };
+                let request = Request { requester, kind, identity, ttl, wall, watch };
                 self.acquire(node, request, out);
             }
             Payload::Renew { identity, grant, renewal_mode, ttl, watch, wall } => {
-                let (expires, stamp) = self.expiry(now, ttl, wall).unzip();
                 let kind = RequestKind::Renew;
                 let watch = watch && self.rules.has_events;
-                let request =
-                    Request { requester, kind, identity, ttl, wall, expires, stamp, watch };
+                let request = Request { requester, kind, identity, ttl, wall, watch };
                 match renewal_mode {
                     RenewalMode::Reacquire => self.acquire(node, request, out),
                     RenewalMode::Overwrite => self.overwrite(now, request, grant, out),
@@ -456,28 +479,31 @@ impl Record {
             Payload::Release { identity, grant, checks } => {
                 let is_match =
                     |lease: &Lease| checks.allow(lease.identity == identity, lease.grant == grant);
-                if let Some(lease) = self
-                    .live_lease(now)
-                    .copied()
-                    .filter(|lease| is_match(lease) && lease.hold_count > 1)
-                {
-                    self.release_one_hold(now, lease, requester, out);
-                } else if self.release(now, requester, is_match, checks, out) {
-                    requester.respond(Payload::Released { grant }, out);
+                match self.live_lease(now).copied().filter(is_match) {
+                    Some(lease) if lease.hold_count > 1 => {
+                        self.release_one_hold(now, lease, requester, out)
+                    }
+                    Some(lease) => {
+                        self.release(lease, requester, out);
+                        requester.respond(Payload::Released { grant }, out);
+                    }
+                    None => self.release_without_lease(requester, grant, checks, is_match, out),
                 }
             }
-            Payload::Rollback { attempt } if self.lease_created_by(now, attempt).is_some() => {
-                self.release(now, requester, |_| true, ReleaseChecks::Nothing, out);
+            Payload::Rollback { attempt } => {
+                if let Some(lease) = self.lease_created_by(now, attempt) {
+                    self.release(lease, requester, out);
+                }
             }
             Payload::Check { identity, grant } => {
-                let is_match = |lease: &Lease| match self.rules.identifies_grant {
-                    true => lease.grant == grant,
-                    false => lease.identity == identity,
-                };
-                let holds = self.live_lease(now).is_some_and(is_match);
-                let client = requester.client;
-                out.push(Effect::Note(Note::CheckServed { client, holds }));
-                requester.respond(Payload::CheckResponse { holds }, out);
+                let holds = self.live_lease(now).is_some_and(|lease| {
+                    if self.rules.identifies_grant {
+                        lease.grant == grant
+                    } else {
+                        lease.identity == identity
+                    }
+                });
+                requester.respond_to_check(holds, out);
             }
             Payload::GetLatestToken => {
                 requester.respond(Payload::LatestToken { token: self.latest_token }, out);
@@ -486,21 +512,28 @@ impl Record {
         }
     }
 
+    /// Ends a lease that an earlier attempt of the same request created, so that `attempt` gets a
+    /// new grant.
+    fn drop_lease_of_earlier_attempt(&mut self, now: Readings, attempt: Label, out: &mut Effects) {
+        if self.lease_created_by(now, attempt).is_some_and(|lease| lease.request != attempt) {
+            self.end_grant(GrantEnd::Reacquired, out);
+            // Otherwise the lease would still look valid by the client's clock.
+            self.lease = None;
+        }
+    }
+
+    /// Ends the previous lease and grants a new one, or denies the request.
     fn acquire(&mut self, node: &Node<'_>, request: Request, out: &mut Effects) {
-        let Request { requester, kind, identity, expires, .. } = request;
         let mut hold_count = 1;
         if let Some(lease) = self.lease_seen_by(node.now, request.wall) {
-            let is_own = lease.identity == identity && !lease.is_broken;
+            let is_own = lease.identity == request.identity && !lease.is_broken;
             if is_own && let Some(count) = self.rules.hooks.on_reentry(lease.hold_count) {
                 hold_count = count;
                 self.end_grant(GrantEnd::Reacquired, out);
             } else if self.rules.is_compared_by_client || self.is_unexpired(node.now, &lease) {
-                let client = requester.client;
-                let reason = DenialReason::Held;
-                out.push(Effect::Note(Note::Denied { client, request: kind, reason }));
-                requester.respond(self.rules.hooks.on_contention(self, node.now, client), out);
-                return;
+                return self.deny_contender(node.now, request, out);
             } else {
+                // Only a preemptible lease is still valid after its expiry.
                 self.end_grant(GrantEnd::Takeover, out);
             }
         } else {
@@ -508,21 +541,40 @@ impl Record {
             // The lease may have expired only by the client's clock.
             self.end_grant(GrantEnd::Takeover, out);
         }
-        if let Some(lease) = self.lease.as_ref().filter(|lease| lease.client != requester.client) {
-            notify_loss(lease, out);
+
+        if let Some(previous) = &self.lease
+            && previous.client != request.requester.client
+        {
+            notify_loss(previous, out);
         }
-        let grant = node.next_grant();
-        let token = Some(self.next_token).filter(|_| self.rules.has_tokens);
-        self.latest_token = token;
-        self.credentials.push(identity, token);
-        self.next_token = FencingToken(self.next_token.0.saturating_add(1));
-        let client = requester.client;
-        self.lease = Some(Lease { hold_count, ..Lease::new(grant, request) });
-        self.note_until(Note::Granted { grant, client, token }, expires, out);
-        let stamped_at = self.stamped_at(node.now, &request);
-        requester.respond(Payload::Granted { grant, token, stamped_at }, out);
+        self.grant(node, request, hold_count, out);
     }
 
+    /// Denies a request because the lock is held.
+    fn deny_contender(&mut self, now: Readings, request: Request, out: &mut Effects) {
+        let Request { requester, kind, .. } = request;
+        let client = requester.client;
+        out.push(Effect::Note(Note::Denied { client, request: kind, reason: DenialReason::Held }));
+        requester.respond(self.rules.hooks.on_contention(self, now, client), out);
+    }
+
+    fn grant(&mut self, node: &Node<'_>, request: Request, hold_count: u32, out: &mut Effects) {
+        let token = self.rules.has_tokens.then_some(self.next_token);
+        self.latest_token = token;
+        self.next_token = FencingToken(self.next_token.0.saturating_add(1));
+        self.credentials.push(request.identity, token);
+
+        let grant = node.next_grant();
+        let expiry = self.expiry(node.now, &request);
+        self.lease = Some(Lease { hold_count, ..Lease::new(grant, request, expiry) });
+
+        let client = request.requester.client;
+        self.note_until(Note::Granted { grant, client, token }, expiry.expires, out);
+        let stamped_at = self.stamped_at(node.now, &request);
+        request.requester.respond(Payload::Granted { grant, token, stamped_at }, out);
+    }
+
+    /// Extends the lease if `is_match` accepts it and it can still be renewed.
     fn renew(
         &mut self,
         now: Readings,
@@ -539,39 +591,39 @@ impl Record {
             request.requester.deny(request.kind, self.denial_reason(is_match), out);
             return;
         };
-        let grant = lease.grant;
+
+        // The trace must show the expiry before the revival.
         self.note_expiry(now, out);
-        self.lease = Some(Lease {
-            expires: request.expires,
-            stamp: request.stamp,
-            has_ended: false,
-            ..lease
-        });
+        let Expiry { expires, stamp } = self.expiry(now, &request);
+        self.lease = Some(Lease { expires, stamp, has_ended: false, ..lease });
+
+        let grant = lease.grant;
         let note = if was_live { Note::Renewed { grant } } else { Note::GrantRevived { grant } };
-        self.note_until(note, request.expires, out);
+        self.note_until(note, expires, out);
         let stamped_at = self.stamped_at(now, &request);
         request.requester.respond(Payload::Renewed { grant, stamped_at }, out);
     }
 
     /// Writes the record unconditionally. If `grant` has already ended, the write revives it.
     fn overwrite(&mut self, now: Readings, request: Request, grant: GrantId, out: &mut Effects) {
-        let Request { requester, expires, .. } = request;
-        let current = self.live_lease(now).copied();
-        let note = if current.is_some_and(|lease| lease.grant == grant) {
-            Note::Renewed { grant }
-        } else {
-            if let Some(lease) = current {
+        let note = match self.live_lease(now).copied() {
+            Some(current) if current.grant == grant => Note::Renewed { grant },
+            Some(current) => {
                 self.end_grant(GrantEnd::Takeover, out);
-                notify_loss(&lease, out);
-            } else {
-                self.note_expiry(now, out);
+                notify_loss(&current, out);
+                Note::GrantRevived { grant }
             }
-            Note::GrantRevived { grant }
+            None => {
+                self.note_expiry(now, out);
+                Note::GrantRevived { grant }
+            }
         };
-        self.lease = Some(Lease::new(grant, request));
-        self.note_until(note, expires, out);
+
+        let expiry = self.expiry(now, &request);
+        self.lease = Some(Lease::new(grant, request, expiry));
+        self.note_until(note, expiry.expires, out);
         let stamped_at = self.stamped_at(now, &request);
-        requester.respond(Payload::Renewed { grant, stamped_at }, out);
+        request.requester.respond(Payload::Renewed { grant, stamped_at }, out);
     }
 
     /// Decrements the reentrancy count, which also renews the lease.
@@ -590,36 +642,37 @@ impl Record {
         requester.respond(Payload::StillHeld { grant, token }, out);
     }
 
-    /// Releases the lock, or sends a denial and returns `false`.
-    fn release(
+    /// Ends a valid lease at the request of a client, which need not be its holder.
+    fn release(&mut self, lease: Lease, requester: Requester, out: &mut Effects) {
+        self.end_grant(GrantEnd::Release, out);
+        // Delete the record. Otherwise the next `acquire` would tell this holder that it has lost
+        // the lease.
+        self.lease = None;
+        self.notify_subscribers(lease.grant, out);
+        if lease.client != requester.client {
+            notify_loss(&lease, out);
+        }
+    }
+
+    /// Responds to a release that matches no valid lease.
+    fn release_without_lease(
         &mut self,
-        now: Readings,
         requester: Requester,
-        is_match: impl Fn(&Lease) -> bool,
+        grant: GrantId,
         checks: ReleaseChecks,
+        is_match: impl Fn(&Lease) -> bool,
         out: &mut Effects,
-    ) -> bool {
-        if let Some(lease) = self.live_lease(now).copied().filter(&is_match) {
-            self.end_grant(GrantEnd::Release, out);
-            // Delete the record. Otherwise the next `acquire` would tell this holder that it has
-            // lost the lease.
-            self.lease = None;
-            self.notify_subscribers(lease.grant, out);
-            if lease.client != requester.client {
-                notify_loss(&lease, out);
-            }
-        } else if (self.rules.at_expiry == AtExpiry::Revivable || self.rules.is_compared_by_client)
-            && self.lease.is_some_and(|lease| is_match(&lease))
-        {
-            // An expired lease may still be revived, or look valid to a client whose clock is
-            // behind.
+    ) {
+        // An expired lease may still be revived, or look valid to a client whose clock is behind.
+        let expired_lease_matters =
+            self.rules.at_expiry == AtExpiry::Revivable || self.rules.is_compared_by_client;
+        if expired_lease_matters && self.lease.as_ref().is_some_and(&is_match) {
             self.lease = None;
         } else if checks != ReleaseChecks::Nothing {
-            requester.deny(RequestKind::Release, self.denial_reason(is_match), out);
-            return false;
+            return requester.deny(RequestKind::Release, self.denial_reason(is_match), out);
         }
         // An unconditional release succeeds even if the lock is free.
-        true
+        requester.respond(Payload::Released { grant }, out);
     }
 
     /// Returns the reason for denying a request that does not match a valid lease.
@@ -638,22 +691,21 @@ impl Record {
 
     /// Reevaluates the lease, which a clock step can expire early or revive.
     fn handle_clock_step(&mut self, now: Readings, out: &mut Effects) {
-        let Some(mut lease) = self.lease.filter(|_| self.rules.clock == ClockKind::Wall) else {
-            return;
-        };
-        if lease.has_ended && self.rules.at_expiry == AtExpiry::Deleted {
+        if self.rules.clock != ClockKind::Wall {
             return;
         }
-        let is_unexpired = lease.expires.is_none_or(|expires| now.wall < expires);
-        match (lease.has_ended, is_unexpired) {
-            (false, false) => self.end_grant(GrantEnd::Expiry, out),
-            (false, true) => self.set_alarm(lease.expires, out),
-            (true, true) => {
-                lease.has_ended = false;
-                self.lease = Some(lease);
-                self.note_until(Note::GrantRevived { grant: lease.grant }, lease.expires, out);
+        let Some(lease) = self.lease else { return };
+
+        let is_unexpired = self.is_unexpired(now, &lease);
+        if !lease.has_ended {
+            if is_unexpired {
+                self.set_alarm(lease.expires, out);
+            } else {
+                self.end_grant(GrantEnd::Expiry, out);
             }
-            (true, false) => {}
+        } else if is_unexpired && self.rules.at_expiry != AtExpiry::Deleted {
+            self.lease = Some(Lease { has_ended: false, ..lease });
+            self.note_until(Note::GrantRevived { grant: lease.grant }, lease.expires, out);
         }
     }
 
@@ -673,7 +725,7 @@ impl Record {
             keyword if keyword == ADMIN_RELEASE.keyword => GrantEnd::AdminRelease,
             keyword if keyword == DELETE_RECORD.keyword => GrantEnd::RecordDeleted,
             keyword if keyword == FAILOVER.keyword => return self.fail_over(node.now, out),
-            "restart" => {
+            keyword if keyword == RESTART.keyword => {
                 self.saved_at = Some(node.now.monotonic);
                 return;
             }
@@ -684,16 +736,17 @@ impl Record {
 
     /// Deletes the record and, depending on the cause, resets the token counter.
     fn delete(&mut self, settings: &ServiceSettings, by: GrantEnd, out: &mut Effects) {
-        let before = self.lease.filter(|lease| !lease.has_ended);
+        let unended_lease = self.lease.filter(|lease| !lease.has_ended);
         self.end_grant(by, out);
         self.lease = None;
         if matches!(by, GrantEnd::StateLost | GrantEnd::RecordDeleted) {
             self.next_token = settings.first_token;
             self.latest_token = None;
         }
+
         // Only deliberate deletions trigger a notification.
         if matches!(by, GrantEnd::AdminRelease | GrantEnd::RecordDeleted)
-            && let Some(lease) = before
+            && let Some(lease) = unended_lease
         {
             notify_loss(&lease, out);
             if by == GrantEnd::AdminRelease {
@@ -705,7 +758,7 @@ impl Record {
     /// Tells the waiting clients that `grant` has been released.
     fn notify_subscribers(&mut self, grant: GrantId, out: &mut Effects) {
         for client in self.subscribers.drain(..) {
-            notify_client(client, grant.0.get() as u16, Payload::LockAvailable, out);
+            notify_about_grant(client, grant, Payload::LockAvailable, out);
         }
     }
 
@@ -713,18 +766,23 @@ impl Record {
     fn fail_over(&mut self, now: Readings, out: &mut Effects) {
         self.note_expiry(now, out);
         let current = self.live_lease(now).copied();
+
+        // The current grant survives only if the replica has it too.
         let Snapshot { lease, next_token, latest_token } = self.replica;
-        let is_same = |lease: &Lease| current.is_some_and(|current| current.grant == lease.grant);
-        if !lease.as_ref().is_some_and(is_same) {
+        let is_current =
+            |lease: &Lease| current.is_some_and(|current| current.grant == lease.grant);
+        if !lease.as_ref().is_some_and(is_current) {
             self.end_grant(GrantEnd::StateLost, out);
         }
+
         self.next_token = next_token;
         self.latest_token = latest_token;
         // If the replica has an earlier lease, the trace already shows its end. Mark that lease as
         // ended so that the end is not noted twice.
-        self.lease = lease.map(|lease| Lease { has_ended: !is_same(&lease), ..lease });
+        self.lease = lease.map(|lease| Lease { has_ended: !is_current(&lease), ..lease });
+
         match lease.filter(|lease| self.is_unexpired(now, lease)) {
-            Some(lease) if is_same(&lease) => {
+            Some(lease) if is_current(&lease) => {
                 self.set_alarm(lease.expires, out);
             }
             // The write that ended this lease was lost.
@@ -754,8 +812,7 @@ impl Record {
 /// Tells the holder that it has lost the lease, if the holder is watching the lock.
 fn notify_loss(lease: &Lease, out: &mut Effects) {
     if lease.watch {
-        let n = lease.grant.0.get() as u16;
-        let payload = Payload::LeaseLost { grant: lease.grant };
-        notify_client(lease.client, n, payload, out);
+        let grant = lease.grant;
+        notify_about_grant(lease.client, grant, Payload::LeaseLost { grant }, out);
     }
 }

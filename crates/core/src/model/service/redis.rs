@@ -7,7 +7,9 @@ use crate::model::service::record::{
     ADMIN_RELEASE, AtExpiry, DELETE_RECORD, EVICT, FAILOVER, NotReentrant, RESTART_WITHOUT_STATE,
     Record, Rules,
 };
-use crate::model::service::{CodeLine, CodeValue, Description, Owner, ServiceSettings, Vocabulary};
+use crate::model::service::{
+    ClusterSize, CodeLine, CodeValue, Description, Owner, ServiceSettings, Vocabulary,
+};
 use crate::sim::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::Duration;
@@ -27,9 +29,10 @@ pub(super) const DESCRIPTION: Description = Description {
     first_token: 1,
     has_independent_nodes: false,
     supports_lock_key: true,
-    promises: |settings| match has_random_value(settings) {
-        true => promises(settings, ComparedValue::Grant),
-        false => promises(settings, ComparedValue::Identity),
+    promises: |settings| {
+        let lock_key =
+            if has_random_value(settings) { ComparedValue::Grant } else { ComparedValue::Identity };
+        promises(settings, lock_key)
     },
     owner: Owner::Process,
     releases_on_disconnect: false,
@@ -48,7 +51,7 @@ pub(super) const DESCRIPTION: Description = Description {
         DELETE_RECORD,
         FAILOVER.into_ordinary(),
     ],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("SET lock <random> NX PX <ttl>", Some(CodeValue::Granted)),
         CodeLine("    -- the key expires", Some(CodeValue::Expires)),
@@ -140,7 +143,7 @@ pub(super) fn rules(settings: &ServiceSettings) -> Rules {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::model::service::tests::{decisions, holder};
+    use crate::model::service::tests::{decisions, holder, push_step, with_overrides};
 
     /// A holds the lock from 0.1 s to 30.1 s while B retries every ten seconds.
     fn two_clients(service: Value, faults: Value) -> Vec<String> {
@@ -155,9 +158,9 @@ mod tests {
 
     #[test]
     fn key_expires_on_the_wall_clock_and_has_no_token() {
-        let redis = json!({ "system": "redis" });
-        let log = two_clients(redis, json!([]));
+        let log = two_clients(json!({ "system": "redis" }), json!([]));
         assert_eq!(log[..3], ["0.1 grants A", "30.1 ends A: expiry", "35.1 grants B"]);
+
         let step_forward = json!([{ "at": "10s", "service": "clock-step", "by": "40s" }]);
         let log = two_clients(json!({ "system": "redis" }), step_forward);
         assert_eq!(log[..3], ["0.1 grants A", "10.0 ends A: expiry", "15.1 grants B"]);
@@ -174,11 +177,17 @@ mod tests {
     fn crash_loses_key_and_counter_without_appendonly() {
         let crash =
             json!([{ "at": "7s", "crash": { "process": "service", "restart_after": "1s" } }]);
-        let service = |appendonly: &str| json!({ "system": "redis", "token": "counter", "appendonly": appendonly });
+        let service = |appendonly: &str| {
+            let counter = json!({ "system": "redis", "token": "counter" });
+            with_overrides(counter, json!({ "appendonly": appendonly }))
+        };
+
         let log = two_clients(service("no"), crash.clone());
         assert_eq!(log[..3], ["0.1 grants A #1", "7.0 ends A: state-lost", "15.1 grants B #1"]);
+
         let log = two_clients(service("yes"), crash);
         assert_eq!(log[1..3], ["30.1 ends A: expiry", "35.1 grants B #2"]);
+
         let restart = json!([{ "at": "7s", "service": "restart", "for": "1s" }]);
         let log = two_clients(service("no"), restart);
         assert_eq!(log[1..3], ["30.1 ends A: expiry", "35.1 grants B #2"], "data is saved");
@@ -211,6 +220,7 @@ mod tests {
         let log =
             decisions(json!({ "service": { "system": "redis" }, "clients": [client.clone()] }));
         assert_eq!(log[..2], ["0.1 grants A", "0.3 denies A acquire"]);
+
         let log = decisions(json!({ "service": { "system": "redisson" }, "clients": [client] }));
         assert_eq!(log[..3], ["0.1 grants A", "0.3 ends A: reacquired", "0.3 grants A"]);
     }
@@ -219,10 +229,8 @@ mod tests {
     #[test]
     fn a_check_compares_the_random_value_and_not_the_client() {
         let mut a = holder("A", "0s", "35s");
-        a["steps"].as_array_mut().expect("steps").extend([
-            json!({ "check": { "how": "service", "else": "exit" } }),
-            json!({ "write": "late" }),
-        ]);
+        push_step(&mut a, json!({ "check": { "how": "service", "else": "exit" } }));
+        push_step(&mut a, json!({ "write": "late" }));
         let mut b = holder("B", "31s", "1m");
         a["identity"] = json!("job");
         b["identity"] = json!("job");
@@ -251,8 +259,8 @@ mod tests {
             let mut a = holder("A", "0s", "40s");
             let mut b = holder("B", "31s", "0s");
             let late = json!({ "write": { "value": "late", "token": "reread" } });
-            a["steps"].as_array_mut().expect("steps").push(late);
-            b["steps"].as_array_mut().expect("steps").push(json!({ "write": "from B" }));
+            push_step(&mut a, late);
+            push_step(&mut b, json!({ "write": "from B" }));
             let log = decisions(json!({
                 "service": { "system": "redis", "token": "counter" },
                 "resources": [{ "name": "storage", "check": "token" }],

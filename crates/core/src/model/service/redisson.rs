@@ -5,7 +5,7 @@ use crate::model::service::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record, Rules,
 };
 use crate::model::service::redis::{APPENDONLY, TOKEN, promises, rules};
-use crate::model::service::{CodeLine, CodeValue, Description, Owner, Vocabulary};
+use crate::model::service::{ClusterSize, CodeLine, CodeValue, Description, Owner, Vocabulary};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::Readings;
 use crate::sim::protocol::{
@@ -16,6 +16,8 @@ use crate::sim::time::Duration;
 
 /// `lockWatchdogTimeout`, the TTL of a lock acquired without a `leaseTime`.
 const WATCHDOG_TTL: Ttl = Ttl::After(Duration::from_seconds(30));
+/// The time that the client waits for a response.
+const REQUEST_TIMEOUT: Duration = Duration::from_seconds(3);
 /// `pingConnectionInterval`.
 const PING_INTERVAL: Duration = Duration::from_seconds(30);
 
@@ -45,20 +47,16 @@ pub(super) const DESCRIPTION: Description = Description {
         let mut lease = LeaseSettings::plain(ttl);
         lease.renew_every = (ttl == WATCHDOG_TTL).then_some(Duration::from_seconds(10));
         lease.renewal.renewal_mode = RenewalMode::Owner;
-        lease.retry.request_timeout = Some(Duration::from_seconds(3));
+        lease.retry.request_timeout = Some(REQUEST_TIMEOUT);
         // The pool hands out the same connection again, even after a timeout.
         lease.retry.transport = Transport::PersistentTcp;
         // A ping every 30 s closes the connection if it times out.
-        lease.retry.reconnect_timeout =
-            lease.retry.request_timeout.map(|timeout| PING_INTERVAL + timeout);
+        lease.retry.reconnect_timeout = Some(PING_INTERVAL + REQUEST_TIMEOUT);
         // Redisson retries a command that it could not send 4 times, 1 s to 2 s apart.
         lease.retry.connect_attempts = 5;
         lease.retry.retry_backoff = Duration::from_millis(1500);
         // After a timeout, the watchdog waits for its usual interval.
-        lease.retry.renewal_timeout = lease
-            .renew_every
-            .zip(lease.retry.request_timeout)
-            .map(|(every, timeout)| every + timeout);
+        lease.retry.renewal_timeout = lease.renew_every.map(|every| every + REQUEST_TIMEOUT);
         lease.ownership.on_unanswered_acquire = OnUnansweredAcquire::Fail;
         lease.loss.loss_detection = LossDetection::Never;
         lease
@@ -72,7 +70,7 @@ pub(super) const DESCRIPTION: Description = Description {
         DELETE_RECORD,
         FAILOVER.into_ordinary(),
     ],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("if redis.call('exists', lock) == 0", None),
         CodeLine("    or redis.call('hexists', lock, owner) == 1 then", None),
@@ -126,20 +124,25 @@ impl Hooks for Redisson {
 mod tests {
     use serde_json::json;
 
-    use crate::model::service::tests::{decisions, holder};
+    use crate::model::service::tests::{decisions, holder, push_step};
 
     #[test]
     fn waiter_retries_on_unlock_or_expiry() {
         let mut a = holder("A", "0s", "5s");
         let run = |a| {
             let clients = json!([a, holder("B", "1s", "0s")]);
-            decisions(json!({ "service": { "system": "redisson" }, "clients": clients,
-                "faults": [{ "at": "8s", "crash": { "process": "A" } }] }))
+            decisions(json!({
+                "service": { "system": "redisson" },
+                "clients": clients,
+                "faults": [{ "at": "8s", "crash": { "process": "A" } }],
+            }))
         };
-        let expected = ["0.1 grants A", "1.1 denies B acquire", "30.1 ends A: expiry"];
-        assert_eq!(run(a.clone())[..3], expected);
-        assert_eq!(run(a.clone())[3], "30.1 grants B");
-        a["steps"].as_array_mut().expect("steps").push(json!({ "release": {} }));
+
+        let expected =
+            ["0.1 grants A", "1.1 denies B acquire", "30.1 ends A: expiry", "30.1 grants B"];
+        assert_eq!(run(a.clone())[..4], expected);
+
+        push_step(&mut a, json!({ "release": {} }));
         assert_eq!(run(a)[2..4], ["5.3 ends A: release", "5.5 grants B"]);
     }
 
@@ -179,8 +182,12 @@ mod tests {
                 a["identity"] = json!(identity);
             }
             let crash = json!({ "process": "A", "restart_after": "1s" });
-            decisions(json!({ "service": { "system": "redisson" }, "until": "35s", "clients": [a],
-                "faults": [{ "at": "5s", "crash": crash }] }))
+            decisions(json!({
+                "service": { "system": "redisson" },
+                "until": "35s",
+                "clients": [a],
+                "faults": [{ "at": "5s", "crash": crash }],
+            }))
         };
         let expected =
             ["0.1 grants A", "6.1 denies A acquire", "30.1 ends A: expiry", "30.1 grants A"];
@@ -191,7 +198,8 @@ mod tests {
     #[test]
     fn lock_is_renewed_until_the_last_hold_is_released() {
         let steps = json!([
-            { "acquire": {} }, { "acquire": {} }, { "release": {} }, { "work": "35s" }, { "release": {} },
+            { "acquire": {} }, { "acquire": {} }, { "release": {} },
+            { "work": "35s" }, { "release": {} },
         ]);
         let mut log = decisions(json!({
             "service": { "system": "redisson" },

@@ -7,8 +7,8 @@ use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::{EVICT, RESTART_WITHOUT_STATE};
 use crate::model::service::redis::APPENDONLY;
 use crate::model::service::{
-    CodeLine, CodeValue, Description, Effects, Features, Machine, Node, Owner, Requester,
-    ServiceSettings, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, Description, Effects, Features, Machine, Node, Owner,
+    Requester, ServiceSettings, Vocabulary,
 };
 use crate::sim::id::GrantId;
 use crate::sim::kernel::{Effect, Label, Wake, When};
@@ -54,7 +54,7 @@ pub(super) const DESCRIPTION: Description = Description {
     validate: |_| None,
     settings: &[APPENDONLY],
     faults: &[RESTART_WITHOUT_STATE.into_ordinary(), EVICT],
-    nodes: (5, 9),
+    nodes: ClusterSize { default: 5, max: 9 },
     acquire_code: &[
         CodeLine("start = now()", None),
         CodeLine("for each server: SET lock <random> NX PX <ttl>", Some(CodeValue::HeldBy)),
@@ -113,6 +113,7 @@ impl Machine for Server {
                 keyword if keyword == EVICT.keyword => {
                     self.delete_key(node, GrantEnd::Evicted, out)
                 }
+                // The only other fault that reaches the state machine is a clean restart.
                 _ => self.saved_at = Some(node.now.monotonic),
             },
             Wake::Crashed
@@ -180,11 +181,12 @@ impl Server {
             Payload::Check { grant, .. } => {
                 let holds = key_for(grant).is_some();
                 out.push(Effect::Note(Note::CheckServed { client: requester.client, holds }));
-                let denial = Payload::Denied { reason: DenialReason::NotHolder };
-                requester.respond(
-                    if holds { Payload::Vote { grant: Some(grant) } } else { denial },
-                    out,
-                );
+                let response = if holds {
+                    Payload::Vote { grant: Some(grant) }
+                } else {
+                    Payload::Denied { reason: DenialReason::NotHolder }
+                };
+                requester.respond(response, out);
             }
             Payload::GetLatestToken => requester.respond(Payload::LatestToken { token: None }, out),
             _ => {}
@@ -215,18 +217,15 @@ impl Server {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::model::service::tests::{beliefs, decisions, holder};
+    use crate::model::service::tests::{beliefs, decisions, holder, push_step, with_overrides};
 
     /// A holds the lock for ten seconds while B retries every second.
     fn two_clients(overrides: Value) -> Vec<String> {
         let mut b = holder("B", "1500ms", "0s");
         b["lease"] = json!({ "retry_every": "1s", "retry_jitter": "0s" });
-        let mut scenario =
+        let scenario =
             json!({ "service": { "system": "redlock" }, "clients": [holder("A", "0s", "20s"), b] });
-        for (key, value) in overrides.as_object().expect("an object") {
-            scenario[key] = value.clone();
-        }
-        let mut log = decisions(scenario);
+        let mut log = decisions(with_overrides(scenario, overrides));
         log.retain(|line| !line.contains("denies"));
         log
     }
@@ -235,6 +234,7 @@ mod tests {
     fn lock_expires_when_a_majority_of_keys_expire() {
         let log = two_clients(json!({}));
         assert_eq!(log[..3], ["0.1 grants A", "10.1 ends A: expiry", "10.6 grants B"]);
+
         let with_clocks_ahead = |nodes: &[&str]| {
             let step =
                 |node| json!({ "at": "5s", "service": "clock-step", "by": "1h", "node": node });
@@ -247,9 +247,10 @@ mod tests {
 
     #[test]
     fn tolerates_a_minority_of_crashed_servers() {
-        let crashes = |n: usize| {
+        let crashes = |count: usize| {
             let crash = |n| json!({ "at": "0s", "crash": { "process": format!("node-{n}") } });
-            two_clients(json!({ "until": "5s", "faults": (1..=n).map(crash).collect::<Vec<_>>() }))
+            let faults: Vec<_> = (1..=count).map(crash).collect();
+            two_clients(json!({ "until": "5s", "faults": faults }))
         };
         assert_eq!(crashes(2), ["0.1 grants A"]);
         assert_eq!(crashes(3), Vec::<String>::new());
@@ -262,7 +263,8 @@ mod tests {
             "until": "8s",
             "service": { "system": "redlock", "nodes": 4 },
             "network": { "one_way": "100ms", "links": [
-                fast_link("A", "node-1"), fast_link("A", "node-2"), fast_link("B", "node-3"), fast_link("B", "node-4"),
+                fast_link("A", "node-1"), fast_link("A", "node-2"),
+                fast_link("B", "node-3"), fast_link("B", "node-4"),
             ] },
             "clients": [holder("A", "0s", "1s"), holder("B", "0s", "1s")],
         }));
@@ -291,8 +293,10 @@ mod tests {
             "lease": { "request_timeout": "1s", "retry_every": "50s" },
             "steps": [{ "acquire": {} }],
         });
-        let run =
-            |ttl| beliefs(&format!(r#""system": "redlock", "ttl": "{ttl}""#), &client.to_string());
+        let run = |ttl: &str| {
+            beliefs(json!({ "service": { "system": "redlock", "ttl": ttl }, "clients": [client] }))
+        };
+
         let late = run("80ms");
         assert_eq!(late.matches("Granted").count(), 3, "every attempt gets a quorum: {late}");
         assert!(!late.contains("BeliefStarted"), "{late}");
@@ -303,8 +307,8 @@ mod tests {
     fn only_an_explicit_check_prevents_a_write_after_expiry() {
         let run = |check: Value| {
             let mut a = holder("A", "0s", "15s");
-            let steps = a["steps"].as_array_mut().expect("steps");
-            steps.extend([check, json!({ "write": "late" })]);
+            push_step(&mut a, check);
+            push_step(&mut a, json!({ "write": "late" }));
             let log = decisions(json!({
                 "service": { "system": "redlock" },
                 "resources": [{ "name": "storage" }],

@@ -6,18 +6,20 @@ use crate::run::{compile, simulate};
 use crate::scenario::Document;
 use crate::sim::protocol::{Note, Payload};
 use crate::sim::time::Instant;
-use crate::trace::RecordKind;
+use crate::trace::{Record, RecordKind};
+
+const MICROS_PER_TENTH: u64 = 100_000;
 
 /// Runs a scenario with 100 ms links and returns one line per decision of the service or a
 /// resource, such as `2.1 grants B #34`. Times are in seconds.
 pub(super) fn decisions(scenario: Value) -> Vec<String> {
-    let mut merged = json!({ "leaseline": 1, "until": "2m", "network": { "one_way": "100ms" } });
-    for (key, value) in scenario.as_object().expect("an object") {
-        merged[key] = value.clone();
-    }
-    let document = Document::parse(&merged.to_string()).unwrap_or_else(|errors| panic!("{errors}"));
+    let defaults = json!({ "leaseline": 1, "until": "2m", "network": { "one_way": "100ms" } });
+    let text = with_overrides(defaults, scenario).to_string();
+    let document = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}"));
     let plan = compile(&document.scenario).unwrap_or_else(|errors| panic!("{errors}")).plan;
+
     let info = &plan.run_info;
+    // The name of each grant's client, by grant index.
     let mut holders = Vec::new();
     let mut log = Vec::new();
     for record in simulate(&plan).records {
@@ -47,7 +49,8 @@ pub(super) fn decisions(scenario: Value) -> Vec<String> {
             }
             _ => continue,
         };
-        let tenths = record.at.since(Instant::ZERO).micros() / 100_000;
+
+        let tenths = record.at.micros() / MICROS_PER_TENTH;
         log.push(format!("{}.{} {line}", tenths / 10, tenths % 10));
     }
     log
@@ -58,19 +61,30 @@ pub(super) fn holder(name: &str, starts: &str, work_time: &str) -> Value {
     json!({ "name": name, "starts": starts, "steps": [{ "acquire": {} }, { "work": work_time }] })
 }
 
+/// Appends a step to a client's program.
+pub(super) fn push_step(client: &mut Value, step: Value) {
+    client["steps"].as_array_mut().expect("the client has steps").push(step);
+}
+
+/// Replaces the top-level keys of `base` with those of `overrides`.
+pub(super) fn with_overrides(mut base: Value, overrides: Value) -> Value {
+    for (key, value) in overrides.as_object().expect("the overrides are an object") {
+        base[key] = value.clone();
+    }
+    base
+}
+
 /// Runs a scenario with 50 ms links and returns its grants and beliefs, one per line, or its
 /// validation errors.
-pub(super) fn beliefs(service: &str, clients: &str) -> String {
-    let text = format!(
-        r#"{{ "leaseline": 1, "until": "2m", "network": {{ "one_way": "50ms" }},
-            "service": {{ {service} }}, "clients": [ {clients} ] }}"#
-    );
-    let plan = Document::parse(&text).and_then(|document| compile(&document.scenario));
-    let plan = match plan {
+pub(super) fn beliefs(scenario: Value) -> String {
+    let defaults = json!({ "leaseline": 1, "until": "2m", "network": { "one_way": "50ms" } });
+    let text = with_overrides(defaults, scenario).to_string();
+    let plan = match Document::parse(&text).and_then(|document| compile(&document.scenario)) {
         Ok(compiled) => compiled.plan,
         Err(errors) => return errors.to_string(),
     };
-    let line = |record: crate::trace::Record| {
+
+    let line = |record: Record| {
         let RecordKind::Note { note, .. } = record.kind else { return None };
         let is_relevant = matches!(
             note,

@@ -8,9 +8,12 @@ use crate::model::service::record::Rules;
 use crate::sim::protocol::ClockKind;
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
 
+const STAMPED_BY_KEY: &str = "stamped_by";
+const COMPARED_BY_KEY: &str = "compared_by";
+
 pub(super) const STAMPED_BY: (Setting, SettingValue) = (
     Setting {
-        key: "stamped_by",
+        key: STAMPED_BY_KEY,
         kind: SettingKind::Keyword(|| vec!["service", "client"]),
         description: "The wall clock used to compute the expiry: the lock service's (`service`) or \
             the requesting client's (`client`)",
@@ -20,7 +23,7 @@ pub(super) const STAMPED_BY: (Setting, SettingValue) = (
 
 pub(super) const COMPARED_BY: (Setting, SettingValue) = (
     Setting {
-        key: "compared_by",
+        key: COMPARED_BY_KEY,
         kind: SettingKind::Keyword(|| vec!["service", "client"]),
         description: "The clock that a lock request or renewal compares the expiry with: the lock \
             service's (`service`) or the requesting client's wall clock (`client`). With `client`, \
@@ -31,14 +34,14 @@ pub(super) const COMPARED_BY: (Setting, SettingValue) = (
 
 /// The settings that keep clients' clocks out of the expiry.
 pub(super) const SERVER_CLOCK_SETTINGS: &[(&str, &str)] =
-    &[(STAMPED_BY.0.key, "service"), (COMPARED_BY.0.key, "service")];
+    &[(STAMPED_BY_KEY, "service"), (COMPARED_BY_KEY, "service")];
 
 impl Rules {
     /// Applies [`STAMPED_BY`] and [`COMPARED_BY`]. The server keeps [`Rules::clock`] only if it
     /// both stamps and compares the expiry.
     pub(super) fn with_timestamp(self, settings: &ServiceSettings) -> Self {
-        let is_stamped_by_client = settings.is_set_to(STAMPED_BY.0.key, "client");
-        let is_compared_by_client = settings.is_set_to(COMPARED_BY.0.key, "client");
+        let is_stamped_by_client = settings.is_set_to(STAMPED_BY_KEY, "client");
+        let is_compared_by_client = settings.is_set_to(COMPARED_BY_KEY, "client");
         let clock = if is_compared_by_client {
             // The server's clock only measures the TTL for the trace, so a step must not move it.
             ClockKind::Monotonic

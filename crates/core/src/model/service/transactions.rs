@@ -5,9 +5,10 @@
 
 use std::collections::VecDeque;
 
+use crate::model::service::description::RESTART;
 use crate::model::service::record::{FAILOVER, Record, Rules};
 use crate::model::service::{Effects, Features, Machine, Node, Requester, ServiceSettings};
-use crate::sim::id::GrantId;
+use crate::sim::id::{GrantId, ProcessId};
 use crate::sim::kernel::{Effect, Readings, Wake};
 use crate::sim::protocol::{DenialReason, MessageName, Note, Payload, RequestKind};
 
@@ -17,7 +18,13 @@ pub(super) struct Transactions {
     record: Record,
     open: Option<Transaction>,
     /// The requests that are waiting for the row.
-    blocked: VecDeque<(Requester, Payload)>,
+    blocked: VecDeque<BlockedRequest>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct BlockedRequest {
+    requester: Requester,
+    payload: Payload,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -45,56 +52,66 @@ impl Transactions {
         match payload {
             Payload::Commit => match self.end_if(is_own, out) {
                 Some(Transaction { request, started_at, .. }) => {
+                    // The statement takes effect now, but as of the time at which it ran.
                     self.forward(&Node { now: started_at, ..*node }, requester, request, out);
                 }
                 None => requester.deny(RequestKind::Acquire, DenialReason::Disconnected, out),
             },
             Payload::Disconnected => {
                 self.end_if(is_own, out);
-                self.blocked.retain(|(other, _)| other.client != requester.client);
+                self.blocked.retain(|blocked| blocked.requester.client != requester.client);
             }
             Payload::Rollback { attempt } => {
                 let is_abandoned = |open: &Transaction| {
                     MessageName::is_attempt_up_to(open.requester.label, attempt)
                 };
                 self.end_if(is_abandoned, out);
-                self.blocked.push_back((requester, payload));
+                self.blocked.push_back(BlockedRequest { requester, payload });
             }
             Payload::Acquire { .. } => {
                 // A client that retries has closed the connection of its earlier attempt.
                 self.end_if(|open| is_own(open) && open.requester != requester, out);
-                self.note_blocked(requester, out);
-                self.blocked.push_back((requester, payload));
+                self.note_blocked(requester.client, out);
+                self.blocked.push_back(BlockedRequest { requester, payload });
             }
             Payload::Renew { .. } | Payload::Release { .. } => {
-                self.blocked.push_back((requester, payload));
+                self.blocked.push_back(BlockedRequest { requester, payload });
             }
             _ => self.forward(node, requester, payload, out),
         }
+        self.run_blocked_requests(node, out);
+    }
+
+    /// Runs the waiting requests in order, until one of them opens a transaction.
+    fn run_blocked_requests(&mut self, node: &Node<'_>, out: &mut Effects) {
         while self.open.is_none()
-            && let Some((requester, request)) = self.blocked.pop_front()
+            && let Some(BlockedRequest { requester, payload }) = self.blocked.pop_front()
         {
-            if matches!(request, Payload::Acquire { wall, .. } if self.record.is_free(node.now, wall))
-            {
-                self.open = Some(Transaction {
-                    requester,
-                    request,
-                    started_at: node.now,
-                    has_blocked_others: false,
-                });
-                requester.respond(Payload::Uncommitted, out);
-                let is_acquire = |(_, request): &(_, _)| matches!(request, Payload::Acquire { .. });
-                for (waiter, _) in self.blocked.clone().into_iter().filter(is_acquire) {
-                    self.note_blocked(waiter, out);
+            match payload {
+                Payload::Acquire { wall, .. } if self.record.is_free(node.now, wall) => {
+                    self.begin(node.now, requester, payload, out);
                 }
-            } else {
-                self.forward(node, requester, request, out);
+                _ => self.forward(node, requester, payload, out),
+            }
+        }
+    }
+
+    /// Opens a transaction for a lock request, which blocks the lock requests that are waiting.
+    fn begin(&mut self, now: Readings, requester: Requester, request: Payload, out: &mut Effects) {
+        self.open =
+            Some(Transaction { requester, request, started_at: now, has_blocked_others: false });
+        requester.respond(Payload::Uncommitted, out);
+
+        for index in 0..self.blocked.len() {
+            let waiter = self.blocked[index];
+            if matches!(waiter.payload, Payload::Acquire { .. }) {
+                self.note_blocked(waiter.requester.client, out);
             }
         }
     }
 
     /// Records that a lock request has to wait, if another client has an open transaction.
-    fn note_blocked(&mut self, Requester { client, .. }: Requester, out: &mut Effects) {
+    fn note_blocked(&mut self, client: ProcessId, out: &mut Effects) {
         if let Some(open) = self.open.as_mut().filter(|open| open.requester.client != client) {
             open.has_blocked_others = true;
             out.push(Effect::Note(Note::Blocked { client, by: open.requester.client }));
@@ -114,6 +131,7 @@ impl Transactions {
         Some(ended)
     }
 
+    /// Passes a request on to the record.
     fn forward(&mut self, node: &Node<'_>, from: Requester, payload: Payload, out: &mut Effects) {
         let Requester { client, thread, label } = from;
         self.record.wake(node, Wake::Message { from: client, thread, label, payload }, out);
@@ -122,8 +140,8 @@ impl Transactions {
     /// Rolls back the open transaction and fails the blocked requests.
     fn close_connections(&mut self, out: &mut Effects) {
         self.end_if(|_| true, out);
-        for (requester, request) in self.blocked.drain(..) {
-            if matches!(request, Payload::Acquire { .. }) {
+        for BlockedRequest { requester, payload } in self.blocked.drain(..) {
+            if matches!(payload, Payload::Acquire { .. }) {
                 requester.deny(RequestKind::Acquire, DenialReason::Disconnected, out);
             }
         }
@@ -152,7 +170,8 @@ impl Machine for Transactions {
                 return self.handle_request(node, requester, payload, out);
             }
             Wake::Fault { fault }
-                if ["restart", FAILOVER.keyword].contains(&node.settings.fault_keyword(fault)) =>
+                if [RESTART.keyword, FAILOVER.keyword]
+                    .contains(&node.settings.fault_keyword(fault)) =>
             {
                 self.close_connections(out);
             }

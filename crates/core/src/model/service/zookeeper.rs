@@ -8,8 +8,8 @@ use crate::model::service::sessions::{
     Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource,
 };
 use crate::model::service::{
-    CodeLine, CodeValue, Description, Effects, FaultEffect, Node, Owner, Requester, ServiceFault,
-    ServiceSettings, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, Description, Effects, FaultEffect, Node, Owner, Requester,
+    ServiceFault, ServiceSettings, Vocabulary,
 };
 use crate::sim::protocol::{
     AfterLoss, ErrorNames, LeaseSettings, LocalCheck, LossDetection, MessageName, OnDoubt, Payload,
@@ -17,6 +17,9 @@ use crate::sim::protocol::{
 };
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::{Duration, LocalTime};
+
+/// The keyword of the fault that deletes the lock's parent node.
+const DELETE_PARENT: &str = "delete-parent";
 
 /// The default `tickTime`.
 pub(super) const TICK: Duration = Duration::from_seconds(3);
@@ -50,7 +53,7 @@ pub(super) const DESCRIPTION: Description = Description {
     promises: |settings| {
         let tokens = match rules(settings).token_source {
             TokenSource::Revision => Tokens::Durable,
-            TokenSource::Counter => Tokens::ResetBy("delete-parent"),
+            TokenSource::Counter => Tokens::ResetBy(DELETE_PARENT),
             TokenSource::Constant => Tokens::Repeating,
         };
         Promises::new(tokens, ComparedValue::Grant)
@@ -99,7 +102,7 @@ pub(super) const DESCRIPTION: Description = Description {
         LEADER_CHANGE,
         EVICT,
         ServiceFault {
-            keyword: "delete-parent",
+            keyword: DELETE_PARENT,
             predicate: "deleted the lock's parent node",
             title: "deletion of the lock's parent node",
             short_title: None,
@@ -109,7 +112,7 @@ pub(super) const DESCRIPTION: Description = Description {
             token_reset: TokenReset::Ordinary,
         },
     ],
-    nodes: (1, 1),
+    nodes: ClusterSize::ONE,
     acquire_code: &[
         CodeLine("create(\"lock-\", EPHEMERAL_SEQUENTIAL);", None),
         CodeLine("while let Some(before) = node_before(mine) {", Some(CodeValue::HeldBy)),
@@ -186,10 +189,12 @@ impl Hooks for ZooKeeper {
     /// Curator's mutex is reentrant: each `acquire` step adds a hold, but a retry or a background
     /// request does not.
     fn on_reentry(&self, session: &mut Session, requester: Requester) {
-        let [old, new] =
-            [session.requester, requester].map(|from| MessageName::from_label(from.label));
+        let old = MessageName::from_label(session.requester.label);
+        let new = MessageName::from_label(requester.label);
         let are_steps = old.kind == RequestKind::Acquire && new.kind == RequestKind::Acquire;
-        session.hold_count += u32::from(are_steps && old.n != new.n);
+        if are_steps && old.n != new.n {
+            session.hold_count += 1;
+        }
     }
 
     /// A server closes its connections when it stops or loses its leader.
@@ -201,11 +206,13 @@ impl Hooks for ZooKeeper {
 
     /// The upper 32 bits of a zxid are the leader's epoch.
     fn on_new_leader(&self, server: &mut Sessions, _: &Node<'_>, _: &mut Effects) {
-        server.revision = ((server.revision >> 32) + 1) << 32;
+        const COUNTER_BITS: u32 = 32;
+        let epoch = server.revision >> COUNTER_BITS;
+        server.revision = (epoch + 1) << COUNTER_BITS;
     }
 
     fn on_fault(&self, server: &mut Sessions, node: &Node<'_>, fault: &str, out: &mut Effects) {
-        if fault == "delete-parent" {
+        if fault == DELETE_PARENT {
             // Four transactions: open a session, delete the parent, recreate it, and close.
             server.revision = server.revision.saturating_add(4);
             server.delete_lock(node, out);
@@ -214,14 +221,14 @@ impl Hooks for ZooKeeper {
 }
 
 fn client_defaults(ttl: Ttl) -> LeaseSettings {
-    let third = ttl.duration().map(|ttl| ttl.divided_by(3));
+    let third_of_ttl = ttl.duration().map(|ttl| ttl.divided_by(3));
     let mut lease = LeaseSettings::plain(ttl);
-    lease.renew_every = third;
+    lease.renew_every = third_of_ttl;
     lease.retry.transport = Transport::PersistentTcp;
-    lease.retry.renewal_timeout = third;
-    lease.deadline.doubt_timeout = third.map(|third| third.times(2));
+    lease.retry.renewal_timeout = third_of_ttl;
+    lease.deadline.doubt_timeout = third_of_ttl.map(|third| third.times(2));
     lease.deadline.on_doubt = OnDoubt::Loss;
-    lease.deadline.grace_period = Some(third.unwrap_or_default().times(2));
+    lease.deadline.grace_period = Some(third_of_ttl.unwrap_or_default().times(2));
     lease.deadline.local_check = LocalCheck::Flag;
     lease.loss.stop_delay = DISCONNECT_DELAY;
     lease.loss.after_loss = AfterLoss::Reacquire;
@@ -245,10 +252,13 @@ mod tests {
         }));
         log.retain(|line| !line.contains("renews"));
         assert_eq!(log, ["0.1 grants A #6"]);
+
         // The server clamps 60 s to 20 s, and the client is suspended after two thirds of that.
-        let clients = r#"{ "name": "A", "steps": [ { "acquire": {} }, { "work": "1m" } ] } ],
-            "faults": [ { "at": "1s", "partition": "A" }"#;
-        let log = beliefs(r#""system": "zookeeper", "tick": "1s""#, clients);
+        let log = beliefs(json!({
+            "service": { "system": "zookeeper", "tick": "1s" },
+            "clients": [holder("A", "0s", "1m")],
+            "faults": [{ "at": "1s", "partition": "A" }],
+        }));
         let loss_line = log.lines().find(|line| line.contains("LossDetected")).unwrap_or_default();
         assert!(loss_line.starts_with("13."), "{log}");
     }
@@ -256,12 +266,17 @@ mod tests {
     /// Partitions A until its session expires. A then becomes the leader again and writes.
     fn write_after_partition(check: &str) -> Vec<String> {
         let steps = json!([{ "acquire": {} }, { "wait_until": "50s" }, { "write": "old" }]);
-        let successor = json!([{ "acquire": {} }, { "write": "new" }, { "wait_until": "40s" }, { "release": {} }]);
+        let successor = json!([
+            { "acquire": {} }, { "write": "new" }, { "wait_until": "40s" }, { "release": {} },
+        ]);
         let mut log = decisions(json!({
             "service": { "system": "zookeeper", "tick": "1s", "ttl": "12s" },
             "until": "55s",
             "resources": [{ "name": "storage", "check": check }],
-            "clients": [{ "name": "A", "steps": steps }, { "name": "B", "starts": "1s", "steps": successor }],
+            "clients": [
+                { "name": "A", "steps": steps },
+                { "name": "B", "starts": "1s", "steps": successor },
+            ],
             "faults": [{ "at": "2s", "for": "20s", "partition": { "between": ["A", "service"] } }],
         }));
         log.retain(|line| !line.contains("renews"));
@@ -281,7 +296,8 @@ mod tests {
 
     fn lock_twice(service: Value) -> Vec<String> {
         let steps = json!([
-            { "acquire": {} }, { "acquire": {} }, { "release": {} }, { "work": "5s" }, { "release": {} },
+            { "acquire": {} }, { "acquire": {} }, { "release": {} },
+            { "work": "5s" }, { "release": {} },
         ]);
         let mut log =
             decisions(json!({ "service": service, "clients": [{ "name": "A", "steps": steps }] }));

@@ -40,7 +40,7 @@ impl Validator<'_> {
 
     fn check_service_nodes(&mut self, path: &Path<'_>, service: &Service) {
         let count = service.nodes.len();
-        let max = service.system.nodes.1.min(NODE_NAMES.len());
+        let max = service.system.nodes.max.min(NODE_NAMES.len());
         if count > max {
             let title = service.system.title;
             let nodes = if max == 1 { "one node".to_owned() } else { format!("{max} nodes") };

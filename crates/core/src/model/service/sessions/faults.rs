@@ -1,7 +1,9 @@
 //! The faults of session-based lock services.
 
 use super::{Sessions, Status, slot, timer};
+use crate::model::service::description::RESTART;
 use crate::model::service::promises::TokenReset;
+use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD, EVICT};
 use crate::model::service::{Effects, FaultEffect, Node, ServiceFault};
 use crate::sim::protocol::{GrantEnd, Note};
 use crate::sim::time::Duration;
@@ -43,19 +45,26 @@ impl Sessions {
     }
 
     pub(super) fn apply_fault(&mut self, node: &Node<'_>, fault: &str, out: &mut Effects) {
-        match (fault, self.holder()) {
-            ("restart" | "leader-change" | "old-leader", holder) => {
-                self.replays_log = fault == "restart";
-                let holder = holder.filter(|_| fault == OLD_LEADER.keyword);
-                self.grant_at_old_leader = holder.and_then(|index| self.sessions[index].grant);
-                // If the fault includes downtime, the crash cancels this timer, and
-                // `Wake::Restarted` calls `become_leader` instead.
-                out.push(timer(slot::NEW_LEADER, node.now.monotonic + Duration::from_micros(1)));
-            }
-            ("admin-release", Some(index)) => self.close(node, index, GrantEnd::AdminRelease, out),
-            ("evict", Some(index)) => self.delete_entry(node, index, GrantEnd::Evicted, out),
-            ("delete-record", _) => self.delete_lock(node, out),
-            _ => self.rules.hooks.on_fault(self, node, fault, out),
+        let is_restart = fault == RESTART.keyword;
+        let keeps_old_leader = fault == OLD_LEADER.keyword;
+        if is_restart || keeps_old_leader || fault == LEADER_CHANGE.keyword {
+            self.replays_log = is_restart;
+            self.grant_at_old_leader = if keeps_old_leader { self.held_grant() } else { None };
+            // If the fault includes downtime, the crash cancels this timer, and `Wake::Restarted`
+            // calls `become_leader` instead.
+            out.push(timer(slot::NEW_LEADER, node.now.monotonic + Duration::from_micros(1)));
+        } else if fault == ADMIN_RELEASE.keyword
+            && let Some(holder) = self.holder()
+        {
+            self.close(node, holder, GrantEnd::AdminRelease, out);
+        } else if fault == EVICT.keyword
+            && let Some(holder) = self.holder()
+        {
+            self.delete_entry(node, holder, GrantEnd::Evicted, out);
+        } else if fault == DELETE_RECORD.keyword {
+            self.delete_lock(node, out);
+        } else {
+            self.rules.hooks.on_fault(self, node, fault, out);
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{Session, Sessions, Status};
 use crate::model::service::{ComparedValue, Effects, Node, Requester};
-use crate::sim::id::{GrantId, IdentityId};
+use crate::sim::id::{GrantId, IdentityId, ProcessId};
 use crate::sim::kernel::{Effect, Thread};
 use crate::sim::protocol::{
     DenialReason, GrantEnd, Membership, MessageName, Note, Payload, RequestKind,
@@ -39,7 +39,9 @@ impl Sessions {
             ExpiredWaiter::Granted => matches!(session.status, Status::Waiting | Status::Notified),
             ExpiredWaiter::Denied => session.grant.is_none(),
         };
-        self.expired_waiters.extend(is_kept.then_some(session));
+        if is_kept {
+            self.expired_waiters.push(session);
+        }
     }
 
     /// Drops the expired session of an identity that requests the lock. Returns whether the request
@@ -84,6 +86,7 @@ impl Sessions {
         })
     }
 
+    /// Hands the session at `index` over to `requester`, or denies its lock request.
     pub(super) fn contest_session(
         &mut self,
         node: &Node<'_>,
@@ -125,15 +128,14 @@ impl Sessions {
 
     /// Starts to move the lock to a waiter, if there is one.
     pub(in crate::model::service) fn start_rebalance(&mut self) {
-        let holder = self.holder().filter(|_| self.has_waiter());
-        self.revoked_grant = holder.and_then(|index| self.sessions[index].grant);
+        self.revoked_grant = if self.has_waiter() { self.held_grant() } else { None };
     }
 
     /// Asks the holder of a revoked grant to give it up. Called after each renewal.
     pub(super) fn request_revocation(
         &mut self,
         grant: GrantId,
-        Requester { client, .. }: Requester,
+        client: ProcessId,
         out: &mut Effects,
     ) {
         if self.revoked_grant == Some(grant)
@@ -143,12 +145,12 @@ impl Sessions {
             self.event_count = self.event_count.wrapping_add(1);
             let label = MessageName::new(client, RequestKind::Event, self.event_count).label();
             // Only the worker can poll, so a pause of that thread holds up the rebalance.
-            let thread = Thread::Worker;
             let payload = Payload::Revoke { grant };
-            out.push(Effect::Send { to: client, thread, label, payload });
+            out.push(Effect::Send { to: client, thread: Thread::Worker, label, payload });
         }
     }
 
+    /// Closes the session of a holder that has given up `grant`.
     pub(super) fn complete_rebalance(
         &mut self,
         node: &Node<'_>,

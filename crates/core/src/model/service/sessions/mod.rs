@@ -5,11 +5,11 @@
 
 mod faults;
 mod members;
+mod rules;
 
 pub(super) use faults::{LEADER_CHANGE, OLD_LEADER};
 pub(super) use members::{ExpiredWaiter, SharedIdentity};
-
-use std::fmt;
+pub(super) use rules::{Hooks, Rules, TokenSource};
 
 use crate::model::service::promises::ComparedValue;
 use crate::model::service::{
@@ -23,133 +23,16 @@ use crate::sim::protocol::{
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, LocalTime};
 
-/// The parameters of one system.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Rules {
-    pub(super) min_ttl: Duration,
-    pub(super) max_ttl: Duration,
-    /// TTLs are rounded up to a multiple of this.
-    pub(super) ttl_unit: Duration,
-    /// The number of TTLs that a session survives without a renewal.
-    pub(super) ttl_multiplier: u64,
-    /// Sessions expire only at multiples of this interval. Zero means that they expire on time.
-    pub(super) scan_interval: Duration,
-    /// The extra time that a new leader gives every session.
-    pub(super) failover_grace: Duration,
-    /// The time between the decision to expire a session and its effect.
-    pub(super) commit_time: Duration,
-    /// The duration of a delay started by [`Sessions::start_lock_delay`].
-    pub(super) lock_delay: Duration,
-    /// Whether a session can be renewed between the end of its TTL and its actual expiry.
-    pub(super) renews_after_ttl: bool,
-    /// Whether waiters get the lock in order. Otherwise all are notified and race for it.
-    pub(super) is_fair: bool,
-    pub(super) expired_waiter: ExpiredWaiter,
-    /// Whether a waiter is told of its grant immediately, instead of at its next keep-alive.
-    pub(super) pushes_grants: bool,
-    pub(super) shared_identity: SharedIdentity,
-    /// See [`Features::ignores_identity`].
-    pub(super) ignores_identity: bool,
-    /// The interval at which the server deletes an unused lock, for hooks that model this.
-    pub(super) cleanup_interval: Duration,
-    pub(super) token_source: TokenSource,
-    /// Whether the system ignores [`ServiceSettings::first_token`].
-    pub(super) has_fixed_first_token: bool,
-    pub(super) hooks: &'static dyn Hooks,
-}
-
-impl Rules {
-    /// A fair lock whose sessions expire exactly one TTL after their last renewal.
-    pub(super) const DEFAULT: Self = Self {
-        min_ttl: Duration::ZERO,
-        max_ttl: Duration::from_micros(u64::MAX),
-        ttl_unit: Duration::from_millis(1),
-        ttl_multiplier: 1,
-        scan_interval: Duration::ZERO,
-        failover_grace: Duration::ZERO,
-        commit_time: Duration::ZERO,
-        lock_delay: Duration::ZERO,
-        renews_after_ttl: false,
-        is_fair: true,
-        expired_waiter: ExpiredWaiter::Forgotten,
-        pushes_grants: true,
-        shared_identity: SharedIdentity::SharesSession,
-        ignores_identity: false,
-        cleanup_interval: Duration::ZERO,
-        token_source: TokenSource::Counter,
-        has_fixed_first_token: false,
-        hooks: &(),
-    };
-
-    fn granted_ttl(&self, requested: Ttl) -> Ttl {
-        let Some(ttl) = requested.duration() else { return requested };
-        let rounded = Duration::from_micros(ttl.micros().next_multiple_of(self.ttl_unit.micros()));
-        Ttl::After(rounded.clamp(self.min_ttl, self.max_ttl))
-    }
-}
-
-/// System-specific behavior. A system that needs only the defaults uses `()`.
-pub(super) trait Hooks: fmt::Debug + Sync {
-    /// Called at the start of a run, after the state has been reset.
-    fn on_reset(&self, _: &mut Sessions) {}
-
-    /// Called before a session is opened.
-    fn on_open(&self, _: &mut Sessions) {}
-
-    /// Called before a lock entry is written.
-    fn on_create_entry(&self, _: &mut Sessions, _now: LocalTime) {}
-
-    /// Called when the holder requests the lock again.
-    fn on_reentry(&self, _: &mut Session, _: Requester) {}
-
-    /// Returns whether to acknowledge a renewal that came too late to have any effect.
-    ///
-    /// By default, the renewal is denied once the session has closed.
-    fn on_late_renewal(&self, session: &mut Session, requester: Requester) -> bool {
-        session.late_renewal = Some(requester);
-        false
-    }
-
-    /// Called before expired sessions are closed.
-    fn on_scan(&self, _: &mut Sessions, _now: Readings) {}
-
-    /// Called when the holder's session has expired or been revoked, before the lock passes on.
-    fn on_invalidate(&self, _: &mut Sessions, _: &Node<'_>, _: &mut Effects) {}
-
-    /// Called when the server or its leader goes down.
-    fn on_shutdown(&self, _: &mut Sessions, _: &mut Effects) {}
-
-    /// Called after a new leader has taken over the sessions.
-    fn on_new_leader(&self, _: &mut Sessions, _: &Node<'_>, _: &mut Effects) {}
-
-    /// Called after the wall clock was stepped.
-    fn on_clock_step(&self, _: &mut Sessions, _now: Readings, _: &mut Effects) {}
-
-    /// Called for a fault that the shared state machine does not handle.
-    fn on_fault(&self, _: &mut Sessions, _: &Node<'_>, _fault: &str, _: &mut Effects) {}
-}
-
-impl Hooks for () {}
-
-/// The source of fencing tokens.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum TokenSource {
-    /// The store revision at which the client's entry was created.
-    Revision,
-    /// A counter that is stored with the lock and deleted with it.
-    Counter,
-    /// Always zero.
-    Constant,
-}
-
 /// A client session. Times are on the server's monotonic clock unless noted.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Session {
     identity: IdentityId,
     /// The client's latest lock request.
     pub(super) requester: Requester,
+    /// Whether the client subscribes to loss events.
     pub(super) watch: bool,
     ttl: Ttl,
+    /// The time from which the TTL counts.
     renewed_at: LocalTime,
     /// The time at which the server will decide to expire the session.
     pub(super) expires: Option<LocalTime>,
@@ -162,12 +45,14 @@ pub(super) struct Session {
     pub(super) grant: Option<GrantId>,
     /// The number of releases needed to free the lock.
     pub(super) hold_count: u32,
+    /// A renewal that came too late, and is denied when the session closes.
     late_renewal: Option<Requester>,
 }
 
 /// A session's relation to the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Status {
+    /// The session is open, but neither holds the lock nor waits for it.
     Idle,
     Waiting,
     /// The client has been told to retry.
@@ -177,6 +62,13 @@ enum Status {
         waits: bool,
     },
     Holding,
+}
+
+/// The state that the sender of a keep-alive believes it is in.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum KeepAlive {
+    FromHolder,
+    FromWaiter,
 }
 
 /// The state of a session-based lock service.
@@ -197,7 +89,9 @@ pub(super) struct Sessions {
     entry_count: u64,
     latest_grant: Option<GrantId>,
     latest_token: Option<FencingToken>,
+    /// The time at which the last grant ended, or the run started.
     last_released: LocalTime,
+    /// The number of notifications sent, which numbers their messages.
     event_count: u16,
     /// Whether the next leader is a restarted server, which replays its log.
     pub(super) replays_log: bool,
@@ -209,6 +103,7 @@ pub(super) struct Sessions {
     owners: Vec<IdentityId>,
 }
 
+/// The kernel timer slots of the server.
 mod slot {
     pub(super) const EXPIRY: u8 = 0;
     pub(super) const NEW_LEADER: u8 = 1;
@@ -253,7 +148,7 @@ impl Machine for Sessions {
                 self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
             Wake::Timer { slot: slot::EXPIRY } => self.expire_sessions(node, out),
-            Wake::Timer { .. } => {
+            Wake::Timer { slot: slot::NEW_LEADER } => {
                 self.rules.hooks.on_shutdown(self, out);
                 self.become_leader(node, out);
             }
@@ -263,7 +158,11 @@ impl Machine for Sessions {
                 self.apply_fault(node, node.settings.fault_keyword(fault), out)
             }
             Wake::ClockStepped => return self.rules.hooks.on_clock_step(self, node.now, out),
-            Wake::Alarm | Wake::Step { .. } | Wake::Shutdown | Wake::ConnectionRefused { .. } => {
+            Wake::Alarm
+            | Wake::Timer { .. }
+            | Wake::Step { .. }
+            | Wake::Shutdown
+            | Wake::ConnectionRefused { .. } => {
                 return;
             }
         }
@@ -276,7 +175,7 @@ impl Machine for Sessions {
         if node.settings.promises().checks_epoch {
             return self.latest_grant == Some(grant);
         }
-        self.holder().is_some_and(|index| self.sessions[index].grant == Some(grant))
+        self.held_grant() == Some(grant)
     }
 
     fn is_member(&self, node: &Node<'_>, grant: GrantId, membership: Membership) -> bool {
@@ -325,16 +224,19 @@ impl Sessions {
         }
     }
 
+    /// Returns the index of the session that holds the lock.
     pub(super) fn holder(&self) -> Option<usize> {
         self.sessions.iter().position(|session| session.status == Status::Holding)
     }
 
+    fn held_grant(&self) -> Option<GrantId> {
+        self.sessions[self.holder()?].grant
+    }
+
     /// Returns the time since which the lock has had no holder or waiter.
     pub(super) fn idle_since(&self) -> Option<LocalTime> {
-        self.sessions
-            .iter()
-            .all(|session| session.status == Status::Idle)
-            .then_some(self.last_released)
+        let is_idle = self.sessions.iter().all(|session| session.status == Status::Idle);
+        is_idle.then_some(self.last_released)
     }
 
     /// Returns the time at which the expiry of `session` takes effect.
@@ -343,7 +245,8 @@ impl Sessions {
     }
 
     pub(super) fn set_expiry_timer(&self, out: &mut Effects) {
-        out.push(match self.sessions.iter().filter_map(|session| self.closes_at(session)).min() {
+        let earliest = self.sessions.iter().filter_map(|session| self.closes_at(session)).min();
+        out.push(match earliest {
             Some(at) => timer(slot::EXPIRY, at),
             None => Effect::CancelTimer { slot: slot::EXPIRY },
         });
@@ -360,7 +263,7 @@ impl Sessions {
         revision
     }
 
-    /// Opens a session, which becomes the last in the list.
+    /// Opens a session and returns its index.
     fn open(
         &mut self,
         node: &Node<'_>,
@@ -369,7 +272,7 @@ impl Sessions {
         ttl: Ttl,
         watch: bool,
         out: &mut Effects,
-    ) {
+    ) -> usize {
         let ttl = self.negotiate_ttl(requester, ttl, out);
         self.rules.hooks.on_open(self);
         let mut session = Session {
@@ -389,6 +292,7 @@ impl Sessions {
         };
         session.extend(&self.rules, node.now, Duration::ZERO);
         self.sessions.push(session);
+        self.sessions.len() - 1
     }
 
     fn handle_request(
@@ -410,22 +314,9 @@ impl Sessions {
                 }
                 let existing =
                     self.sessions.iter().position(|session| session.identity == identity);
-                let index = existing.unwrap_or(self.sessions.len());
-                if existing.is_none() {
-                    self.open(node, requester, identity, ttl, watch, out);
-                }
-                let session = &mut self.sessions[index];
-                if session.status == Status::Holding {
-                    self.rules.hooks.on_reentry(session, requester);
-                }
-                session.requester = requester;
-                // A background request for a lost lock also serves as a keep-alive.
-                if MessageName::from_label(requester.label).kind == RequestKind::Renew
-                    && matches!(session.status, Status::Holding | Status::Waiting)
-                {
-                    return self.renew(node, requester, Some(index), true, out);
-                }
-                self.acquire(node, index, waits, out);
+                let index = existing
+                    .unwrap_or_else(|| self.open(node, requester, identity, ttl, watch, out));
+                self.handle_lock_request(node, index, requester, waits, out);
             }
             // The deposed leader serves only renewals. Other requests need a quorum, so they go
             // to the new leader.
@@ -433,12 +324,13 @@ impl Sessions {
                 requester.respond(Payload::Renewed { grant, stamped_at: None }, out);
             }
             Payload::Renew { grant, .. } => {
-                self.renew(node, requester, self.session_of(grant), false, out);
-                self.request_revocation(grant, requester, out);
+                self.renew(node, requester, self.session_of(grant), KeepAlive::FromHolder, out);
+                self.request_revocation(grant, requester.client, out);
             }
             Payload::Revoked { grant } => self.complete_rebalance(node, grant, out),
             Payload::KeepWaiting { identity } => {
-                self.renew(node, requester, self.newest_session(requester, identity), true, out);
+                let index = self.newest_session(requester, identity);
+                self.renew(node, requester, index, KeepAlive::FromWaiter, out);
             }
             Payload::Withdraw { identity } => {
                 if let Some(index) = self.newest_session(requester, identity) {
@@ -446,32 +338,63 @@ impl Sessions {
                 }
             }
             Payload::Rollback { attempt } => self.roll_back(node, attempt, out),
-            Payload::Release { grant, .. } => {
-                if let Some(index) = self.session_of(grant) {
-                    let session = &mut self.sessions[index];
-                    if session.hold_count > 1 {
-                        session.hold_count -= 1;
-                        let token = Some(session.token);
-                        requester.respond(Payload::StillHeld { grant, token }, out);
-                        return;
-                    }
-                    self.close(node, index, GrantEnd::Release, out);
-                }
-                // Deleting an entry that no longer exists is not an error.
-                requester.respond(Payload::Released { grant }, out);
-            }
+            Payload::Release { grant, .. } => self.release(node, requester, grant, out),
             Payload::Check { grant, .. } => {
                 let index = self.session_of(grant);
                 let holds =
                     index.is_some_and(|index| self.sessions[index].status == Status::Holding);
-                out.push(Effect::Note(Note::CheckServed { client: requester.client, holds }));
-                requester.respond(Payload::CheckResponse { holds }, out);
+                requester.respond_to_check(holds, out);
             }
             Payload::GetLatestToken => {
                 requester.respond(Payload::LatestToken { token: self.latest_token }, out);
             }
             _ => {}
         }
+    }
+
+    /// Handles a lock request in the open session at `index`.
+    fn handle_lock_request(
+        &mut self,
+        node: &Node<'_>,
+        index: usize,
+        requester: Requester,
+        waits: bool,
+        out: &mut Effects,
+    ) {
+        let session = &mut self.sessions[index];
+        if session.status == Status::Holding {
+            self.rules.hooks.on_reentry(session, requester);
+        }
+        session.requester = requester;
+
+        // A background request for a lost lock also serves as a keep-alive.
+        let is_background = MessageName::from_label(requester.label).kind == RequestKind::Renew;
+        if is_background && matches!(session.status, Status::Holding | Status::Waiting) {
+            self.renew(node, requester, Some(index), KeepAlive::FromWaiter, out);
+        } else {
+            self.acquire(node, index, waits, out);
+        }
+    }
+
+    /// Removes one hold of `grant`, and closes its session if that was the last.
+    fn release(
+        &mut self,
+        node: &Node<'_>,
+        requester: Requester,
+        grant: GrantId,
+        out: &mut Effects,
+    ) {
+        if let Some(index) = self.session_of(grant) {
+            let session = &mut self.sessions[index];
+            if session.hold_count > 1 {
+                session.hold_count -= 1;
+                let token = Some(session.token);
+                return requester.respond(Payload::StillHeld { grant, token }, out);
+            }
+            self.close(node, index, GrantEnd::Release, out);
+        }
+        // Deleting an entry that no longer exists is not an error.
+        requester.respond(Payload::Released { grant }, out);
     }
 
     /// Closes the session that `attempt` or an earlier attempt of that request opened.
@@ -504,59 +427,62 @@ impl Sessions {
         granted
     }
 
+    /// Grants, queues or denies the latest lock request of the session at `index`.
     fn acquire(&mut self, node: &Node<'_>, index: usize, waits: bool, out: &mut Effects) {
+        let Session { requester, status, grant, token, .. } = self.sessions[index];
+        if status == Status::Holding
+            && let Some(grant) = grant
+        {
+            let response = Payload::Granted { grant, token: Some(token), stamped_at: None };
+            return requester.respond(response, out);
+        }
+        if status == Status::Waiting {
+            return requester.respond(Payload::Queued, out);
+        }
+
         let now = node.now.monotonic;
         let holder = self.holder();
         let is_held = holder.is_some();
-        let is_ending =
-            holder.and_then(|index| self.sessions[index].expires).is_some_and(|at| at <= now);
+        let holder_expiry = holder.and_then(|holder| self.sessions[holder].expires);
+        let is_ending = holder_expiry.is_some_and(|at| at <= now);
         let is_delayed = self.lock_delay_end.is_some_and(|until| now < until);
-        let Session { requester, status, grant, token, .. } = self.sessions[index];
-        match (status, grant) {
-            // The session already holds the lock.
-            (Status::Holding, Some(grant)) => {
-                requester
-                    .respond(Payload::Granted { grant, token: Some(token), stamped_at: None }, out);
-            }
-            (Status::Waiting, _) => requester.respond(Payload::Queued, out),
-            _ if !is_held && !is_delayed => {
-                self.create_entry(now, index);
-                self.grant(node, index, out);
-            }
+
+        if !is_held && !is_delayed {
+            self.create_entry(now, index);
+            self.grant(node, index, out);
+        } else if is_ending && !is_delayed && !self.rules.is_fair {
             // The holder's session is being closed, but the lock delay has not started yet. The
             // request passes the lock-delay check now and commits once that session has ended.
-            _ if is_ending && !is_delayed && !self.rules.is_fair => {
-                self.sessions[index].create_revision = self.next_revision();
-                self.sessions[index].status = Status::Committing { waits };
-            }
-            _ if !waits => {
-                self.sessions.remove(index);
-                let reason = if is_held { DenialReason::Held } else { DenialReason::LockDelay };
-                requester.deny(RequestKind::Acquire, reason, out);
-            }
-            _ if is_held => {
-                let mut token = None;
-                if self.rules.is_fair {
-                    self.create_entry(now, index);
-                    token = Some(self.sessions[index].token);
-                }
-                self.sessions[index].status = Status::Waiting;
-                out.push(Effect::Note(Note::Queued {
-                    client: requester.client,
-                    token,
-                    is_fifo: self.rules.is_fair,
-                }));
-                requester.respond(Payload::Queued, out);
-            }
-            _ => {
-                // The lock is free, but the lock delay is still running. The client keeps polling,
-                // which keeps its session alive.
-                let session = &mut self.sessions[index];
-                session.status = Status::Idle;
-                session.extend(&self.rules, node.now, Duration::ZERO);
-                requester.deny(RequestKind::Acquire, DenialReason::LockDelay, out);
-            }
+            self.sessions[index].create_revision = self.next_revision();
+            self.sessions[index].status = Status::Committing { waits };
+        } else if !waits {
+            self.sessions.remove(index);
+            let reason = if is_held { DenialReason::Held } else { DenialReason::LockDelay };
+            requester.deny(RequestKind::Acquire, reason, out);
+        } else if is_held {
+            self.enqueue(now, index, out);
+        } else {
+            // The lock is free, but the lock delay is still running. The client keeps polling,
+            // which keeps its session alive.
+            let session = &mut self.sessions[index];
+            session.status = Status::Idle;
+            session.extend(&self.rules, node.now, Duration::ZERO);
+            requester.deny(RequestKind::Acquire, DenialReason::LockDelay, out);
         }
+    }
+
+    /// Makes a session wait for the lock. In a fair lock, this already determines its token.
+    fn enqueue(&mut self, now: LocalTime, index: usize, out: &mut Effects) {
+        let is_fifo = self.rules.is_fair;
+        if is_fifo {
+            self.create_entry(now, index);
+        }
+
+        let session = &mut self.sessions[index];
+        session.status = Status::Waiting;
+        let token = is_fifo.then_some(session.token);
+        out.push(Effect::Note(Note::Queued { client: session.requester.client, token, is_fifo }));
+        session.requester.respond(Payload::Queued, out);
     }
 
     /// Writes a session's lock entry, which determines its queue position and token.
@@ -576,16 +502,19 @@ impl Sessions {
     fn grant(&mut self, node: &Node<'_>, index: usize, out: &mut Effects) {
         let grant = node.next_grant();
         let session = &mut self.sessions[index];
-        let responds = self.rules.pushes_grants || session.status != Status::Waiting;
+        // Unless grants are pushed, a waiter learns of its grant at its next keep-alive.
+        let responds_now = self.rules.pushes_grants || session.status != Status::Waiting;
         session.status = Status::Holding;
         session.grant = Some(grant);
         session.hold_count = 1;
+
         let client = session.requester.client;
         let token = Some(session.token);
         session.note(Note::Granted { grant, client, token }, out);
-        if responds {
+        if responds_now {
             session.requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
         }
+
         self.latest_grant = Some(grant);
         self.latest_token = token;
         if let ComparedValue::Membership { .. } = node.settings.promises().lock_key {
@@ -599,20 +528,27 @@ impl Sessions {
         node: &Node<'_>,
         requester: Requester,
         index: Option<usize>,
-        is_waiter: bool,
+        keep_alive: KeepAlive,
         out: &mut Effects,
     ) {
         let Some(index) = index else {
             requester.deny(RequestKind::Renew, DenialReason::Expired, out);
             return;
         };
+
         let session = &mut self.sessions[index];
-        let until = if self.rules.renews_after_ttl { session.expires } else { session.ttl_end() };
-        if until.is_none_or(|until| node.now.monotonic < until) {
+        let renewable_until =
+            if self.rules.renews_after_ttl { session.expires } else { session.ttl_end() };
+        if renewable_until.is_none_or(|until| node.now.monotonic < until) {
             session.extend(&self.rules, node.now, Duration::ZERO);
-        } else if !self.rules.hooks.on_late_renewal(session, requester) {
-            return;
+        } else {
+            let is_acknowledged = self.rules.hooks.on_late_renewal(session, requester);
+            if !is_acknowledged {
+                return;
+            }
         }
+
+        let is_waiter = keep_alive == KeepAlive::FromWaiter;
         let response = match (session.status, session.grant) {
             (Status::Waiting | Status::Idle, _) if is_waiter => Payload::Queued,
             (Status::Notified, _) => Payload::LockAvailable,
@@ -630,21 +566,23 @@ impl Sessions {
 
     fn expire_sessions(&mut self, node: &Node<'_>, out: &mut Effects) {
         self.rules.hooks.on_scan(self, node.now);
-        let is_expired = |machine: &Self, session: &Session| {
-            machine.closes_at(session).is_some_and(|at| at <= node.now.monotonic)
-        };
-        // Close waiters first, so that the lock does not pass to an expired session.
+
+        // Close waiters first, so that the lock does not pass to an expired session. Closing
+        // removes a session, so go backward to keep the remaining indexes valid.
         for index in (0..self.sessions.len()).rev() {
-            if self.sessions[index].status != Status::Holding
-                && is_expired(self, &self.sessions[index])
-            {
+            if self.sessions[index].status != Status::Holding && self.is_expired(index, node.now) {
                 self.close(node, index, GrantEnd::Expiry, out);
             }
         }
-        if let Some(index) = self.holder().filter(|index| is_expired(self, &self.sessions[*index]))
+        if let Some(holder) = self.holder()
+            && self.is_expired(holder, node.now)
         {
-            self.close(node, index, GrantEnd::Expiry, out);
+            self.close(node, holder, GrantEnd::Expiry, out);
         }
+    }
+
+    fn is_expired(&self, index: usize, now: Readings) -> bool {
+        self.closes_at(&self.sessions[index]).is_some_and(|at| at <= now.monotonic)
     }
 
     /// Closes a session and removes its lock entry.
@@ -669,10 +607,10 @@ impl Sessions {
     /// Ends the grant of `session` and passes the lock on.
     fn free_lock(&mut self, node: &Node<'_>, session: Session, by: GrantEnd, out: &mut Effects) {
         let Some(grant) = session.grant else { return };
-        let now = node.now.monotonic;
         out.push(Effect::Note(Note::GrantEnded { grant, by }));
         self.next_revision();
-        self.last_released = now;
+        self.last_released = node.now.monotonic;
+
         let is_deleted = by == GrantEnd::RecordDeleted;
         let is_invalidated = matches!(by, GrantEnd::Expiry | GrantEnd::AdminRelease);
         let is_watching = session.watch && self.grant_at_old_leader != Some(grant);
@@ -684,13 +622,23 @@ impl Sessions {
         } else if is_invalidated {
             self.rules.hooks.on_invalidate(self, node, out);
         }
+
         if self.rules.is_fair && !is_deleted {
-            return self.serve_queue(node, out);
+            self.serve_queue(node, out);
+        } else {
+            self.serve_committing(node, out);
+            self.notify_waiters(node, out);
         }
-        self.serve_committing(node, out);
-        // The waiter that is notified first wins the race.
+    }
+
+    /// Tells every waiter to retry. The one that is notified first wins the race, so the order
+    /// starts at a pseudorandom session.
+    fn notify_waiters(&mut self, node: &Node<'_>, out: &mut Effects) {
+        if self.sessions.is_empty() {
+            return;
+        }
         let random = scramble_seed(node.settings.seed).rotate_left(self.event_count.into());
-        let first = random.checked_rem(self.sessions.len() as u64).unwrap_or(0) as usize;
+        let first = (random % self.sessions.len() as u64) as usize;
         for index in (first..self.sessions.len()).chain(0..first) {
             if self.sessions[index].status == Status::Waiting {
                 self.sessions[index].status = Status::Notified;
@@ -701,12 +649,12 @@ impl Sessions {
 
     /// Grants the free lock to the first waiter, and to any expired waiters ahead of it.
     fn serve_queue(&mut self, node: &Node<'_>, out: &mut Effects) {
-        let waiting = self.sessions.iter().enumerate();
-        let waiting = waiting.filter(|(_, session)| session.status == Status::Waiting);
-        let next = waiting.map(|(index, session)| (session.create_revision, index)).min();
+        let next = self.oldest_entry(|status| status == Status::Waiting);
+        let next_revision = next.map(|index| self.sessions[index].create_revision);
         let is_ahead = |session: &mut Session| {
-            next.is_none_or(|(revision, _)| session.create_revision < revision)
+            next_revision.is_none_or(|revision| session.create_revision < revision)
         };
+
         self.expired_waiters.sort_compact_by_key(|session| session.create_revision);
         for session in self.expired_waiters.extract_if(.., is_ahead) {
             let grant = node.next_grant();
@@ -716,21 +664,29 @@ impl Sessions {
             out.push(Effect::Note(Note::GrantEnded { grant, by: GrantEnd::Expiry }));
             session.requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
         }
-        if let Some((_, index)) = next {
+
+        if let Some(index) = next {
             self.grant(node, index, out);
         }
+    }
+
+    /// Returns the index of the session with the lowest revision among those whose status matches.
+    fn oldest_entry(&self, is_match: impl Fn(Status) -> bool) -> Option<usize> {
+        (0..self.sessions.len())
+            .filter(|index| is_match(self.sessions[*index].status))
+            .min_by_key(|index| self.sessions[*index].create_revision)
     }
 
     /// Serves the requests that arrived while the end of the holder's session was being committed.
     /// The earliest request gets the lock despite the lock delay.
     fn serve_committing(&mut self, node: &Node<'_>, out: &mut Effects) {
-        let committing = self.sessions.iter().enumerate();
-        let committing =
-            committing.filter(|(_, session)| matches!(session.status, Status::Committing { .. }));
-        if let Some((first, _)) = committing.min_by_key(|(_, session)| session.create_revision) {
+        if let Some(first) = self.oldest_entry(|status| matches!(status, Status::Committing { .. }))
+        {
             self.create_entry(node.now.monotonic, first);
             self.grant(node, first, out);
         }
+
+        // Go backward, because `acquire` removes the session of a request that does not wait.
         for index in (0..self.sessions.len()).rev() {
             if let Status::Committing { waits } = self.sessions[index].status {
                 self.sessions[index].status = Status::Idle;
