@@ -41,9 +41,8 @@ impl Aliases {
     }
 
     fn find(&self, resource: ResourceId, value: ValueId) -> Option<&Alias> {
-        let entries = &self.entries;
-        let position =
-            entries.binary_search_by_key(&(resource, value), |alias| (alias.resource, alias.value));
-        position.ok().map(|index| &entries[index])
+        let key = |alias: &Alias| (alias.resource, alias.value);
+        let index = self.entries.binary_search_by_key(&(resource, value), key).ok()?;
+        Some(&self.entries[index])
     }
 }

@@ -4,6 +4,9 @@ use std::hash::{Hash as _, Hasher};
 
 use crate::trace::Trace;
 
+const FNV_OFFSET_BASIS: u64 = 0xcbf2_9ce4_8422_2325;
+const FNV_PRIME: u64 = 0x0000_0100_0000_01b3;
+
 /// 64-bit FNV-1a. Integers are hashed as eight little-endian bytes, so the result does not depend
 /// on word size or byte order.
 struct Fnv(u64);
@@ -15,7 +18,7 @@ impl Hasher for Fnv {
 
     fn write(&mut self, bytes: &[u8]) {
         for byte in bytes {
-            self.0 = (self.0 ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3);
+            self.0 = (self.0 ^ u64::from(*byte)).wrapping_mul(FNV_PRIME);
         }
     }
 
@@ -44,7 +47,7 @@ impl Trace {
     /// Returns the FNV-1a hash of the records. It is stable across platforms, but not across
     /// versions of this crate.
     pub fn fingerprint(&self) -> u64 {
-        let mut hasher = Fnv(0xcbf2_9ce4_8422_2325);
+        let mut hasher = Fnv(FNV_OFFSET_BASIS);
         for record in &self.records {
             record.hash(&mut hasher);
         }
@@ -61,7 +64,7 @@ mod tests {
 
     #[test]
     fn the_hash_is_fnv_1a() {
-        let mut hasher = Fnv(0xcbf2_9ce4_8422_2325);
+        let mut hasher = Fnv(FNV_OFFSET_BASIS);
         hasher.write(b"foobar");
         assert_eq!(hasher.finish(), 0x8594_4171_f739_67e8);
     }

@@ -1,11 +1,9 @@
 //! Plain-text lists of records: the full trace, and the events below an ASCII timeline.
 
-use std::fmt::Write as _;
-
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use crate::sim::time::Instant;
-use crate::trace::describe::{EventFormatter, TimeFormat};
+use crate::trace::describe::{EventFormatter, TimeFormat, plain};
 use crate::trace::history::History;
 use crate::trace::{Record, RecordKind, Role, RunInfo, Trace};
 
@@ -14,21 +12,26 @@ pub(super) const COLUMNS: usize = 100;
 /// The maximum width of a process name.
 pub(super) const MAX_NAME_WIDTH: usize = 24;
 
+/// The width of the time in the list of events.
+const TIME_WIDTH: usize = 10;
+/// The space between two columns.
+const GAP: &str = "  ";
+/// The indent of a continuation line, and of the name of a process that is not a client.
+const INDENT: &str = "  ";
+
 /// Renders one line per record: id, exact time, process, cause and description.
 pub fn listing(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
-    let width = run_info.names.iter().map(|name| name.width()).max().unwrap_or(0);
-    let digits = trace.records.len().max(1).ilog10() as usize + 1;
+    let name_width = run_info.names.iter().map(|name| name.width()).max().unwrap_or(0);
+    let id_width = trace.records.len().to_string().len();
+
     let mut text = String::new();
     for record in &trace.records {
+        let id = record.number;
+        let time = run_info.time.exact(record.at);
+        let name = padded(run_info.name(record.process), name_width);
         let cause = record.cause.map_or("-".to_owned(), |cause| cause.to_string());
-        let _ = writeln!(
-            text,
-            "{:>digits$}  {:>9}  {}  {cause:>digits$}  {}",
-            record.number,
-            run_info.time.exact(record.at),
-            padded(run_info.name(record.process), width),
-            describe_exact(run_info, history, record)
-        );
+        let description = describe_exact(run_info, history, record);
+        text += &format!("{id:>id_width$}  {time:>9}  {name}  {cause:>id_width$}  {description}\n");
     }
     text
 }
@@ -36,12 +39,13 @@ pub fn listing(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
 /// Truncates a name to [`MAX_NAME_WIDTH`] columns.
 pub(super) fn lane_name(name: &str) -> &str {
     let mut width = 0;
-    let mut chars = name.char_indices();
-    let overflow = chars.find(|(_, c)| {
+    for (index, c) in name.char_indices() {
         width += c.width().unwrap_or(0);
-        width > MAX_NAME_WIDTH
-    });
-    overflow.map_or(name, |(index, _)| &name[..index])
+        if width > MAX_NAME_WIDTH {
+            return &name[..index];
+        }
+    }
+    name
 }
 
 /// Pads text to `width` columns. `format!` would count a wide character as one column.
@@ -68,43 +72,55 @@ pub(super) fn append_events(
     history: &History,
     label_width: usize,
 ) {
-    let mut last: Option<Instant> = None;
-    let is_delivery = |record: &&Record| matches!(record.kind, RecordKind::Delivered { .. });
-    for record in trace.records.iter().filter(|record| !is_delivery(record)) {
-        let time =
-            if last == Some(record.at) { String::new() } else { run_info.time.exact(record.at) };
-        last = Some(record.at);
+    let lane_width = INDENT.len() + label_width;
+    let prefix_width = TIME_WIDTH + GAP.len() + lane_width;
+
+    let mut previous_at: Option<Instant> = None;
+    for record in &trace.records {
+        if matches!(record.kind, RecordKind::Delivered { .. }) {
+            continue;
+        }
+
+        // Only the first event at each instant shows the time.
+        let time = if previous_at == Some(record.at) {
+            String::new()
+        } else {
+            plain(&run_info.time.exact(record.at))
+        };
+        previous_at = Some(record.at);
+
         let name = lane_name(run_info.name(record.process));
         let lane = match run_info.role(record.process) {
             Role::Client => name.to_owned(),
-            _ => format!("  {name}"),
+            _ => format!("{INDENT}{name}"),
         };
-        let width = label_width + 2;
-        let max_width = COLUMNS - 12 - width;
-        let mut prefix = format!("{:>10}  {}", time.replace('\u{a0}', " "), padded(&lane, width));
-        for part in wrap(&describe_exact(run_info, history, record), max_width) {
+
+        let mut prefix = format!("{time:>TIME_WIDTH$}{GAP}{}", padded(&lane, lane_width));
+        for line in wrap(&describe_exact(run_info, history, record), COLUMNS - prefix_width) {
             // Non-breaking spaces are replaced only after wrapping, so times stay on one line.
-            let _ = writeln!(text, "{prefix}{}", part.replace('\u{a0}', " "));
-            prefix = " ".repeat(12 + width + 2);
+            text.push_str(&format!("{prefix}{}\n", plain(&line)));
+            prefix = " ".repeat(prefix_width) + INDENT;
         }
     }
 }
 
-/// Wraps `text` at spaces. Continuation lines are two characters shorter, to allow for an indent.
+/// Wraps `text` at spaces. Continuation lines are shorter, to allow for [`INDENT`].
 fn wrap(text: &str, max_width: usize) -> Vec<String> {
-    let mut lines = vec![String::new()];
+    let mut lines = Vec::new();
+    let mut line = String::new();
     for word in text.split(' ') {
-        let limit = if lines.len() == 1 { max_width } else { max_width - 2 };
-        let width = lines.last().map_or(0, |line| line.width());
-        if width > 0 && width + 1 + word.width() > limit {
-            lines.push(word.to_owned());
-        } else if let Some(line) = lines.last_mut() {
-            if width > 0 {
+        let limit = if lines.is_empty() { max_width } else { max_width - INDENT.len() };
+        let width = line.width();
+        if width > 0 {
+            if width + 1 + word.width() > limit {
+                lines.push(std::mem::take(&mut line));
+            } else {
                 line.push(' ');
             }
-            line.push_str(word);
         }
+        line.push_str(word);
     }
+    lines.push(line);
     lines
 }
 

@@ -205,11 +205,19 @@ impl RunInfo {
 
     /// Returns a process's role.
     pub fn role(&self, process: ProcessId) -> Role {
-        match process.index() {
-            i if i < self.client_count => Role::Client,
-            i if i < self.client_count + self.node_count => Role::Service,
-            i => Role::Resource(ResourceId((i - self.client_count - self.node_count) as u8)),
+        let index = process.index();
+        if index < self.client_count {
+            Role::Client
+        } else if index < self.first_resource() {
+            Role::Service
+        } else {
+            Role::Resource(ResourceId(self.resource_index(process) as u8))
         }
+    }
+
+    /// Returns the process index of the first resource.
+    const fn first_resource(&self) -> usize {
+        self.client_count + self.node_count
     }
 
     /// Returns the clients in scenario order.
@@ -224,27 +232,27 @@ impl RunInfo {
 
     /// Returns all lock service nodes or Raft replicas.
     pub fn nodes(&self) -> impl DoubleEndedIterator<Item = ProcessId> + use<> {
-        (self.client_count as u8..(self.client_count + self.node_count) as u8).map(ProcessId)
+        (self.client_count as u8..self.first_resource() as u8).map(ProcessId)
     }
 
     /// Returns the number of resources.
     pub(crate) fn resource_count(&self) -> usize {
-        self.names.len() - self.client_count - self.node_count
+        self.names.len() - self.first_resource()
     }
 
     /// Returns the resources in scenario order.
     pub fn resources(&self) -> impl DoubleEndedIterator<Item = ProcessId> + use<> {
-        ((self.client_count + self.node_count) as u8..self.names.len() as u8).map(ProcessId)
+        (self.first_resource() as u8..self.names.len() as u8).map(ProcessId)
     }
 
     /// Returns a resource's process id.
     pub fn resource(&self, resource: ResourceId) -> ProcessId {
-        ProcessId((self.client_count + self.node_count) as u8 + resource.0)
+        ProcessId(self.first_resource() as u8 + resource.0)
     }
 
     /// Returns a resource's index in per-resource tables.
     pub fn resource_index(&self, resource: ProcessId) -> usize {
-        resource.index() - self.client_count - self.node_count
+        resource.index() - self.first_resource()
     }
 
     /// Returns a resource's checks, in order.
@@ -300,7 +308,7 @@ impl RunInfo {
     pub fn uses_tokens(&self) -> bool {
         let is_fenced = |resource| {
             self.compares_tokens(resource)
-                || self.checks_epoch && self.has_check(resource, Check::LockKey)
+                || (self.checks_epoch && self.has_check(resource, Check::LockKey))
         };
         self.group.is_some() || self.resources().any(is_fenced)
     }

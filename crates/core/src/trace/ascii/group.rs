@@ -3,8 +3,8 @@
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{Outcome, ReplicaRole};
 use crate::sim::time::{Instant, TimeRange};
-use crate::trace::ascii::{Row, Scale};
-use crate::trace::history::{GroupHistory, History};
+use crate::trace::ascii::{Band, Row, Scale};
+use crate::trace::history::{GroupHistory, History, LeaseSpan};
 
 pub(super) const LEGEND: &str = "
   [7==) leads in term 7   ? candidate   # paused   x crashed   (blank: follower)
@@ -20,59 +20,89 @@ pub(super) fn client_row(
     client: ProcessId,
 ) -> Row {
     let mut row = Row::new(scale);
-    let mut draw_request = |is_write: bool, sent_at: Instant, response: Option<(Instant, char)>| {
-        let until = response.map_or(scale.end, |(at, _)| at);
-        row.fill(scale, TimeRange::new(sent_at, until), '.');
-        let column = scale.column(sent_at);
-        row.0[column] = if is_write { 'w' } else { 'r' };
-        // Shift the response right if it would overwrite its request.
-        if let Some((at, mark)) = response {
-            let index = scale.column(at).max(column + 1).min(scale.width - 1);
-            row.0[index] = mark;
-        }
-    };
     for op in group.operations.iter().filter(|op| op.client == client) {
-        draw_request(op.is_write, op.sent_at, op.completed_at.map(|at| (at, '+')));
+        let request = Mark { at: op.sent_at, symbol: if op.is_write { 'w' } else { 'r' } };
+        let response = op.completed_at.map(|at| Mark { at, symbol: '+' });
+        draw_request(&mut row, scale, request, response);
     }
-    for op in history.writes.iter().filter(|op| op.client == client) {
-        let mark = if op.outcome == Outcome::Rejected { '-' } else { '+' };
+
+    // These are the writes that the leader forwarded to an external resource.
+    for write in history.writes.iter().filter(|write| write.client == client) {
         // A forwarded write starts when the client sent it to the leader.
-        let requests =
-            history.messages.iter().filter(|m| m.from == client && m.sent_at <= op.sent_at);
-        let sent_at = requests.map(|request| request.sent_at).max().unwrap_or(op.sent_at);
-        draw_request(true, sent_at, Some((op.decided_at, mark)));
+        let sent_at = history
+            .messages
+            .iter()
+            .filter(|message| message.from == client && message.sent_at <= write.sent_at)
+            .map(|message| message.sent_at)
+            .max()
+            .unwrap_or(write.sent_at);
+        let symbol = if write.outcome == Outcome::Rejected { '-' } else { '+' };
+        let request = Mark { at: sent_at, symbol: 'w' };
+        let response = Mark { at: write.decided_at, symbol };
+        draw_request(&mut row, scale, request, Some(response));
     }
     row
 }
 
-/// Draws a replica's role and, below it, its leases and promises.
-pub(super) fn replica_rows(scale: &Scale, group: &GroupHistory, replica: ProcessId) -> [Row; 2] {
-    let mut role = Row::new(scale);
-    let mut lease_row = Row::new(scale);
-    for promise in group.promises.iter().filter(|promise| promise.replica == replica) {
-        lease_row.fill(scale, promise.range, ':');
+/// A character at a point in time.
+#[derive(Clone, Copy)]
+struct Mark {
+    at: Instant,
+    symbol: char,
+}
+
+/// Draws a request, the wait that follows it, and its response.
+fn draw_request(row: &mut Row, scale: &Scale, request: Mark, response: Option<Mark>) {
+    let until = response.map_or(scale.end, |response| response.at);
+    row.fill(scale, TimeRange::new(request.at, until), '.');
+    row.put(scale, request.at, request.symbol);
+
+    if let Some(response) = response {
+        // Shift the response right if it would overwrite its request.
+        let after_request = scale.column(request.at) + 1;
+        let column = scale.column(response.at).max(after_request).min(scale.width - 1);
+        row.cells[column] = response.symbol;
     }
-    for lease in group.leases.iter().filter(|lease| lease.leader == replica) {
-        // A leader transfer or step-down ends the lease early.
-        let releases = group.lease_releases(replica);
-        let terms =
-            group.leaders().filter(|span| (span.replica, span.term) == (replica, lease.term));
-        let ends =
-            releases.chain(terms.map(|span| span.range.to)).filter(|at| *at >= lease.range.from);
-        let until = ends.min().map_or(lease.range.to, |at| at.min(lease.range.to));
-        lease_row.fill(scale, TimeRange::new(lease.range.from, until), '-');
-    }
+}
+
+/// Draws a replica's role.
+pub(super) fn role_row(scale: &Scale, group: &GroupHistory, replica: ProcessId) -> Row {
+    let mut row = Row::new(scale);
     for span in group.roles.iter().filter(|span| span.replica == replica) {
         match span.role {
             ReplicaRole::Follower => {}
-            ReplicaRole::Candidate => role.fill(scale, span.range, '?'),
-            ReplicaRole::Leader => role.band(
-                scale,
-                (span.range, None),
-                span.range.to < scale.end,
-                &[format!("[{}", span.term)],
-            ),
+            ReplicaRole::Candidate => row.fill(scale, span.range, '?'),
+            ReplicaRole::Leader => {
+                let has_ended = span.range.to < scale.end;
+                let band = Band { range: span.range, overtime: None, has_ended };
+                row.band(scale, band, &[format!("[{}", span.term)]);
+            }
         }
     }
-    [role, lease_row]
+    row
+}
+
+/// Draws a replica's promises and leases.
+pub(super) fn lease_row(scale: &Scale, group: &GroupHistory, replica: ProcessId) -> Row {
+    let mut row = Row::new(scale);
+    for promise in group.promises.iter().filter(|promise| promise.replica == replica) {
+        row.fill(scale, promise.range, ':');
+    }
+    for lease in group.leases.iter().filter(|lease| lease.leader == replica) {
+        row.fill(scale, TimeRange::new(lease.range.from, lease_end(group, lease)), '-');
+    }
+    row
+}
+
+/// Returns the end of a lease, which a leader transfer or a step-down brings forward.
+fn lease_end(group: &GroupHistory, lease: &LeaseSpan) -> Instant {
+    let transfers = group.lease_releases(lease.leader);
+    let step_downs = group
+        .leaders()
+        .filter(|span| span.replica == lease.leader && span.term == lease.term)
+        .map(|span| span.range.to);
+    transfers
+        .chain(step_downs)
+        .filter(|at| *at >= lease.range.from)
+        .fold(lease.range.to, Instant::min)
 }

@@ -2,13 +2,13 @@
 
 mod group;
 
-use std::fmt::Write as _;
 use std::iter;
 
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::protocol::{Note, Outcome, RequestKind};
+use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::describe::TimeFormat;
 use crate::trace::history::{History, QueueSlot};
@@ -24,20 +24,32 @@ const LEGEND: &str = "
 const OVERTIME_LEGEND: &str = "  : still held after its TTL\n";
 const LOCK_DELAY_LEGEND: &str = "  % not available yet (lock-delay)\n";
 
+/// The minimum width of the column of lane names.
+const MIN_NAME_WIDTH: usize = 4;
+/// The number of blank columns between a lane's name and its cells.
+const NAME_GAP: usize = 2;
+/// Ticks are more than this many columns apart, which leaves room for their labels.
+const MIN_TICK_COLUMNS: u64 = 8;
+/// The maximum number of rows that show the lock's queue.
+const MAX_QUEUE_ROWS: usize = 3;
+
 /// Renders a time axis, one lane per process, a legend and the list of events.
 pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
-    let names = run_info.names.iter().map(|name| name.width());
-    let label_width = names.max().unwrap_or(0).clamp(4, MAX_NAME_WIDTH) + 2;
+    let longest_name = run_info.names.iter().map(|name| name.width()).max().unwrap_or(0);
+    let label_width = longest_name.clamp(MIN_NAME_WIDTH, MAX_NAME_WIDTH) + NAME_GAP;
     let scale = Scale { end: history.end, width: COLUMNS - label_width };
+
     let mut text = String::new();
     // A lane's name is written next to its first row.
     let mut lane = |name: &str, rows: &[Row]| {
         for (index, row) in rows.iter().enumerate() {
             let name = if index == 0 { name } else { "" };
             let line = padded(lane_name(name), label_width) + &row.text();
-            let _ = writeln!(text, "{}", line.trim_end());
+            text.push_str(line.trim_end());
+            text.push('\n');
         }
     };
+
     lane("", &axis(&scale, run_info.time));
     let lease = lease_row(run_info, &scale, history);
     for process in run_info.clients().chain(run_info.nodes()).chain(run_info.resources()) {
@@ -49,8 +61,8 @@ pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
                 lane(name, &[group::client_row(&scale, history, group, process).over(pause_marks)]);
             }
             (Role::Service, Some(group)) => {
-                let [role, lease] = group::replica_rows(&scale, group, process);
-                lane(name, &[pause_marks.over(role), lease]);
+                let role = group::role_row(&scale, group, process);
+                lane(name, &[pause_marks.over(role), group::lease_row(&scale, group, process)]);
             }
             // The lease is drawn once, whichever node granted it.
             (Role::Service, None) if process == run_info.service() => {
@@ -65,9 +77,10 @@ pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
             }
         }
     }
+
     text.push_str(if history.group.is_some() { group::LEGEND } else { LEGEND });
     for (mark, meaning) in [(':', OVERTIME_LEGEND), ('%', LOCK_DELAY_LEGEND)] {
-        if lease.0.contains(&mark) {
+        if lease.cells.contains(&mark) {
             text.push_str(meaning);
         }
     }
@@ -90,11 +103,13 @@ impl Scale {
 
     /// Returns a round tick interval that leaves room for the labels.
     fn tick_interval(&self) -> Duration {
-        let min_step = self.end.micros() * 8 / self.width as u64;
-        let steps = [1, 2, 5].into_iter().cycle();
-        let decades = (0..).flat_map(|power| [10_u64.pow(power); 3]);
-        let candidates = steps.zip(decades).map(|(step, decade)| step * decade);
-        Duration::from_micros(candidates.take(36).find(|step| *step > min_step).unwrap_or(u64::MAX))
+        /// The longest interval is five times ten to this power, in microseconds.
+        const MAX_EXPONENT: u32 = 11;
+
+        let min_micros = self.end.micros() * MIN_TICK_COLUMNS / self.width as u64;
+        let mut round_numbers = (0..=MAX_EXPONENT)
+            .flat_map(|exponent| [1, 2, 5].map(|digit| digit * 10_u64.pow(exponent)));
+        Duration::from_micros(round_numbers.find(|micros| *micros > min_micros).unwrap_or(u64::MAX))
     }
 }
 
@@ -107,34 +122,52 @@ fn is_wide(c: char) -> bool {
 
 /// Returns whether a label can be written in `width` cells. A combining mark has no cell to go in.
 fn fits(label: &str, width: usize) -> bool {
-    let widths = label.chars().map(|c| c.width().filter(|width| (1..=2).contains(width)));
-    widths.sum::<Option<usize>>().is_some_and(|total| total <= width)
+    let mut total = 0;
+    for c in label.chars() {
+        match c.width() {
+            Some(cells @ 1..=2) => total += cells,
+            _ => return false,
+        }
+    }
+    total <= width
 }
 
 /// One row of cells, each one column wide.
 #[derive(Clone)]
-struct Row(Vec<char>);
+struct Row {
+    cells: Vec<char>,
+}
+
+/// A period in which a process held the lease or the leadership.
+struct Band {
+    range: TimeRange,
+    /// The part of the range that is past the TTL.
+    overtime: Option<TimeRange>,
+    /// Whether the period ended before the run did.
+    has_ended: bool,
+}
 
 impl Row {
     fn new(scale: &Scale) -> Self {
-        Self(vec![' '; scale.width])
+        Self { cells: vec![' '; scale.width] }
     }
 
+    /// Marks the cells of `range`, and at least one.
     fn fill(&mut self, scale: &Scale, range: TimeRange, mark: char) {
         let from = scale.column(range.from);
         let to = scale.column(range.to);
-        self.0[from..to.max(from + 1)].fill(mark);
+        self.cells[from..to.max(from + 1)].fill(mark);
     }
 
     fn put(&mut self, scale: &Scale, at: Instant, mark: char) {
-        self.0[scale.column(at)] = mark;
+        self.cells[scale.column(at)] = mark;
     }
 
     /// Writes `text` starting at `column`, truncating it at the end of the row.
     fn write(&mut self, column: usize, text: &str) {
         let cells =
             text.chars().flat_map(|c| iter::once(c).chain(is_wide(c).then_some(RIGHT_HALF)));
-        for (cell, character) in self.0.iter_mut().skip(column).zip(cells) {
+        for (cell, character) in self.cells.iter_mut().skip(column).zip(cells) {
             *cell = character;
         }
     }
@@ -142,7 +175,7 @@ impl Row {
     /// Returns the row as text. A wide character that is half covered by a mark becomes a space.
     fn text(&self) -> String {
         let mut text = String::new();
-        let mut cells = self.0.iter().copied().peekable();
+        let mut cells = self.cells.iter().copied().peekable();
         while let Some(c) = cells.next() {
             let is_whole =
                 if is_wide(c) { cells.next_if_eq(&RIGHT_HALF).is_some() } else { c != RIGHT_HALF };
@@ -151,37 +184,34 @@ impl Row {
         text
     }
 
-    /// Draws a band with the first label that fits. `overtime` is the part past the TTL. Labels are
-    /// never truncated, because a partial token would read as a different number.
-    fn band(
-        &mut self,
-        scale: &Scale,
-        (range, overtime): (TimeRange, Option<TimeRange>),
-        has_ended: bool,
-        labels: &[String],
-    ) {
+    /// Draws a band with the first label that fits. Labels are never truncated, because a partial
+    /// token would read as a different number.
+    fn band(&mut self, scale: &Scale, band: Band, labels: &[String]) {
+        let Band { range, overtime, has_ended } = band;
         let from = scale.column(range.from);
         let to = scale.column(range.to);
         self.fill(scale, range, '=');
         if let Some(overtime) = overtime {
             self.fill(scale, overtime, ':');
         }
+
+        // A band that has ended needs its last cell for the closing parenthesis.
         let width = to.saturating_sub(from + usize::from(has_ended)).max(1);
         let label = labels.iter().find(|text| fits(text, width));
         self.write(from, label.map_or("[", String::as_str));
         if has_ended && to > from {
-            self.0[to - 1] = ')';
+            self.cells[to - 1] = ')';
         }
     }
 
     /// Returns whether the `len` cells starting at `column` are blank.
     fn has_room(&self, column: usize, len: usize) -> bool {
-        self.0.get(column..column + len).is_some_and(|cells| cells.iter().all(|c| *c == ' '))
+        self.cells.get(column..column + len).is_some_and(|cells| cells.iter().all(|c| *c == ' '))
     }
 
     /// Overlays this row on `under`, which shows through blank cells.
     fn over(mut self, under: Self) -> Self {
-        for (cell, character) in self.0.iter_mut().zip(under.0) {
+        for (cell, character) in self.cells.iter_mut().zip(under.cells) {
             if *cell == ' ' {
                 *cell = character;
             }
@@ -194,7 +224,7 @@ impl Row {
 fn axis(scale: &Scale, time: TimeFormat) -> [Row; 2] {
     let mut numbers = Row::new(scale);
     let mut ticks = Row::new(scale);
-    ticks.0.fill('-');
+    ticks.cells.fill('-');
     let step = scale.tick_interval();
     let mut at = Instant::ZERO;
     while at <= scale.end {
@@ -205,46 +235,63 @@ fn axis(scale: &Scale, time: TimeFormat) -> [Row; 2] {
         if numbers.has_room(before, column - before + number.chars().count()) {
             numbers.write(column, &number);
         }
-        ticks.0[column] = '|';
+        ticks.cells[column] = '|';
         at += step;
     }
     [numbers, ticks]
 }
 
-/// Draws a client's beliefs and, below them, its actions.
-fn client_rows(scale: &Scale, history: &History, client: ProcessId, mut actions: Row) -> [Row; 2] {
+/// Draws a client's beliefs and, below them, its actions on top of `pause_marks`.
+fn client_rows(scale: &Scale, history: &History, client: ProcessId, pause_marks: Row) -> [Row; 2] {
     let mut beliefs = Row::new(scale);
     let client_history = &history.clients[client.index()];
     for wait in client_history.waits.iter().filter(|wait| !wait.range.is_empty()) {
         beliefs.fill(scale, wait.range, '.');
     }
+
+    // Wrong beliefs are drawn last, so that they show in a cell that has both kinds.
     let parts: Vec<_> =
         client_history.beliefs.iter().flat_map(|belief| history.belief_parts(belief)).collect();
-    for (mark, correct) in [('=', true), ('!', false)] {
-        for (range, _) in parts.iter().filter(|(_, is_correct)| *is_correct == correct) {
-            beliefs.fill(scale, *range, mark);
+    for (range, _) in parts.iter().filter(|(_, is_correct)| *is_correct) {
+        beliefs.fill(scale, *range, '=');
+    }
+    for (range, _) in parts.iter().filter(|(_, is_correct)| !is_correct) {
+        beliefs.fill(scale, *range, '!');
+    }
+
+    let mut action_row = pause_marks;
+    for action in actions(history, client) {
+        action_row.put(scale, action.at, action.mark);
+    }
+    [beliefs, action_row]
+}
+
+/// A request or a local event of a client.
+struct Action {
+    record: RecordId,
+    at: Instant,
+    mark: char,
+}
+
+/// Returns a client's actions in the order of their records.
+fn actions(history: &History, client: ProcessId) -> Vec<Action> {
+    let mut actions = Vec::new();
+    for request in history.messages.iter().filter(|message| message.from == client) {
+        if let Some(mark) = request_mark(request.name.kind) {
+            actions.push(Action { record: request.record, at: request.sent_at, mark });
         }
     }
-    let requests = history.messages.iter().filter(|message| message.from == client);
-    let mut marks: Vec<(RecordId, _, char)> = requests
-        .filter_map(|request| {
-            Some((request.record, request.sent_at, request_mark(request.name.kind)?))
-        })
-        .collect();
-    marks.extend(client_history.notes.iter().filter_map(|entry| {
+    for entry in &history.clients[client.index()].notes {
         let mark = match entry.note {
             Note::Checked { at_service: false, .. } => 'c',
             Note::CacheRead { .. } => 'r',
             Note::Exited { .. } => 'x',
-            _ => return None,
+            _ => continue,
         };
-        Some((entry.record, entry.at, mark))
-    }));
-    marks.sort_by_key(|(record, ..)| *record);
-    for (_, at, mark) in marks {
-        actions.put(scale, at, mark);
+        actions.push(Action { record: entry.record, at: entry.at, mark });
     }
-    [beliefs, actions]
+    actions.sort_compact_by_key(|action| action.record);
+    actions
 }
 
 const fn request_mark(kind: RequestKind) -> Option<char> {
@@ -267,11 +314,13 @@ fn pause_row(run_info: &RunInfo, scale: &Scale, history: &History, process: Proc
     let is_throttled = |pause: u16| {
         run_info.pauses.get(usize::from(pause)).is_some_and(|info| info.slices.is_some())
     };
-    for (mark, throttled) in [('~', true), ('#', false)] {
-        for pause in history.pauses_of(process).filter(|span| is_throttled(span.pause) == throttled)
-        {
-            row.fill(scale, pause.range, mark);
-        }
+
+    // A later mark covers an earlier one, so draw the more severe conditions last.
+    for span in history.pauses_of(process).filter(|span| is_throttled(span.pause)) {
+        row.fill(scale, span.range, '~');
+    }
+    for span in history.pauses_of(process).filter(|span| !is_throttled(span.pause)) {
+        row.fill(scale, span.range, '#');
     }
     for outage in history.outages_of(process) {
         row.fill(scale, outage.range, 'x');
@@ -282,26 +331,27 @@ fn pause_row(run_info: &RunInfo, scale: &Scale, history: &History, process: Proc
 /// Draws the actual holders and their tokens.
 fn lease_row(run_info: &RunInfo, scale: &Scale, history: &History) -> Row {
     let mut row = Row::new(scale);
-    let held = history.grants.iter().flat_map(|grant| {
-        let last = grant.held.len() - 1;
-        let has_ended = move |index| index < last || grant.ended.is_some();
-        grant.held.iter().enumerate().map(move |(index, range)| (grant, *range, has_ended(index)))
-    });
+
     for delay in &history.lock_delays {
         row.fill(scale, TimeRange::new(delay.from, delay.to.min(history.end)), '%');
     }
-    for (grant, range, has_ended) in held {
+
+    for grant in &history.grants {
         let token = grant.token.map_or(String::new(), |token| token.to_string());
         let labels = [format!("[{token} {}", run_info.name(grant.client)), format!("[{token}")];
-        let overtime = grant.overtime().filter(|overtime| overtime.to == range.to);
-        row.band(scale, (range, overtime), has_ended, &labels);
+        for (index, &range) in grant.held.iter().enumerate() {
+            let is_last = index + 1 == grant.held.len();
+            let has_ended = !is_last || grant.ended.is_some();
+            let overtime = grant.overtime().filter(|overtime| overtime.to == range.to);
+            row.band(scale, Band { range, overtime, has_ended }, &labels);
+        }
     }
     row
 }
 
 /// Draws the lock's queue, one row per position.
 fn queue_rows(run_info: &RunInfo, scale: &Scale, history: &History) -> Vec<Row> {
-    let row_count = history.max_queue_len().min(3);
+    let row_count = history.max_queue_len().min(MAX_QUEUE_ROWS);
     let mut rows = vec![Row::new(scale); row_count];
     for QueueSlot { position, waiters, range } in history.queue_slots(row_count) {
         let row = &mut rows[position];
@@ -321,10 +371,12 @@ fn queue_rows(run_info: &RunInfo, scale: &Scale, history: &History) -> Vec<Row> 
 /// Draws a resource's decisions, labeling each token that differs from the last one shown.
 fn resource_row(run_info: &RunInfo, scale: &Scale, history: &History, resource: ProcessId) -> Row {
     let mut row = Row::new(scale);
+    // A read of a local copy never reaches the resource.
     let reads = history.reads.iter().filter(|read| read.sent_record.is_some());
     let operations = history.writes.iter().chain(reads).filter(|op| op.resource == resource);
     let mut operations: Vec<_> = operations.collect();
-    operations.sort_by_key(|op| op.record);
+    operations.sort_compact_by_key(|op| op.record);
+
     for operation in &operations {
         let mark = match (operation.outcome, operation.is_write) {
             (Outcome::Accepted, true) => '+',
@@ -334,14 +386,15 @@ fn resource_row(run_info: &RunInfo, scale: &Scale, history: &History, resource: 
         };
         row.put(scale, operation.decided_at, mark);
     }
-    let mut last = None;
+
+    let mut last_shown = None;
     for operation in operations {
         let token = operation.token.filter(|_| run_info.sees_tokens(resource));
         let text = token.map_or(String::new(), |token| token.to_string());
         let column = scale.column(operation.decided_at) + 1;
-        if token != last && row.has_room(column, text.len() + 1) {
+        if token != last_shown && row.has_room(column, text.len() + 1) {
             row.write(column, &text);
-            last = token;
+            last_shown = token;
         }
     }
     row
@@ -353,31 +406,36 @@ mod tests {
 
     #[test]
     fn ticks_are_round_and_have_room() {
-        let ticks = [(40, 5), (5_000, 500), (22_000, 2_000), (100_000, 10_000)];
-        for (until, tick) in ticks.map(|(until, tick)| (until * 1000, tick)) {
-            let scale = Scale { end: Instant::from_micros(until), width: 90 };
-            assert_eq!(scale.tick_interval(), Duration::from_millis(tick), "{until}");
-        }
+        let tick_interval = |run_millis| {
+            let end = Instant::ZERO + Duration::from_millis(run_millis);
+            Scale { end, width: 90 }.tick_interval()
+        };
+        assert_eq!(tick_interval(40), Duration::from_millis(5));
+        assert_eq!(tick_interval(5_000), Duration::from_millis(500));
+        assert_eq!(tick_interval(22_000), Duration::from_seconds(2));
+        assert_eq!(tick_interval(100_000), Duration::from_seconds(10));
     }
 
     #[test]
     fn wide_characters_take_two_cells() {
-        let mut row = Row(vec!['='; 8]);
+        let mut row = Row { cells: vec!['='; 8] };
         row.write(1, "ロック");
         assert_eq!(row.text(), "=ロック=");
-        row.0[2] = '#';
-        row.0[5] = '#';
+        row.cells[2] = '#';
+        row.cells[5] = '#';
         assert_eq!(row.text(), "= #ッ# =");
     }
 
     #[test]
     fn numbers_on_the_axis_never_touch() {
-        for until in [40_000, 22_000_000, 100_000_000, 3_700_000_000, 36_000_000_000] {
-            let scale = Scale { end: Instant::from_micros(until), width: 90 };
+        for end_micros in [40_000, 22_000_000, 100_000_000, 3_700_000_000, 36_000_000_000] {
+            let scale = Scale { end: Instant::from_micros(end_micros), width: 90 };
             let [numbers, ticks] = axis(&scale, TimeFormat::default());
-            let at_ticks = numbers.0.iter().zip(&ticks.0).filter(|(_, tick)| **tick == '|');
+
+            // Labels that touched would merge into one word, leaving fewer words than labels.
+            let at_ticks = numbers.cells.iter().zip(&ticks.cells).filter(|(_, tick)| **tick == '|');
             let label_count = at_ticks.filter(|(number, _)| **number != ' ').count();
-            let text: String = numbers.0.iter().collect();
+            let text: String = numbers.cells.iter().collect();
             let words = text.split_whitespace().filter(|word| word.starts_with(char::is_numeric));
             assert!(label_count > 2, "{text}");
             assert_eq!(words.count(), label_count, "{text}");

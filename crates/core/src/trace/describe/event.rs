@@ -1,6 +1,6 @@
 //! Descriptions of individual records.
 
-use crate::sim::id::{FencingToken, GrantId, StepId};
+use crate::sim::id::{FencingToken, GrantId, ProcessId, StepId};
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{
     BeliefEnd, Decision, DenialReason, ErrorNames, ExitCause, GrantEnd, LockRecord, MessageName,
@@ -74,18 +74,7 @@ impl EventFormatter<'_> {
                 })
             }
             RecordKind::Delivered { from, label, .. } => {
-                let name = MessageName::from_label(*label);
-                let is_notification = matches!(name.kind, RequestKind::Event | RequestKind::Peer);
-                let from = process(run_info, *from);
-                let message = self.message(record, name);
-                match (self.is_paused(record), is_notification) {
-                    (true, true) => {
-                        format!("{subject} is paused: a message from {from} has to wait")
-                    }
-                    (true, false) => format!("{subject} is paused: {message} has to wait"),
-                    (false, true) => format!("{subject} hears from {from}"),
-                    (false, false) => format!("{subject} receives {message}"),
-                }
+                self.describe_delivery(record, subject, *from, MessageName::from_label(*label))
             }
             RecordKind::Lost { label, reason, .. } => {
                 let message = self.message(record, MessageName::from_label(*label));
@@ -112,33 +101,51 @@ impl EventFormatter<'_> {
         text.trim_start().to_owned()
     }
 
+    fn describe_delivery(
+        &self,
+        record: &Record,
+        subject: &str,
+        from: ProcessId,
+        name: MessageName,
+    ) -> String {
+        let is_notification = matches!(name.kind, RequestKind::Event | RequestKind::Peer);
+        let from = process(self.run_info, from);
+        let message = self.message(record, name);
+        match (self.is_paused(record), is_notification) {
+            (true, true) => format!("{subject} is paused: a message from {from} has to wait"),
+            (true, false) => format!("{subject} is paused: {message} has to wait"),
+            (false, true) => format!("{subject} hears from {from}"),
+            (false, false) => format!("{subject} receives {message}"),
+        }
+    }
+
     /// Formats a message's name, value and arrival time. Returns `None` for other records.
     pub(crate) fn details(&self, record: &Record) -> Option<String> {
-        let (label, payload, arrives_at) = match &record.kind {
-            RecordKind::Sent { label, payload, arrives_at, .. } => {
-                (label, Some(payload), Some(arrives_at))
-            }
-            RecordKind::Delivered { label, .. } | RecordKind::Lost { label, .. } => {
-                (label, None, None)
-            }
-            _ => return None,
+        let (RecordKind::Sent { label, .. }
+        | RecordKind::Delivered { label, .. }
+        | RecordKind::Lost { label, .. }) = record.kind
+        else {
+            return None;
         };
-        let name = MessageName::from_label(*label);
+        let name = MessageName::from_label(label);
         let mut text = name.format(self.run_info.name(name.client));
-        if let Some(Payload::Write(write)) = payload {
+
+        let RecordKind::Sent { payload, arrives_at, .. } = &record.kind else { return Some(text) };
+        if let Payload::Write(write) = payload {
             text.push_str(&format!(", {}", quoted(self.run_info.value(write.value))));
             if let Some(key) = write.key {
                 text.push_str(&format!(", key {}", quoted(self.run_info.key(key))));
             }
         }
         match arrives_at {
-            Some(Some(at)) => {
-                text.push_str(&format!(", arrives at {}", (self.time)(self.run_info.time, *at)))
-            }
-            Some(None) => text.push_str(", lost"),
-            None => {}
+            Some(at) => text.push_str(&format!(", arrives at {}", self.instant(*at))),
+            None => text.push_str(", lost"),
         }
         Some(text)
+    }
+
+    fn instant(&self, at: Instant) -> String {
+        (self.time)(self.run_info.time, at)
     }
 
     fn fault(&self, fault: u16) -> &str {
@@ -164,10 +171,13 @@ impl EventFormatter<'_> {
     /// Names a message from the receiver's point of view: "A's write", "the response to its write".
     fn message(&self, record: &Record, name: MessageName) -> String {
         let request = request(name.kind);
-        match name.reply {
-            true if name.client == record.process => format!("the response to its {request}"),
-            true => format!("the response to {}'s {request}", self.run_info.name(name.client)),
-            false => format!("{}'s {request}", self.run_info.name(name.client)),
+        let client = self.run_info.name(name.client);
+        if !name.reply {
+            format!("{client}'s {request}")
+        } else if name.client == record.process {
+            format!("the response to its {request}")
+        } else {
+            format!("the response to {client}'s {request}")
         }
     }
 
@@ -236,15 +246,16 @@ impl EventFormatter<'_> {
         let steps = self.run_info.steps.get(record.process.index());
         let info = steps.and_then(|steps| steps.get(step.index()));
         let kind = info.map_or("step", |info| info.kind);
-        let label = info.and_then(|info| info.label.as_deref());
-        let label = label.map_or(String::new(), |label| format!(" “{label}”"));
-        let late = match due < record.at {
-            true => format!(", due at {}", (self.time)(self.run_info.time, due)),
-            false => String::new(),
+        let label = match info.and_then(|info| info.label.as_deref()) {
+            Some(label) => format!(" “{label}”"),
+            None => String::new(),
         };
+        let late =
+            if due < record.at { format!(", due at {}", self.instant(due)) } else { String::new() };
         format!("{subject} starts step {}: {kind}{label}{late}", step.index() + 1)
     }
 
+    /// Describes a client's or resource's note, and passes any other on to [`Self::service_note`].
     fn note(
         &self,
         record: &Record,
@@ -298,26 +309,8 @@ impl EventFormatter<'_> {
                     name(self.run_info.resource(*resource))
                 )
             }
-            Note::RequestFailed {
-                request: failed,
-                error: RequestError::ConnectionRefused,
-                is_final,
-            } => {
-                let again = if *is_final { "" } else { " and will retry" };
-                format!("{subject} cannot connect to send its {}{again}", request(failed.kind))
-            }
-            Note::RequestFailed { request: timed_out, .. }
-                if timed_out.kind == RequestKind::Renew
-                    && self.history.is_waiting_at(record.process, record.at) =>
-            {
-                format!("{subject} times out and asks again to stay in the queue")
-            }
-            Note::RequestFailed { request: timed_out, is_final, .. } => {
-                let again = if *is_final { "" } else { " and retries" };
-                format!(
-                    "{subject} stops waiting for the response to its {}{again}",
-                    request(timed_out.kind)
-                )
+            Note::RequestFailed { request: failed, error, is_final } => {
+                self.request_failed(record, subject, failed.kind, *error, *is_final)
             }
             // The event before it already says how the lease was lost.
             Note::Exited { reason: ExitCause::Loss | ExitCause::Shutdown } => {
@@ -333,6 +326,30 @@ impl EventFormatter<'_> {
         }
     }
 
+    fn request_failed(
+        &self,
+        record: &Record,
+        subject: &str,
+        kind: RequestKind,
+        error: RequestError,
+        is_final: bool,
+    ) -> String {
+        let noun = request(kind);
+        if error == RequestError::ConnectionRefused {
+            let again = if is_final { "" } else { " and will retry" };
+            format!("{subject} cannot connect to send its {noun}{again}")
+        } else if kind == RequestKind::Renew
+            && self.history.is_waiting_at(record.process, record.at)
+        {
+            format!("{subject} times out and asks again to stay in the queue")
+        } else {
+            let again = if is_final { "" } else { " and retries" };
+            format!("{subject} stops waiting for the response to its {noun}{again}")
+        }
+    }
+
+    /// Describes a note of a lock service node or Raft replica. `refers_to` is the end of the
+    /// lease, delay or promise that the note is about.
     fn service_note(
         &self,
         record: &Record,
@@ -341,8 +358,10 @@ impl EventFormatter<'_> {
         refers_to: Option<Instant>,
     ) -> String {
         let name = |client| self.run_info.name(client);
-        let until = refers_to.map(|at| format!("until {}", (self.time)(self.run_info.time, at)));
-        let until = until.as_deref().unwrap_or("with no expiry");
+        let until = match refers_to {
+            Some(at) => format!("until {}", self.instant(at)),
+            None => "with no expiry".to_owned(),
+        };
         match note {
             Note::Granted { client, token, .. } => {
                 format!(
@@ -366,8 +385,11 @@ impl EventFormatter<'_> {
                 format!("{subject} denies {}'s {}: {reason}", name(*client), request(*kind))
             }
             Note::Renewed { grant } => {
-                let until = refers_to.map_or(String::new(), |_| format!(" {until}"));
-                format!("{subject} renews {}'s lease{until}", self.holder(*grant))
+                let holder = self.holder(*grant);
+                match refers_to {
+                    Some(_) => format!("{subject} renews {holder}'s lease {until}"),
+                    None => format!("{subject} renews {holder}'s lease"),
+                }
             }
             Note::GrantEnded { grant, by: GrantEnd::Expiry } => {
                 format!("{}'s lease expires", self.holder(*grant))
@@ -398,7 +420,8 @@ impl EventFormatter<'_> {
                 )
             }
             Note::Raft(note) => {
-                group::describe_note(self.run_info, subject, note, refers_to.is_some(), until)
+                let has_end = refers_to.is_some();
+                group::describe_note(self.run_info, subject, note, has_end, &until)
             }
             _ => String::new(),
         }

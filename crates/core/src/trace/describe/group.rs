@@ -38,7 +38,8 @@ pub(super) fn describe_message(message: &RaftMessage) -> String {
     }
 }
 
-/// Describes a replica's note. `until` is the formatted end of the lease or promise.
+/// Describes a replica's note. `until` is the formatted end of the lease or promise, and `has_end`
+/// is whether the note has such an end.
 pub(super) fn describe_note(
     run_info: &RunInfo,
     subject: &str,
@@ -56,9 +57,10 @@ pub(super) fn describe_note(
             format!("{subject} will not vote to replace {} {until}", run_info.name(leader))
         }
         RaftNote::RoundAcked { round, .. } => {
-            let lease = match has_end {
-                true => format!("its lease is valid {until}"),
-                false => "it gets no lease".to_owned(),
+            let lease = if has_end {
+                format!("its lease is valid {until}")
+            } else {
+                "it gets no lease".to_owned()
             };
             format!("{subject} reaches a quorum in round {round}; {lease}")
         }

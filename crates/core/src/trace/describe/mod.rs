@@ -12,9 +12,8 @@ pub use event::{EventFormatter, request, token_of};
 pub use time::{TimeFormat, duration, percent, short_duration, time_of_day};
 
 use crate::model::resource::Check;
-use crate::sim::id::ProcessId;
-use crate::sim::kernel::LossCause;
-use crate::sim::kernel::Thread;
+use crate::sim::id::{ProcessId, StepId};
+use crate::sim::kernel::{LossCause, Thread};
 use crate::sim::protocol::{
     DenialReason, ErrorNames, ExitCause, GrantEnd, LossSignal, SessionNames,
 };
@@ -42,8 +41,9 @@ pub fn list<S: AsRef<str>>(names: &[S]) -> String {
 /// Joins clauses like [`list`], but with semicolons if a clause has a comma of its own.
 pub(crate) fn clauses<S: AsRef<str>>(clauses: &[S]) -> String {
     let clauses: Vec<_> = clauses.iter().map(AsRef::as_ref).collect();
-    match clauses.split_last() {
-        Some((last, rest)) if !rest.is_empty() && clauses.iter().any(|text| text.contains(',')) => {
+    let has_comma = clauses.iter().any(|clause| clause.contains(','));
+    match clauses.as_slice() {
+        [rest @ .., last] if has_comma && !rest.is_empty() => {
             format!("{}; and {last}", rest.join("; "))
         }
         _ => list(&clauses),
@@ -57,7 +57,8 @@ pub(crate) fn clients(names: &[&str]) -> String {
 
 /// Quotes the first line of a string, truncated to 48 characters.
 pub fn quoted(text: &str) -> String {
-    quoted_prefix(text, 48)
+    const MAX_CHARS: usize = 48;
+    quoted_prefix(text, MAX_CHARS)
 }
 
 /// Formats a stored value. Words need quotation marks, but amounts do not.
@@ -154,12 +155,9 @@ pub fn process(run_info: &RunInfo, process: ProcessId) -> &str {
 /// Returns a process's name as a heading. Adds "Client" if all client names are very short.
 pub fn heading(run_info: &RunInfo, process: ProcessId) -> String {
     let name = run_info.name(process);
+    let is_short = |client| run_info.name(client).chars().count() <= 2;
     match run_info.role(process) {
-        Role::Client
-            if run_info.clients().all(|client| run_info.name(client).chars().count() <= 2) =>
-        {
-            format!("Client\u{a0}{name}")
-        }
+        Role::Client if run_info.clients().all(is_short) => format!("Client\u{a0}{name}"),
         Role::Client => name.to_owned(),
         Role::Service if run_info.node_count <= 1 => service_heading(run_info),
         // An identifier such as `cloud-api` or `iTop` stays as the user typed it.
@@ -185,7 +183,10 @@ pub fn resource_checks(checks: &[Check], token: &str) -> String {
 
 /// Describes a client's activity: "working", "paused: GC pause".
 pub fn activity(run_info: &RunInfo, client: ProcessId, activity: Activity) -> String {
-    let step = |step: usize| run_info.steps.get(client.index()).and_then(|steps| steps.get(step));
+    let step_kind = |step: StepId| {
+        let steps = run_info.steps.get(client.index());
+        steps.and_then(|steps| steps.get(step.index())).map_or("", |info| info.kind)
+    };
     let status = match activity.status {
         ClientStatus::Down => return "down".to_owned(),
         ClientStatus::NotStarted => "not started".to_owned(),
@@ -195,12 +196,13 @@ pub fn activity(run_info: &RunInfo, client: ProcessId, activity: Activity) -> St
         }
         ClientStatus::Exited(reason) => format!("stopped: {}", exit_cause(reason)),
         ClientStatus::Finished => "finished, idle".to_owned(),
-        ClientStatus::Step(index) => match step(index.index()).map_or("", |step| step.kind) {
+        ClientStatus::Step(step) => match step_kind(step) {
             "work" => "working".to_owned(),
             "wait" | "wait_until" => "waiting".to_owned(),
             kind => kind.replace('_', " "),
         },
     };
+
     let pause = activity.pause.and_then(|pause| run_info.pauses.get(usize::from(pause)));
     let Some(pause) = pause else { return status };
     let cause = pause_cause(pause.cause);
@@ -358,7 +360,7 @@ mod tests {
     #[test]
     fn quoted_truncates_long_strings() {
         assert_eq!(quoted("short"), "“short”");
-        assert_eq!(quoted(&"x".repeat(60)).chars().count(), 51);
+        assert_eq!(quoted(&"x".repeat(60)), format!("“{}…”", "x".repeat(48)));
         assert_eq!(quoted("two\nlines"), "“two…”");
     }
 }

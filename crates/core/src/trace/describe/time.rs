@@ -2,7 +2,9 @@
 
 use crate::sim::time::{Duration, Instant};
 
-const SECOND: u64 = 1_000_000;
+// Units of time, in microseconds.
+const MILLISECOND: u64 = 1000;
+const SECOND: u64 = 1000 * MILLISECOND;
 const MINUTE: u64 = 60 * SECOND;
 const HOUR: u64 = 60 * MINUTE;
 const DAY: u64 = 24 * HOUR;
@@ -38,7 +40,7 @@ impl TimeFormat {
     /// Returns the time of day, rounded to a multiple of `step` microseconds.
     fn clock_time(self, at: Instant, step: u64) -> Option<String> {
         let micros = self.start?.micros() + at.micros() % DAY;
-        Some(time_of_day(Duration::from_micros((micros + step / 2) / step * step)))
+        Some(time_of_day(Duration::from_micros(round_to(micros, step))))
     }
 }
 
@@ -67,27 +69,34 @@ pub fn short_duration(duration: Duration) -> String {
         SECOND.. => SECOND / 10,
         _ => 1,
     };
-    match (micros + step / 2) / step * step {
-        rounded if rounded < 2 * MINUTE && rounded.is_multiple_of(SECOND) => {
-            format!("{}\u{a0}s", rounded / SECOND)
-        }
-        rounded => format_micros(rounded),
+    let rounded = round_to(micros, step);
+    // `format_micros` would add ".0" to these.
+    if rounded < 2 * MINUTE && rounded.is_multiple_of(SECOND) {
+        format!("{}\u{a0}s", rounded / SECOND)
+    } else {
+        format_micros(rounded)
     }
 }
 
+/// Rounds to the nearest multiple of `step`.
+const fn round_to(micros: u64, step: u64) -> u64 {
+    (micros + step / 2) / step * step
+}
+
+/// Formats microseconds in the unit and with the precision that suit their size.
 fn format_micros(micros: u64) -> String {
+    // Each range ends where rounding reaches the next one: 9,950 µs rounds to 10 ms.
     match micros {
         0 => "0.0\u{a0}s".to_owned(),
         1..1000 => format!("{micros}\u{a0}µs"),
-        1000..9950 => format!("{}\u{a0}ms", decimal(micros, 1000, 1).trim_end_matches(".0")),
-        9950..99_500 => format!("{}\u{a0}ms", (micros + 500) / 1000),
+        1000..9950 => format!("{}\u{a0}ms", decimal(micros, MILLISECOND, 1).trim_end_matches(".0")),
+        9950..99_500 => format!("{}\u{a0}ms", round_to(micros, MILLISECOND) / MILLISECOND),
         99_500..995_000 => {
             let text = decimal(micros, SECOND, 2);
-            let text = if text.ends_with('0') { &text[..text.len() - 1] } else { &text };
-            format!("{text}\u{a0}s")
+            format!("{}\u{a0}s", text.strip_suffix('0').unwrap_or(&text))
         }
         995_000..119_950_000 => format!("{}\u{a0}s", decimal(micros, SECOND, 1)),
-        _ => in_units((micros + SECOND / 2) / SECOND),
+        _ => in_units(round_to(micros, SECOND)),
     }
 }
 
@@ -98,13 +107,13 @@ fn decimal(value: u64, unit: u64, decimals: u32) -> String {
     format!("{}.{:0width$}", count / scale, count % scale, width = decimals as usize)
 }
 
-/// Formats seconds as days, hours, minutes and seconds, omitting zero components.
-fn in_units(mut seconds: u64) -> String {
+/// Formats microseconds as days, hours, minutes and seconds, omitting zero components.
+fn in_units(mut micros: u64) -> String {
     let mut parts = Vec::new();
-    for (size, unit) in [(86_400, "d"), (3600, "h"), (60, "min"), (1, "s")] {
-        if seconds >= size {
-            parts.push(format!("{}\u{a0}{unit}", seconds / size));
-            seconds %= size;
+    for (size, unit) in [(DAY, "d"), (HOUR, "h"), (MINUTE, "min"), (SECOND, "s")] {
+        if micros >= size {
+            parts.push(format!("{}\u{a0}{unit}", micros / size));
+            micros %= size;
         }
     }
     parts.join("\u{a0}")
@@ -112,8 +121,9 @@ fn in_units(mut seconds: u64) -> String {
 
 /// Formats parts per million as a percentage, without the percent sign: "5", "0.05".
 pub fn percent(ppm: u32) -> String {
-    let whole = ppm / 10_000;
-    let rest = ppm % 10_000;
+    const PPM_PER_PERCENT: u32 = 10_000;
+    let whole = ppm / PPM_PER_PERCENT;
+    let rest = ppm % PPM_PER_PERCENT;
     let text = format!("{whole}.{rest:04}");
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
@@ -178,7 +188,8 @@ mod tests {
     fn hundredths_are_rounded() {
         let render =
             |micros| plain(&TimeFormat::default().hundredths(Instant::from_micros(micros)));
-        assert_eq!((render(0), render(1_154_381)), ("0.00 s".to_owned(), "1.15 s".to_owned()));
+        assert_eq!(render(0), "0.00 s");
+        assert_eq!(render(1_154_381), "1.15 s");
         assert_eq!(render(1_995_000), "2.00 s");
     }
 

@@ -37,8 +37,10 @@ pub enum ClientStatus {
 #[derive(Clone, Debug, Default)]
 pub(super) struct ActivityTracker {
     step: Option<StepId>,
+    /// The request whose response the program is waiting for.
     pending: Option<MessageName>,
     waits_for_lock: bool,
+    /// The indexes of the pauses in effect, oldest first.
     pauses: Vec<u16>,
     is_down: bool,
     exit_cause: Option<ExitCause>,
@@ -89,20 +91,27 @@ impl ActivityTracker {
             }
             Note::Exited { reason } => self.exit_cause = Some(reason),
             Note::ProgramEnded => self.is_finished = true,
-            Note::ProgramRestarted => (self.exit_cause, self.is_finished) = (None, false),
+            Note::ProgramRestarted => {
+                self.exit_cause = None;
+                self.is_finished = false;
+            }
             _ => {}
         }
     }
 
     pub(super) fn activity(&self) -> Activity {
-        let status = match (self.exit_cause, self.pending, self.step) {
-            _ if self.is_down => ClientStatus::Down,
-            (Some(reason), ..) => ClientStatus::Exited(reason),
-            _ if self.is_finished => ClientStatus::Finished,
-            _ if self.waits_for_lock => ClientStatus::WaitingForLock,
-            (_, Some(name), _) => ClientStatus::AwaitingResponse(name.kind),
-            (.., Some(step)) => ClientStatus::Step(step),
-            _ => ClientStatus::NotStarted,
+        let status = if self.is_down {
+            ClientStatus::Down
+        } else if let Some(cause) = self.exit_cause {
+            ClientStatus::Exited(cause)
+        } else if self.is_finished {
+            ClientStatus::Finished
+        } else if self.waits_for_lock {
+            ClientStatus::WaitingForLock
+        } else if let Some(request) = self.pending {
+            ClientStatus::AwaitingResponse(request.kind)
+        } else {
+            self.step.map_or(ClientStatus::NotStarted, ClientStatus::Step)
         };
         Activity { status, pause: self.pauses.last().copied() }
     }

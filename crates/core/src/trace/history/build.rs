@@ -6,12 +6,12 @@ use crate::model::resource::ResourceKind;
 use crate::sim::id::{FencingToken, GrantId, ProcessId, RecordId};
 use crate::sim::kernel::{Label, LossCause};
 use crate::sim::protocol::{
-    Decision, ExitCause, GrantEnd, MessageName, Note, Outcome, RequestKind,
+    Decision, ExitCause, GrantEnd, MessageName, Note, Outcome, Payload, RequestKind,
 };
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::history::activity::ActivityTracker;
 use crate::trace::history::data::Addition;
-use crate::trace::history::types::Lapse;
+use crate::trace::history::types::{ActivityChange, Lapse};
 use crate::trace::history::{
     Arrival, Belief, ClientHistory, ClientNote, ClockJump, DeniedRequest, FaultSpan, Fence, Grant,
     GroupHistory, History, Message, Operation, Outage, PauseSpan, ResourceHistory, ServiceState,
@@ -22,10 +22,10 @@ use crate::trace::{MonitorConfig, Record, RecordKind, Role, RunInfo, Trace};
 impl History {
     /// Builds the history of a stored run.
     pub(crate) fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
-        let (end, is_truncated) = match trace.records.last() {
-            Some(Record { at, kind: RecordKind::Truncated, .. }) => (*at, true),
-            _ => (config.until, false),
-        };
+        let truncation =
+            trace.records.last().filter(|last| matches!(last.kind, RecordKind::Truncated));
+        let end = truncation.map_or(config.until, |record| record.at);
+
         let resources =
             run_info.resources().zip(&run_info.kinds).map(|(process, kind)| ResourceHistory {
                 process,
@@ -35,13 +35,15 @@ impl History {
             });
         let history = Self {
             end,
-            is_truncated,
+            is_truncated: truncation.is_some(),
             clients: vec![ClientHistory::default(); run_info.client_count],
             resources: resources.collect(),
+            // An estimate: about one record in three is the sending of a message.
             messages: Vec::with_capacity(trace.records.len() / 3),
             group: GroupHistory::new(run_info, trace, end),
             ..Self::default()
         };
+
         let mut builder = Builder {
             run_info,
             trace,
@@ -68,59 +70,33 @@ struct Builder<'a> {
     message_indices: Vec<u32>,
     /// The latest request with each label to each recipient.
     requests: BTreeMap<(Label, ProcessId), RecordId>,
-    /// The active grants.
+    /// The grants that have not ended. There are several only if mutual exclusion has failed.
     active_grants: Vec<GrantId>,
     /// The grants whose holders exceeded their work limit.
     abandoned_grants: Vec<GrantId>,
     newest_token: Option<FencingToken>,
+    /// One tracker per client.
     trackers: Vec<ActivityTracker>,
 }
 
 impl Builder<'_> {
     fn observe(&mut self, record: &Record) {
-        let process = record.process;
-        let at = record.at;
-        let record_id = record.number;
-        let end = self.history.end;
+        let Record { process, at, number: record_id, .. } = *record;
         match record.kind {
             RecordKind::Sent { to, label, payload, arrives_at } => {
-                let name = MessageName::from_label(label);
-                // Find a response's request by name. Following the record's cause would not work,
-                // because another client's release can trigger the response.
-                let request_name = MessageName { reply: false, ..name };
-                let in_reply_to = if name.reply {
-                    self.requests.get(&(request_name.label(), process)).copied()
-                } else {
-                    self.requests.insert((label, to), record_id);
-                    None
-                };
-                self.message_indices[record_id.index()] = self.history.messages.len() as u32;
-                self.history.messages.push(Message {
-                    record: record_id,
-                    name,
-                    from: process,
-                    to,
-                    payload,
-                    sent_at: at,
-                    arrives_at,
-                    in_reply_to,
-                    arrival: None,
-                    duplicates: Vec::new(),
-                });
+                self.on_send(record, to, label, payload, arrives_at);
             }
             RecordKind::Delivered { message, .. } => self.on_arrival(message, record, None),
             RecordKind::Lost { message, reason, .. } => {
                 self.on_arrival(message, record, Some(reason))
             }
             RecordKind::PauseStarted { pause, until } => {
-                let range = TimeRange::new(at, until.min(end));
-                let start_record = record_id;
                 self.history.pauses.push(PauseSpan {
                     process,
                     pause,
-                    range,
+                    range: TimeRange::new(at, until.min(self.history.end)),
                     ends_at: until,
-                    start_record,
+                    start_record: record_id,
                 });
             }
             RecordKind::FaultStarted { fault } => {
@@ -132,7 +108,7 @@ impl Builder<'_> {
                 }
             }
             RecordKind::Crashed => {
-                self.start_outage(record, false);
+                self.start_outage(record);
                 self.stop_believing(record);
                 self.stop_waiting(record);
             }
@@ -144,7 +120,7 @@ impl Builder<'_> {
                 note: ref note @ Note::Exited { reason: ExitCause::Shutdown },
                 ..
             } => {
-                self.start_outage(record, true);
+                self.start_outage(record);
                 self.on_client_note(record, note);
             }
             RecordKind::Note { note: ref note @ Note::WorkLimitExceeded { grant }, .. } => {
@@ -161,7 +137,43 @@ impl Builder<'_> {
         self.track_activity(record);
     }
 
-    fn start_outage(&mut self, record: &Record, is_shutdown: bool) {
+    fn on_send(
+        &mut self,
+        record: &Record,
+        to: ProcessId,
+        label: Label,
+        payload: Payload,
+        arrives_at: Option<Instant>,
+    ) {
+        let name = MessageName::from_label(label);
+        // Find a response's request by name. Following the record's cause would not work, because
+        // another client's release can trigger the response.
+        let in_reply_to = if name.reply {
+            let request = MessageName { reply: false, ..name };
+            self.requests.get(&(request.label(), record.process)).copied()
+        } else {
+            self.requests.insert((label, to), record.number);
+            None
+        };
+
+        self.message_indices[record.number.index()] = self.history.messages.len() as u32;
+        self.history.messages.push(Message {
+            record: record.number,
+            name,
+            from: record.process,
+            to,
+            payload,
+            sent_at: record.at,
+            arrives_at,
+            in_reply_to,
+            arrival: None,
+            duplicates: Vec::new(),
+        });
+    }
+
+    /// Starts the outage of a process, given the record of its crash or of its exit at a shutdown.
+    fn start_outage(&mut self, record: &Record) {
+        let is_shutdown = !matches!(record.kind, RecordKind::Crashed);
         self.history.outages.push(Outage {
             process: record.process,
             range: TimeRange::new(record.at, self.history.end),
@@ -183,31 +195,33 @@ impl Builder<'_> {
     }
 
     fn track_activity(&mut self, record: &Record) {
-        let process = record.process;
-        let at = record.at;
-        if let Some(tracker) = self.trackers.get_mut(process.index()) {
-            tracker.observe(record);
-            let activity = tracker.activity();
-            let activities = &mut self.history.clients[process.index()].activities;
-            match activities.last_mut() {
-                Some((_, last)) if *last == activity => {}
-                Some((since, last)) if *since == at => *last = activity,
-                _ => activities.push((at, activity)),
-            }
+        let client = record.process.index();
+        // Only clients have a tracker.
+        let Some(tracker) = self.trackers.get_mut(client) else { return };
+        tracker.observe(record);
+
+        let activity = tracker.activity();
+        let changes = &mut self.history.clients[client].activities;
+        match changes.last_mut() {
+            Some(last) if last.activity == activity => {}
+            // Keep only the last change at each instant.
+            Some(last) if last.since == record.at => last.activity = activity,
+            _ => changes.push(ActivityChange { since: record.at, activity }),
         }
     }
 
-    fn on_arrival(&mut self, message: RecordId, record: &Record, loss: Option<LossCause>) {
+    fn on_arrival(&mut self, sent: RecordId, record: &Record, loss: Option<LossCause>) {
         let arrival = Arrival { at: record.at, loss, record: record.number };
-        let index = self.message_indices[message.index()] as usize;
+        let index = self.message_indices[sent.index()] as usize;
         let Some(message) = self.history.messages.get_mut(index) else { return };
-        match &mut message.arrival {
-            first @ None => {
-                *first = Some(arrival);
-                // A retransmission may have delayed the message.
-                message.arrives_at = message.arrives_at.map(|_| record.at);
-            }
-            Some(_) => message.duplicates.push(arrival),
+        if message.arrival.is_some() {
+            return message.duplicates.push(arrival);
+        }
+
+        message.arrival = Some(arrival);
+        // A retransmission may have delayed the message.
+        if let Some(arrives_at) = &mut message.arrives_at {
+            *arrives_at = record.at;
         }
     }
 
@@ -246,45 +260,59 @@ impl Builder<'_> {
                 let Some(grant) = grants.get_mut(grant.index()) else { return };
                 grant.expires_at = refers_to;
             }
-            Note::GrantEnded { grant: grant_id, by } => {
-                let is_abandoned =
-                    by == GrantEnd::Release && self.abandoned_grants.contains(&grant_id);
-                let by = if is_abandoned { GrantEnd::WorkLimit } else { by };
-                let is_held = self.active_grants.contains(&grant_id);
-                let grant = grants.get_mut(grant_id.index()).filter(|_| is_held);
-                let Some(grant) = grant else { return };
-                grant.ended = Some((at, by));
-                grant.end_record = Some(record_id);
-                if let Some(held) = grant.held.last_mut() {
-                    held.to = at;
-                }
-                self.active_grants.retain(|held| *held != grant_id);
-                if matches!(by, GrantEnd::RecordDeleted | GrantEnd::StateLost) {
-                    self.newest_token = None;
-                }
-            }
-            Note::GrantRevived { grant: grant_id } => {
-                let Some(grant) = grants.get_mut(grant_id.index()) else { return };
-                if let Grant {
-                    ended: Some(ended), end_record: Some(end_record), expires_at, ..
-                } = *grant
-                {
-                    grant.lapses.push(Lapse {
-                        expires_at,
-                        ended,
-                        end_record,
-                        revival_record: record_id,
-                    });
-                }
-                grant.ended = None;
-                grant.end_record = None;
-                grant.expires_at = refers_to;
-                grant.held.push(TimeRange::new(at, end));
-                self.active_grants.push(grant_id);
-            }
+            Note::GrantEnded { grant, by } => return self.on_grant_ended(record, grant, by),
+            Note::GrantRevived { grant } => return self.on_grant_revived(record, grant, refers_to),
             _ => return self.on_queue_note(record, note, refers_to),
         }
         self.record_service_state(at);
+    }
+
+    fn on_grant_ended(&mut self, record: &Record, grant_id: GrantId, by: GrantEnd) {
+        if !self.active_grants.contains(&grant_id) {
+            return;
+        }
+        let Some(grant) = self.history.grants.get_mut(grant_id.index()) else { return };
+
+        // To the lock service, a release at the work limit looks like any other.
+        let is_abandoned = by == GrantEnd::Release && self.abandoned_grants.contains(&grant_id);
+        let cause = if is_abandoned { GrantEnd::WorkLimit } else { by };
+        grant.ended = Some((record.at, cause));
+        grant.end_record = Some(record.number);
+        if let Some(held) = grant.held.last_mut() {
+            held.to = record.at;
+        }
+
+        self.active_grants.retain(|active| *active != grant_id);
+        if matches!(cause, GrantEnd::RecordDeleted | GrantEnd::StateLost) {
+            self.newest_token = None;
+        }
+        self.record_service_state(record.at);
+    }
+
+    fn on_grant_revived(
+        &mut self,
+        record: &Record,
+        grant_id: GrantId,
+        expires_at: Option<Instant>,
+    ) {
+        let Some(grant) = self.history.grants.get_mut(grant_id.index()) else { return };
+        if let Some(ended) = grant.ended
+            && let Some(end_record) = grant.end_record
+        {
+            grant.lapses.push(Lapse {
+                expires_at: grant.expires_at,
+                ended,
+                end_record,
+                revival_record: record.number,
+            });
+        }
+        grant.ended = None;
+        grant.end_record = None;
+        grant.expires_at = expires_at;
+        grant.held.push(TimeRange::new(record.at, self.history.end));
+
+        self.active_grants.push(grant_id);
+        self.record_service_state(record.at);
     }
 
     /// Handles the service notes that change no grant: queueing, lock-delays and denials.
@@ -328,10 +356,10 @@ impl Builder<'_> {
 
     fn record_service_state(&mut self, since: Instant) {
         let grant = self.active_grants.iter().copied().max();
-        let expires =
-            grant.and_then(|grant| self.history.grant(grant)).and_then(|grant| grant.expires_at);
-        let state =
-            ServiceState { since, grant, expires_at: expires, newest_token: self.newest_token };
+        let expires_at = grant.and_then(|grant| self.history.grant(grant)?.expires_at);
+        let state = ServiceState { since, grant, expires_at, newest_token: self.newest_token };
+
+        // Keep only the last state at each instant.
         match self.history.service.last_mut().filter(|last| last.since == since) {
             Some(last) => *last = state,
             None => self.history.service.push(state),
@@ -339,26 +367,24 @@ impl Builder<'_> {
     }
 
     fn on_client_note(&mut self, record: &Record, note: &Note) {
-        let process = record.process;
-        let at = record.at;
-        let record_id = record.number;
+        let Record { process, at, number: record_id, .. } = *record;
         let range = TimeRange::new(at, self.history.end);
         let client = &mut self.history.clients[process.index()];
+
+        // Steps and waits have their own lists.
+        if !matches!(note, Note::StepStarted { .. } | Note::WaitStarted | Note::WaitEnded) {
+            client.notes.push(ClientNote { at, note: *note, record: record_id });
+        }
+
         match *note {
             Note::StepStarted { step, scheduled_at } => {
                 client.steps.push(StepStart { step, at, due_at: scheduled_at, record: record_id });
-                return;
             }
             Note::WaitStarted => {
                 client.waits.push(Wait { range, start_record: record_id, has_ended: false });
-                return;
             }
-            Note::WaitEnded => {
-                self.stop_waiting(record);
-                return;
-            }
+            Note::WaitEnded => self.stop_waiting(record),
             Note::BeliefStarted { grant, .. } => {
-                client.notes.push(ClientNote { at, note: *note, record: record_id });
                 self.stop_believing(record);
                 let belief = Belief {
                     client: process,
@@ -368,20 +394,15 @@ impl Builder<'_> {
                     end_record: None,
                 };
                 self.history.clients[process.index()].beliefs.push(belief);
-                return;
             }
+            Note::BeliefEnded { .. } => self.stop_believing(record),
             Note::CacheRead { resource, .. } => {
                 let read = cache_read(record, self.run_info.resource(resource));
                 self.history.reads.push(read);
             }
             Note::ProgramEnded => client.program_end = Some(at),
-            Note::ShutdownStarted => client.program_end = client.program_end.or(Some(at)),
             Note::ProgramRestarted => client.program_end = None,
-            _ => {}
-        }
-        client.notes.push(ClientNote { at, note: *note, record: record_id });
-        match note {
-            Note::BeliefEnded { .. } => self.stop_believing(record),
+            Note::ShutdownStarted => client.program_end = client.program_end.or(Some(at)),
             // The program ended when the shutdown started.
             Note::Exited { reason: ExitCause::Shutdown } => {}
             Note::Exited { .. } => {
@@ -428,23 +449,16 @@ impl Builder<'_> {
         let request = self.trace.originating_request(record);
         let at = record.at;
         let resource = record.process;
-        let n = decision.request.n;
-        let amount = self.run_info.addition(decision.client, n);
+        let amount = self.run_info.addition(decision.client, decision.request.n);
         let addition =
             decision.computed_from.zip(amount).map(|(base, amount)| Addition { base, amount });
-        let operation = Operation {
+        let mut operation = Operation {
             is_write: decision.is_write,
             client: decision.client,
             sender: request.map_or(decision.client, |request| request.process),
             resource,
-            value: match decision.is_write {
-                true => self.run_info.value(decision.value).to_owned(),
-                false => String::new(),
-            },
-            effect: match decision.is_write {
-                true => self.run_info.effect_name(resource, decision.value).to_owned(),
-                false => String::new(),
-            },
+            value: String::new(),
+            effect: String::new(),
             addition,
             key: decision.key,
             grant: decision.grant,
@@ -461,11 +475,19 @@ impl Builder<'_> {
             record: record.number,
             sent_record: request.map(|request| request.number),
         };
-        let operations = match decision.is_write {
-            true => &mut self.history.writes,
-            false => &mut self.history.reads,
-        };
-        operations.push(operation);
+
+        if decision.is_write {
+            operation.value = self.run_info.value(decision.value).to_owned();
+            operation.effect = self.run_info.effect_name(resource, decision.value).to_owned();
+            self.history.writes.push(operation);
+        } else {
+            self.history.reads.push(operation);
+        }
+        self.track_fence(resource, at, decision);
+    }
+
+    /// Records the resource's fence, if `decision` is its first or has changed the fence.
+    fn track_fence(&mut self, resource: ProcessId, at: Instant, decision: &Decision) {
         let mut resources = self.history.resources.iter_mut();
         let Some(resource_history) = resources.find(|history| history.process == resource) else {
             return;
@@ -480,6 +502,7 @@ impl Builder<'_> {
     }
 }
 
+/// Returns the operation for a read of the client's own copy of `resource`.
 fn cache_read(record: &Record, resource: ProcessId) -> Operation {
     Operation {
         is_write: false,
@@ -496,8 +519,8 @@ fn cache_read(record: &Record, resource: ProcessId) -> Operation {
         decided_at: record.at,
         outcome: Outcome::Accepted,
         reason: None,
-        highest_before: Default::default(),
-        highest_after: Default::default(),
+        highest_before: FencingToken::default(),
+        highest_after: FencingToken::default(),
         stale: false,
         is_redundant: false,
         late: false,

@@ -50,9 +50,10 @@ impl History {
         }
         let accepted = self.accepted_writes(resource).take_while(|write| write.decided_at <= at);
         let text = |write: &Operation| write.value.clone();
-        match history.keeps_all_values {
-            true => accepted.map(text).collect(),
-            false => accepted.last().map(text).into_iter().collect(),
+        if history.keeps_all_values {
+            accepted.map(text).collect()
+        } else {
+            accepted.last().map(text).into_iter().collect()
         }
     }
 
@@ -78,8 +79,12 @@ impl History {
                 }
                 number
             };
-            let since = write.decided_at;
-            balances.push(Balance { since, write: Some(write.record), actual, expected });
+            balances.push(Balance {
+                since: write.decided_at,
+                write: Some(write.record),
+                actual,
+                expected,
+            });
         }
         balances
     }
@@ -93,6 +98,7 @@ impl History {
     /// that reaches the resource in the whole run, in order of first arrival.
     pub fn tallies_at(&self, resource: ProcessId, at: Instant) -> Vec<Tally<'_>> {
         let mut tallies = Vec::new();
+        // The position of each effect in `tallies`.
         let mut indices = BTreeMap::new();
         for write in self.writes.iter().filter(|write| write.resource == resource) {
             let index = *indices.entry(&write.effect).or_insert_with(|| {

@@ -174,15 +174,27 @@ impl GroupHistory {
     }
 }
 
+/// The first broadcast of a heartbeat round.
+#[derive(Clone, Copy)]
+struct RoundStart {
+    round: u32,
+    at: Instant,
+}
+
+/// The value of a committed write.
+struct CommittedValue {
+    log_index: u32,
+    value: String,
+}
+
 struct Builder<'a> {
     run_info: &'a RunInfo,
     info: &'a GroupInfo,
     trace: &'a Trace,
     end: Instant,
     /// The start time of each heartbeat round, indexed by process.
-    rounds: Vec<Vec<(u32, Instant)>>,
-    /// The log index and value of each committed write.
-    values: Vec<(u32, String)>,
+    rounds: Vec<Vec<RoundStart>>,
+    values: Vec<CommittedValue>,
     /// Each client's attempt in flight. The client ignores responses to earlier attempts.
     pending: Vec<Option<MessageName>>,
     group: GroupHistory,
@@ -197,8 +209,8 @@ impl Builder<'_> {
                 ..
             } => {
                 let rounds = &mut self.rounds[record.process.index()];
-                if rounds.last().is_none_or(|(last, _)| *last != round) {
-                    rounds.push((round, at));
+                if rounds.last().is_none_or(|last| last.round != round) {
+                    rounds.push(RoundStart { round, at });
                 }
             }
             // A vote ends the follower's promises. Only during a leader transfer does a follower
@@ -260,8 +272,7 @@ impl Builder<'_> {
     }
 
     fn on_note(&mut self, record: &Record, note: &RaftNote, refers_to: Option<Instant>) {
-        let replica = record.process;
-        let at = record.at;
+        let Record { process: replica, at, number: record, .. } = *record;
         let until = refers_to.unwrap_or(at);
         match *note {
             RaftNote::RoleChanged { role, term } => {
@@ -271,22 +282,24 @@ impl Builder<'_> {
                     self.end_promises(replica, at);
                 }
                 let range = TimeRange::new(at, self.end);
-                let record = record.number;
                 self.group.roles.push(RoleSpan { replica, role, term, range, record });
             }
             RaftNote::Promised { leader } => {
                 let range = TimeRange::new(at, until);
-                let is_canceled = false;
-                self.group.promises.push(Promise { replica, leader, range, is_canceled });
+                self.group.promises.push(Promise { replica, leader, range, is_canceled: false });
             }
+            // A round without an end time earned no lease.
             RaftNote::RoundAcked { .. } if refers_to.is_none() => {}
             RaftNote::RoundAcked { term, round } => {
                 let mut rounds = self.rounds[replica.index()].iter().rev();
-                let start = rounds.find(|(id, _)| *id == round).map_or(at, |(_, at)| *at);
-                let range = TimeRange::new(start, until);
-                let leader = replica;
-                let record = record.number;
-                self.group.leases.push(LeaseSpan { leader, term, range, acked_at: at, record });
+                let start = rounds.find(|start| start.round == round).map_or(at, |start| start.at);
+                self.group.leases.push(LeaseSpan {
+                    leader: replica,
+                    term,
+                    range: TimeRange::new(start, until),
+                    acked_at: at,
+                    record,
+                });
             }
             RaftNote::LeaseChecked { valid } => self.group.lease_checks.push((replica, at, valid)),
             RaftNote::Applied { index, entry } => {
@@ -296,58 +309,61 @@ impl Builder<'_> {
                 if self.group.writes.iter().any(|write| (write.client, write.n) == (client, n)) {
                     return;
                 }
-                let record = record.number;
+
                 self.group.writes.push(CommittedWrite { index, client, n, at, replica, record });
-                self.values.push((index, self.run_info.value(value).to_owned()));
-                if let Some(operation) = self.operation(client, n, true) {
+                let value = self.run_info.value(value).to_owned();
+                self.values.push(CommittedValue { log_index: index, value });
+                if let Some(operation) = self.operation(client, RequestKind::Write, n) {
                     operation.version = Some(index);
                 }
             }
             RaftNote::ReadServed { client, n, quorum_confirmed } => {
-                if let Some(operation) = self.operation(client, n, false) {
+                if let Some(operation) = self.operation(client, RequestKind::Read, n) {
                     operation.quorum_confirmed = quorum_confirmed;
                 }
             }
             RaftNote::TransferStarted { to, keeps_lease } => {
-                let leader = replica;
-                let record = record.number;
-                self.group.transfers.push(LeaderTransfer { leader, to, at, keeps_lease, record });
+                let transfer = LeaderTransfer { leader: replica, to, at, keeps_lease, record };
+                self.group.transfers.push(transfer);
             }
         }
     }
 
+    /// Returns a client's `n`th write, or its `n`th read for any other `kind`.
     fn operation(
         &mut self,
         client: ProcessId,
+        kind: RequestKind,
         n: u16,
-        is_write: bool,
     ) -> Option<&mut RegisterOperation> {
-        let key = (client, n, is_write);
-        let mut operations = self.group.operations.iter_mut().rev();
-        operations.find(|op| (op.client, op.n, op.is_write) == key)
+        let is_write = kind == RequestKind::Write;
+        let mut operations = self.group.operations.iter_mut();
+        operations.rfind(|op| op.client == client && op.n == n && op.is_write == is_write)
     }
 
     /// Tracks a client's request, and adds an operation on the first attempt.
     fn on_request(&mut self, record: &Record, to: ProcessId, label: Label, payload: Payload) {
-        let name = MessageName::from_label(label);
-        let is_client = self.run_info.role(record.process) == Role::Client;
-        let is_external = self.info.writes_externally;
-        let value = match payload {
-            Payload::Read { .. } => self.info.value.clone(),
-            Payload::Write(write) if !is_external => self.run_info.value(write.value).to_owned(),
-            _ => return,
-        };
-        let is_write = name.kind == RequestKind::Write;
-        let is_first = self.operation(name.client, name.n, is_write).is_none();
-        if !is_client || self.run_info.role(to) != Role::Service {
+        let is_request_to_group = self.run_info.role(record.process) == Role::Client
+            && self.run_info.role(to) == Role::Service;
+        if !is_request_to_group {
             return;
         }
+        let value = match payload {
+            // A read has the initial value until its response names a later write.
+            Payload::Read { .. } => self.info.value.clone(),
+            Payload::Write(write) if !self.info.writes_externally => {
+                self.run_info.value(write.value).to_owned()
+            }
+            _ => return,
+        };
+
+        let name = MessageName::from_label(label);
         self.pending[record.process.index()] = Some(name);
-        if is_first {
+        if self.operation(name.client, name.kind, name.n).is_none() {
             self.group.operations.push(RegisterOperation {
                 client: name.client,
                 n: name.n,
-                is_write,
+                is_write: name.kind == RequestKind::Write,
                 sent_at: record.at,
                 sent_record: record.number,
                 completed_at: None,
@@ -360,30 +376,34 @@ impl Builder<'_> {
         }
     }
 
+    /// Completes an operation, if `message` responds to the attempt that its client is waiting for.
     fn on_response(&mut self, record: &Record, message: RecordId) {
-        let RecordKind::Sent { label, payload, .. } = self.trace.get(message).kind else { return };
-        let responder = self.trace.get(message).process;
-        let (Payload::ReadResponse { version, .. } | Payload::WriteResponse { version, .. }) =
-            payload
-        else {
-            return;
+        let sent = self.trace.get(message);
+        let RecordKind::Sent { label, payload, .. } = sent.kind else { return };
+        let version = match payload {
+            Payload::ReadResponse { version, .. } | Payload::WriteResponse { version, .. } => {
+                version
+            }
+            _ => return,
         };
+
         let name = MessageName::from_label(label);
         let Some(pending) = self.pending.get_mut(record.process.index()) else { return };
         if pending.take_if(|request| request.response() == name).is_none() {
             return;
         }
-        let written = self.values.iter().find(|(index, _)| *index == version).cloned();
-        if let Some(operation) =
-            self.operation(name.client, name.n, name.kind == RequestKind::Write)
+
+        let committed = self.values.iter().find(|committed| committed.log_index == version);
+        let value = committed.map(|committed| committed.value.clone());
+        let Some(operation) = self.operation(name.client, name.kind, name.n) else { return };
+        operation.completed_at = Some(record.at);
+        operation.response_record = Some(record.number);
+        operation.responder = Some(sent.process);
+        operation.version = Some(version);
+        if !operation.is_write
+            && let Some(value) = value
         {
-            operation.completed_at = Some(record.at);
-            operation.response_record = Some(record.number);
-            operation.responder = Some(responder);
-            operation.version = Some(version);
-            if let Some((_, value)) = written.filter(|_| !operation.is_write) {
-                operation.value = value;
-            }
+            operation.value = value;
         }
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! Query the [`History`] of a stored run instead of scanning its records. Lease state comes from
 //! the lock service's notes and is never derived from a TTL. The explorer's runs store no records,
-//! so they have no history and use only the monitors in `property`.
+//! so they have no history and use only the monitors in `check`.
 
 mod activity;
 mod build;
@@ -73,6 +73,15 @@ fn last_at<T>(list: &[T], at: Instant, time_of: impl Fn(&T) -> Instant) -> Optio
     list[..list.partition_point(|item| time_of(item) <= at)].last()
 }
 
+/// Returns the last of `operations` that `resource` handled by `at`. Reads of a local copy do not
+/// count.
+fn last_handled(operations: &[Operation], resource: ProcessId, at: Instant) -> Option<&Operation> {
+    let decided_count = operations.partition_point(|operation| operation.decided_at <= at);
+    operations[..decided_count]
+        .iter()
+        .rfind(|operation| operation.resource == resource && operation.sent_record.is_some())
+}
+
 impl History {
     /// Returns the lock service's state.
     pub fn service_at(&self, at: Instant) -> ServiceState {
@@ -102,7 +111,8 @@ impl History {
     /// Returns the clients waiting at the lock service, in arrival order.
     pub fn waiters_at(&self, at: Instant) -> impl Iterator<Item = &Waiter> {
         let is_waiting = move |waiter: &&Waiter| {
-            waiter.range.contains(at) || !waiter.has_ended && waiter.range.from <= at
+            // Ranges are half-open, but a wait that never ended also covers the run's last instant.
+            waiter.range.contains(at) || (!waiter.has_ended && waiter.range.from <= at)
         };
         self.waiters.iter().filter(is_waiting)
     }
@@ -171,21 +181,28 @@ impl History {
     /// Returns the time at which a belief became wrong, or `None` if it is correct at `at`.
     pub fn wrong_since(&self, belief: &Belief, at: Instant) -> Option<Instant> {
         let grant = self.grant(belief.grant).filter(|grant| !grant.holds_at(at))?;
-        let end = grant.held.iter().rev().map(|held| held.to).find(|end| *end <= at);
-        end.map(|end| end.max(belief.range.from))
+        let ended_at = grant.held.iter().rev().map(|held| held.to).find(|end| *end <= at)?;
+        // The grant may have ended before the client even learned of it.
+        Some(ended_at.max(belief.range.from))
     }
 
     /// Splits a belief into ranges, each with a flag for whether its grant was active.
     pub fn belief_parts(&self, belief: &Belief) -> Vec<(TimeRange, bool)> {
         let TimeRange { mut from, to: end } = belief.range;
+        let periods = self.grant(belief.grant).map_or(&[][..], |grant| &grant.held);
+
+        // `from` advances to the end of each part.
         let mut parts = Vec::new();
-        let held = self.grant(belief.grant).map_or(&[][..], |grant| &grant.held);
-        for held in held.iter().filter(|held| held.from < end) {
-            for (to, is_correct) in [(held.from, false), (held.to.min(end), true)] {
-                if from < to {
-                    parts.push((TimeRange::new(from, to), is_correct));
-                    from = to;
-                }
+        for held in periods.iter().filter(|held| held.from < end) {
+            // The belief is wrong before this period, and correct during it.
+            if from < held.from {
+                parts.push((TimeRange::new(from, held.from), false));
+                from = held.from;
+            }
+            let held_until = held.to.min(end);
+            if from < held_until {
+                parts.push((TimeRange::new(from, held_until), true));
+                from = held_until;
             }
         }
         if from < end {
@@ -204,8 +221,8 @@ impl History {
     /// Returns a client's activity.
     pub fn activity_at(&self, client: ProcessId, at: Instant) -> Activity {
         let client = self.clients.get(client.index());
-        let last = client.and_then(|client| last_at(&client.activities, at, |(since, _)| *since));
-        last.map_or_else(Activity::default, |(_, activity)| *activity)
+        let last = client.and_then(|client| last_at(&client.activities, at, |change| change.since));
+        last.map_or_else(Activity::default, |change| change.activity)
     }
 
     /// Returns a resource's fence, or `None` if it handles no operation in the whole run.
@@ -220,15 +237,9 @@ impl History {
 
     /// Returns the last operation that a resource handled.
     pub fn last_operation_at(&self, resource: ProcessId, at: Instant) -> Option<&Operation> {
-        let last = |list: &'_ [Operation]| {
-            let before = list.partition_point(|operation| operation.decided_at <= at);
-            list[..before]
-                .iter()
-                .rposition(|op| op.resource == resource && op.sent_record.is_some())
-        };
-        let write = last(&self.writes).map(|index| &self.writes[index]);
-        let read = last(&self.reads).map(|index| &self.reads[index]);
-        write.into_iter().chain(read).max_by_key(|operation| operation.record)
+        let write = last_handled(&self.writes, resource, at);
+        let read = last_handled(&self.reads, resource, at);
+        [write, read].into_iter().flatten().max_by_key(|operation| operation.record)
     }
 
     fn resource(&self, process: ProcessId) -> Option<&ResourceHistory> {

@@ -15,42 +15,54 @@ pub struct QueueSlot<'a> {
     pub range: TimeRange,
 }
 
+/// The queue during a period in which it does not change.
+struct QueueState<'a> {
+    range: TimeRange,
+    /// The waiters, head first.
+    waiters: Vec<&'a Waiter>,
+}
+
 impl History {
-    /// Returns the queue's contents, head first, for each period between two changes.
-    fn queue_states(&self) -> Vec<(TimeRange, Vec<&Waiter>)> {
+    /// Returns the queue's contents for each period between two changes.
+    fn queue_states(&self) -> Vec<QueueState<'_>> {
         let queued =
             || self.waiters.iter().filter(|waiter| waiter.in_queue && !waiter.range.is_empty());
         let mut changes: Vec<Instant> =
             queued().flat_map(|waiter| [waiter.range.from, waiter.range.to]).collect();
         changes.sort_compact_by_key(|at| *at);
         changes.dedup();
-        let periods = changes.windows(2).map(|pair| TimeRange::new(pair[0], pair[1]));
-        let queue_during = |range: TimeRange| {
-            queued().filter(|waiter| waiter.range.contains(range.from)).collect()
-        };
-        periods.map(|range| (range, queue_during(range))).collect()
+
+        let mut states = Vec::new();
+        for &[from, to] in changes.array_windows() {
+            let waiters = queued().filter(|waiter| waiter.range.contains(from)).collect();
+            states.push(QueueState { range: TimeRange::new(from, to), waiters });
+        }
+        states
     }
 
     /// Returns the maximum length of the queue.
     pub fn max_queue_len(&self) -> usize {
-        self.queue_states().iter().map(|(_, queue)| queue.len()).max().unwrap_or(0)
+        self.queue_states().iter().map(|state| state.waiters.len()).max().unwrap_or(0)
     }
 
     /// Returns the first `max_slots` positions over time. The last one holds all remaining waiters.
     pub fn queue_slots(&self, max_slots: usize) -> Vec<QueueSlot<'_>> {
         let mut slots: Vec<QueueSlot<'_>> = Vec::new();
-        for (range, queue) in self.queue_states() {
+        for QueueState { range, waiters: queue } in self.queue_states() {
             for position in 0..queue.len().min(max_slots) {
-                let end = if position + 1 == max_slots { queue.len() } else { position + 1 };
+                let is_last_slot = position + 1 == max_slots;
+                let end = if is_last_slot { queue.len() } else { position + 1 };
                 let waiters = queue[position..end].to_vec();
-                let mut previous = slots.iter_mut().rev();
-                match previous.find(|slot| slot.position == position) {
-                    Some(previous)
-                        if previous.waiters == waiters && previous.range.to == range.from =>
-                    {
-                        previous.range.to = range.to;
-                    }
-                    _ => slots.push(QueueSlot { position, waiters, range }),
+
+                // Extend the position's previous slot if its occupants have stayed the same.
+                let previous = slots.iter_mut().rfind(|slot| slot.position == position);
+                if let Some(previous) = previous
+                    && previous.waiters == waiters
+                    && previous.range.to == range.from
+                {
+                    previous.range.to = range.to;
+                } else {
+                    slots.push(QueueSlot { position, waiters, range });
                 }
             }
         }

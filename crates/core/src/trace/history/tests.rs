@@ -1,12 +1,13 @@
 //! Tests history queries against handwritten traces.
 
-use crate::check::trace_builder::{A, B, SERVICE, STORAGE, TraceBuilder, rejected, write};
+use crate::check::trace_builder::{A, B, SERVICE, STORAGE, TraceBuilder, grant, rejected, write};
 use crate::sim::id::FencingToken;
 use crate::sim::protocol::{GrantEnd, Note, Outcome, Reason};
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::history::{ClientStatus, History};
 use crate::trace::{FaultInfo, RecordKind};
 
+/// Converts tenths of a second, the unit of [`TraceBuilder`]'s times, to an instant.
 fn tenths(tenths: u64) -> Instant {
     Instant::from_micros(tenths * 100_000)
 }
@@ -15,6 +16,7 @@ fn history(builder: &TraceBuilder) -> History {
     History::new(&builder.run_info, &builder.config, &builder.trace)
 }
 
+/// A's lease expires at 10.5 s during a pause. B takes over, and A's late write is rejected.
 fn paused_holder() -> History {
     history(&TraceBuilder::paused_holder(rejected(write(A, 1), Reason::StaleToken)))
 }
@@ -25,9 +27,12 @@ fn only_one_belief_is_correct_at_the_late_write() {
     let at = tenths(153);
     let holder = history.holder_at(at).expect("B holds");
     assert_eq!((holder.client, holder.token), (B, Some(FencingToken(34))));
-    let [a, b] = [A, B].map(|client| *history.belief_at(client, at).expect("both believe"));
-    assert_eq!(history.wrong_since(&a, at), Some(tenths(105)));
-    assert_eq!(history.wrong_since(&b, at), None);
+
+    let belief_of_a = history.belief_at(A, at).expect("A still believes");
+    let belief_of_b = history.belief_at(B, at).expect("B believes");
+    assert_eq!(history.wrong_since(belief_of_a, at), Some(tenths(105)));
+    assert_eq!(history.wrong_since(belief_of_b, at), None);
+
     let fence = history.fence_at(STORAGE, at).expect("it has seen tokens");
     assert_eq!((fence.highest, fence.since), (FencingToken(34), tenths(120)));
     assert_eq!(history.data_at(STORAGE, at), ["by B"]);
@@ -62,6 +67,7 @@ fn a_lease_holds_until_the_lock_service_says_that_it_ended() {
     let mut builder = TraceBuilder::new(300);
     builder.grant_to(5, A);
     builder.end_grant(120, 1, GrantEnd::Expiry);
+
     let history = history(&builder);
     assert_eq!(history.service_at(tenths(110)).expires_at, Some(tenths(105)));
     assert!(history.holder_at(tenths(110)).is_some());
@@ -74,11 +80,14 @@ fn overwrite_revives_an_old_grant() {
     builder.grant_to(5, A);
     builder.start_belief(6, A, 1);
     builder.end_grant(105, 1, GrantEnd::Expiry);
-    let grant = crate::check::trace_builder::grant(1);
-    builder.note(150, SERVICE, Note::GrantRevived { grant });
+    builder.note(150, SERVICE, Note::GrantRevived { grant: grant(1) });
+
     let history = history(&builder);
     let holds = |at| history.holder_at(tenths(at)).is_some();
-    assert_eq!([104, 105, 149, 150, 300].map(holds), [true, false, false, true, true]);
+    assert!(holds(104), "before the expiry");
+    assert!(!holds(105) && !holds(149), "between the expiry and the revival");
+    assert!(holds(150) && holds(300), "from the revival to the end of the run");
+
     let parts = history.belief_parts(&history.clients[0].beliefs[0]);
     let flags: Vec<_> = parts.iter().map(|(_, is_correct)| *is_correct).collect();
     assert_eq!(flags, [true, false, true]);
@@ -106,10 +115,13 @@ fn losing_the_lock_record_clears_the_newest_token() {
     builder.end_grant(100, 2, GrantEnd::Release);
     builder.event(150, SERVICE, RecordKind::FaultStarted { fault: 0 });
     builder.grant_with_token(200, A, Some(FencingToken(33)));
+
     let history = history(&builder);
     let newest = |at| history.service_at(tenths(at)).newest_token.map(|token| token.0);
-    assert_eq!(
-        [1, 5, 60, 149, 150, 200].map(newest),
-        [None, Some(33), Some(34), Some(34), None, Some(33)]
-    );
+    assert_eq!(newest(1), None);
+    assert_eq!(newest(5), Some(33));
+    assert_eq!(newest(60), Some(34));
+    assert_eq!(newest(149), Some(34));
+    assert_eq!(newest(150), None, "the fault forgets the token");
+    assert_eq!(newest(200), Some(33));
 }

@@ -163,7 +163,8 @@ pub struct Operation {
     pub resource: ProcessId,
     /// The value written; empty for a read.
     pub value: String,
-    /// The name of the write's effect; see [`RunInfo::effect_name`](crate::trace::RunInfo::effect_name).
+    /// The name of the write's effect; see
+    /// [`RunInfo::effect_name`](crate::trace::RunInfo::effect_name).
     pub effect: String,
     /// The computation behind the value, if this is a write with `add`.
     pub addition: Option<Addition>,
@@ -227,7 +228,14 @@ pub struct ClientHistory {
     /// The time at which its program finished or exited, unless it restarted afterward.
     pub program_end: Option<Instant>,
     /// Its activity after each change.
-    pub(super) activities: Vec<(Instant, Activity)>,
+    pub(super) activities: Vec<ActivityChange>,
+}
+
+/// The start of a client's next activity.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct ActivityChange {
+    pub(super) since: Instant,
+    pub(super) activity: Activity,
 }
 
 /// The start of a step in a client's program.
@@ -390,8 +398,12 @@ pub struct ClockJump {
 impl Operation {
     /// Returns the ordinal of the sender's grant or, for a forwarded write, the leader's term.
     pub(crate) fn epoch(&self) -> Option<u64> {
-        let term = self.token.filter(|_| self.sender != self.client).map(|token| token.0);
-        self.grant.map(|grant| grant.0.get().into()).or(term)
+        match self.grant {
+            Some(grant) => Some(grant.0.get().into()),
+            // A leader forwards a write with its term as the token.
+            None if self.sender != self.client => self.token.map(|term| term.0),
+            None => None,
+        }
     }
 }
 
@@ -405,9 +417,11 @@ impl Grant {
     /// returns its first period.
     pub(crate) fn period_before(&self, record: RecordId) -> Cow<'_, Self> {
         let ends = self.lapses.iter().map(|lapse| lapse.end_record).chain(self.end_record);
-        self.before_revival(ends.filter(|end| *end < record).count().saturating_sub(1))
+        let earlier_end_count = ends.filter(|end| *end < record).count();
+        self.before_revival(earlier_end_count.saturating_sub(1))
     }
 
+    /// Returns the grant as it was before the revival at `index`, or as it is if there is none.
     fn before_revival(&self, index: usize) -> Cow<'_, Self> {
         let Some(lapse) = self.lapses.get(index) else { return Cow::Borrowed(self) };
         let mut grant = self.clone();
@@ -422,8 +436,9 @@ impl Grant {
 
     /// Returns the request with which another client released the grant.
     pub(crate) fn foreign_release<'a>(&self, trace: &'a Trace) -> Option<&'a Record> {
-        let end = self.end_record.filter(|_| matches!(self.ended, Some((_, GrantEnd::Release))))?;
-        trace.originating_request(trace.get(end)).filter(|release| release.process != self.client)
+        let Some((_, GrantEnd::Release)) = self.ended else { return None };
+        let release = trace.originating_request(trace.get(self.end_record?))?;
+        (release.process != self.client).then_some(release)
     }
 
     /// Returns the period in which the grant remained active after its expiry, if any.
