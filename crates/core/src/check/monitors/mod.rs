@@ -25,7 +25,7 @@ mod updates;
 use crate::check::{FindingId, Metrics, Severity, Verdict};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{GrantId, RecordId};
-use crate::sim::kernel::Observer;
+use crate::sim::kernel::{Label, Observer};
 use crate::sim::protocol::{Decision, MessageName, Note, Payload, RequestKind};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, TimeRange};
@@ -230,12 +230,16 @@ impl Observer<Payload, Note> for Monitors {
     }
 
     #[inline]
+    fn wants_delivery(&self, label: Label) -> bool {
+        MessageName::has_kind(label, RequestKind::Write)
+            || MessageName::has_kind(label, RequestKind::Read)
+    }
+
+    #[inline]
     fn observe(&mut self, record: &Record) {
+        // A stored trace, or an observer that wraps this one, has not filtered its records.
         let is_wanted = match &record.kind {
-            RecordKind::Delivered { label, .. } => {
-                MessageName::has_kind(*label, RequestKind::Write)
-                    || MessageName::has_kind(*label, RequestKind::Read)
-            }
+            RecordKind::Delivered { label, .. } => self.wants_delivery(*label),
             RecordKind::Sent { payload, .. } => self.wants_message(payload),
             _ => true,
         };

@@ -180,6 +180,8 @@ impl Resources {
         }
     }
 
+    /// Classifies a read or write. Inlining this would slow down the check of every other record.
+    #[inline(never)]
     fn on_decision(
         &mut self,
         record: &Record,

@@ -26,6 +26,7 @@ impl Client {
     /// Polls if the next step waits, and otherwise starts the work limit's timer. Returns `false`
     /// if the step must not start, because the poll revealed a loss that stops or restarts the
     /// program.
+    #[inline]
     pub(super) fn poll(&mut self, cx: &mut Context<'_>) -> bool {
         if self.program.op(cx).is_some_and(|op| !op.polls()) {
             self.start_work_timer(cx);

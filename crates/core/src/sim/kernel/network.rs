@@ -142,6 +142,21 @@ impl Network {
         }
     }
 
+    /// Returns the latency of a link, or `None` if some fault may affect a message that is sent now.
+    #[inline]
+    pub(crate) fn fault_free_latency(
+        &self,
+        setup: &Setup,
+        from: ProcessId,
+        to: ProcessId,
+    ) -> Option<Duration> {
+        let is_fault_free = self.partitions.is_empty()
+            && self.slowdowns.is_empty()
+            && self.stalls.is_empty()
+            && setup.message_faults.is_empty();
+        is_fault_free.then(|| setup.one_way[self.link_index(from, to)])
+    }
+
     /// Returns the current latency of a link.
     #[inline]
     pub(crate) fn latency(&self, setup: &Setup, from: ProcessId, to: ProcessId) -> Duration {

@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
+use std::collections::binary_heap::PeekMut;
 
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId};
@@ -161,6 +162,7 @@ impl Queue {
         self.earliest[index] = entry;
     }
 
+    #[cold]
     fn insert_with_overflow(&mut self, entry: Entry) {
         if self.heap.peek().is_some_and(|first| first.0.key < entry.key) {
             self.heap.push(Reverse(entry));
@@ -229,13 +231,12 @@ impl Queue {
     /// Takes the next event that is due at or before `until`.
     #[inline(always)]
     pub(crate) fn pop(&mut self, until: Instant) -> Option<(Key, Event)> {
-        let first = self.earliest.last().or_else(|| self.heap.peek().map(|first| &first.0))?;
-        if first.key.at() > until || first.key.at() == NEVER {
-            return None;
-        }
-        let entry = match self.earliest.pop() {
-            Some(entry) => entry,
-            None => self.heap.pop()?.0,
+        let is_due = |entry: &Entry| entry.key.at() <= until && entry.key.at() != NEVER;
+        let entry = if self.earliest.is_empty() {
+            let first = self.heap.peek_mut().filter(|first| is_due(&first.0))?;
+            PeekMut::pop(first).0
+        } else {
+            self.earliest.pop_if(|entry| is_due(entry))?
         };
         Some((entry.key, entry.event))
     }

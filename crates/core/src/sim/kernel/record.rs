@@ -125,6 +125,12 @@ pub trait Observer<P, N> {
         true
     }
 
+    /// Returns whether the observer needs the [`Delivered`](KernelRecordKind::Delivered) record of
+    /// the message with this label.
+    fn wants_delivery(&self, _label: Label) -> bool {
+        true
+    }
+
     /// Called when a timer is set or canceled. The alarm uses the slot after the last timer.
     ///
     /// The due time is `None` if the timer was canceled or depends on a paused thread.

@@ -6,20 +6,71 @@ use crate::sim::kernel::queue::{Class, Event, Key};
 use crate::sim::kernel::{
     Kernel, KernelRecordKind, Label, LossCause, Observer, Setup, Thread, Wake,
 };
-use crate::sim::time::Duration;
+use crate::sim::time::{Duration, Instant};
+
+/// A message that a process is about to send.
+#[derive(Clone, Copy)]
+pub(super) struct Outgoing<'a, P> {
+    pub(super) from: ProcessId,
+    pub(super) to: ProcessId,
+    pub(super) thread: Thread,
+    pub(super) label: Label,
+    pub(super) payload: &'a P,
+}
+
+impl<P: Copy> Outgoing<'_, P> {
+    fn into_message(self, sent: RecordId) -> Message<P> {
+        let Self { from, to, thread, label, payload } = self;
+        Message {
+            sent,
+            from,
+            to,
+            thread,
+            label,
+            payload: *payload,
+            delivery_record: None,
+            is_refused: false,
+        }
+    }
+}
 
 impl<P: Copy> Kernel<P> {
-    #[expect(clippy::too_many_arguments, reason = "these are the parts of one effect")]
+    /// Sends a message. Most messages meet no fault, so that case is inlined.
+    #[inline(always)]
     pub(super) fn send<N: Copy, O: Observer<P, N>>(
         &mut self,
         setup: &Setup,
-        from: ProcessId,
-        to: ProcessId,
-        thread: Thread,
-        label: Label,
-        payload: P,
+        outgoing: Outgoing<'_, P>,
         observer: &mut O,
     ) {
+        let Some(latency) = self.network.fault_free_latency(setup, outgoing.from, outgoing.to)
+        else {
+            return self.send_with_faults(setup, outgoing, observer);
+        };
+        let sent = self.record_sent(outgoing, Some(self.now + latency), observer);
+        self.schedule_delivery(latency, outgoing.into_message(sent));
+    }
+
+    #[inline(always)]
+    fn record_sent<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        outgoing: Outgoing<'_, P>,
+        arrives_at: Option<Instant>,
+        observer: &mut O,
+    ) -> RecordId {
+        let Outgoing { from, to, label, payload, .. } = outgoing;
+        let kind = || KernelRecordKind::Sent { to, label, payload: *payload, arrives_at };
+        self.record_if(observer.wants_message(payload), from, self.cause, kind, observer)
+    }
+
+    #[inline(never)]
+    fn send_with_faults<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        setup: &Setup,
+        outgoing: Outgoing<'_, P>,
+        observer: &mut O,
+    ) {
+        let Outgoing { from, to, label, .. } = outgoing;
         let mut delivery = self.network.delivery(setup, from, to, label);
         let loss = if delivery.is_dropped {
             Some(LossCause::Dropped)
@@ -35,25 +86,14 @@ impl<P: Copy> Kernel<P> {
         };
 
         let arrives_at = loss.is_none().then_some(self.now + delivery.delay);
-        let is_wanted = observer.wants_message(&payload);
-        let kind = || KernelRecordKind::Sent { to, label, payload, arrives_at };
-        let sent = self.record_if(is_wanted, from, self.cause, kind, observer);
+        let sent = self.record_sent(outgoing, arrives_at, observer);
         if let Some(reason) = loss {
             let kind = KernelRecordKind::Lost { message: sent, from, label, reason };
             self.record_with_cause(to, Some(sent), kind, observer);
             return;
         }
 
-        let message = Message {
-            sent,
-            from,
-            to,
-            thread,
-            label,
-            payload,
-            delivery_record: None,
-            is_refused: false,
-        };
+        let message = outgoing.into_message(sent);
         self.schedule_delivery(delivery.delay, message);
         if delivery.is_duplicated {
             for extra_delay in duplicate_delays(setup, label) {
@@ -62,7 +102,8 @@ impl<P: Copy> Kernel<P> {
         }
     }
 
-    pub(super) fn schedule_delivery(&mut self, delay: Duration, message: Message<P>) {
+    #[inline(always)]
+    fn schedule_delivery(&mut self, delay: Duration, message: Message<P>) {
         let index = if let Some(index) = self.free_slots.pop() {
             self.messages[index as usize] = message;
             index
@@ -110,8 +151,8 @@ impl<P: Copy> Kernel<P> {
             }
             return None;
         }
-        let kind = KernelRecordKind::Delivered { message: sent, from, label };
-        let number = self.record_with_cause(to, Some(sent), kind, observer);
+        let kind = || KernelRecordKind::Delivered { message: sent, from, label };
+        let number = self.record_if(observer.wants_delivery(label), to, Some(sent), kind, observer);
         self.messages[index as usize].delivery_record = Some(number);
         self.dispatch(key, index)
     }

@@ -11,6 +11,7 @@ use crate::sim::kernel::{
 use crate::sim::time::Instant;
 
 use faults::affected_process;
+use messages::Outgoing;
 
 mod faults;
 mod messages;
@@ -290,8 +291,9 @@ impl<P: Copy> Kernel<P> {
                     let kind = KernelRecordKind::Note { note, refers_to: Some(at) };
                     self.cause = Some(self.record(process, kind, observer));
                 }
-                Effect::Send { to, thread, label, payload } => {
-                    self.send(setup, process, to, thread, label, payload, observer);
+                Effect::Send { to, thread, label, ref payload } => {
+                    let outgoing = Outgoing { from: process, to, thread, label, payload };
+                    self.send(setup, outgoing, observer);
                 }
                 Effect::SetTimer { slot, thread, when } => {
                     self.set_timer(process, slot, thread, when);
