@@ -2,6 +2,7 @@
 
 use crate::analysis::explore::counterexample::Counterexample;
 use crate::analysis::explore::describe::Describer;
+use crate::analysis::explore::progress::Blocked;
 use crate::analysis::explore::search::{Baseline, Search};
 use crate::analysis::explore::{Coverage, SearchTask as _, TestedAssumption};
 use crate::analysis::guarantee::{Assumption, Breach, Gap};
@@ -53,13 +54,13 @@ impl Search {
     }
 
     /// Returns an assumption of the design that the search is allowed to break.
-    fn disallowed_assumption(&self) -> Option<&Assumption> {
+    fn breakable_assumption(&self) -> Option<&Assumption> {
         self.guarantee.assumptions.iter().find(|assumption| self.bounds.allows(assumption.breach))
     }
 
     /// Returns whether the analysis rules out harm within the bounds.
     pub(super) fn is_proven(&self) -> bool {
-        self.guarantee.is_covered() && self.disallowed_assumption().is_none()
+        self.guarantee.is_covered() && self.breakable_assumption().is_none()
     }
 
     /// Returns the answer so far.
@@ -82,84 +83,118 @@ impl Search {
     pub(super) fn conclusion(&self) -> Conclusion {
         let answer = self.answer();
         let example = self.counterexample();
-        let assumptions = self.guarantee.assumptions.iter().filter(|_| answer == Answer::Protected);
+        let assumes =
+            if answer == Answer::Protected { self.untested_assumptions() } else { Vec::new() };
         Conclusion {
             answer,
             sentence: self.sentence(answer, example.as_ref()),
-            assumes: assumptions
-                .map(|assumption| self.describe_assumption(assumption, None))
-                .collect(),
+            assumes,
             coverage: self.coverage(),
             counterexample: example.map(|example| example.scenario(self.harness_of(&example))),
         }
     }
 
-    pub(super) fn sentence(&self, answer: Answer, example: Option<&Counterexample>) -> String {
-        let harness = example.map_or(self.original(), |example| self.harness_of(example));
-        let describer = Describer::new(&self.original().scenario, harness);
-        let reason = &self.guarantee.reason;
-        let broken = &self.guarantee.broken;
-        let gap = self.guarantee.gaps().next().map(|(_, gap)| gap);
-        match (answer, example, self.blocked) {
-            (Answer::Unsafe, Some(example), _) => {
-                let cause = describer.harm_source(&self.harm_source(example));
-                let clauses: Vec<_> =
-                    broken.iter().map(|broken| broken.sentence.as_str()).collect();
-                if clauses.is_empty() {
-                    return cause;
-                }
-                format!("{cause} This run breaks the assumption that {}.", describe::list(&clauses))
-            }
-            (Answer::Lucky, Some(example), _) => {
-                let schedule = describer.counterexample(example);
-                // A schedule alone does not say why a guard that is present fails.
-                match gap {
-                    None | Some(Gap::Unchecked | Gap::UnconfirmedRead) => schedule,
-                    Some(_) => format!("{schedule} {reason}"),
-                }
-            }
-            (Answer::Blocked, _, Some(blocked))
-                if blocked.starved.lock.is_empty()
-                    && matches!(gap, Some(Gap::NoLock | Gap::NoToken | Gap::LocksOut)) =>
-            {
-                format!("{} {reason}", describer.blocked(&blocked))
-            }
-            (Answer::Blocked, _, Some(blocked)) => describer.blocked(&blocked),
-            (Answer::Protected, ..) if self.reorders_own_writes() => {
-                format!("{reason} However, one client's own writes land out of order in this run.")
-            }
-            (Answer::Protected, ..) => {
-                let run = self.baseline_run(Baseline::FaultFree);
-                let rejected = run.starved.write.difference(run.starved.lock);
-                match rejected.iter().next().filter(|_| !run.is_truncated) {
-                    Some(client) => format!(
-                        "{reason} With this timing, {} gets no write accepted even without faults.",
-                        harness.plan.run_info.name(client)
-                    ),
-                    None => reason.clone(),
-                }
-            }
-            _ => {
-                let gap = match self.disallowed_assumption().filter(|_| self.guarantee.is_covered())
-                {
-                    Some(assumption) => {
-                        format!("The design is protected only if {}.", assumption.sentence)
-                    }
-                    None => reason.clone(),
-                };
-                format!("{gap} We found no harmful schedule, but there may be one.")
-            }
+    /// Returns the reason for an answer.
+    fn sentence(&self, answer: Answer, example: Option<&Counterexample>) -> String {
+        match (answer, example, &self.blocked) {
+            (Answer::Unsafe, Some(example), _) => self.explain_unsafe(example),
+            (Answer::Lucky, Some(example), _) => self.explain_lucky(example),
+            (Answer::Blocked, _, Some(blocked)) => self.explain_blocked(blocked),
+            (Answer::Protected, ..) => self.explain_protected(),
+            _ => self.explain_not_known(),
         }
+    }
+
+    fn explain_unsafe(&self, example: &Counterexample) -> String {
+        let cause = self.describer_for(example).harm_source(&self.harm_source(example));
+        let broken = self.broken_assumption_clauses();
+        if broken.is_empty() {
+            return cause;
+        }
+        format!("{cause} This run breaks the assumption that {}.", describe::list(&broken))
+    }
+
+    fn explain_lucky(&self, example: &Counterexample) -> String {
+        let schedule = self.describer_for(example).counterexample(example);
+        // A schedule alone does not say why a guard that is present fails.
+        match self.first_gap() {
+            None | Some(Gap::Unchecked | Gap::UnconfirmedRead) => schedule,
+            Some(_) => format!("{schedule} {}", self.guarantee.reason),
+        }
+    }
+
+    fn explain_blocked(&self, blocked: &Blocked) -> String {
+        let sentence = format!("No harm found, but {}.", self.describer().blockage(blocked));
+        if blocked.starved.lock.is_empty() && self.gap_explains_dropped_writes() {
+            format!("{sentence} {}", self.guarantee.reason)
+        } else {
+            sentence
+        }
+    }
+
+    fn explain_protected(&self) -> String {
+        let reason = &self.guarantee.reason;
+        if self.reorders_own_writes() {
+            return format!(
+                "{reason} However, one client's own writes land out of order in this run."
+            );
+        }
+
+        let run = self.baseline_run(Baseline::FaultFree);
+        match run.starved.failed_writers().iter().next() {
+            Some(client) if !run.is_truncated => format!(
+                "{reason} With this timing, {} gets no write accepted even without faults.",
+                self.original().plan.run_info.name(client)
+            ),
+            _ => reason.clone(),
+        }
+    }
+
+    pub(super) fn explain_not_known(&self) -> String {
+        let doubt = match self.breakable_assumption() {
+            Some(assumption) if self.guarantee.is_covered() => {
+                format!("The design is protected only if {}.", assumption.sentence)
+            }
+            _ => self.guarantee.reason.clone(),
+        };
+        format!("{doubt} We found no harmful schedule, but there may be one.")
+    }
+
+    /// Returns the gap that the analysis gives as its reason.
+    pub(super) fn first_gap(&self) -> Option<Gap> {
+        self.guarantee.gaps().next().map(|(_, gap)| gap)
+    }
+
+    /// Returns whether the first gap is one that makes a resource reject a client's writes.
+    pub(super) fn gap_explains_dropped_writes(&self) -> bool {
+        matches!(self.first_gap(), Some(Gap::NoLock | Gap::NoToken | Gap::LocksOut))
+    }
+
+    /// Returns a clause for each assumption that the scenario itself contradicts.
+    pub(super) fn broken_assumption_clauses(&self) -> Vec<&str> {
+        self.guarantee.broken.iter().map(|assumption| assumption.sentence.as_str()).collect()
+    }
+
+    /// Returns a describer for the scenario as written.
+    pub(super) fn describer(&self) -> Describer<'_> {
+        Describer::new(&self.original().scenario, self.original())
+    }
+
+    /// Returns a describer for the version of the scenario that `example` starts from.
+    pub(super) fn describer_for<'a>(&'a self, example: &'a Counterexample) -> Describer<'a> {
+        Describer::new(&self.original().scenario, self.harness_of(example))
     }
 
     /// Returns whether the scenario's own run breaks the assumption that writes arrive in order.
     fn reorders_own_writes(&self) -> bool {
-        let original = self.original();
-        let mut assumptions = self.guarantee.assumptions.iter();
-        assumptions.any(|assumed| matches!(assumed.breach, Breach::OwnWritesReordered(_)))
-            && original.report(&original.scenario).iter().any(|report| {
-                report.findings.iter().any(|finding| finding.id == FindingId::OwnWritesReordered)
-            })
+        let assumes_order =
+            |assumed: &Assumption| matches!(assumed.breach, Breach::OwnWritesReordered(_));
+        if !self.guarantee.assumptions.iter().any(assumes_order) {
+            return false;
+        }
+        self.original().report().is_some_and(|report| {
+            report.findings.iter().any(|finding| finding.id == FindingId::OwnWritesReordered)
+        })
     }
 
     /// Returns the harm that the unmodified scenario does before it ends.
@@ -181,21 +216,19 @@ impl Search {
 
     /// Finds the cause of the harm by running the scenario without some or all of its faults.
     fn harm_source(&self, example: &Counterexample) -> HarmSource {
-        let fault_free = self.harness(Baseline::FaultFree);
-        let summary = || {
-            fault_free
-                .report(&fault_free.scenario)
-                .map(|report| report.headline.to_string())
-                .unwrap_or_default()
-        };
         if !self.has_faults() || example.baseline == Baseline::FaultFree {
-            return HarmSource::Design(summary());
+            return HarmSource::Design(self.fault_free_headline());
         }
         if self.baseline_run(Baseline::FaultFree).harm.is_some() {
-            return HarmSource::OtherHarm(summary());
+            return HarmSource::OtherHarm(self.fault_free_headline());
         }
-        HarmSource::Faults(
-            self.original().scenario.explain().ok().and_then(|run| run.report.cause_clause),
-        )
+        // This cannot fail, because the harness has already compiled the scenario.
+        let run = self.original().scenario.explain().ok();
+        HarmSource::Faults(run.and_then(|run| run.report.cause_clause))
+    }
+
+    pub(super) fn fault_free_headline(&self) -> String {
+        let report = self.harness(Baseline::FaultFree).report();
+        report.map(|report| report.headline.to_string()).unwrap_or_default()
     }
 }

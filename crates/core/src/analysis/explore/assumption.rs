@@ -2,7 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::analysis::explore::describe::Describer;
 use crate::analysis::explore::race::Races;
 use crate::analysis::explore::search::Search;
 use crate::analysis::explore::{Budget, Clocks, FaultBounds};
@@ -48,8 +47,15 @@ impl Search {
             Breach::ClockStops => bounds.clocks.may_stop = true,
             _ => {}
         }
+
         let records = if assumption.breach.is_simulated() { budget.race_records() } else { 0 };
         Races::new(self.original(), &self.guarantee, bounds, vec![assumption.breach], records)
+    }
+
+    /// Describes the design's assumptions, without counterexamples.
+    pub(super) fn untested_assumptions(&self) -> Vec<TestedAssumption> {
+        let assumptions = self.guarantee.assumptions.iter();
+        assumptions.map(|assumption| self.describe_assumption(assumption, None)).collect()
     }
 
     /// Describes an assumption, including any counterexample that its `races` have found so far.
@@ -59,15 +65,12 @@ impl Search {
         races: Option<&Races>,
     ) -> TestedAssumption {
         let example = races.and_then(|races| races.counterexample.as_ref());
-        let original = &self.original().scenario;
         TestedAssumption {
             id: assumption.id.to_owned(),
             sentence: assumption.sentence.clone(),
             is_simulated: assumption.breach.is_simulated(),
             counterexample: example.map(|example| example.scenario(self.harness_of(example))),
-            consequence: example.map(|example| {
-                Describer::new(original, self.harness_of(example)).counterexample(example)
-            }),
+            consequence: example.map(|example| self.describer_for(example).counterexample(example)),
         }
     }
 }

@@ -2,15 +2,14 @@
 
 use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::moves::Move;
-use crate::analysis::explore::runner::{RunSummary, Runner};
+use crate::analysis::explore::runner::Runner;
 use crate::analysis::explore::search::Baseline;
 use crate::check::RawFinding;
 use crate::scenario::Scenario;
 use crate::sim::time::{Duration, Instant};
 
-/// Durations are rounded to whole milliseconds if that preserves the harm.
-const MILLISECOND: u64 = 1000;
-const SECOND: u64 = 1_000_000;
+const MILLISECOND_MICROS: u64 = 1000;
+const SECOND_MICROS: u64 = 1_000_000;
 
 /// A schedule that does harm.
 #[derive(Clone, Debug)]
@@ -20,6 +19,27 @@ pub(super) struct Counterexample {
     pub(super) staged: Option<Box<Harness>>,
     pub(super) moves: Vec<Move>,
     pub(super) harm: RawFinding,
+}
+
+/// How far a schedule is from the original scenario. The fields are compared in order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Distance<'a> {
+    /// Lock service faults rank last, because they would suggest that a more reliable service is
+    /// the remedy.
+    has_service_fault: bool,
+    /// The number of moves. Removing the scenario's own faults counts as one more change, and so
+    /// does staging a race.
+    change_count: usize,
+    rarity: u8,
+    /// The number of moves that add a fault, rather than resize one of the scenario's pauses.
+    ///
+    /// Extending an existing pause therefore ranks as nearer than adding even a tiny new pause.
+    /// That is deliberate: a one-microsecond pause can reorder two simultaneous events, but such a
+    /// counterexample teaches the user nothing.
+    new_fault_count: usize,
+    magnitude: Duration,
+    /// Breaks ties.
+    moves: &'a [Move],
 }
 
 impl Counterexample {
@@ -39,23 +59,19 @@ impl Counterexample {
         }
     }
 
-    /// Returns a sort key for the distance from the original scenario: the number of changes, their
-    /// rarity, the number of new faults, then their size. Removing the scenario's own faults counts
-    /// as one change, and so does staging a race. Lock service faults rank last, because they
-    /// would suggest that a more reliable service is the remedy.
-    ///
-    /// Extending an existing pause therefore ranks as nearer than adding even a tiny new pause.
-    /// That is deliberate: a one-microsecond pause can reorder two simultaneous events, but such a
-    /// counterexample teaches the user nothing.
-    pub(super) fn distance(&self) -> (bool, usize, u8, usize, Duration, &[Move]) {
-        let change_count =
-            self.moves.len() + self.baseline as usize + usize::from(self.staged.is_some());
-        let rarity = self.moves.iter().map(Move::rarity).sum();
-        let magnitude = self.moves.iter().fold(Duration::ZERO, |sum, mv| sum + mv.magnitude());
-        let is_new = |mv: &&Move| !matches!(mv, Move::Resize { .. });
-        let new_count = self.moves.iter().filter(is_new).count();
-        let has_service_fault = self.moves.iter().any(|mv| matches!(mv, Move::Service { .. }));
-        (has_service_fault, change_count, rarity, new_count, magnitude, &self.moves)
+    /// Returns the key by which counterexamples are ranked. The smallest is the best.
+    pub(super) fn distance(&self) -> Distance<'_> {
+        let moves = self.moves.as_slice();
+        let removes_faults = self.baseline == Baseline::FaultFree;
+        let is_staged = self.staged.is_some();
+        Distance {
+            has_service_fault: moves.iter().any(|mv| matches!(mv, Move::Service { .. })),
+            change_count: moves.len() + usize::from(removes_faults) + usize::from(is_staged),
+            rarity: moves.iter().map(Move::rarity).sum(),
+            new_fault_count: moves.iter().filter(|mv| !matches!(mv, Move::Resize { .. })).count(),
+            magnitude: moves.iter().fold(Duration::ZERO, |sum, mv| sum + mv.magnitude()),
+            moves,
+        }
     }
 
     /// Returns whether a move shortens one of the scenario's pauses. Sweeps find the shortest
@@ -67,36 +83,44 @@ impl Counterexample {
             .any(|mv| matches!(mv, Move::Resize { original, duration, .. } if duration < original))
     }
 
-    /// Minimizes each move by bisection, then rounds its duration.
+    /// Makes each move as small as possible.
     pub(super) fn shrink(&mut self, runner: &mut Runner, harness: &mut Harness) {
         for index in 0..self.moves.len() {
-            let Some(duration) = self.moves[index].duration().map(Duration::micros) else {
-                continue;
-            };
-            // Shrink an existing pause toward its original duration, and anything else toward 1 ms.
-            let target = match self.moves[index] {
-                Move::Resize { original, .. } => original.micros(),
-                _ => MILLISECOND.min(duration),
-            };
-            let mut harmless = target;
-            let mut harmful = duration;
-            if self.try_duration(runner, harness, index, target) {
-                continue;
-            }
-            while harmless.abs_diff(harmful) > 1 {
-                let middle = harmless.midpoint(harmful);
-                if self.try_duration(runner, harness, index, middle) {
-                    harmful = middle;
-                } else {
-                    harmless = middle;
-                }
-            }
-            let rounded = match harmless < harmful {
-                true => harmful.div_ceil(MILLISECOND) * MILLISECOND,
-                false => harmful / MILLISECOND * MILLISECOND,
-            };
-            self.try_duration(runner, harness, index, rounded);
+            self.shrink_move(runner, harness, index);
         }
+    }
+
+    /// Minimizes one move by bisection, then rounds its duration to whole milliseconds if that
+    /// preserves the harm.
+    fn shrink_move(&mut self, runner: &mut Runner, harness: &mut Harness, index: usize) {
+        let Some(duration) = self.moves[index].duration().map(Duration::micros) else { return };
+        // Shrink an existing pause toward its original duration, and anything else toward 1 ms.
+        let target = match self.moves[index] {
+            Move::Resize { original, .. } => original.micros(),
+            _ => MILLISECOND_MICROS.min(duration),
+        };
+        if self.try_duration(runner, harness, index, target) {
+            return;
+        }
+
+        let mut harmless = target;
+        let mut harmful = duration;
+        while harmless.abs_diff(harmful) > 1 {
+            let middle = harmless.midpoint(harmful);
+            if self.try_duration(runner, harness, index, middle) {
+                harmful = middle;
+            } else {
+                harmless = middle;
+            }
+        }
+
+        // Round away from the harmless side, which is the longer one if the move shortens a pause.
+        let millis = if harmless < harmful {
+            harmful.div_ceil(MILLISECOND_MICROS)
+        } else {
+            harmful / MILLISECOND_MICROS
+        };
+        self.try_duration(runner, harness, index, millis * MILLISECOND_MICROS);
     }
 
     /// Changes a move's duration if that preserves the kind of harm, and returns whether it did.
@@ -105,12 +129,12 @@ impl Counterexample {
         runner: &mut Runner,
         harness: &mut Harness,
         index: usize,
-        duration: u64,
+        micros: u64,
     ) -> bool {
         let mut moves = self.moves.clone();
-        moves[index] = moves[index].with_duration(duration);
-        let RunSummary { harm, .. } = runner.run(harness, &moves);
-        let Some(harm) = harm.filter(|harm| harm.id == self.harm.id && duration > 0) else {
+        moves[index] = moves[index].with_duration(micros);
+        let harm = runner.run(harness, &moves).harm;
+        let Some(harm) = harm.filter(|harm| harm.id == self.harm.id && micros > 0) else {
             return false;
         };
         self.moves = moves;
@@ -120,14 +144,16 @@ impl Counterexample {
 
     /// Converts the schedule to a scenario that ends shortly after the harm.
     pub(super) fn scenario(&self, harness: &Harness) -> Scenario {
-        let original_end = harness.scenario.until;
         if self.moves.is_empty() && self.harm.at <= harness.end {
             return harness.scenario.clone();
         }
         let mut scenario = harness.to_scenario(&self.moves);
-        let end = self.harm.at.micros() + self.harm.at.micros() / 10;
-        let end = Instant::from_micros(end.div_ceil(SECOND) * SECOND);
-        scenario.until = original_end.max(Some(end)).min(scenario.until);
+
+        // Show a tenth more than the time of the harm, and at least the original run.
+        let padded_micros = self.harm.at.micros() + self.harm.at.micros() / 10;
+        let after_harm = Instant::from_micros(padded_micros.next_multiple_of(SECOND_MICROS));
+        let wanted_end = harness.scenario.until.map_or(after_harm, |end| end.max(after_harm));
+        scenario.until = scenario.until.map(|searched_end| searched_end.min(wanted_end));
         scenario
     }
 }

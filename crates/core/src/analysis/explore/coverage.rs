@@ -25,6 +25,7 @@ pub struct Coverage {
     pub(super) pairs: u64,
     /// The number of random schedules with several moves.
     pub(super) samples: u64,
+    /// Whether the design has a Raft group rather than a lock service.
     pub(super) is_raft: bool,
 }
 
@@ -38,6 +39,7 @@ impl Coverage {
             n => format!("{} do harm", format_count(n)),
         };
         let mut lines = vec![format!("{} schedules: {harmful}", format_count(self.schedules))];
+
         lines.extend(if self.is_raft {
             self.raft_lines(&max_duration)
         } else {
@@ -48,6 +50,7 @@ impl Coverage {
             _ if self.is_raft => "Each of these, one at a time, at sampled durations".to_owned(),
             _ => "Each of these, one at a time".to_owned(),
         });
+
         if self.pairs > 0 {
             lines.push(format!("Sampled pairs of these: {}", format_count(self.pairs)));
         }
@@ -68,14 +71,13 @@ impl Coverage {
         if self.truncated > 0 {
             lines.push(format!("Schedules too long to finish: {}", format_count(self.truncated)));
         }
-        let excluded = match self.is_raft {
-            true if !self.bounds.clocks.may_stop => Some("pauses in which a clock stops"),
-            false if !self.bounds.resets_tokens => {
-                Some("token counter resets outside normal operation")
-            }
-            _ => None,
-        };
-        lines.extend(excluded.map(|faults| format!("Not tried: {faults}")));
+
+        if self.is_raft && !self.bounds.clocks.may_stop {
+            lines.push("Not tried: pauses in which a clock stops".to_owned());
+        }
+        if !self.is_raft && !self.bounds.resets_tokens {
+            lines.push("Not tried: token counter resets outside normal operation".to_owned());
+        }
         lines
     }
 

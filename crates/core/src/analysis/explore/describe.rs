@@ -25,6 +25,26 @@ pub(super) struct Describer<'a> {
     plan: &'a Plan,
 }
 
+/// The words that refer to a scenario's own pauses and faults.
+#[derive(Clone, Copy)]
+struct FaultPhrase {
+    noun: &'static str,
+    verb: &'static str,
+    pronoun: &'static str,
+}
+
+impl FaultPhrase {
+    const NONE: Self = Self { noun: "", verb: "", pronoun: "" };
+
+    const fn singular(noun: &'static str) -> Self {
+        Self { noun, verb: "is", pronoun: "it" }
+    }
+
+    const fn plural(noun: &'static str) -> Self {
+        Self { noun, verb: "are", pronoun: "them" }
+    }
+}
+
 impl<'a> Describer<'a> {
     pub(super) fn new(scenario: &'a Scenario, harness: &'a Harness) -> Self {
         Self { scenario, staged: &harness.scenario, plan: &harness.plan }
@@ -34,22 +54,25 @@ impl<'a> Describer<'a> {
         self.plan.run_info.name(process)
     }
 
+    /// Says whether the scenario's own pauses and faults cause its harm.
     pub(super) fn harm_source(&self, source: &HarmSource) -> String {
-        let (faults, verb, pronoun) = self.fault_phrase().unwrap_or_default();
-        let faults = describe::capitalized(faults);
+        let FaultPhrase { noun, verb, pronoun } = self.fault_phrase().unwrap_or(FaultPhrase::NONE);
+        let faults = describe::capitalized(noun);
         match source {
-            HarmSource::Design(summary) if faults.is_empty() && self.has_wrong_clock() => {
-                format!("This happens without any pause or lost message. {summary}")
+            HarmSource::Design(headline) if faults.is_empty() && self.has_wrong_clock() => {
+                format!("This happens without any pause or lost message. {headline}")
             }
-            HarmSource::Design(summary) if faults.is_empty() => {
-                format!("This happens without any pause or fault. {summary}")
+            HarmSource::Design(headline) if faults.is_empty() => {
+                format!("This happens without any pause or fault. {headline}")
             }
-            HarmSource::Design(summary) => {
+            HarmSource::Design(headline) => {
                 format!(
-                    "{faults} {verb} not the cause. It happens without {pronoun}, too. {summary}"
+                    "{faults} {verb} not the cause. It happens without {pronoun}, too. {headline}"
                 )
             }
-            HarmSource::OtherHarm(summary) => format!("Even a fault-free run does harm. {summary}"),
+            HarmSource::OtherHarm(headline) => {
+                format!("Even a fault-free run does harm. {headline}")
+            }
             HarmSource::Faults(Some(clause)) => format!("This run does harm because {clause}."),
             HarmSource::Faults(None) => {
                 format!("{faults} {verb} the cause: without {pronoun}, this run does no harm.")
@@ -64,21 +87,21 @@ impl<'a> Describer<'a> {
         })
     }
 
-    /// Returns the noun, verb and pronoun for the scenario's own pauses and faults, if it has any.
-    fn fault_phrase(&self) -> Option<(&'static str, &'static str, &'static str)> {
+    /// Returns the words for the scenario's own pauses and faults, if it has any.
+    fn fault_phrase(&self) -> Option<FaultPhrase> {
         let scenario = self.scenario;
         let client_pauses = scenario.clients.iter().map(|client| client.pauses.len());
         let node_pauses = scenario.nodes().iter().map(|node| node.pauses.len());
         let pause_count: usize = client_pauses.chain(node_pauses).sum();
-        let transfer_count =
-            scenario.group.iter().map(|group| group.transfers.len()).sum::<usize>();
-        match (pause_count, scenario.faults.len() + transfer_count) {
+        let transfer_count = scenario.group.as_ref().map_or(0, |group| group.transfers.len());
+        let fault_count = scenario.faults.len() + transfer_count;
+        match (pause_count, fault_count) {
             (0, 0) => None,
-            (1, 0) => Some(("the pause", "is", "it")),
-            (0, 1) => Some(("the fault", "is", "it")),
-            (_, 0) => Some(("the pauses", "are", "them")),
-            (0, _) => Some(("the faults", "are", "them")),
-            _ => Some(("the pauses and faults", "are", "them")),
+            (1, 0) => Some(FaultPhrase::singular("the pause")),
+            (0, 1) => Some(FaultPhrase::singular("the fault")),
+            (_, 0) => Some(FaultPhrase::plural("the pauses")),
+            (0, _) => Some(FaultPhrase::plural("the faults")),
+            _ => Some(FaultPhrase::plural("the pauses and faults")),
         }
     }
 
@@ -101,11 +124,13 @@ impl<'a> Describer<'a> {
     fn staging_changes(&self) -> Vec<String> {
         let Self { scenario, staged, .. } = *self;
         let mut changes = Vec::new();
-        if let Some((faults, verb, _)) = self.fault_phrase()
+        if let Some(FaultPhrase { noun, verb, .. }) = self.fault_phrase()
             && *staged == without_faults(staged)
         {
-            changes.push(format!("{faults} in this run {verb} removed"));
+            changes.push(format!("{noun} in this run {verb} removed"));
         }
+
+        // Skip clients without steps, such as the placeholders that a `fence_out` step needs.
         for client in staged.clients.iter().filter(|client| !client.steps.is_empty()) {
             let name = &client.name;
             let starts = client.starts.unwrap_or_default();
@@ -116,6 +141,7 @@ impl<'a> Describer<'a> {
                 Some(_) => changes.push(format!("{name} starts at {at}")),
             }
         }
+
         changes.extend(self.design_changes());
         changes
     }
@@ -129,18 +155,21 @@ impl<'a> Describer<'a> {
         if has_ids(staged) && !has_ids(scenario) {
             changes.push("clients reuse their owner IDs".to_owned());
         }
+
         for violation in Precondition::ALL.iter().filter_map(|precondition| precondition.violation)
         {
             if has_change(staged, scenario, violation.change) {
                 changes.push(violation.clause.to_owned());
             }
         }
+
         for (resource, original) in staged.resources.iter().zip(&scenario.resources) {
             if let (Some(retention), None) = (resource.retention, original.retention) {
                 let retention = describe::duration(retention);
                 changes.push(format!("keys at {} expire after {retention}", resource.name));
             }
         }
+
         for (node, original) in staged.nodes().iter().zip(scenario.nodes()) {
             if node.clock.steps != original.clock.steps {
                 changes.push(format!("{}'s clock is set back", node.name));
@@ -152,18 +181,18 @@ impl<'a> Describer<'a> {
     /// Describes a move as a clause that can follow "if".
     fn move_clause(&self, mv: &Move) -> String {
         let duration = describe::duration(mv.duration().unwrap_or_default());
-        let at = |at| self.plan.run_info.time.instant(at);
+        let time = |at| self.plan.run_info.time.instant(at);
         match *mv {
-            Move::Resize { process, original, duration, .. } => {
-                let direction = if duration > original { "longer" } else { "shorter" };
+            Move::Resize { process, original, duration: resized, .. } => {
+                let direction = if resized > original { "longer" } else { "shorter" };
                 format!(
                     "{}'s pause is {} {direction}",
                     self.name(process),
                     describe::duration(mv.magnitude())
                 )
             }
-            Move::Pause { process, start: Start::At(start), .. } => {
-                format!("{} pauses for {duration} at {}", self.name(process), at(start))
+            Move::Pause { process, start: Start::At(at), .. } => {
+                format!("{} pauses for {duration} at {}", self.name(process), time(at))
             }
             Move::Pause { process: client, start: Start::After(step), .. } => {
                 let step = self.step(client, step);
@@ -176,51 +205,52 @@ impl<'a> Describer<'a> {
             Move::Duplicate { message, .. } => {
                 format!("{} is delivered again after {duration}", self.message(message))
             }
-            Move::Crash { process, at: start, restart_after } => {
+            Move::Crash { process, at, restart_after } => {
                 let restart = restart_after
                     .map_or(String::new(), |_| format!(" and restarts after {duration}"));
-                format!("{} crashes at {}{restart}", self.name(process), at(start))
+                format!("{} crashes at {}{restart}", self.name(process), time(at))
             }
-            Move::Cut { between, at: start, .. } => {
+            Move::Cut { between, at, .. } => {
                 let [a, b] = between.map(|process| self.name(process));
-                format!("the link between {a} and {b} is cut for {duration} at {}", at(start))
+                format!("the link between {a} and {b} is cut for {duration} at {}", time(at))
             }
             Move::SlowLink { between, .. } => {
                 let [a, b] = between.map(|process| self.name(process));
                 format!("messages from {a} to {b} take {duration}")
             }
-            Move::ForgetFence { resource, at: start } => {
-                format!("a restart of {} erases its fence at {}", self.name(resource), at(start))
+            Move::ForgetFence { resource, at } => {
+                format!("a restart of {} erases its fence at {}", self.name(resource), time(at))
             }
-            Move::Isolate { replica, at: start, .. } => {
+            Move::Isolate { replica, at, .. } => {
                 let name = self.name(replica);
-                format!("{name} is cut off from the other replicas for {duration} at {}", at(start))
+                format!("{name} is cut off from the other replicas for {duration} at {}", time(at))
             }
-            Move::Suspend { replica, at: start, .. } => {
+            Move::Suspend { replica, at, .. } => {
                 let name = self.name(replica);
-                format!("{name} and its clock are suspended for {duration} at {}", at(start))
+                format!("{name} and its clock are suspended for {duration} at {}", time(at))
             }
             Move::Drift { replica, rate_ppm, .. } => {
+                // Round up to a tenth of a percent.
                 let percent = describe::percent(rate_ppm.unsigned_abs().next_multiple_of(1000));
                 let direction = if rate_ppm < 0 { "slow" } else { "fast" };
                 format!("{}'s clock runs {percent}% {direction}", self.name(replica))
             }
-            Move::Transfer { at: start, from, to } => {
+            Move::Transfer { at, from, to } => {
                 format!(
                     "{} transfers leadership to {} at {}",
                     self.name(from),
                     self.name(to),
-                    at(start)
+                    time(at)
                 )
             }
-            Move::Service { node, at: start, by: Some(by), .. } => {
+            Move::Service { node, at, by: Some(by), .. } => {
                 let direction = if by.micros() < 0 { "back" } else { "forward" };
                 let by = describe::duration(Duration::from_micros(by.micros().unsigned_abs()));
-                format!("{}'s clock jumps {direction} by {by} at {}", self.name(node), at(start))
+                format!("{}'s clock jumps {direction} by {by} at {}", self.name(node), time(at))
             }
-            Move::Service { fault, at: start, duration: downtime, .. } => {
+            Move::Service { fault, at, duration: downtime, .. } => {
                 let suffix = downtime.map_or(String::new(), |_| format!(" for {duration}"));
-                format!("there is {} at {}{suffix}", self.service_fault(fault), at(start))
+                format!("there is {} at {}{suffix}", self.service_fault(fault), time(at))
             }
         }
     }
@@ -233,20 +263,25 @@ impl<'a> Describer<'a> {
         format!("{article} {title}")
     }
 
+    /// Names a step by its kind and, if there are several, its position: "write", "2nd read".
     fn step(&self, client: ProcessId, step: StepId) -> String {
         let steps = &self.plan.run_info.steps[client.index()];
         let kind = steps.get(step.index()).map_or("step", |step| step.kind);
-        let n = steps.iter().take(step.index() + 1).filter(|step| step.kind == kind).count();
+        let position = steps.iter().take(step.index() + 1).filter(|step| step.kind == kind).count();
         let count = steps.iter().filter(|step| step.kind == kind).count();
-        let nth = match (n, count) {
-            (_, 1) => String::new(),
-            (n, count) if n == count => "last ".to_owned(),
-            (1, _) => "first ".to_owned(),
-            (n, _) => format!("{} ", ordinal(n)),
+        let nth = if count == 1 {
+            String::new()
+        } else if position == count {
+            "last ".to_owned()
+        } else if position == 1 {
+            "first ".to_owned()
+        } else {
+            format!("{} ", ordinal(position))
         };
         format!("{nth}{}", kind.replace('_', " "))
     }
 
+    /// Names a message: "A's write", "the response to A's 2nd renewal".
     fn message(&self, name: MessageName) -> String {
         let prefix = if name.reply { "the response to " } else { "" };
         let kind = request_noun(name.kind);
@@ -264,9 +299,14 @@ impl<'a> Describer<'a> {
     /// Describes the harm, using a pronoun if the `last` move already named the client.
     fn harm(&self, harm: &RawFinding, last: Option<&Move>) -> String {
         let client = harm.clients.iter().next().unwrap_or_default();
-        let is_named = matches!(last, Some(
-            Move::Pause { process, .. } | Move::Resize { process, .. } | Move::Crash { process, .. }
-        ) if *process == client);
+        let is_named = match last {
+            Some(
+                Move::Pause { process, .. }
+                | Move::Resize { process, .. }
+                | Move::Crash { process, .. },
+            ) => *process == client,
+            _ => false,
+        };
         let owner = if is_named { "its".to_owned() } else { format!("{}'s", self.name(client)) };
         match harm.id {
             FindingId::StaleWriteAccepted => format!("{owner} stale write is accepted"),
@@ -344,6 +384,7 @@ impl<'a> Describer<'a> {
         }
     }
 
+    /// Returns whether the harmful write adds to a number.
     fn is_addition(&self, harm: &RawFinding) -> bool {
         harm.request
             .is_some_and(|write| self.plan.run_info.addition(write.client, write.n).is_some())
@@ -366,6 +407,7 @@ impl<'a> Describer<'a> {
         if let Some(holder) = blocked.after_crash_of.filter(|holder| clients.contains(*holder)) {
             return format!("nobody ever gets the lock after {} crashes", self.name(holder));
         }
+
         let names: Vec<_> = clients.iter().map(|client| self.name(client)).collect();
         if let Some(name) = names.first().filter(|_| blocked.is_second_instance) {
             return format!("a second instance of {name} never gets {goal}");
@@ -375,10 +417,6 @@ impl<'a> Describer<'a> {
             .after_crash_of
             .map_or(String::new(), |client| format!(" after {} crashes", self.name(client)));
         format!("{} never {verb} {goal}{condition}", describe::list(&names))
-    }
-
-    pub(super) fn blocked(&self, blocked: &Blocked) -> String {
-        format!("No harm found, but {}.", self.blockage(blocked))
     }
 }
 

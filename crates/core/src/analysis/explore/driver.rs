@@ -1,7 +1,6 @@
 //! Drives an exploration through its phases.
 
 use crate::analysis::explore::race::Races;
-
 use crate::analysis::explore::remedy::design_of;
 use crate::analysis::explore::sampler::Sampler;
 use crate::analysis::explore::search::Search;
@@ -9,6 +8,9 @@ use crate::analysis::explore::{
     Answer, Conclusion, Coverage, Options, Rating, Safety, TestedAssumption,
 };
 use crate::scenario::{Errors, Scenario};
+
+/// The number of records per step when nothing needs to happen between steps.
+const STEP_RECORDS: u64 = 1_000_000;
 
 impl Scenario {
     /// Decides whether the scenario is protected or only lucky. [`Scenario::assess`] adds the
@@ -37,7 +39,7 @@ impl Scenario {
     /// ```
     pub fn explore(&self, options: Options) -> Result<Conclusion, Errors> {
         let mut explorer = Explorer::new(self, options)?;
-        while explorer.step(1_000_000) {}
+        while explorer.step(STEP_RECORDS) {}
         Ok(explorer.conclusion())
     }
 }
@@ -47,7 +49,9 @@ impl Scenario {
 pub struct Explorer {
     options: Options,
     phase: Phase,
+    /// The races and the single moves. The results of the other searches are merged into it.
     pub(super) search: Search,
+    /// The searches for pairs of moves, while they run.
     shards: Vec<Search>,
     /// The random search, which runs if the other searches leave the answer open.
     sampler: Option<Sampler>,
@@ -62,7 +66,6 @@ pub enum Phase {
     Search,
     /// Breaking each assumption of a protected design to find a counterexample.
     Assumptions,
-
     /// Finished, or out of budget.
     Done,
 }
@@ -118,7 +121,7 @@ impl Explorer {
             execute(&mut tasks);
         }
         while self.phase != Phase::Done && self.unfinished_tasks().is_empty() {
-            self.next_phase();
+            self.start_next_tasks();
         }
         self.phase != Phase::Done
     }
@@ -174,16 +177,16 @@ impl Explorer {
         self.search.coverage()
     }
 
+    /// Adds the counterexamples found so far to the descriptions of the design's assumptions.
     fn add_counterexamples(&self, assumes: &mut [TestedAssumption]) {
-        let assumption_races = self.search.guarantee.assumptions.iter().zip(&self.assumption_races);
-        for (assumed, (assumption, races)) in assumes.iter_mut().zip(assumption_races) {
-            *assumed = self.search.describe_assumption(assumption, Some(races));
+        let assumptions = &self.search.guarantee.assumptions;
+        for (index, (tested, races)) in assumes.iter_mut().zip(&self.assumption_races).enumerate() {
+            *tested = self.search.describe_assumption(&assumptions[index], Some(races));
         }
     }
 
     fn unfinished_tasks(&mut self) -> Vec<&mut dyn SearchTask> {
         let searches = [&mut self.search].into_iter().chain(&mut self.shards);
-
         searches
             .map(|search| search as &mut dyn SearchTask)
             .chain(self.sampler.iter_mut().map(|sampler| sampler as &mut dyn SearchTask))
@@ -192,34 +195,43 @@ impl Explorer {
             .collect()
     }
 
-    fn next_phase(&mut self) {
+    /// Moves on after every task has finished.
+    fn start_next_tasks(&mut self) {
+        if self.phase != Phase::Search {
+            self.phase = Phase::Done;
+        } else if !self.continue_search() {
+            self.start_assumption_races();
+            self.phase = Phase::Assumptions;
+        }
+    }
+
+    /// Merges the results of the search that has just ended, and starts the next one: pairs after
+    /// single moves, then random schedules. Returns `false` if no search is left.
+    fn continue_search(&mut self) -> bool {
         let Options { moves, budget, .. } = self.options;
-        let search = &mut self.search;
-        let wants_pairs = moves > 1 && search.stats.depth == 1 && search.stats.harmful == 0;
-        match self.phase {
-            Phase::Search if wants_pairs && self.shards.is_empty() && self.sampler.is_none() => {
-                self.shards = search.shards(budget);
-            }
-            Phase::Search => {
-                if !self.shards.is_empty() {
-                    search.merge(std::mem::take(&mut self.shards));
-                }
-                match self.sampler.take() {
-                    Some(sampler) => search.merge_samples(sampler),
-                    None => self.sampler = search.sampler(budget),
-                }
-                if self.sampler.is_some() {
-                    return;
-                }
-                if search.rating() == Rating::Protected {
-                    let assumptions = search.guarantee.assumptions.iter();
-                    self.assumption_races = assumptions
-                        .map(|assumption| search.races_breaking(assumption, budget))
-                        .collect();
-                }
-                self.phase = Phase::Assumptions;
-            }
-            Phase::Assumptions | Phase::Done => self.phase = Phase::Done,
+        if let Some(sampler) = self.sampler.take() {
+            self.search.merge_samples(sampler);
+            return false;
+        }
+
+        let singles_were_harmless = self.search.stats.depth == 1 && self.search.stats.harmful == 0;
+        if !self.shards.is_empty() {
+            self.search.merge(std::mem::take(&mut self.shards));
+        } else if moves > 1 && singles_were_harmless {
+            self.shards = self.search.shards(budget);
+            return true;
+        }
+
+        self.sampler = self.search.sampler(budget);
+        self.sampler.is_some()
+    }
+
+    fn start_assumption_races(&mut self) {
+        if self.search.rating() == Rating::Protected {
+            let assumptions = self.search.guarantee.assumptions.iter();
+            self.assumption_races = assumptions
+                .map(|assumption| self.search.races_breaking(assumption, self.options.budget))
+                .collect();
         }
     }
 }

@@ -1,15 +1,17 @@
 //! Enumerates the moves that apply to a run.
 
 use crate::analysis::explore::harness::Harness;
-use crate::analysis::explore::moves::{Move, Start};
-use crate::analysis::explore::points::InjectionPoints;
+use crate::analysis::explore::moves::{Move, Start, TimedMove};
+use crate::analysis::explore::points::{
+    InjectionPoints, ProcessEvent, SentMessage, StartedPause, StepStart,
+};
 use crate::analysis::explore::runner::Runner;
 use crate::analysis::explore::{Clocks, FaultBounds, raft};
 use crate::model::service::{FaultEffect, ServiceFault};
 use crate::run::{Coordinator, Plan};
 use crate::scenario::step_names;
 use crate::sim::id::ProcessId;
-use crate::sim::protocol::MessageName;
+use crate::sim::kernel::PauseSetup;
 use crate::sim::time::{Duration, Instant, Offset};
 
 /// Moves that differ only in their duration, or a single move.
@@ -37,57 +39,48 @@ pub(super) fn families(
     let mut points = InjectionPoints::new(&harness.plan.run_info);
     runner.run_with(harness, moves, &mut points);
     points.prune(bounds.max_duration);
+
     let mut collector =
         Collector { families: Vec::new(), max_duration: bounds.max_duration.micros().max(1) };
-    for &(pause, at) in &points.pauses {
-        collector.add_resize(harness, pause, at);
+    for &pause in &points.pauses {
+        collector.add_resize(harness, pause);
     }
-    let names: Vec<_> = harness.scenario.clients.iter().map(step_names).collect();
-    for &(client, step, at) in &points.steps {
-        if names[client.index()].get(step.index()).is_some_and(Option::is_some) {
-            collector.add_pause(client, Start::After(step), at);
-        }
-    }
-    for &(client, at, _) in &points.client_events {
-        collector.add_pause(client, Start::At(at), at);
-        if harness.strategy.checks_progress {
-            collector.add_crashes(client, at);
-        }
-    }
-    for &(message, at, last_event_at) in &points.messages {
-        let first_new = collector.families.len();
-        collector.add_message_faults(message, at);
-        collector.families[first_new..]
-            .iter_mut()
-            .for_each(|family| family.last_event_at = last_event_at);
+    collector.add_client_moves(harness, &points);
+    for &message in &points.messages {
+        collector.add_message_faults(message);
     }
     match &harness.plan.coordinator {
         Coordinator::Raft(_) => collector.add_replica_moves(&harness.plan, &points, bounds.clocks),
         Coordinator::Lock(service) => {
             let faults = service.system.faults();
             for fault in faults.filter(|fault| bounds.resets_tokens || service.is_ordinary(fault)) {
-                for &(node, at, _) in &points.node_events {
-                    collector.add_service_fault(fault, node, at);
+                for event in &points.node_events {
+                    collector.add_service_fault(fault, event.process, event.at);
                 }
             }
         }
     }
+
     collector.families.retain(|family| family.last_event_at >= from);
     // The search pops families off the end.
     collector.families.reverse();
     collector.families
 }
 
+/// Builds the list of families.
 struct Collector {
     families: Vec<Family>,
+    /// The longest duration to sweep, in microseconds.
     max_duration: u64,
 }
 
 impl Collector {
+    /// Adds a family that consists of one move.
     fn add_single(&mut self, from: Instant, shortest_move: Move) {
         self.families.push(Family { from, last_event_at: from, shortest_move, max_duration: None });
     }
 
+    /// Adds a family with every duration of a move. The duration that the move has is ignored.
     fn add_sweep(&mut self, from: Instant, shortest_move: Move) {
         let shortest_move = shortest_move.with_duration(1);
         let max_duration = Some(self.max_duration);
@@ -95,17 +88,30 @@ impl Collector {
     }
 
     /// Resizes one of the scenario's own pauses, unless an earlier move already did.
-    fn add_resize(&mut self, harness: &Harness, pause: u16, at: Instant) {
-        let setup = &harness.plan.kernel.pauses[usize::from(pause)];
-        let index = harness.plan.run_info.pauses[usize::from(pause)].index;
-        let process = setup.process;
-        let original = setup.duration;
-        let declared_pause = harness.scenario.pauses(process.index()).get(index);
-        if declared_pause.is_some_and(|declared_pause| declared_pause.duration == original) {
-            self.add_sweep(
-                at,
-                Move::Resize { process, index: index as u16, original, duration: original },
-            );
+    fn add_resize(&mut self, harness: &Harness, pause: StartedPause) {
+        let PauseSetup { process, duration, .. } = harness.plan.kernel.pauses[pause.index];
+        let index_in_process = harness.plan.run_info.pauses[pause.index].index;
+        let declared = harness.scenario.pauses(process.index()).get(index_in_process);
+        if declared.is_some_and(|declared| declared.duration == duration) {
+            let index = index_in_process as u16;
+            self.add_sweep(pause.at, Move::Resize { process, index, original: duration, duration });
+        }
+    }
+
+    fn add_client_moves(&mut self, harness: &Harness, points: &InjectionPoints) {
+        // A pause can only follow a step that has a name.
+        let names: Vec<_> = harness.scenario.clients.iter().map(step_names).collect();
+        for &StepStart { client, step, at } in &points.steps {
+            if names[client.index()].get(step.index()).is_some_and(Option::is_some) {
+                self.add_pause(client, Start::After(step), at);
+            }
+        }
+
+        for &ProcessEvent { process, at, .. } in &points.client_events {
+            self.add_pause(process, Start::At(at), at);
+            if harness.strategy.checks_progress {
+                self.add_crashes(process, at);
+            }
         }
     }
 
@@ -114,34 +120,41 @@ impl Collector {
     }
 
     fn add_replica_moves(&mut self, plan: &Plan, points: &InjectionPoints, clocks: Clocks) {
-        let mut replica_events: Vec<_> =
-            points.node_events.iter().map(|(replica, at, _)| (*replica, *at)).collect();
-        replica_events.sort_by_key(|(replica, at)| (*at, *replica));
-        replica_events.dedup();
-        for &(replica, at) in &replica_events {
-            self.add_pause(replica, Start::At(at), at);
-            self.add_crashes(replica, at);
+        let mut events = points.node_events.clone();
+        events.sort_by_key(|event| (event.at, event.process));
+        events.dedup_by_key(|event| (event.at, event.process));
+
+        for &ProcessEvent { process, at, .. } in &events {
+            self.add_pause(process, Start::At(at), at);
+            self.add_crashes(process, at);
         }
-        for (at, mv) in raft::moves(plan, &replica_events, &points.leaders, clocks) {
+        for TimedMove { mv, from } in raft::moves(plan, &events, &points.elections, clocks) {
             match mv.duration() {
-                Some(_) => self.add_sweep(at, mv),
-                None => self.add_single(at, mv),
+                Some(_) => self.add_sweep(from, mv),
+                None => self.add_single(from, mv),
             }
         }
     }
 
+    /// Adds a permanent crash, and crashes that are followed by a restart.
     fn add_crashes(&mut self, process: ProcessId, at: Instant) {
         let crash = Move::Crash { process, at, restart_after: None };
         self.add_single(at, crash);
         self.add_sweep(at, crash);
     }
 
-    fn add_message_faults(&mut self, message: MessageName, at: Instant) {
-        self.add_single(at, Move::Drop { message });
-        self.add_sweep(at, Move::Delay { message, by: Duration::ZERO });
+    fn add_message_faults(&mut self, sent: SentMessage) {
+        let SentMessage { name: message, first_sent_at, last_sent_at } = sent;
+        let first_new = self.families.len();
+        self.add_single(first_sent_at, Move::Drop { message });
+        self.add_sweep(first_sent_at, Move::Delay { message, by: Duration::ZERO });
         // Clients ignore duplicate responses.
         if !message.reply {
-            self.add_sweep(at, Move::Duplicate { message, after: Duration::ZERO });
+            self.add_sweep(first_sent_at, Move::Duplicate { message, after: Duration::ZERO });
+        }
+
+        for family in &mut self.families[first_new..] {
+            family.last_event_at = last_sent_at;
         }
     }
 
@@ -167,55 +180,51 @@ impl Collector {
 mod tests {
     use super::*;
     use crate::analysis::explore::Options;
-    use crate::analysis::explore::points::is_acquire_request;
     use crate::scenario::Document;
+    use crate::sim::protocol::RequestKind;
 
-    fn family_count(retry_every: &str) -> usize {
-        let text = format!(
-            r#"{{ "leaseline": 1, "clients": [
-                {{ "name": "A", "steps": [ {{ "acquire": {{}} }}, {{ "work": "5s" }}, {{ "release": {{}} }} ] }},
-                {{ "name": "B", "starts": "100ms", "lease": {{ "retry_every": "{retry_every}" }},
-                   "steps": [ {{ "acquire": {{}} }} ] }} ] }}"#
-        );
-        let scenario = Document::parse(&text).unwrap().scenario;
-        let mut harness = Harness::new(scenario.clone()).unwrap();
+    /// Returns the families of a scenario's own run that affect events at or after `from`.
+    fn families_of(json: &str, from: Instant) -> Vec<Family> {
+        let scenario = Document::parse(json).unwrap().scenario;
         let bounds = Options::default().bounds(&scenario).unwrap();
-        families(&mut Runner::default(), &mut harness, &[], Instant::ZERO, &bounds).len()
+        let mut harness = Harness::new(scenario).unwrap();
+        families(&mut Runner::default(), &mut harness, &[], from, &bounds)
     }
 
     /// B's first request gets two responses: first "queued", then "granted".
     #[test]
     fn responses_to_one_request_form_one_family() {
+        const B: ProcessId = ProcessId(1);
         let json = r#"{ "leaseline": 1, "service": { "system": "etcd" }, "clients": [
             { "name": "A", "steps": [{ "acquire": {} }, { "work": "20s" }, { "release": {} }] },
             { "name": "B", "starts": "2s", "steps": [{ "acquire": {} }, { "work": "1s" }] } ] }"#;
-        let scenario = Document::parse(json).unwrap().scenario;
-        let mut harness = Harness::new(scenario.clone()).unwrap();
-        let bounds = Options::default().bounds(&scenario).unwrap();
-        let dropped_responses = |harness: &mut Harness, from| {
-            let all = families(&mut Runner::default(), harness, &[], from, &bounds);
-            let drops = all.into_iter().filter_map(|family| match family.shortest_move {
-                Move::Drop { message }
-                    if message.reply
-                        && is_acquire_request(&MessageName { reply: false, ..message }) =>
-                {
-                    Some((message.client, family.from))
-                }
-                _ => None,
-            });
-            drops.filter(|(client, _)| *client == ProcessId(1)).collect::<Vec<_>>()
+        let drops_response_to_b = |family: &Family| match family.shortest_move {
+            Move::Drop { message } => {
+                message.client == B && message.kind == RequestKind::Acquire && message.reply
+            }
+            _ => false,
         };
-        let from_start = dropped_responses(&mut harness, Instant::ZERO);
-        let later = dropped_responses(&mut harness, Instant::from_micros(10_000_000));
-        assert!(
-            !later.is_empty() && later.iter().all(|drop| from_start.contains(drop)),
-            "{from_start:?} {later:?}"
-        );
-        assert!(later[0].1 < Instant::from_micros(10_000_000), "{later:?}");
+        let drop_times = |from| -> Vec<Instant> {
+            let drops = families_of(json, from).into_iter().filter(drops_response_to_b);
+            drops.map(|family| family.from).collect()
+        };
+
+        let between_responses = Instant::ZERO + Duration::from_seconds(10);
+        let all = drop_times(Instant::ZERO);
+        let later = drop_times(between_responses);
+        assert!(!later.is_empty());
+        assert!(later.iter().all(|at| all.contains(at)), "{all:?} {later:?}");
+        assert!(later[0] < between_responses, "{later:?}");
     }
 
     #[test]
     fn faster_retries_add_no_families() {
+        let template = r#"{ "leaseline": 1, "clients": [
+            { "name": "A", "steps": [{ "acquire": {} }, { "work": "5s" }, { "release": {} }] },
+            { "name": "B", "starts": "100ms", "lease": { "retry_every": "INTERVAL" },
+              "steps": [{ "acquire": {} }] } ] }"#;
+        let family_count =
+            |interval| families_of(&template.replace("INTERVAL", interval), Instant::ZERO).len();
         assert_eq!(family_count("1s"), family_count("10ms"));
     }
 }

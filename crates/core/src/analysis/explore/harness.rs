@@ -38,11 +38,19 @@ struct Snapshot {
     pauses: Vec<PauseSetup>,
     pause_infos: Vec<PauseInfo>,
     message_faults: Vec<(Label, MessageFault)>,
+    /// The `pinned_pauses` of each client.
     pinned_pauses: Vec<Vec<(u16, u16)>>,
     fault_count: usize,
     service_fault_count: usize,
     rates_ppm: Vec<i32>,
     replicas: Vec<ReplicaSettings>,
+}
+
+/// What a process's clock does during a pause.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PausedClock {
+    Runs,
+    Stops,
 }
 
 impl Harness {
@@ -51,12 +59,15 @@ impl Harness {
         let mut plan = compile(&scenario)?.plan;
         let end = plan.until();
         let strategy = Strategy::from_plan(&plan);
-        let (goals, last_fault) = if strategy.checks_progress {
-            (goals(&plan), plan.kernel.faults.iter().map(fault_end).max().unwrap_or_default())
-        } else {
-            Default::default()
-        };
+
+        let mut goals = PendingGoals::default();
+        let mut last_fault = Instant::ZERO;
+        if strategy.checks_progress {
+            goals = client_goals(&plan);
+            last_fault = plan.kernel.faults.iter().map(fault_end).max().unwrap_or_default();
+        }
         plan.kernel.until = completion_time(&plan).max(plan.kernel.until).max(last_fault);
+
         let snapshot = Snapshot {
             until: plan.kernel.until,
             last_fault,
@@ -75,6 +86,15 @@ impl Harness {
 
     /// Resets the plan and applies `moves` to it.
     pub(super) fn apply(&mut self, moves: &[Move]) {
+        self.restore_snapshot();
+        for mv in moves {
+            self.add(mv);
+        }
+        self.plan.kernel.until = self.plan.until().min(Instant::ZERO + HORIZON);
+    }
+
+    /// Undoes all moves, reusing the plan's allocations.
+    fn restore_snapshot(&mut self) {
         let Self { plan, snapshot, .. } = self;
         plan.kernel.until = snapshot.until;
         plan.kernel.pauses.clone_from(&snapshot.pauses);
@@ -92,10 +112,6 @@ impl Harness {
             Coordinator::Raft(group) => group.replicas.clone_from(&snapshot.replicas),
         }
         self.quiescence.last_fault = snapshot.last_fault;
-        for mv in moves {
-            self.add(mv);
-        }
-        self.plan.kernel.until = self.plan.until().min(Instant::ZERO + HORIZON);
     }
 
     /// Returns the scenario that is equivalent to the plan with `moves` applied.
@@ -109,11 +125,12 @@ impl Harness {
         scenario
     }
 
-    /// Runs a variation of the scenario long enough for every client to finish.
-    pub(super) fn report(&self, variation: &Scenario) -> Option<Report> {
-        let mut plan = compile(variation).ok()?.plan;
+    /// Runs the scenario without moves, long enough for every client to finish.
+    pub(super) fn report(&self) -> Option<Report> {
+        // `self.plan` may contain moves. Compiling cannot fail, because it succeeded in `new`.
+        let mut plan = compile(&self.scenario).ok()?.plan;
         plan.kernel.until = self.snapshot.until;
-        Some(plan.run().with_causes(variation).report)
+        Some(plan.run().with_causes(&self.scenario).report)
     }
 
     /// Returns the normal latency from one process to another.
@@ -132,16 +149,17 @@ impl Harness {
         }
     }
 
+    /// Applies one move to the plan. [`Move::apply_to`] does the same to a scenario.
     fn add(&mut self, mv: &Move) {
         self.plan.kernel.until += self.extra_time(mv);
         match *mv {
             Move::Resize { process, index, duration, .. } => {
-                let first =
-                    self.plan.kernel.pauses.partition_point(|pause| pause.process < process);
-                self.plan.kernel.pauses[first + usize::from(index)].duration = duration;
+                let pauses = &mut self.plan.kernel.pauses;
+                let first_of_process = pauses.partition_point(|pause| pause.process < process);
+                pauses[first_of_process + usize::from(index)].duration = duration;
             }
             Move::Pause { process, start, duration } => {
-                self.add_pause(process, start, duration, false)
+                self.add_pause(process, start, duration, PausedClock::Runs);
             }
             Move::Delay { message, by } => {
                 self.add_message_fault(message.label(), MessageFault::Delay(by));
@@ -157,6 +175,7 @@ impl Harness {
             Move::Service { fault, node, at, duration, by } => {
                 let Some(fault) = self.scenario.service.system.fault(fault) else { return };
                 for setup in service_fault(fault, node, at, duration, by.unwrap_or_default()) {
+                    // The kernel only delivers a custom fault. The service looks up what it means.
                     if let FaultKind::Custom(_) = setup.kind
                         && let Coordinator::Lock(service) = &mut self.plan.coordinator
                     {
@@ -184,7 +203,7 @@ impl Harness {
                 });
             }
             Move::Suspend { replica, at, duration } => {
-                self.add_pause(replica, Start::At(at), duration, true)
+                self.add_pause(replica, Start::At(at), duration, PausedClock::Stops);
             }
             Move::Drift { replica, rate_ppm, .. } => {
                 self.plan.kernel.processes[replica.index()].rate_ppm = rate_ppm;
@@ -205,14 +224,17 @@ impl Harness {
         process: ProcessId,
         start: Start,
         duration: Duration,
-        stops_clock: bool,
+        clock: PausedClock,
     ) {
         let plan = &mut self.plan;
         let index = plan.kernel.pauses.partition_point(|pause| pause.process <= process);
         let pause_id = index as u16;
-        for (_, pause) in plan.clients.iter_mut().flat_map(|client| &mut client.pinned_pauses) {
-            *pause += u16::from(*pause >= pause_id);
+        for (_, other_id) in plan.clients.iter_mut().flat_map(|client| &mut client.pinned_pauses) {
+            if *other_id >= pause_id {
+                *other_id += 1;
+            }
         }
+
         let at = match start {
             Start::At(at) => Some(at),
             Start::After(step) => {
@@ -222,6 +244,8 @@ impl Harness {
                 None
             }
         };
+
+        let stops_clock = clock == PausedClock::Stops;
         let scope = Thread::Any;
         let slices = None;
         let setup = PauseSetup { process, at, duration, scope, stops_clock, slices };
@@ -238,6 +262,7 @@ impl Harness {
         plan.run_info.pauses.insert(index, info);
     }
 
+    /// Inserts a fault, keeping the list sorted by label.
     fn add_message_fault(&mut self, label: Label, fault: MessageFault) {
         let faults = &mut self.plan.kernel.message_faults;
         faults.insert(faults.partition_point(|(other, _)| *other <= label), (label, fault));
@@ -260,7 +285,7 @@ fn fault_end(fault: &FaultSetup) -> Instant {
 }
 
 /// Returns the clients whose programs acquire the lock or write.
-fn goals(plan: &Plan) -> PendingGoals {
+fn client_goals(plan: &Plan) -> PendingGoals {
     let mut goals = PendingGoals::default();
     for (client, settings) in plan.run_info.clients().zip(&plan.clients) {
         for op in &settings.program {
@@ -276,30 +301,32 @@ fn goals(plan: &Plan) -> PendingGoals {
 
 /// Returns the time by which the clients can finish in turn, even if every lease has to expire.
 fn completion_time(plan: &Plan) -> Instant {
-    let start = plan.clients.iter().map(|client| {
+    let ready_times = plan.clients.iter().map(|client| {
         let wake_times = client.program.iter().filter_map(|op| match op.kind {
             OpKind::WaitUntil(at) => Some(at),
             _ => None,
         });
         wake_times.max().unwrap_or_default().max(client.starts_at)
     });
-    let start = start.max().unwrap_or_default();
+    let last_ready = ready_times.max().unwrap_or_default();
+
     let pauses = plan.kernel.pauses.iter().map(|pause| pause.duration);
     let turns = plan.run_info.clients().map(|client| turn_time(plan, client));
-    turns.chain(pauses).fold(start, |end, duration| end + duration)
+    turns.chain(pauses).fold(last_ready, |end, duration| end + duration)
 }
 
 /// Returns the longest wait for a lease to expire, plus one attempt to acquire it.
 pub(super) fn idle_timeout(plan: &Plan) -> Duration {
-    let attempts = plan.clients.iter().map(|client| {
-        let intervals = client.program.iter().filter_map(|op| match op.kind {
+    let attempt_times = plan.clients.iter().map(|client| {
+        let step_intervals = client.program.iter().filter_map(|op| match op.kind {
             OpKind::Acquire { retry_every, .. } => retry_every,
             _ => None,
         });
-        intervals.max().unwrap_or_default().max(client.lease.retry.retry_every)
-            + client.lease.retry.timeout_with_backoff()
+        let retry = &client.lease.retry;
+        let interval = step_intervals.max().unwrap_or_default().max(retry.retry_every);
+        interval + retry.timeout_with_backoff()
     });
-    plan.coordinator.failover_time(plan.ttl) + attempts.max().unwrap_or_default()
+    plan.coordinator.failover_time(plan.ttl) + attempt_times.max().unwrap_or_default()
 }
 
 /// Returns the longest time a client takes without contention, including its lease's expiry.
@@ -318,26 +345,32 @@ pub(super) fn takeover_time(plan: &Plan) -> Duration {
 fn program_time(plan: &Plan, client: ProcessId) -> Duration {
     let Some(settings) = plan.clients.get(client.index()) else { return Duration::ZERO };
     let round_trip = plan.kernel.one_way.iter().max().copied().unwrap_or_default().times(2);
-    let mut last_round = Duration::ZERO;
-    let steps = settings.program.iter().map(|op| match op.kind {
-        OpKind::Work(duration) | OpKind::Wait(duration) => duration,
-        OpKind::RepeatStart { .. } => {
-            last_round = Duration::ZERO;
-            Duration::ZERO
+
+    let mut total = Duration::ZERO;
+    // The start of the current iteration, relative to the start of its `repeat` step.
+    let mut iteration_start = Duration::ZERO;
+    for op in &settings.program {
+        match op.kind {
+            OpKind::Work(duration) | OpKind::Wait(duration) => total += duration,
+            OpKind::RepeatStart { .. } => iteration_start = Duration::ZERO,
+            OpKind::AwaitIteration { after, .. } => {
+                total += after.saturating_sub(iteration_start);
+                iteration_start = after;
+            }
+            OpKind::Acquire { retry_every, .. } => {
+                total += retry_every.unwrap_or(settings.lease.retry.retry_every) + round_trip;
+            }
+            _ => total += round_trip,
         }
-        OpKind::AwaitIteration { after, .. } => {
-            after.saturating_sub(std::mem::replace(&mut last_round, after))
-        }
-        OpKind::Acquire { retry_every, .. } => {
-            retry_every.unwrap_or(settings.lease.retry.retry_every) + round_trip
-        }
-        _ => round_trip,
-    });
-    steps.fold(Duration::ZERO, |sum, duration| sum + duration)
+    }
+    total
 }
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+    use std::mem::discriminant;
+
     use super::*;
     use crate::analysis::explore::families::{Family, families};
     use crate::analysis::explore::runner::Runner;
@@ -346,11 +379,35 @@ mod tests {
     use crate::run::simulate;
     use crate::scenario::Document;
 
+    /// Returns a few schedules of two moves each, spread evenly over the families. Pairs
+    /// exercise two insertions into the same list.
+    fn sample_schedules(families: &[Family]) -> Vec<Vec<Move>> {
+        let spread = families.chunks(2).step_by(families.len() / 16 + 1);
+        let last = families.rchunks(2).take(1);
+        spread.chain(last).map(schedule).collect()
+    }
+
+    /// Picks one move from each of up to two families.
+    fn schedule(pair: &[Family]) -> Vec<Move> {
+        let mut moves = Vec::new();
+        for (family, micros) in pair.iter().zip([1_700_000, 2_100_000]) {
+            moves.push(match family.max_duration {
+                Some(_) => family.shortest_move.with_duration(micros),
+                None => family.shortest_move,
+            });
+        }
+        // A leader can transfer leadership only once.
+        if let [Move::Transfer { .. }, Move::Transfer { .. }] = moves[..] {
+            moves.pop();
+        }
+        moves
+    }
+
     #[test]
     fn applying_moves_to_the_plan_matches_editing_the_scenario() {
         let options =
             Options { resets_tokens: true, clocks: Some(Clocks::BAD), ..Options::default() };
-        let mut kinds = std::collections::BTreeSet::new();
+        let mut kinds = BTreeSet::new();
         for entry in gallery() {
             let document = Document::parse(entry.json).unwrap();
             let variants = document.variants.iter().map(|variant| &variant.scenario);
@@ -359,28 +416,13 @@ mod tests {
                 let bounds = options.bounds(scenario).unwrap();
                 let all =
                     families(&mut Runner::default(), &mut harness, &[], Instant::ZERO, &bounds);
-                // Pairs exercise two insertions into the same list.
-                for pair in all.chunks(2).step_by(all.len() / 16 + 1).chain(all.rchunks(2).take(1))
-                {
-                    let resize = |(family, micros): (&Family, u64)| match family.max_duration {
-                        Some(_) => family.shortest_move.with_duration(micros),
-                        None => family.shortest_move,
-                    };
-                    let mut moves: Vec<_> =
-                        pair.iter().zip([1_700_000, 2_100_000]).map(resize).collect();
-                    // A leader can transfer leadership only once.
-                    moves.dedup_by(|a, b| {
-                        matches!((a, b), (Move::Transfer { .. }, Move::Transfer { .. }))
-                    });
-                    kinds
-                        .extend(moves.iter().map(|mv| format!("{:?}", std::mem::discriminant(mv))));
+
+                for moves in sample_schedules(&all) {
+                    kinds.extend(moves.iter().map(|mv| format!("{:?}", discriminant(mv))));
                     let edited = compile(&harness.to_scenario(&moves)).unwrap().plan;
                     harness.apply(&moves);
-                    assert!(
-                        simulate(&harness.plan) == simulate(&edited),
-                        "{}: {moves:?}",
-                        entry.name
-                    );
+                    let is_same_trace = simulate(&harness.plan) == simulate(&edited);
+                    assert!(is_same_trace, "{}: {moves:?}", entry.name);
                 }
             }
         }

@@ -1,5 +1,7 @@
 //! The safety map: a grid of outcomes over the duration of a pause or the delay of a write.
 
+use serde::{Deserialize, Serialize};
+
 use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::moves::Move;
 use crate::analysis::explore::runner::Runner;
@@ -8,7 +10,6 @@ use crate::scenario::{PauseStart, Scenario};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{MessageName, Ttl};
 use crate::sim::time::{Duration, Instant};
-use serde::{Deserialize, Serialize};
 
 /// The fault that a safety map varies.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,10 +40,10 @@ pub enum Cell {
 
 impl Cell {
     fn from_monitors(monitors: &Monitors) -> Self {
-        let is_rejection = |id| matches!(id, FindingId::StaleWriteRejected);
+        let mut findings = monitors.findings().iter();
         if monitors.harms().next().is_some() {
             Self::Harmful
-        } else if monitors.findings().iter().any(|finding| is_rejection(finding.id)) {
+        } else if findings.any(|finding| finding.id == FindingId::StaleWriteRejected) {
             Self::Rejected
         } else {
             Self::Harmless
@@ -72,6 +73,7 @@ pub fn safety_map(
             cells[row * columns + column] = Cell::from_monitors(&monitors);
         }
     };
+
     match *target {
         MapTarget::Pause { pause: (client, index), over_ttl } => {
             let original = scenario.clients.get(client)?.pauses.get(index)?.duration;
@@ -102,6 +104,7 @@ pub fn safety_map(
     Some(cells)
 }
 
+/// Divides the range up to `max` into `count` cells, and returns the middle of the one at `index`.
 fn cell_center(max: Duration, count: usize, index: usize) -> Duration {
     Duration::from_micros(max.micros() * (2 * index as u64 + 1) / (2 * count as u64))
 }
@@ -114,56 +117,67 @@ mod tests {
     use crate::sim::protocol::RequestKind;
 
     const COLUMNS: usize = 12;
+    const ROWS: usize = 8;
+    const MAX_X: Duration = Duration::from_seconds(12);
+    const MAX_Y: Duration = Duration::from_seconds(16);
 
-    fn map(variant: Option<&str>, over_ttl: bool) -> Vec<Cell> {
-        let document = Document::parse(gallery_entry("paused-holder").unwrap().json).unwrap();
-        let document = variant.map_or(document.clone(), |name| document.variant(name).unwrap());
-        let ranges = (Duration::from_seconds(12), Duration::from_seconds(16));
-        let target = MapTarget::Pause { pause: (0, 0), over_ttl };
-        safety_map(&document.scenario, &target, ranges, (COLUMNS, 8)).unwrap()
+    const PAUSE_OVER_START: MapTarget = MapTarget::Pause { pause: (0, 0), over_ttl: false };
+    const PAUSE_OVER_TTL: MapTarget = MapTarget::Pause { pause: (0, 0), over_ttl: true };
+
+    fn document(name: &str) -> Document {
+        Document::parse(gallery_entry(name).unwrap().json).unwrap()
+    }
+
+    fn unfenced() -> Document {
+        document("paused-holder").variant("fencing off").unwrap()
+    }
+
+    /// Returns a map in which each column spans 1 s and each row spans 2 s.
+    fn pause_map(document: &Document, target: &MapTarget) -> Vec<Cell> {
+        safety_map(&document.scenario, target, (MAX_X, MAX_Y), (COLUMNS, ROWS)).unwrap()
     }
 
     #[test]
     fn fencing_makes_every_pause_harmless() {
-        let map = map(None, false);
+        let map = pause_map(&document("paused-holder"), &PAUSE_OVER_START);
         assert!(!map.contains(&Cell::Harmful));
         assert!(map.contains(&Cell::Rejected) && map.contains(&Cell::Harmless));
     }
 
     #[test]
     fn only_long_pauses_do_harm_without_fencing() {
-        let map = map(Some("fencing off"), false);
-        let at = |start: usize, duration: usize| map[duration / 2 * COLUMNS + start];
-        assert_eq!((at(5, 14), at(5, 2)), (Cell::Harmful, Cell::Harmless));
+        let map = pause_map(&unfenced(), &PAUSE_OVER_START);
+        let start_seconds = 5;
+        let pause_of = |seconds: usize| map[seconds / 2 * COLUMNS + start_seconds];
+        assert_eq!(pause_of(14), Cell::Harmful);
+        assert_eq!(pause_of(2), Cell::Harmless);
     }
 
     #[test]
     fn a_longer_ttl_only_moves_the_limit() {
-        let map = map(Some("fencing off"), true);
-        let harmful = |row: &[Cell]| row.iter().filter(|cell| **cell == Cell::Harmful).count();
-        let rows: Vec<_> = map.chunks(COLUMNS).map(harmful).collect();
-        assert!(rows.is_sorted(), "a longer pause does harm with longer TTLs: {rows:?}");
-        assert!(rows[0] < rows[7], "{rows:?}");
+        let map = pause_map(&unfenced(), &PAUSE_OVER_TTL);
+        let count_harmful =
+            |row: &[Cell]| row.iter().filter(|cell| **cell == Cell::Harmful).count();
+        let harmful: Vec<_> = map.chunks(COLUMNS).map(count_harmful).collect();
+        assert!(harmful.is_sorted(), "a longer pause does harm with longer TTLs: {harmful:?}");
+        assert!(harmful[0] < harmful[ROWS - 1], "{harmful:?}");
     }
 
     /// A write is harmless as long as it arrives before B's.
     #[test]
     fn later_writes_tolerate_less_delay() {
-        let document = Document::parse(gallery_entry("stop-before-expiry").unwrap().json).unwrap();
-        let write = |n| MessageName {
-            client: ProcessId(0),
-            kind: RequestKind::Write,
-            n,
-            attempt: 1,
-            reply: false,
-        };
-        let target = MapTarget::Writes((1..=11).map(write).collect());
-        let max = (Duration::ZERO, Duration::from_seconds(16));
-        let map = safety_map(&document.scenario, &target, max, (11, 16)).unwrap();
-        let harmless =
-            |column| (0..16usize).filter(|row| map[row * 11 + column] == Cell::Harmless).count();
-        let columns: Vec<_> = (0..11).map(harmless).collect();
-        assert!(columns.is_sorted_by(|left, right| left >= right), "{columns:?}");
-        assert!(columns[10] > 0 && columns[0] < 16, "{columns:?}");
+        const WRITES: usize = 11;
+        const DELAYS: usize = 16;
+        let scenario = document("stop-before-expiry").scenario;
+        let write = |n| MessageName::new(ProcessId(0), RequestKind::Write, n as u16);
+        let target = MapTarget::Writes((1..=WRITES).map(write).collect());
+        let map =
+            safety_map(&scenario, &target, (Duration::ZERO, MAX_Y), (WRITES, DELAYS)).unwrap();
+
+        let count_harmless =
+            |column: usize| map.chunks(WRITES).filter(|row| row[column] == Cell::Harmless).count();
+        let harmless: Vec<_> = (0..WRITES).map(count_harmless).collect();
+        assert!(harmless.is_sorted_by(|earlier, later| earlier >= later), "{harmless:?}");
+        assert!(harmless[WRITES - 1] > 0 && harmless[0] < DELAYS, "{harmless:?}");
     }
 }

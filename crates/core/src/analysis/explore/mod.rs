@@ -1,7 +1,7 @@
 //! Distinguishes a safe design from a lucky run.
 //!
-//! Only the [guarantee analysis](crate::analysis::guarantee) can call a design protected. The search supplies
-//! counterexamples for the other designs, and cross-checks the analysis.
+//! Only the [guarantee analysis](crate::analysis::guarantee) can call a design protected. The
+//! search supplies counterexamples for the other designs, and cross-checks the analysis.
 //!
 //! A *schedule* is the scenario plus a few *moves*. A move injects a single fault: it pauses
 //! or crashes a process, delays, drops or duplicates a message, or cuts a link. Start times and

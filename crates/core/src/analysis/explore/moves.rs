@@ -24,10 +24,12 @@ pub(super) enum Move {
     Crash { process: ProcessId, at: Instant, restart_after: Option<Duration> },
     /// Injects a system-specific fault into a lock service node.
     Service {
+        /// The fault's keyword.
         fault: &'static str,
         node: ProcessId,
         at: Instant,
         duration: Option<Duration>,
+        /// The size of the jump, if the fault steps the node's clock.
         by: Option<Offset>,
     },
     /// Cuts the link between two processes.
@@ -53,6 +55,13 @@ pub(super) enum Start {
     At(Instant),
     /// Between this step and the next, even if both are due at one instant.
     After(StepId),
+}
+
+/// A move and the time at which it takes effect.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct TimedMove {
+    pub(super) mv: Move,
+    pub(super) from: Instant,
 }
 
 impl Move {
@@ -84,6 +93,7 @@ impl Move {
         }
     }
 
+    /// Returns how long the fault lasts or delays, or `None` if the move has no duration.
     pub(super) fn duration(&self) -> Option<Duration> {
         match *self {
             Self::Resize { duration, .. }
@@ -104,7 +114,7 @@ impl Move {
         }
     }
 
-    /// Sets the duration, if the move can have one.
+    /// Sets the duration in microseconds, if the move can have one.
     pub(super) fn with_duration(mut self, micros: u64) -> Self {
         let new = Duration::from_micros(micros);
         match &mut self {
@@ -164,6 +174,7 @@ impl Move {
                 faults.push(Fault::Crash { process: name(process), restart_after, at });
             }
             Self::Service { fault, node, at, duration, by } => {
+                // A service with a single node needs no name for it.
                 let node = (run_info.node_count > 1).then(|| name(node));
                 faults.push(Fault::Service { fault: fault.to_owned(), node, at, duration, by });
             }

@@ -2,6 +2,7 @@
 
 use crate::analysis::explore::harness::takeover_time;
 use crate::analysis::explore::strategy::Strategy;
+use crate::analysis::guarantee::{MILLION, clock_speed, stops_replica_clock};
 use crate::run::{Plan, compile};
 use crate::scenario::{Errors, Fault, Scenario};
 use crate::sim::time::{Duration, HORIZON};
@@ -68,7 +69,6 @@ impl Default for Options {
             moves: 2,
             resets_tokens: false,
             clocks: None,
-
             budget: Budget::QUICK,
         }
     }
@@ -114,21 +114,28 @@ impl Options {
 
 /// Returns a duration that outlasts the scenario's leases, pauses, delays and retention times.
 fn default_max_duration(scenario: &Scenario, plan: &Plan) -> Duration {
+    /// Stands in for the time scale if leases never expire.
     const WITHOUT_TTL: Duration = Duration::from_seconds(30);
+    const MICROS_PER_SECOND: u64 = 1_000_000;
+
     let Strategy { time_scale, checks_progress, .. } = Strategy::from_plan(plan);
     let mut max_duration = time_scale.map_or(WITHOUT_TTL, |scale| scale.times(3));
+
     let retentions = scenario.resources.iter().filter_map(|resource| resource.retention);
     let pauses = plan.kernel.pauses.iter().map(|pause| pause.duration);
     let delays = scenario.faults.iter().filter_map(|fault| match fault {
         Fault::Delay { by, .. } => Some(*by),
         _ => None,
     });
+    let margin = time_scale.unwrap_or(WITHOUT_TTL);
     for duration in retentions.chain(pauses).chain(delays) {
-        max_duration = max_duration.max(duration + time_scale.unwrap_or(WITHOUT_TTL));
+        max_duration = max_duration.max(duration + margin);
     }
+
+    // A pause must be able to last until the holder's successor has finished.
     let takeover = takeover_time(plan);
     if checks_progress && takeover > max_duration {
-        max_duration = Duration::from_seconds(takeover.micros().div_ceil(1_000_000));
+        max_duration = Duration::from_seconds(takeover.micros().div_ceil(MICROS_PER_SECOND));
     }
     max_duration.min(HORIZON)
 }
@@ -139,19 +146,15 @@ impl Clocks {
 
     /// Returns the lease's drift allowance, widened to cover the scenario's own clocks.
     fn from_plan(plan: &Plan) -> Self {
-        const MILLION: i64 = 1_000_000;
         let Some(group) = plan.coordinator.raft() else { return Self::default() };
-        let nodes = || plan.run_info.nodes();
-        let rates = || nodes().map(|node| i64::from(plan.kernel.processes[node.index()].rate_ppm));
-        let slowest = rates().min().unwrap_or(0);
-        let fastest = rates().max().unwrap_or(0);
-        let slowest = MILLION + slowest;
-        let actual_drift = ((MILLION + fastest - slowest) * MILLION + slowest - 1) / slowest;
-        let mut pauses = plan.kernel.pauses.iter();
+        let speeds = || plan.run_info.nodes().map(|node| clock_speed(plan, node));
+        let slowest = speeds().min().unwrap_or(MILLION);
+        let fastest = speeds().max().unwrap_or(MILLION);
+        // The lead of the fastest clock as a fraction of the slowest, rounded up.
+        let actual_drift_ppm = ((fastest - slowest) * MILLION + slowest - 1) / slowest;
         Self {
-            drift_ppm: group.drift_allowance_ppm.max(actual_drift as u32),
-            may_stop: pauses
-                .any(|pause| pause.stops_clock && nodes().any(|node| node == pause.process)),
+            drift_ppm: group.drift_allowance_ppm.max(actual_drift_ppm as u32),
+            may_stop: stops_replica_clock(plan),
         }
     }
 }

@@ -18,6 +18,7 @@ use crate::trace::{Record, RecordKind, Role, RunInfo};
 /// An observer that records the order of events at each process.
 #[derive(Debug, Default)]
 pub(super) struct EventOrder {
+    /// One lane per process.
     lanes: Vec<Lane>,
     /// Reads of clients' cached copies, and responses to writes, across all clients. Their order
     /// decides whether a read is stale.
@@ -29,8 +30,9 @@ pub(super) struct EventOrder {
     leadership: u64,
     /// Pending timers, indexed by process and slot.
     timers: Vec<Option<Instant>>,
-    /// Timers that never fired, as (cancellation time, deadline).
-    canceled_timers: Vec<(Instant, Instant)>,
+    /// Timers that never fired.
+    canceled_timers: Vec<CanceledTimer>,
+    /// The time of the latest record.
     now: Instant,
 }
 
@@ -49,6 +51,12 @@ clone_in_place!(EventOrder {
 /// Timer slots per process, including its alarm.
 const SLOTS: usize = TIMER_SLOTS + 1;
 
+#[derive(Clone, Copy, Debug)]
+struct CanceledTimer {
+    canceled_at: Instant,
+    deadline: Instant,
+}
+
 /// A sequence of events, usually at one process, with hashes of their order.
 #[derive(Debug, Default)]
 struct Lane {
@@ -59,6 +67,7 @@ struct Lane {
     pending_hash: u64,
     /// A hash of the lock service's grants and the resources' decisions.
     outcome: u64,
+    /// Like `pending_hash`, for `outcome`.
     pending_outcome: u64,
     /// The hash of the replica's latest role change.
     last_role: Option<u64>,
@@ -121,23 +130,20 @@ impl EventOrder {
     /// shows which events shift with the move and which are fixed. The order changes when a
     /// shifting event reaches a fixed event.
     pub(super) fn slack(&self, longer: &Self) -> Option<u64> {
-        let lane_slack = |(this, other): (&Lane, &Lane)| this.slack(other);
-        let cache_lane = [(&self.cache_lane, &longer.cache_lane)];
-        let events =
-            self.lanes.iter().zip(&longer.lanes).chain(cache_lane).filter_map(lane_slack).min();
-        let canceled_timers = self.canceled_timers.iter().zip(&longer.canceled_timers).filter(
-            |((at, deadline), (longer_at, longer_deadline))| {
-                longer_at.since(*at) > longer_deadline.since(*deadline)
-            },
-        );
-        let timers = canceled_timers.map(|((at, deadline), _)| deadline.since(*at).micros()).min();
-        events.into_iter().chain(timers).min()
+        let process_slacks =
+            self.lanes.iter().zip(&longer.lanes).filter_map(|(lane, other)| lane.slack(other));
+        let cache_slack = self.cache_lane.slack(&longer.cache_lane);
+        let timer_pairs = self.canceled_timers.iter().zip(&longer.canceled_timers);
+        let timer_slacks = timer_pairs.filter_map(|(timer, other)| timer.slack(other));
+        process_slacks.chain(cache_slack).chain(timer_slacks).min()
     }
 
     /// Treats the timers still pending at the end of the run as canceled.
     pub(super) fn finish(&mut self) {
-        let pending = self.timers.iter().flatten().filter(|deadline| **deadline >= self.now);
-        self.canceled_timers.extend(pending.map(|deadline| (self.now, *deadline)));
+        let canceled_at = self.now;
+        let pending = self.timers.iter().flatten().filter(|deadline| **deadline >= canceled_at);
+        self.canceled_timers
+            .extend(pending.map(|&deadline| CanceledTimer { canceled_at, deadline }));
     }
 
     fn role(&self, record: &Record) -> Role {
@@ -151,13 +157,24 @@ impl EventOrder {
     }
 }
 
+impl CanceledTimer {
+    /// Returns the microseconds until the timer would fire, if a longer move brings its
+    /// cancellation closer to its deadline. See [`EventOrder::slack`].
+    fn slack(&self, longer: &Self) -> Option<u64> {
+        let cancellation_shift = longer.canceled_at.since(self.canceled_at);
+        let deadline_shift = longer.deadline.since(self.deadline);
+        (cancellation_shift > deadline_shift)
+            .then(|| self.deadline.since(self.canceled_at).micros())
+    }
+}
+
 impl Lane {
     fn add(&mut self, at: Instant, hash: u64, effect: Effect) {
         self.events.push(Event { at, hash, effect });
         match effect {
             Effect::Mutating => {
-                self.change_hash =
-                    mix(mix(self.change_hash, std::mem::take(&mut self.pending_hash)), hash);
+                let pending = std::mem::take(&mut self.pending_hash);
+                self.change_hash = mix(mix(self.change_hash, pending), hash);
             }
             Effect::Deferred => self.pending_hash = mix(self.pending_hash, hash),
             // Addition commutes, so the order does not affect the hash.
@@ -167,27 +184,39 @@ impl Lane {
 
     fn add_outcome(&mut self, hash: u64, effect: Effect) {
         if effect == Effect::Mutating {
-            self.outcome = mix(mix(self.outcome, std::mem::take(&mut self.pending_outcome)), hash);
+            let pending = std::mem::take(&mut self.pending_outcome);
+            self.outcome = mix(mix(self.outcome, pending), hash);
         } else {
             self.pending_outcome = mix(self.pending_outcome, hash);
         }
     }
 
+    /// Returns the smallest gap from a shifting event to a fixed event that it does not commute
+    /// with, in microseconds. See [`EventOrder::slack`].
     fn slack(&self, longer: &Self) -> Option<u64> {
-        // Scan backward. `next` is the time of the next fixed event, and `next_change` is the time
-        // of the next fixed event that is not read-only.
-        let mut next = None;
-        let mut next_change = None;
-        let mut slack = None;
-        let is_same_event = |(event, later): &(&Event, &Event)| event.hash == later.hash;
-        for (event, later) in self.events.iter().zip(&longer.events).rev().filter(is_same_event) {
+        // The scan goes backward, so these are the times of the closest later events.
+        let mut next_fixed = None;
+        let mut next_fixed_change = None;
+        let mut slack: Option<u64> = None;
+        for (event, counterpart) in self.events.iter().zip(&longer.events).rev() {
+            if event.hash != counterpart.hash {
+                continue;
+            }
             let is_read_only = event.effect == Effect::ReadOnly;
-            if later.at <= event.at {
-                next = Some(event.at);
-                next_change = if is_read_only { next_change } else { next };
-            } else if let Some(fixed) = if is_read_only { next_change } else { next } {
-                let gap = fixed.since(event.at).micros();
-                slack = Some(slack.map_or(gap, |slack: u64| slack.min(gap)));
+            let is_fixed = counterpart.at <= event.at;
+            if is_fixed {
+                next_fixed = Some(event.at);
+                if !is_read_only {
+                    next_fixed_change = next_fixed;
+                }
+                continue;
+            }
+
+            // A read-only event can pass other read-only events without changing the order.
+            let obstacle = if is_read_only { next_fixed_change } else { next_fixed };
+            if let Some(obstacle_at) = obstacle {
+                let gap = obstacle_at.since(event.at).micros();
+                slack = Some(slack.map_or(gap, |smallest| smallest.min(gap)));
             }
         }
         slack
@@ -195,12 +224,12 @@ impl Lane {
 }
 
 impl Observer<Payload, Note> for EventOrder {
-    fn timer_changed(&mut self, process: ProcessId, slot: u8, deadline: Option<Instant>) {
+    fn timer_changed(&mut self, process: ProcessId, slot: u8, new_deadline: Option<Instant>) {
         let timer = &mut self.timers[process.index() * SLOTS + usize::from(slot)];
-        if let Some(canceled_timers) =
-            std::mem::replace(timer, deadline).filter(|deadline| *deadline >= self.now)
+        if let Some(deadline) = std::mem::replace(timer, new_deadline)
+            && deadline >= self.now
         {
-            self.canceled_timers.push((self.now, canceled_timers));
+            self.canceled_timers.push(CanceledTimer { canceled_at: self.now, deadline });
         }
     }
 
@@ -213,16 +242,21 @@ impl Observer<Payload, Note> for EventOrder {
         let Some((hash, effect)) = classify(role, &record.kind) else { return };
         let lane = &mut self.lanes[record.process.index()];
         lane.add(record.at, hash, effect);
+
+        // Update the coarser hash that `outcome` returns.
         let is_renewal = matches!(record.kind, RecordKind::Note { note: Note::Renewed { .. }, .. });
         if self.is_raft {
             // Repeated campaigns count only once.
-            let mut is_new = || lane.last_role.replace(hash) != Some(hash);
-            if changes_roles(&record.kind) && is_new() || is_first_request(role, &record.kind) {
+            let is_new_role =
+                changes_roles(&record.kind) && lane.last_role.replace(hash) != Some(hash);
+            if is_new_role || is_first_request(role, &record.kind) {
                 self.leadership = mix(mix(self.leadership, record.process.0.into()), hash);
             }
         } else if role != Role::Client && (is_renewal || effect != Effect::ReadOnly) {
             lane.add_outcome(hash, effect);
         }
+
+        // Some events must also be ordered against the events of other processes.
         match record.kind {
             // Whether a write is stale depends on who holds the lease at that instant, so the
             // decision must also be ordered against the coordinator's events.
@@ -273,6 +307,7 @@ fn is_first_request(role: Role, kind: &RecordKind) -> bool {
 
 /// Returns a record's time-independent hash and its effect, or `None` if the record is redundant.
 fn classify(role: Role, kind: &RecordKind) -> Option<(u64, Effect)> {
+    // Each kind of record starts with a tag of its own, so that equal fields hash differently.
     let mut hasher = Mixer(0);
     let effect = match *kind {
         // A server sends a message only in reaction to an event that has its own record.
@@ -334,18 +369,23 @@ fn note_effect(note: &Note) -> Effect {
         Note::RenewalConfirmed { .. } | Note::GrantEnded { by: GrantEnd::Expiry, .. } => {
             Effect::Deferred
         }
-        Note::Decided(Decision { is_write, outcome, highest_before, highest_after, .. })
-            if highest_before == highest_after && !(*is_write && *outcome == Outcome::Accepted) =>
-        {
-            Effect::ReadOnly
-        }
+        Note::Decided(decision) if !changes_resource(decision) => Effect::ReadOnly,
         _ => Effect::Mutating,
     }
 }
 
+/// Returns whether a decision changes the resource's data or its fence.
+fn changes_resource(decision: &Decision) -> bool {
+    let changes_data = decision.is_write && decision.outcome == Outcome::Accepted;
+    changes_data || decision.highest_before != decision.highest_after
+}
+
+/// Combines two hashes. The result depends on their order.
 const fn mix(this: u64, other: u64) -> u64 {
-    let mixed = (this.rotate_left(5) ^ other).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-    mixed ^ mixed >> 32
+    /// 2^64 divided by the golden ratio, the usual factor for multiplicative hashing.
+    const MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
+    let mixed = (this.rotate_left(5) ^ other).wrapping_mul(MULTIPLIER);
+    mixed ^ (mixed >> 32)
 }
 
 /// A fast hasher. Its hashes are never persisted, so the algorithm is free to change.

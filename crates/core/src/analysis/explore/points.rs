@@ -16,18 +16,56 @@ pub(super) struct InjectionPoints {
     client_count: usize,
     node_count: usize,
     is_raft: bool,
-    /// Events at clients, each with the message involved.
-    pub(super) client_events: Vec<(ProcessId, Instant, Option<MessageName>)>,
-    /// Events at lock service nodes or replicas, each with the message involved.
-    pub(super) node_events: Vec<(ProcessId, Instant, Option<MessageName>)>,
-    pub(super) steps: Vec<(ProcessId, StepId, Instant)>,
-    /// Message names, each with its first and last send time.
-    pub(super) messages: Vec<(MessageName, Instant, Instant)>,
-    pub(super) pauses: Vec<(u16, Instant)>,
-    /// Raft leaders, each with the time of its election.
-    pub(super) leaders: Vec<(ProcessId, Instant)>,
+    pub(super) client_events: Vec<ProcessEvent>,
+    /// Events at lock service nodes or replicas.
+    pub(super) node_events: Vec<ProcessEvent>,
+    pub(super) steps: Vec<StepStart>,
+    /// The messages that a fault can name.
+    pub(super) messages: Vec<SentMessage>,
+    pub(super) pauses: Vec<StartedPause>,
+    pub(super) elections: Vec<Election>,
     /// For each replica, the last heartbeat it received since the latest election started.
     last_heartbeat: Vec<Option<Instant>>,
+}
+
+/// An event at which a process can be paused or crashed.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ProcessEvent {
+    pub(super) process: ProcessId,
+    pub(super) at: Instant,
+    /// The message that was sent or delivered, if any.
+    message: Option<MessageName>,
+}
+
+/// The start of one of a client's steps.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct StepStart {
+    pub(super) client: ProcessId,
+    pub(super) step: StepId,
+    pub(super) at: Instant,
+}
+
+/// A message that was sent one or more times under one name.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct SentMessage {
+    pub(super) name: MessageName,
+    pub(super) first_sent_at: Instant,
+    pub(super) last_sent_at: Instant,
+}
+
+/// A pause that took place in the run.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct StartedPause {
+    /// The index among all of the plan's pauses.
+    pub(super) index: usize,
+    pub(super) at: Instant,
+}
+
+/// A Raft election that produced a leader.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Election {
+    pub(super) leader: ProcessId,
+    pub(super) at: Instant,
 }
 
 impl InjectionPoints {
@@ -41,114 +79,147 @@ impl InjectionPoints {
             steps: Vec::new(),
             messages: Vec::new(),
             pauses: Vec::new(),
-            leaders: Vec::new(),
+            elections: Vec::new(),
             last_heartbeat: vec![None; run_info.names.len()],
         }
     }
 
-    /// Removes redundant points.
+    /// Removes redundant points: most retries of a lock request, and all repetitions.
+    pub(super) fn prune(&mut self, retry_interval: Duration) {
+        let kept_attempts = self.sample_acquire_attempts(retry_interval);
+        // A response is kept or removed together with its request.
+        let is_kept = |name: MessageName| {
+            let request = MessageName { reply: false, ..name };
+            !is_acquire_request(&request) || kept_attempts.binary_search(&request).is_ok()
+        };
+
+        self.messages.retain(|message| is_kept(message.name));
+        self.merge_repeated_messages();
+
+        for events in [&mut self.client_events, &mut self.node_events] {
+            events.retain(|event| event.message.is_none_or(is_kept));
+            events.dedup_by_key(|event| (event.process, event.at));
+        }
+    }
+
+    /// Returns the attempts to acquire the lock that are worth disturbing, sorted by name.
     ///
     /// A waiting client may retry a thousand times, and nothing changes between denials. Only the
     /// first attempt, the last attempt, and one attempt per `interval` in between are kept.
-    pub(super) fn prune(&mut self, interval: Duration) {
-        let mut kept: Vec<MessageName> = Vec::new();
-        let mut last_kept: Option<(MessageName, Instant)> = None;
-        let mut attempts: Vec<_> =
-            self.messages.iter().filter(|(name, ..)| is_acquire_request(name)).collect();
-        attempts.sort_by_key(|(name, ..)| *name);
-        for (index, (name, at, _)) in attempts.iter().enumerate() {
-            let is_same_request =
-                |other: &MessageName| (other.client, other.n) == (name.client, name.n);
-            let is_last = attempts.get(index + 1).is_none_or(|(next, ..)| !is_same_request(next));
-            let is_near = last_kept.is_some_and(|(other, sent_at)| {
-                is_same_request(&other) && at.since(sent_at) < interval
-            });
-            if is_last || !is_near {
-                kept.push(*name);
-                last_kept = Some((*name, *at));
+    fn sample_acquire_attempts(&self, interval: Duration) -> Vec<MessageName> {
+        let mut attempts: Vec<&SentMessage> =
+            self.messages.iter().filter(|message| is_acquire_request(&message.name)).collect();
+        // This puts the attempts of each request next to each other, in order.
+        attempts.sort_by_key(|attempt| attempt.name);
+        let is_same_request = |one: &&SentMessage, other: &&SentMessage| {
+            one.name.client == other.name.client && one.name.n == other.name.n
+        };
+
+        let mut kept = Vec::new();
+        for request_attempts in attempts.chunk_by(is_same_request) {
+            let mut last_kept_at = None;
+            for (index, attempt) in request_attempts.iter().enumerate() {
+                let is_due =
+                    last_kept_at.is_none_or(|at| attempt.first_sent_at.since(at) >= interval);
+                let is_last = index + 1 == request_attempts.len();
+                if is_due || is_last {
+                    kept.push(attempt.name);
+                    last_kept_at = Some(attempt.first_sent_at);
+                }
             }
         }
-        let is_kept = |name: &MessageName| {
-            let request = MessageName { reply: false, ..*name };
-            !is_acquire_request(&request) || kept.binary_search(&request).is_ok()
-        };
-        let last_send_times: BTreeMap<_, _> =
-            self.messages.iter().map(|(name, at, _)| (*name, *at)).collect();
+        kept
+    }
+
+    /// Leaves one entry per message name, because a fault affects every message with that name.
+    fn merge_repeated_messages(&mut self) {
+        // Later entries overwrite earlier ones.
+        let last_send_times: BTreeMap<MessageName, Instant> =
+            self.messages.iter().map(|message| (message.name, message.last_sent_at)).collect();
+
         let mut seen = BTreeSet::new();
-        self.messages.retain(|(name, ..)| is_kept(name) && seen.insert(*name));
-        for (name, _, until) in &mut self.messages {
-            *until = last_send_times.get(name).copied().unwrap_or(*until);
+        self.messages.retain(|message| seen.insert(message.name));
+        for message in &mut self.messages {
+            message.last_sent_at = last_send_times[&message.name];
         }
-        for events in [&mut self.client_events, &mut self.node_events] {
-            events.retain(|(.., name)| name.as_ref().is_none_or(is_kept));
-            events.dedup_by_key(|(process, at, _)| (*process, *at));
+    }
+
+    /// Handles the routine traffic between replicas. One point per heartbeat round is enough.
+    fn observe_peer_traffic(&mut self, record: &Record) {
+        let Record { process, at, .. } = *record;
+        match record.kind {
+            RecordKind::Sent {
+                payload: Payload::Raft(RaftMessage::AppendEntries { .. }), ..
+            } => {
+                self.node_events.push(ProcessEvent { process, at, message: None });
+            }
+            RecordKind::Note { .. } => self.last_heartbeat[process.index()] = Some(at),
+            _ => {}
+        }
+    }
+
+    /// Adds the last heartbeat of each replica as a point when an election starts. Whether a
+    /// replica grants its vote depends on when it received that heartbeat.
+    fn add_last_heartbeats(&mut self) {
+        for (index, heartbeat) in self.last_heartbeat.iter_mut().enumerate() {
+            if let Some(at) = heartbeat.take() {
+                let process = ProcessId(index as u8);
+                self.node_events.push(ProcessEvent { process, at, message: None });
+            }
         }
     }
 }
 
-pub(super) fn is_acquire_request(name: &MessageName) -> bool {
+fn is_acquire_request(name: &MessageName) -> bool {
     name.kind == RequestKind::Acquire && !name.reply
 }
 
 impl Observer<Payload, Note> for InjectionPoints {
     fn observe(&mut self, record: &Record) {
-        let process = record.process;
-        let at = record.at;
         if self.is_raft && raft::is_peer_traffic(&record.kind) {
-            // One point per heartbeat round is enough.
-            match record.kind {
-                RecordKind::Sent {
-                    payload: Payload::Raft(RaftMessage::AppendEntries { .. }),
-                    ..
-                } => {
-                    self.node_events.push((process, at, None));
-                }
-                RecordKind::Note { .. } => self.last_heartbeat[process.index()] = Some(at),
-                _ => {}
-            }
+            self.observe_peer_traffic(record);
             return;
         }
-        let name = match record.kind {
-            RecordKind::Sent { label, .. } | RecordKind::Delivered { label, .. } => {
-                Some(MessageName::from_label(label))
+
+        let Record { process, at, .. } = *record;
+        let mut event = ProcessEvent { process, at, message: None };
+        match record.kind {
+            RecordKind::Sent { label, .. } => {
+                let name = MessageName::from_label(label);
+                event.message = Some(name);
+                if RequestKind::ADDRESSABLE.contains(&name.kind) {
+                    self.messages.push(SentMessage { name, first_sent_at: at, last_sent_at: at });
+                }
             }
-            RecordKind::Note { note: Note::StepStarted { step, .. }, .. } => {
-                self.steps.push((process, step, at));
-                None
+            RecordKind::Delivered { label, .. } => {
+                event.message = Some(MessageName::from_label(label));
             }
             RecordKind::PauseStarted { pause, .. } => {
-                self.pauses.push((pause, at));
+                self.pauses.push(StartedPause { index: pause.into(), at });
                 return;
             }
-            RecordKind::Note { note: Note::Denied { .. }, .. } => return,
-            RecordKind::Note { note: Note::Raft(ref note), .. } => {
-                match note {
-                    RaftNote::RoleChanged { role: ReplicaRole::Leader, .. } => {
-                        self.leaders.push((process, at));
-                    }
-                    // Whether a replica grants its vote depends on when it last received a
-                    // heartbeat, so those times are injection points too.
-                    RaftNote::RoleChanged { role: ReplicaRole::Candidate, .. } => {
-                        let last_heartbeat = (0..).map(ProcessId).zip(&mut self.last_heartbeat);
-                        let last = last_heartbeat
-                            .filter_map(|(replica, at)| Some((replica, at.take()?, None)));
-                        self.node_events.extend(last);
-                    }
-                    _ => {}
+            RecordKind::Note { ref note, .. } => match *note {
+                // A denial changes nothing, and a waiting client may get a thousand of them.
+                Note::Denied { .. } => return,
+                Note::StepStarted { step, .. } => {
+                    self.steps.push(StepStart { client: process, step, at });
                 }
-                None
-            }
-            RecordKind::Note { .. } => None,
+                Note::Raft(RaftNote::RoleChanged { role: ReplicaRole::Leader, .. }) => {
+                    self.elections.push(Election { leader: process, at });
+                }
+                Note::Raft(RaftNote::RoleChanged { role: ReplicaRole::Candidate, .. }) => {
+                    self.add_last_heartbeats();
+                }
+                _ => {}
+            },
             _ => return,
-        };
-        let named = name.filter(|name| RequestKind::ADDRESSABLE.contains(&name.kind));
-        if let (RecordKind::Sent { .. }, Some(name)) = (&record.kind, named) {
-            self.messages.push((name, at, at));
         }
+
+        // Clients come first among the processes, then nodes, then resources.
         if process.index() < self.client_count {
-            self.client_events.push((process, at, name));
+            self.client_events.push(event);
         } else if process.index() < self.client_count + self.node_count {
-            self.node_events.push((process, at, name));
+            self.node_events.push(event);
         }
     }
 }

@@ -6,15 +6,16 @@
 use crate::analysis::explore::harness::{Harness, idle_timeout, takeover_time};
 use crate::analysis::explore::moves::Move;
 use crate::analysis::explore::runner::{PendingGoals, Runner};
-use crate::analysis::explore::staging::with_lineup;
+use crate::analysis::explore::staging::{Instance, with_lineup};
 use crate::check::ClientSet;
-use crate::model::client::OpKind;
+use crate::model::client::{ClientSettings, OpKind};
 use crate::scenario::{Action, Scenario, Step};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::Note;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::RecordKind;
 
+/// The duration that replaces all work and waiting.
 const MIN_WORK: Duration = Duration::from_millis(1);
 
 /// Clients that can never make progress.
@@ -32,26 +33,34 @@ pub(super) fn find_blocked(original: &Harness) -> Option<Blocked> {
     if !original.strategy.checks_progress {
         return None;
     }
-    let everyone: Vec<_> =
-        (0..original.plan.clients.len()).map(|client| (client, Instant::ZERO)).collect();
-    let mut scenario = with_lineup(&original.scenario, &everyone);
+    let design = best_case(original)?;
+
+    let by_crash = design.goals.lock.iter().find_map(|holder| blocked_by_crash(&design, holder));
+    if by_crash.is_some() {
+        return by_crash;
+    }
+    if let Some(starved) = starved_in_turns(&design) {
+        return Some(Blocked { starved, after_crash_of: None, is_second_instance: false });
+    }
+    let starved = starved_second_instances(&design)?;
+    Some(Blocked { starved, after_crash_of: None, is_second_instance: true })
+}
+
+/// Returns the design without faults, clock steps or long steps, or `None` if that is invalid.
+fn best_case(original: &Harness) -> Option<Harness> {
+    let mut scenario = with_lineup(&original.scenario, &everyone(original));
     scenario.service.clock.steps.clear();
     scenario.service.nodes.iter_mut().for_each(|node| node.clock.steps.clear());
     for client in &mut scenario.clients {
         client.clock.steps.clear();
         shorten_program(&mut client.steps);
     }
-    let design = Harness::new(scenario).ok()?;
-    let by_crash = design.goals.lock.iter().find_map(|holder| blocked_by_crash(&design, holder));
-    by_crash.or_else(|| {
-        let first_instances = starved_in_turns(&design);
-        let starved = first_instances.or_else(|| starved_second_instances(&design))?;
-        Some(Blocked {
-            starved,
-            after_crash_of: None,
-            is_second_instance: first_instances.is_none(),
-        })
-    })
+    Harness::new(scenario).ok()
+}
+
+/// Returns a lineup in which every client starts immediately.
+fn everyone(harness: &Harness) -> Vec<Instance> {
+    (0..harness.plan.clients.len()).map(|client| Instance::new(client, Instant::ZERO)).collect()
 }
 
 /// Removes nearly all work and waiting from a program. Also removes `fence_out`, which stops one
@@ -73,33 +82,45 @@ fn shorten_program(steps: &mut [Step]) {
 
 /// Crashes `holder` as soon as it has the lock, and checks whether a waiting client takes over.
 fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
-    let waits_for_lock = |client: &ProcessId| {
-        let settings = &design.plan.clients[client.index()];
-        let mut program = settings.program.iter();
-        settings.lease.retry.acquire_timeout.is_none()
-            && settings.lease.retry.acquire_attempts == 0
-            && program.any(|op| matches!(op.kind, OpKind::Acquire { give_up_after: None, .. }))
-    };
+    // The positions of the two clients in the lineup.
+    const STAGED_HOLDER: ProcessId = ProcessId(0);
+    const STAGED_SUCCESSOR: ProcessId = ProcessId(1);
+
+    // If no other client waits for the lock, the successor is a second instance of the holder.
     let others = design.plan.run_info.clients().filter(|client| *client != holder);
-    let successor = others.chain([holder]).find(waits_for_lock)?;
+    let successor = others
+        .chain([holder])
+        .find(|client| waits_forever(&design.plan.clients[client.index()]))?;
     let successor_start = Instant::ZERO + takeover_time(&design.plan);
-    let lineup = [(holder.index(), Instant::ZERO), (successor.index(), successor_start)];
+    let lineup = [
+        Instance::new(holder.index(), Instant::ZERO),
+        Instance::new(successor.index(), successor_start),
+    ];
     let mut harness =
         extended_harness(design, with_lineup(&design.scenario, &lineup), successor_start)?;
+
     let mut runner = Runner::default();
-    let process = ProcessId(0);
     let granted = runner.trace(&mut harness, &[]).into_iter().find(|record| {
-        record.process == process
+        record.process == STAGED_HOLDER
             && matches!(record.kind, RecordKind::Note { note: Note::BeliefStarted { .. }, .. })
     })?;
-    let crash = Move::Crash { process, at: granted.at, restart_after: None };
+    let crash = Move::Crash { process: STAGED_HOLDER, at: granted.at, restart_after: None };
     let summary = runner.run(&mut harness, &[crash]);
-    let starved = PendingGoals { lock: ClientSet::only(successor), ..PendingGoals::default() };
-    (summary.starved.lock.contains(ProcessId(1)) && !summary.is_truncated).then_some(Blocked {
-        starved,
+
+    let is_blocked = summary.starved.lock.contains(STAGED_SUCCESSOR) && !summary.is_truncated;
+    is_blocked.then_some(Blocked {
+        starved: PendingGoals { lock: ClientSet::only(successor), ..PendingGoals::default() },
         after_crash_of: Some(holder),
         is_second_instance: false,
     })
+}
+
+/// Returns whether a client has an acquire step that never gives up.
+fn waits_forever(client: &ClientSettings) -> bool {
+    let retry = &client.lease.retry;
+    let has_limit = retry.acquire_timeout.is_some() || retry.acquire_attempts > 0;
+    let mut program = client.program.iter();
+    !has_limit && program.any(|op| matches!(op.kind, OpKind::Acquire { give_up_after: None, .. }))
 }
 
 /// Runs the clients one at a time, and returns those that still make no progress. Each client is
@@ -112,17 +133,24 @@ fn starved_in_turns(design: &Harness) -> Option<PendingGoals> {
     for process in design.plan.run_info.clients() {
         scenario.clients[process.index()].starts = Some(now);
         crashes.push(Move::Crash { process, at: now + turn, restart_after: None });
+        // The second half lets the crashed client's lease expire.
         now += turn.times(2);
     }
-    let summary = Runner::default().run(&mut extended_harness(design, scenario, now)?, &crashes);
-    (!summary.starved.clients().is_empty() && !summary.is_truncated).then_some(summary.starved)
+
+    let mut harness = extended_harness(design, scenario, now)?;
+    let summary = Runner::default().run(&mut harness, &crashes);
+    let is_blocked = !summary.starved.clients().is_empty() && !summary.is_truncated;
+    is_blocked.then_some(summary.starved)
 }
 
 /// Returns the clients whose second instance makes no progress after everyone has had a turn.
 fn starved_second_instances(design: &Harness) -> Option<PendingGoals> {
+    let lineup = everyone(design).repeat(2);
+    // This fails if there would be too many clients.
+    let doubled = Harness::new(with_lineup(&design.scenario, &lineup)).ok()?;
+    let starved = starved_in_turns(&doubled)?;
+
     let count = design.plan.clients.len();
-    let lineup: Vec<_> = (0..2 * count).map(|index| (index % count, Instant::ZERO)).collect();
-    let starved = starved_in_turns(&Harness::new(with_lineup(&design.scenario, &lineup)).ok()?)?;
     let originals = |instances: ClientSet| {
         let clients = instances.iter().map(|instance| ProcessId((instance.index() % count) as u8));
         clients.map(ClientSet::only).fold(ClientSet::EMPTY, ClientSet::union)
@@ -134,7 +162,8 @@ fn starved_second_instances(design: &Harness) -> Option<PendingGoals> {
     })
 }
 
-/// Returns a harness that keeps running well past `last_start`.
+/// Returns a harness that keeps running well past `last_start`, or `None` if the run would be
+/// invalid.
 fn extended_harness(design: &Harness, scenario: Scenario, last_start: Instant) -> Option<Harness> {
     let timeout = idle_timeout(&design.plan).times(3);
     let mut harness =

@@ -1,7 +1,9 @@
 //! Moves and event filters specific to Raft groups.
 
 use crate::analysis::explore::Clocks;
-use crate::analysis::explore::moves::Move;
+use crate::analysis::explore::moves::{Move, TimedMove};
+use crate::analysis::explore::points::{Election, ProcessEvent};
+use crate::analysis::guarantee::{MILLION, clock_speed};
 use crate::run::Plan;
 use crate::scenario::MAX_RATE_PPM;
 use crate::sim::id::ProcessId;
@@ -25,62 +27,84 @@ pub(super) fn is_peer_traffic(kind: &RecordKind) -> bool {
     }
 }
 
-/// Returns the Raft-specific moves at `points`, each with its start time. `leaders` lists each
-/// leader with the time of its election.
+/// Returns the Raft-specific moves at the replicas' `events`. Their durations are left at zero.
 pub(super) fn moves(
     plan: &Plan,
-    points: &[(ProcessId, Instant)],
-    leaders: &[(ProcessId, Instant)],
+    events: &[ProcessEvent],
+    elections: &[Election],
     clocks: Clocks,
-) -> Vec<(Instant, Move)> {
+) -> Vec<TimedMove> {
     let Some(group) = plan.coordinator.raft() else { return Vec::new() };
     let run_info = &plan.run_info;
-    let duration = Duration::ZERO;
     let mut moves = Vec::new();
+    let mut add = |from, mv| moves.push(TimedMove { mv, from });
+
     for replica in run_info.nodes() {
         let original = plan.kernel.processes[replica.index()].rate_ppm;
-        let rates = rate_limits(plan, replica, clocks.drift_ppm)
-            .into_iter()
-            .filter(|rate| *rate != original);
-        let drifts = rates.map(|rate_ppm| Move::Drift { replica, original, rate_ppm });
-        moves.extend(drifts.map(|drift| (Instant::ZERO, drift)));
+        let limits = rate_limits(plan, replica, clocks.drift_ppm);
+        for rate_ppm in [limits.slowest_ppm, limits.fastest_ppm] {
+            if rate_ppm != original {
+                add(Instant::ZERO, Move::Drift { replica, original, rate_ppm });
+            }
+        }
     }
-    for &(replica, at) in points {
-        moves.push((at, Move::Isolate { replica, at, duration }));
-        for other in run_info.nodes().filter(|other| *other != replica) {
+
+    let duration = Duration::ZERO;
+    for &ProcessEvent { process: replica, at, .. } in events {
+        let peers = || run_info.nodes().filter(move |peer| *peer != replica);
+        let has_event_now =
+            |peer| events.iter().any(|event| event.process == peer && event.at == at);
+
+        add(at, Move::Isolate { replica, at, duration });
+        for peer in peers() {
             // Cut a link only once if both ends have an event at this time.
-            if replica < other || !points.contains(&(other, at)) {
-                let between = [replica.min(other), replica.max(other)];
-                moves.push((at, Move::Cut { between, at, duration }));
+            if replica < peer || !has_event_now(peer) {
+                let between = [replica.min(peer), replica.max(peer)];
+                add(at, Move::Cut { between, at, duration });
             }
         }
         if clocks.may_stop {
-            moves.push((at, Move::Suspend { replica, at, duration }));
+            add(at, Move::Suspend { replica, at, duration });
         }
-        let leader = leaders.iter().rev().find(|(_, since)| *since <= at);
-        let start = &group.replicas[replica.index() - run_info.client_count];
-        if leader.is_some_and(|(node, _)| *node == replica) && start.transfer.is_none() {
-            let others = run_info.nodes().filter(|node| *node != replica);
-            moves.extend(others.map(|to| (at, Move::Transfer { at, from: replica, to })));
+
+        let latest_election = elections.iter().rfind(|election| election.at <= at);
+        let is_leader = latest_election.is_some_and(|election| election.leader == replica);
+        // A replica can transfer leadership only once.
+        let settings = &group.replicas[replica.index() - run_info.client_count];
+        if is_leader && settings.transfer.is_none() {
+            for to in peers() {
+                add(at, Move::Transfer { at, from: replica, to });
+            }
         }
     }
     moves
 }
 
-/// Returns the slowest and fastest rates that keep a replica within `drift_ppm` of all the others.
-pub(super) fn rate_limits(plan: &Plan, replica: ProcessId, drift_ppm: u32) -> [i32; 2] {
-    const MILLION: i64 = 1_000_000;
-    let others = plan.run_info.nodes().filter(|other| *other != replica);
-    let others =
-        others.map(|node| MILLION + i64::from(plan.kernel.processes[node.index()].rate_ppm));
-    let (slowest, fastest) =
-        others.fold((i64::MAX, 0), |(low, high), rate| (low.min(rate), high.max(rate)));
-    let drift = MILLION + i64::from(drift_ppm);
+/// The range of a clock's rate, in parts per million relative to true time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct RateLimits {
+    pub(super) slowest_ppm: i32,
+    pub(super) fastest_ppm: i32,
+}
+
+/// Returns the rates that keep a replica within `drift_ppm` of all the others.
+pub(super) fn rate_limits(plan: &Plan, replica: ProcessId, drift_ppm: u32) -> RateLimits {
+    let mut slowest_peer = i64::MAX;
+    let mut fastest_peer = 0;
+    for peer in plan.run_info.nodes().filter(|peer| *peer != replica) {
+        let speed = clock_speed(plan, peer);
+        slowest_peer = slowest_peer.min(speed);
+        fastest_peer = fastest_peer.max(speed);
+    }
+
+    let max_ratio = MILLION + i64::from(drift_ppm);
     // Round inward to stay within the limit.
-    let low = fastest * MILLION / drift + 1;
-    let high = slowest * drift / MILLION;
-    let max = i64::from(MAX_RATE_PPM);
-    [low, high].map(|rate| (rate - MILLION).clamp(-max, max) as i32)
+    let min_speed = fastest_peer * MILLION / max_ratio + 1;
+    let max_speed = slowest_peer * max_ratio / MILLION;
+
+    let max_rate = i64::from(MAX_RATE_PPM);
+    let to_rate = |speed: i64| (speed - MILLION).clamp(-max_rate, max_rate) as i32;
+    RateLimits { slowest_ppm: to_rate(min_speed), fastest_ppm: to_rate(max_speed) }
 }
 
 #[cfg(test)]
@@ -98,8 +122,9 @@ mod tests {
         ));
         let scenario = Document::parse(text).unwrap().scenario;
         let plan = compile(&scenario).unwrap().plan;
-        let nodes: Vec<ProcessId> = plan.run_info.nodes().collect();
+        let replica_a = plan.run_info.nodes().next().unwrap();
         // B runs 5% faster than C, and A may run 10% slower than B.
-        assert_eq!(rate_limits(&plan, nodes[0], 100_000), [-45_454, 100_000]);
+        let expected = RateLimits { slowest_ppm: -45_454, fastest_ppm: 100_000 };
+        assert_eq!(rate_limits(&plan, replica_a, 100_000), expected);
     }
 }

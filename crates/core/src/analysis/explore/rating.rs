@@ -2,21 +2,20 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::analysis::explore::TestedAssumption;
 use crate::analysis::explore::counterexample::Counterexample;
-use crate::analysis::explore::describe::Describer;
 use crate::analysis::explore::moves::Move;
 use crate::analysis::explore::progress::Blocked;
 use crate::analysis::explore::runner::Runner;
 use crate::analysis::explore::search::{Baseline, Search};
-use crate::analysis::explore::{Answer, TestedAssumption};
 use crate::analysis::guarantee::Gap;
 use crate::scenario::Scenario;
 use crate::sim::setting::keyword_enums;
 use crate::trace::describe;
 
 keyword_enums! {
-    /// Whether a design keeps its data safe. Unlike an [`Answer`], a rating says nothing about the
-    /// scenario's own run, or about a lock that can get stuck.
+    /// Whether a design keeps its data safe. Unlike an [`Answer`](super::Answer), a rating says
+    /// nothing about the scenario's own run, or about a lock that can get stuck.
     #[derive(Serialize, Deserialize)]
     #[serde(rename_all = "kebab-case")]
     pub enum Rating {
@@ -101,30 +100,24 @@ impl Search {
         match (rating, &self.stats.nearest, self.dropped_writes()) {
             (Rating::Broken, _, Some(blocked)) => safety.sentence = self.describe_drop(&blocked),
             (Rating::Broken, ..) => {
-                let fault_free = self.harness(Baseline::FaultFree);
-                let report = fault_free.report(&fault_free.scenario);
-                safety.sentence = report.map(|run| run.headline.to_string()).unwrap_or_default();
-                safety.counterexample = Some(fault_free.scenario.clone());
+                safety.sentence = self.fault_free_headline();
+                safety.counterexample = Some(self.harness(Baseline::FaultFree).scenario.clone());
             }
             (Rating::Lucky, Some(example), _) => {
-                let harness = self.harness_of(example);
-                let describer = Describer::new(&self.original().scenario, harness);
-                safety.sentence = self.describe_luck(example, &describer);
-                safety.counterexample = Some(example.scenario(harness));
-                safety.timing = Some(describer.counterexample(example)).filter(|timing| {
-                    !example.moves.is_empty() && !safety.sentence.contains(timing)
-                });
+                safety.sentence = self.describe_luck(example);
+                safety.counterexample = Some(example.scenario(self.harness_of(example)));
+                let timing = self.describer_for(example).counterexample(example);
+                let adds_detail = !example.moves.is_empty() && !safety.sentence.contains(&timing);
+                safety.timing = adds_detail.then_some(timing);
             }
             (Rating::Protected, ..) => {
-                let assumptions = self.guarantee.assumptions.iter();
                 safety.sentence = self.describe_protection();
-                safety.assumes =
-                    assumptions.map(|assumed| self.describe_assumption(assumed, None)).collect();
+                safety.assumes = self.untested_assumptions();
             }
             (Rating::NoData, ..) => {
                 safety.sentence = "This design has no writes, so only failover matters.".to_owned();
             }
-            _ => safety.sentence = self.sentence(Answer::NotKnown, None),
+            _ => safety.sentence = self.explain_not_known(),
         }
         safety
     }
@@ -132,32 +125,41 @@ impl Search {
     /// Names the smallest harmful fault found, without the reason that a guard fails to stop it.
     pub(super) fn weakness(&self) -> Option<String> {
         let example = self.stats.nearest.as_ref()?;
-        Some(Describer::new(&self.original().scenario, self.harness_of(example)).weakness(example))
+        Some(self.describer_for(example).weakness(example))
     }
 
     /// Returns [`Safety::illustration`], if the same harm results.
     pub(super) fn illustration(&self) -> Option<Scenario> {
-        const SECOND: u64 = 1_000_000;
-        let mut example = self.stats.nearest.clone().filter(|_| self.rating() == Rating::Lucky)?;
+        const SECOND_MICROS: u64 = 1_000_000;
+        if self.rating() != Rating::Lucky {
+            return None;
+        }
+        let mut example = self.stats.nearest.clone()?;
         let [only_move @ (Move::Pause { .. } | Move::Delay { .. })] = example.moves[..] else {
             return None;
         };
+
+        // Add a third, and round up to whole seconds unless the move is short.
         let smallest = only_move.duration()?.micros();
-        let longer = smallest + smallest / 3;
-        let rounded = if longer > 2 * SECOND { longer.next_multiple_of(SECOND) } else { longer };
+        let mut longer = smallest + smallest / 3;
+        if longer > 2 * SECOND_MICROS {
+            longer = longer.next_multiple_of(SECOND_MICROS);
+        }
+
         let mut harness = self.harness_of(&example).clone();
         let mut runner = Runner::new(&self.guarantee, &[]);
-        example
-            .try_duration(&mut runner, &mut harness, 0, rounded)
-            .then(|| example.scenario(&harness))
+        let move_index = 0;
+        let does_same_harm = example.try_duration(&mut runner, &mut harness, move_index, longer);
+        does_same_harm.then(|| example.scenario(&harness))
     }
 
     /// Returns a sentence about clients that never get the lock, although nobody crashes.
     pub(super) fn starvation(&self) -> Option<String> {
-        let blocked = self.blocked.filter(|blocked| blocked.after_crash_of.is_none())?;
-        let original = self.original();
-        let clause = Describer::new(&original.scenario, original).blockage(&blocked);
-        (!blocked.starved.lock.is_empty()).then(|| format!("Even without a fault, {clause}."))
+        let blocked = self.blocked?;
+        if blocked.after_crash_of.is_some() || blocked.starved.lock.is_empty() {
+            return None;
+        }
+        Some(format!("Even without a fault, {}.", self.describer().blockage(&blocked)))
     }
 
     fn harms_without_faults(&self) -> bool {
@@ -171,32 +173,28 @@ impl Search {
     }
 
     fn describe_drop(&self, blocked: &Blocked) -> String {
-        let original = self.original();
-        let clause = Describer::new(&original.scenario, original).blockage(blocked);
-        let sentence = describe::sentence(&original.plan.run_info, &clause);
-        match self.guarantee.gaps().next() {
-            Some((_, Gap::NoLock | Gap::NoToken | Gap::LocksOut)) => {
-                format!("{sentence} {}", self.guarantee.reason)
-            }
-            _ => sentence,
+        let clause = self.describer().blockage(blocked);
+        let sentence = describe::sentence(&self.original().plan.run_info, &clause);
+        if self.gap_explains_dropped_writes() {
+            format!("{sentence} {}", self.guarantee.reason)
+        } else {
+            sentence
         }
     }
 
-    fn describe_luck(&self, example: &Counterexample, describer: &Describer<'_>) -> String {
-        let broken = self.guarantee.broken.iter();
-        let clauses: Vec<_> = broken.map(|broken| broken.sentence.as_str()).collect();
-        if !clauses.is_empty() && self.has_faults() {
+    fn describe_luck(&self, example: &Counterexample) -> String {
+        let broken = self.broken_assumption_clauses();
+        if !broken.is_empty() && self.has_faults() {
             return format!(
                 "The data is safe only if {}. The faults that you entered break that assumption.",
-                describe::clauses(&clauses)
+                describe::clauses(&broken)
             );
         }
-        let weakness = describer.weakness(example);
+
+        let weakness = self.describer_for(example).weakness(example);
         // A fault alone does not say why a guard that is present fails.
-        match self.guarantee.gaps().next() {
-            None | Some((_, Gap::Unchecked | Gap::NotDeduplicated | Gap::UnconfirmedRead)) => {
-                weakness
-            }
+        match self.first_gap() {
+            None | Some(Gap::Unchecked | Gap::NotDeduplicated | Gap::UnconfirmedRead) => weakness,
             Some(_) => format!("{weakness} {}", self.guarantee.reason),
         }
     }

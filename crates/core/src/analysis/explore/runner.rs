@@ -10,7 +10,7 @@ use crate::sim::copy::clone_in_place;
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::Observer;
 use crate::sim::protocol::{ExitCause, Note, Outcome, Payload, RequestKind};
-use crate::sim::time::Instant;
+use crate::sim::time::{Duration, Instant};
 use crate::trace::{Record, RecordKind, Trace};
 
 /// The result of running one schedule.
@@ -22,6 +22,7 @@ pub(super) struct RunSummary {
     pub(super) outcome: u64,
     /// The first harm done.
     pub(super) harm: Option<RawFinding>,
+    /// The clients that had made no progress by the end of the run.
     pub(super) starved: PendingGoals,
     /// Whether a resource accepted any write.
     pub(super) has_accepted_write: bool,
@@ -47,6 +48,7 @@ pub(super) struct Runner {
     observers: Observers,
     /// The common prefix of schedules that differ only in the duration of their last move.
     checkpoint: Checkpoint,
+    /// Whether `checkpoint` is current. An outdated one is kept for its allocations.
     has_checkpoint: bool,
     /// A finding that counts as harm although its severity is lower.
     extra_harm: Option<FindingId>,
@@ -88,14 +90,16 @@ struct Progress {
 impl Runner {
     /// Returns a runner that reports harm within the design's assumptions, except for `breaches`.
     pub(super) fn new(guarantee: &Guarantee, breaches: &[Breach]) -> Self {
-        let tests_write_order = matches!(breaches, [Breach::OwnWritesReordered(_)]);
-        let assumed = guarantee.assumptions.iter().map(|assumption| assumption.breach);
-        let assumed = assumed.filter(|breach| guarantee.is_covered() && !breaches.contains(breach));
-        Self {
-            extra_harm: tests_write_order.then_some(FindingId::OwnWritesReordered),
-            single_deliveries: assumed.filter_map(Breach::duplicated_request).collect(),
-            ..Self::default()
+        let mut runner = Self::default();
+        if matches!(breaches, [Breach::OwnWritesReordered(_)]) {
+            runner.extra_harm = Some(FindingId::OwnWritesReordered);
         }
+        if guarantee.is_covered() {
+            let assumed = guarantee.assumptions.iter().map(|assumption| assumption.breach);
+            let upheld = assumed.filter(|breach| !breaches.contains(breach));
+            runner.single_deliveries = upheld.filter_map(Breach::duplicated_request).collect();
+        }
+        runner
     }
 
     /// Runs a schedule and returns its records.
@@ -121,24 +125,28 @@ impl Runner {
         moves: &[Move],
         from: Instant,
     ) -> RunSummary {
-        let Some(before) = from.micros().checked_sub(1) else { return self.run(harness, moves) };
-        harness.apply(moves);
-        let Checkpoint { simulator, observers, record_count } = &mut self.checkpoint;
-        if std::mem::replace(&mut self.has_checkpoint, true) {
-            self.simulator.clone_from(simulator);
-            self.observers.clone_from(observers);
-            self.observers.monitors.set_end(harness.plan.until());
-            let prefix_len = *record_count;
-            return self.finish(harness, prefix_len);
+        if from == Instant::ZERO {
+            return self.run(harness, moves);
         }
+        harness.apply(moves);
+
+        if self.has_checkpoint {
+            self.simulator.clone_from(&self.checkpoint.simulator);
+            self.observers.clone_from(&self.checkpoint.observers);
+            // The end of the run depends on the duration of the move.
+            self.observers.monitors.set_end(harness.plan.until());
+            return self.finish(harness, self.checkpoint.record_count);
+        }
+
         self.observers.reset(harness);
         self.simulator.reset(&harness.plan, &mut self.observers);
-        let until = Instant::from_micros(before);
+        let just_before = from - Duration::from_micros(1);
         let quiescence = Some(harness.quiescence);
-        *record_count =
-            self.simulator.run_until(&harness.plan, until, quiescence, &mut self.observers);
-        simulator.clone_from(&self.simulator);
-        observers.clone_from(&self.observers);
+        self.checkpoint.record_count =
+            self.simulator.run_until(&harness.plan, just_before, quiescence, &mut self.observers);
+        self.checkpoint.simulator.clone_from(&self.simulator);
+        self.checkpoint.observers.clone_from(&self.observers);
+        self.has_checkpoint = true;
         self.finish(harness, 0)
     }
 
@@ -155,19 +163,18 @@ impl Runner {
         self.record_count += u64::from(record_total - prefix_len);
         self.observers.monitors.finish();
         self.observers.order.finish();
+
         let Observers { monitors, order, progress } = &self.observers;
+        let breaks_assumption =
+            || self.single_deliveries.iter().any(|kind| duplicates_request(plan, *kind));
+        let mut findings = monitors.findings().iter();
         RunSummary {
             signature: order.signature(),
             outcome: order.outcome(),
-            harm: first_harm(monitors, self.extra_harm).filter(|_| {
-                !self.single_deliveries.iter().any(|kind| duplicates_request(plan, *kind))
-            }),
+            harm: first_harm(monitors, self.extra_harm).filter(|_| !breaks_assumption()),
             starved: progress.starved(harness, monitors),
             has_accepted_write: !progress.writers.is_empty(),
-            is_truncated: monitors
-                .findings()
-                .iter()
-                .any(|finding| finding.id == FindingId::RunTruncated),
+            is_truncated: findings.any(|finding| finding.id == FindingId::RunTruncated),
         }
     }
 
@@ -238,10 +245,10 @@ impl Observer<Payload, Note> for Observers {
 impl Progress {
     fn starved(&self, harness: &Harness, monitors: &Monitors) -> PendingGoals {
         let goals = harness.goals;
-        let swallowed =
+        let collisions =
             monitors.findings().iter().filter(|finding| finding.id == FindingId::KeyCollision);
         PendingGoals {
-            swallowed: swallowed
+            swallowed: collisions
                 .fold(ClientSet::default(), |all, finding| all.union(finding.clients)),
             lock: goals.lock.difference(self.holders).difference(self.gave_up),
             write: goals.write.difference(self.writers).difference(self.gave_up),
@@ -250,6 +257,11 @@ impl Progress {
 }
 
 impl PendingGoals {
+    /// Returns the clients that have no write accepted, although they are not waiting for the lock.
+    pub(super) fn failed_writers(&self) -> ClientSet {
+        self.write.difference(self.lock)
+    }
+
     /// Returns the clients in any of the sets.
     pub(super) fn clients(&self) -> ClientSet {
         self.lock.union(self.write).union(self.swallowed)
@@ -287,20 +299,25 @@ mod tests {
             let options = Options { resets_tokens: true, ..Options::default() };
             let bounds = options.bounds(&scenario).unwrap();
             let mut full = Runner::default();
-            let mut runner = Runner::default();
+            let mut resuming = Runner::default();
             let all = families(&mut full, &mut harness, &[], Instant::ZERO, &bounds);
             let setup_records = full.record_count;
-            for family in all.iter().filter(|family| family.max_duration.is_some()).step_by(3) {
-                runner.clear_checkpoint();
-                for duration in [70_000, 1, 9_000_000, 2_500_000] {
-                    let moves = [family.shortest_move.with_duration(duration)];
+
+            // A third of the families keeps the test fast.
+            let sweeps = all.iter().filter(|family| family.max_duration.is_some());
+            for family in sweeps.step_by(3) {
+                resuming.clear_checkpoint();
+                for micros in [70_000, 1, 9_000_000, 2_500_000] {
+                    let moves = [family.shortest_move.with_duration(micros)];
                     full.run(&mut harness, &moves);
-                    runner.run_from(&mut harness, &moves, family.from);
+                    resuming.run_from(&mut harness, &moves, family.from);
                     let state = |runner: &Runner| format!("{:?}", runner.observers);
-                    assert!(state(&full) == state(&runner), "{}: {moves:?}", entry.name);
+                    assert!(state(&full) == state(&resuming), "{}: {moves:?}", entry.name);
                 }
             }
-            assert!(runner.record_count < full.record_count - setup_records, "{}", entry.name);
+
+            let full_records = full.record_count - setup_records;
+            assert!(resuming.record_count < full_records, "{}: no work was saved", entry.name);
         }
     }
 }

@@ -10,10 +10,11 @@ use std::collections::BTreeSet;
 
 use crate::analysis::explore::counterexample::Counterexample;
 use crate::analysis::explore::harness::Harness;
-use crate::analysis::explore::moves::{Move, Start};
+use crate::analysis::explore::moves::{Move, Start, TimedMove};
+use crate::analysis::explore::points::StepStart;
 use crate::analysis::explore::runner::{Runner, first_harm};
 use crate::analysis::explore::search::Baseline;
-use crate::analysis::explore::staging::with_lineup;
+use crate::analysis::explore::staging::{Instance, with_lineup};
 use crate::analysis::explore::{FaultBounds, SearchTask};
 use crate::check::{Monitors, RawFinding, Verdict};
 use crate::model::service::FaultEffect;
@@ -30,10 +31,13 @@ pub(super) const MAX_MOVES: usize = 6;
 const CHANGES_PER_VISIT: usize = 4;
 /// The number of events of one kind that a move can aim at. Later ones are mostly endless retries.
 const MAX_EVENTS: usize = 48;
+/// The number of attempts of a request, and of renewals, that a move can aim at. The first few
+/// stand for all the others.
+const MAX_REPEATS: u16 = 3;
 /// The time between the start of a step and a crash or partition that is aimed at it.
 const FAULT_OFFSET: Duration = Duration::from_micros(500);
 /// The requests whose messages are disturbed. Writes matter most, so they are listed twice.
-const KINDS: [RequestKind; 6] = {
+const REQUEST_KINDS: [RequestKind; 6] = {
     use RequestKind::{Acquire, Read, Release, Renew, Write};
     [Write, Write, Read, Acquire, Renew, Release]
 };
@@ -50,8 +54,10 @@ pub(super) struct Sampler {
     seen: BTreeSet<Sequence>,
     random: Random,
     runner: Runner,
+    /// The events of the latest run.
     events: Events,
     max_records: u64,
+    /// The number of schedules checked so far.
     schedules: u64,
     pub(super) counterexample: Option<Counterexample>,
 }
@@ -63,13 +69,6 @@ struct Schedule {
     moves: Vec<TimedMove>,
 }
 
-/// A move and the time at which it took effect when it was added.
-#[derive(Clone, Copy, Debug)]
-struct TimedMove {
-    mv: Move,
-    from: Instant,
-}
-
 impl Sampler {
     /// Starts from a fault-free scenario. `suspect` is the client whose access is not covered.
     pub(super) fn new(
@@ -78,12 +77,16 @@ impl Sampler {
         bounds: FaultBounds,
         max_records: u64,
     ) -> Self {
-        let starts = fault_free.plan.clients.iter().map(|client| client.starts_at);
-        let mut lineup: Vec<_> = starts.enumerate().collect();
+        let clients = fault_free.plan.clients.iter().enumerate();
+        let mut lineup: Vec<_> =
+            clients.map(|(index, client)| Instance::new(index, client.starts_at)).collect();
         lineup.push(lineup[suspect.index()]);
+
         let mut harnesses = vec![fault_free.clone()];
         // This fails if the scenario already has the maximum number of clients.
-        harnesses.extend(Harness::new(with_lineup(&fault_free.scenario, &lineup)));
+        if let Ok(with_second_instance) = Harness::new(with_lineup(&fault_free.scenario, &lineup)) {
+            harnesses.push(with_second_instance);
+        }
         let corpus = (0..harnesses.len()).map(|harness| Schedule { harness, moves: Vec::new() });
         Self {
             corpus: corpus.collect(),
@@ -106,6 +109,7 @@ impl Sampler {
         let second = &self.corpus[self.random.below(self.corpus.len())];
         let mut schedule = cmp::min_by_key(first, second, |schedule| schedule.moves.len()).clone();
         self.run(&schedule);
+
         for _ in 0..CHANGES_PER_VISIT {
             if self.is_done() {
                 return;
@@ -116,12 +120,13 @@ impl Sampler {
                 events: &self.events,
                 random: &mut self.random,
             };
-            if mutator.change(&mut schedule.moves).is_some() {
+            if mutator.change(&mut schedule.moves) {
                 self.run(&schedule);
             }
         }
     }
 
+    /// Runs a schedule, and adds it to the corpus if it produces a new sequence.
     fn run(&mut self, schedule: &Schedule) {
         let harness = &mut self.harnesses[schedule.harness];
         let moves: Vec<_> = schedule.moves.iter().map(|timed| timed.mv).collect();
@@ -130,6 +135,7 @@ impl Sampler {
         self.runner.run_with(harness, &moves, &mut self.events);
         self.events.monitors.finish();
         self.schedules += 1;
+
         let seen_count = self.seen.len();
         self.seen.extend(&self.events.sequences);
         if self.seen.len() > seen_count {
@@ -145,21 +151,25 @@ impl Sampler {
         let harness = &mut self.harnesses[harness_index];
         let mut example = Counterexample::new(Baseline::FaultFree, moves, harm);
         example.remove_unneeded_moves(&mut self.runner, harness);
-        example.staged = (harness_index > 0).then(|| Box::new(harness.clone()));
+        let has_second_instance = harness_index > 0;
+        example.staged = has_second_instance.then(|| Box::new(harness.clone()));
         if self.counterexample.as_ref().is_some_and(|old| old.distance() <= example.distance()) {
             return;
         }
+
         example.shrink(&mut self.runner, harness);
         // The file format does not allow every combination, such as two faults on one message.
         let replay = example.scenario(harness).run();
-        if replay.is_ok_and(|run| run.report.verdict == Verdict::Violated) {
-            if self.counterexample.is_none() {
-                // The first find is rarely the simplest, so spend a little more on looking.
-                let extra = self.max_records / 4;
-                self.max_records = self.max_records.min(self.runner.record_count + extra);
-            }
-            self.counterexample = Some(example);
+        if !replay.is_ok_and(|run| run.report.verdict == Verdict::Violated) {
+            return;
         }
+
+        if self.counterexample.is_none() {
+            // The first find is rarely the simplest, so spend a little more on looking.
+            let extra = self.max_records / 4;
+            self.max_records = self.max_records.min(self.runner.record_count + extra);
+        }
+        self.counterexample = Some(example);
     }
 }
 
@@ -180,8 +190,8 @@ impl SearchTask for Sampler {
     }
 }
 
-/// Changes a schedule, given the events of its run. Methods return `None` if the run has no event
-/// for the chosen change.
+/// Changes a schedule, given the events of its run. The methods that create a move return `None` if
+/// the run has no event to aim it at.
 struct Mutator<'a> {
     harness: &'a Harness,
     bounds: FaultBounds,
@@ -190,60 +200,72 @@ struct Mutator<'a> {
 }
 
 impl Mutator<'_> {
-    fn change(&mut self, moves: &mut Vec<TimedMove>) -> Option<()> {
+    /// Adds a move or changes the duration of one. Returns whether that succeeded.
+    fn change(&mut self, moves: &mut Vec<TimedMove>) -> bool {
         if moves.len() == MAX_MOVES {
             moves.remove(self.random.below(MAX_MOVES));
         }
+        // The width of each range is the weight of that change, in twelfths.
         let new_move = match self.random.below(12) {
-            0..=2 if !moves.is_empty() => {
-                let index = self.random.below(moves.len());
-                let TimedMove { mv, from } = moves[index];
-                mv.duration()?;
-                moves[index].mv = mv.with_duration(self.duration(from).micros());
-                return Some(());
-            }
-            0..=4 => self.pause()?,
-            5..=8 => self.message_fault()?,
-            9 => self.isolation()?,
-            _ => self.service_fault()?,
+            0..=2 if !moves.is_empty() => return self.change_duration(moves),
+            0..=4 => self.pause(),
+            5..=8 => self.message_fault(),
+            9 => self.isolation(),
+            _ => self.service_fault(),
         };
-        moves.push(new_move);
-        Some(())
+        moves.extend(new_move);
+        new_move.is_some()
+    }
+
+    /// Gives a random move a new duration. Returns `false` if that move has no duration.
+    fn change_duration(&mut self, moves: &mut [TimedMove]) -> bool {
+        let TimedMove { mv, from } = &mut moves[self.random.below(moves.len())];
+        if mv.duration().is_none() {
+            return false;
+        }
+        *mv = mv.with_duration(self.duration(*from).micros());
+        true
     }
 
     /// Returns a duration that ends just after a later event, or that outlasts all of them.
     fn duration(&mut self, from: Instant) -> Duration {
-        let later = self.events.landmarks.partition_point(|at| *at <= from);
-        let duration = match self.random.pick(&self.events.landmarks[later..]) {
+        let first_later = self.events.landmarks.partition_point(|at| *at <= from);
+        let duration = match self.random.pick(&self.events.landmarks[first_later..]) {
+            // Aim at the event two times out of three.
             Some(at) if self.random.below(3) > 0 => at.since(from) + Duration::from_micros(1),
-            _ => self.bounds.max_duration.times(1 + self.random.below(2) as u64),
+            _ => {
+                let factor = 1 + self.random.below(2) as u64;
+                self.bounds.max_duration.times(factor)
+            }
         };
         duration.min(self.bounds.max_race_duration)
     }
 
+    /// Pauses a client just before one of its steps.
     fn pause(&mut self) -> Option<TimedMove> {
         let StepStart { client, step, at } = self.random.pick(&self.events.steps)?;
-        let start = match step.0.checked_sub(1) {
+        let (start, from) = match step.0.checked_sub(1).map(StepId) {
             Some(previous) => {
                 // A pause can only follow a step that has a name.
                 let names = step_names(&self.harness.scenario.clients[client.index()]);
-                names[usize::from(previous)].as_ref()?;
-                Start::After(StepId(previous))
+                let has_name = names[previous.index()].is_some();
+                if !has_name {
+                    return None;
+                }
+                (Start::After(previous), at)
             }
-            None => Start::At(Instant::ZERO),
+            None => (Start::At(Instant::ZERO), Instant::ZERO),
         };
-        let from = if step.0 == 0 { Instant::ZERO } else { at };
-        Some(TimedMove {
-            mv: Move::Pause { process: client, start, duration: self.duration(from) },
-            from,
-        })
+        let mv = Move::Pause { process: client, start, duration: self.duration(from) };
+        Some(TimedMove { mv, from })
     }
 
+    /// Drops, duplicates or delays a message.
     fn message_fault(&mut self) -> Option<TimedMove> {
-        let kind = self.random.pick(&KINDS)?;
-        let messages = self.events.messages.iter().filter(|sent| sent.name.kind == kind);
-        let SentMessage { name: message, at } =
-            self.random.pick(&messages.copied().collect::<Vec<_>>())?;
+        let kind = self.random.pick(&REQUEST_KINDS)?;
+        let candidates: Vec<_> =
+            self.events.messages.iter().copied().filter(|sent| sent.name.kind == kind).collect();
+        let SentMessage { name: message, at } = self.random.pick(&candidates)?;
         let mv = match self.random.below(4) {
             0 => Move::Drop { message },
             // Clients ignore duplicate responses.
@@ -269,6 +291,7 @@ impl Mutator<'_> {
         Some(TimedMove { mv, from: at })
     }
 
+    /// Injects a fault into a node of the lock service, just after a landmark.
     fn service_fault(&mut self) -> Option<TimedMove> {
         let plan = &self.harness.plan;
         let service = plan.coordinator.lock()?;
@@ -278,6 +301,7 @@ impl Mutator<'_> {
         let fault = self.random.pick(&allowed.collect::<Vec<_>>())?;
         let node = self.random.pick(&plan.run_info.nodes().collect::<Vec<_>>())?;
         let at = self.random.pick(&self.events.landmarks)? + Duration::from_micros(1);
+
         let mut duration = None;
         let mut by = None;
         match fault.effect {
@@ -303,6 +327,7 @@ struct Events {
     landmarks: Vec<Instant>,
     /// The last two notable events, oldest first.
     recent: [Option<Notable>; 2],
+    /// Every sequence that the run has produced.
     sequences: Vec<Sequence>,
 }
 
@@ -321,13 +346,6 @@ enum Notable {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct StepStart {
-    client: ProcessId,
-    step: StepId,
-    at: Instant,
-}
-
-#[derive(Clone, Copy, Debug)]
 struct SentMessage {
     name: MessageName,
     at: Instant,
@@ -343,6 +361,7 @@ impl Events {
         self.sequences.clear();
     }
 
+    /// Extends the sequence with `event`, unless it repeats the previous one.
     fn add_notable(&mut self, event: Notable) {
         let [older, newer] = self.recent;
         if Some(event) != newer {
@@ -366,10 +385,9 @@ impl Observer<Payload, Note> for Events {
             RecordKind::Note { note, .. } => note,
             RecordKind::Sent { label, .. } => {
                 let name = MessageName::from_label(label);
-                // The first attempts stand for all the others.
-                let is_early =
-                    name.attempt <= 3 && (name.kind != RequestKind::Renew || name.n <= 3);
-                if is_early && name.n > 0 {
+                let is_late_renewal = name.kind == RequestKind::Renew && name.n > MAX_REPEATS;
+                // A fault can only name a message that has a number, and numbers start at 1.
+                if name.n > 0 && name.attempt <= MAX_REPEATS && !is_late_renewal {
                     self.messages.push(SentMessage { name, at });
                 }
                 return;
@@ -381,6 +399,7 @@ impl Observer<Payload, Note> for Events {
                 self.steps.push(StepStart { client: process, step, at });
             }
             Note::Decided(decision) => {
+                // All attempts of a request count as the same event.
                 let request = MessageName { attempt: 1, ..decision.request };
                 let is_accepted = decision.outcome == Outcome::Accepted;
                 self.add_notable(Notable::Decided { request, is_accepted });

@@ -39,17 +39,35 @@ pub(super) struct Search {
     pub(super) blocked: Option<Blocked>,
     /// The races, until they have ended.
     races: Option<Races>,
+    /// Whether the first counterexample ends the search.
     stops_at_harm: bool,
     max_records: u64,
     runner: Runner,
-    /// Each [`Baseline`] with the result of running it without moves.
-    baselines: [(Harness, RunSummary); 2],
+    /// Indexed by [`Baseline`].
+    baselines: [BaselineRun; 2],
     stage: Stage,
     /// The families left in this stage. The last one is in progress.
     pending: Vec<Family>,
+    /// The progress within the current family, if it has a range of durations.
     sweep: Option<Sweep>,
+    /// The single moves that the search for pairs will extend.
     seeds: Vec<Seed>,
+    /// The index in `seeds` of the seed that represents each class.
     seed_indices: BTreeMap<(Baseline, SeedClass), usize>,
+}
+
+/// A baseline and the result of running it without moves.
+#[derive(Clone, Debug)]
+struct BaselineRun {
+    harness: Harness,
+    summary: RunSummary,
+}
+
+impl BaselineRun {
+    fn new(mut harness: Harness) -> Self {
+        let summary = Runner::default().run(&mut harness, &[]);
+        Self { harness, summary }
+    }
 }
 
 /// The results of a search so far.
@@ -59,6 +77,7 @@ pub(super) struct SearchStats {
     pub(super) harmful: u64,
     /// The number of schedules that hit the record limit.
     pub(super) truncated: u64,
+    /// The harmful schedule closest to the scenario.
     pub(super) nearest: Option<Counterexample>,
     /// The search is complete for schedules with up to this many moves.
     pub(super) depth: u8,
@@ -74,6 +93,7 @@ pub(super) struct SearchStats {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
+    /// Adding one move to this baseline.
     Singles(Baseline),
     /// Adding a second move to the seed at this index.
     Pairs(usize),
@@ -87,6 +107,15 @@ struct Seed {
     first_move: Move,
     /// The start of the first move. The second move need not start earlier, because that would
     /// give the same pair in the opposite order.
+    from: Instant,
+}
+
+/// The part that all schedules of a stage have in common.
+#[derive(Clone, Copy, Debug)]
+struct Prefix {
+    baseline: Baseline,
+    first_move: Option<Move>,
+    /// The earliest time for another move.
     from: Instant,
 }
 
@@ -107,25 +136,25 @@ impl Search {
         bounds: FaultBounds,
         budget: Budget,
     ) -> Result<Self, Errors> {
-        let harnesses = [Harness::new(scenario.clone())?, Harness::new(without_faults(scenario))?];
-        let guarantee = Guarantee::new(scenario, &harnesses[0].plan);
-        let baselines = harnesses.map(|mut harness| {
-            let summary = Runner::default().run(&mut harness, &[]);
-            (harness, summary)
-        });
+        let original = Harness::new(scenario.clone())?;
+        let fault_free = Harness::new(without_faults(scenario))?;
+        let guarantee = Guarantee::new(scenario, &original.plan);
+        let baselines = [original, fault_free].map(BaselineRun::new);
         let mut search = Self::idle(baselines, guarantee, bounds, budget.singles);
+
+        // The baselines count as schedules without moves.
         search.record_result(Baseline::Original, &[], search.baseline_run(Baseline::Original));
         if search.has_faults() {
-            search.record_result(
-                Baseline::FaultFree,
-                &[],
-                search.baseline_run(Baseline::FaultFree),
-            );
+            let summary = search.baseline_run(Baseline::FaultFree);
+            search.record_result(Baseline::FaultFree, &[], summary);
         }
+
         if search.stats.nearest.is_none() {
             search.blocked = progress::find_blocked(search.original());
             search.races = Some(search.new_races(budget));
         }
+
+        // Without faults, the two baselines are the same, so the first can be skipped.
         let baseline = if search.has_faults() { Baseline::Original } else { Baseline::FaultFree };
         search.enter_stage(Stage::Singles(baseline));
         Ok(search)
@@ -145,8 +174,9 @@ impl Search {
 
     fn new_races(&self, budget: Budget) -> Races {
         let Guarantee { assumptions, broken, .. } = &self.guarantee;
-        let disallowed = assumptions.iter().filter(|assumed| self.bounds.allows(assumed.breach));
-        let breaches = disallowed.chain(broken).map(|assumption| assumption.breach).collect();
+        let breakable = assumptions.iter().filter(|assumed| self.bounds.allows(assumed.breach));
+        let breaches = breakable.chain(broken).map(|assumption| assumption.breach).collect();
+        // For a proven design, the races are only a cross-check.
         let records = if self.is_proven() { budget.singles / 4 } else { budget.race_records() };
         Races::new(self.original(), &self.guarantee, self.bounds, breaches, records)
     }
@@ -166,11 +196,13 @@ impl Search {
             OpKind::Write(write) if op.n == request.n => Some(write.store.index()),
             _ => None,
         });
+        // A Raft group's register is not one of the scenario's resources.
         resource.filter(|index| *index < plan.resources.len())
     }
 
+    /// Returns a search that has not entered any stage.
     fn idle(
-        baselines: [(Harness, RunSummary); 2],
+        baselines: [BaselineRun; 2],
         guarantee: Guarantee,
         bounds: FaultBounds,
         max_records: u64,
@@ -194,7 +226,7 @@ impl Search {
     }
 
     pub(super) fn harness(&self, baseline: Baseline) -> &Harness {
-        &self.baselines[baseline as usize].0
+        &self.baselines[baseline as usize].harness
     }
 
     pub(super) fn original(&self) -> &Harness {
@@ -202,7 +234,7 @@ impl Search {
     }
 
     pub(super) fn baseline_run(&self, baseline: Baseline) -> RunSummary {
-        self.baselines[baseline as usize].1
+        self.baselines[baseline as usize].summary
     }
 
     /// Returns whether the scenario has pauses or faults of its own.
@@ -231,6 +263,7 @@ impl Search {
     /// Merges the results of [`Search::shards`].
     pub(super) fn merge(&mut self, shards: Vec<Self>) {
         let total = &mut self.stats;
+        // The pairs are complete only if every shard has finished.
         total.depth = 2;
         for Self { stats, .. } in shards {
             total.depth = total.depth.min(stats.depth);
@@ -261,42 +294,69 @@ impl Search {
         self.stats.nearest = sampler.counterexample;
     }
 
-    /// Returns the current stage's baseline, first move and earliest time for another move.
-    fn prefix(&self) -> Option<(Baseline, Option<Move>, Instant)> {
+    /// Returns the prefix of the current stage, or `None` if the stage has no schedules.
+    fn prefix(&self) -> Option<Prefix> {
         match self.stage {
-            Stage::Singles(baseline) => Some((baseline, None, Instant::ZERO)),
+            Stage::Singles(baseline) => {
+                Some(Prefix { baseline, first_move: None, from: Instant::ZERO })
+            }
             Stage::Pairs(index) => {
-                self.seeds.get(index).map(|seed| (seed.baseline, Some(seed.first_move), seed.from))
+                let Seed { baseline, first_move, from } = *self.seeds.get(index)?;
+                Some(Prefix { baseline, first_move: Some(first_move), from })
             }
             Stage::Done => None,
         }
     }
 
+    /// Advances the races, and takes over their result once they have ended.
+    fn step_races(&mut self, records: u64) {
+        let Some(races) = &mut self.races else { return };
+        let schedules_before = races.schedules();
+        races.step(records);
+        self.stats.schedules += races.schedules() - schedules_before;
+        self.stats.races = races.schedules();
+        self.stats.races_cut_short = races.is_cut_short();
+
+        if let Some(finished) = self.races.take_if(|races| races.is_done()) {
+            self.stats.harmful += u64::from(finished.counterexample.is_some());
+            self.stats.nearest = finished.counterexample;
+        }
+    }
+
     /// Runs the next schedule, or advances to the next family or stage.
     fn advance(&mut self) {
-        let (Some((baseline, first_move, _)), Some(&family)) = (self.prefix(), self.pending.last())
-        else {
-            return self.finish_stage();
+        let (Some(prefix), Some(&family)) = (self.prefix(), self.pending.last()) else {
+            self.finish_stage();
+            return;
         };
-        let (harness, _) = &mut self.baselines[baseline as usize];
+        let Prefix { baseline, first_move, .. } = prefix;
+        let harness = &mut self.baselines[baseline as usize].harness;
         let schedule = |last| first_move.into_iter().chain([last]).collect::<Vec<_>>();
-        let next = if family.max_duration.is_some() {
+
+        let result = if family.max_duration.is_some() {
             let sweep = self.sweep.get_or_insert_with(|| Sweep::new(family));
             sweep.next(&mut self.runner, harness, first_move.as_slice())
         } else {
             self.pending.pop();
-            Some((family.shortest_move, self.runner.run(harness, &schedule(family.shortest_move))))
+            let summary = self.runner.run(harness, &schedule(family.shortest_move));
+            Some((family.shortest_move, summary))
         };
-        let Some((last, summary)) = next else {
-            self.sweep = None;
-            self.runner.clear_checkpoint();
-            self.pending.pop();
+        let Some((last_move, summary)) = result else {
+            self.finish_sweep();
             return;
         };
-        self.record_result(baseline, &schedule(last), summary);
+
+        self.record_result(baseline, &schedule(last_move), summary);
         if first_move.is_none() {
-            self.keep_seed(Seed { baseline, first_move: last, from: family.from }, summary.outcome);
+            let seed = Seed { baseline, first_move: last_move, from: family.from };
+            self.keep_seed(seed, summary.outcome);
         }
+    }
+
+    fn finish_sweep(&mut self) {
+        self.sweep = None;
+        self.runner.clear_checkpoint();
+        self.pending.pop();
     }
 
     /// Keeps `seed` if it is the best of its class so far.
@@ -307,8 +367,14 @@ impl Search {
             Move::Cut { between, .. } => SeedClass::Cut(between),
             _ => return,
         };
+
         let index = *self.seed_indices.entry((seed.baseline, class)).or_insert(self.seeds.len());
-        let Some(old) = self.seeds.get(index) else { return self.seeds.push(seed) };
+        let Some(old) = self.seeds.get(index) else {
+            self.seeds.push(seed);
+            return;
+        };
+
+        // The best cut is the earliest, and of those the longest.
         let extent = |seed: &Seed| (Reverse(seed.from), seed.first_move.duration());
         let is_better = match class {
             SeedClass::Cut(_) => extent(&seed) > extent(old),
@@ -340,27 +406,30 @@ impl Search {
 
     fn enter_stage(&mut self, stage: Stage) {
         self.stage = stage;
-        if let Some((baseline, first_move, from)) = self.prefix() {
-            let (harness, _) = &mut self.baselines[baseline as usize];
-            self.pending =
-                families(&mut self.runner, harness, first_move.as_slice(), from, &self.bounds);
-            // The budget may end the stage early, so shuffle the families to get a fair sample. The
-            // scenario's own pauses are tried first, because they give the nearest counterexamples.
-            let mut draws = (0..).map(|index| splitmix64(0, index));
-            self.pending.sort_by_cached_key(|family| {
-                (matches!(family.shortest_move, Move::Resize { .. }), draws.next())
-            });
-        }
+        let Some(Prefix { baseline, first_move, from }) = self.prefix() else { return };
+        let harness = &mut self.baselines[baseline as usize].harness;
+        self.pending =
+            families(&mut self.runner, harness, first_move.as_slice(), from, &self.bounds);
+
+        // The budget may end the stage early, so shuffle the families to get a fair sample. The
+        // scenario's own pauses give the nearest counterexamples, so they go to the end of the
+        // list, where the search starts.
+        let mut draws = (0..).map(|index| splitmix64(0, index));
+        self.pending.sort_by_cached_key(|family| {
+            let is_own_pause = matches!(family.shortest_move, Move::Resize { .. });
+            (is_own_pause, draws.next())
+        });
     }
 
     /// Adds the result of one schedule to the statistics.
     fn record_result(&mut self, baseline: Baseline, moves: &[Move], summary: RunSummary) {
-        let (harness, _) = &mut self.baselines[baseline as usize];
+        let harness = &mut self.baselines[baseline as usize].harness;
         let stats = &mut self.stats;
         stats.schedules += 1;
         stats.truncated += u64::from(summary.is_truncated);
         let Some(harm) = summary.harm else { return };
         stats.harmful += 1;
+
         let mut example = Counterexample::new(baseline, moves, harm);
         if example.shortens_pause() {
             example.shrink(&mut self.runner, harness);
@@ -374,16 +443,8 @@ impl Search {
 
 impl SearchTask for Search {
     fn step(&mut self, records: u64) {
-        if let Some(races) = &mut self.races {
-            let before = races.schedules();
-            races.step(records);
-            self.stats.schedules += races.schedules() - before;
-            self.stats.races = races.schedules();
-            self.stats.races_cut_short = races.is_cut_short();
-            if let Some(races) = self.races.take_if(|races| races.is_done()) {
-                self.stats.harmful += u64::from(races.counterexample.is_some());
-                self.stats.nearest = races.counterexample;
-            }
+        if self.races.is_some() {
+            self.step_races(records);
             return;
         }
         let end = self.runner.record_count.saturating_add(records);

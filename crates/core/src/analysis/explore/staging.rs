@@ -2,7 +2,7 @@
 
 use crate::model::service::Change;
 use crate::scenario::{Action, Client, Link, ProcessName, Scenario, Step};
-use crate::sim::time::Instant;
+use crate::sim::time::{Duration, Instant};
 
 /// Returns the scenario without its own pauses and faults.
 pub(crate) fn without_faults(scenario: &Scenario) -> Scenario {
@@ -17,33 +17,51 @@ pub(crate) fn without_faults(scenario: &Scenario) -> Scenario {
     scenario
 }
 
-/// Returns a fault-free scenario in which only the clients in `lineup` run, in that order. Each
-/// entry is a client's index and its start time. A repeated index adds another instance.
-pub(super) fn with_lineup(scenario: &Scenario, lineup: &[(usize, Instant)]) -> Scenario {
+/// A running copy of one of a scenario's clients.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Instance {
+    /// The index in the scenario's clients.
+    client: usize,
+    starts_at: Instant,
+}
+
+impl Instance {
+    pub(super) const fn new(client: usize, starts_at: Instant) -> Self {
+        Self { client, starts_at }
+    }
+}
+
+/// Returns a fault-free scenario in which only the instances in `lineup` run. An instance's
+/// position in the lineup becomes its process ID. A client may appear more than once.
+pub(super) fn with_lineup(scenario: &Scenario, lineup: &[Instance]) -> Scenario {
     let mut staged = without_faults(scenario);
-    let clients = std::mem::take(&mut staged.clients);
+    let originals = std::mem::take(&mut staged.clients);
     // The harness postpones the end until every client can finish.
-    staged.until = Some(Instant::from_micros(1000));
-    for &(index, starts) in lineup {
-        let mut client = Client { starts: Some(starts), ..clients[index].clone() };
-        if staged.clients.iter().any(|other| other.name == client.name) {
-            client.name = instance_name(&client.name, [scenario, &staged]);
-            let identity = identity(&clients[index]);
-            let owners = clients.iter().filter(|other| self::identity(other) == identity);
-            client.identity = (owners.count() > 1).then(|| identity.to_owned());
-            copy_links(&mut staged.network.links, &clients[index].name, &client.name);
+    staged.until = Some(Instant::ZERO + Duration::from_millis(1));
+
+    for instance in lineup {
+        let original = &originals[instance.client];
+        let mut client = Client { starts: Some(instance.starts_at), ..original.clone() };
+        if has_client(&staged, &original.name) {
+            client.name = instance_name(&original.name, [scenario, &staged]);
+            // The copy gets an identity of its own, unless the design already shares this one.
+            let sharers = originals.iter().filter(|other| identity(other) == identity(original));
+            client.identity = (sharers.count() > 1).then(|| identity(original).to_owned());
+            copy_links(&mut staged.network.links, &original.name, &client.name);
         }
         staged.clients.push(client);
     }
-    for original in &clients {
-        if staged.clients.iter().any(|client| client.name == original.name) {
+
+    // Keep the scenario valid without the clients that were left out.
+    for Client { name, .. } in &originals {
+        if has_client(&staged, name) {
             continue;
         }
-        if staged.clients.iter().any(|client| fences_out(&client.steps, &original.name)) {
+        if staged.clients.iter().any(|client| fences_out(&client.steps, name)) {
             // A `fence_out` step must name a client that exists.
-            staged.clients.push(Client { name: original.name.clone(), ..Client::default() });
+            staged.clients.push(Client { name: name.clone(), ..Client::default() });
         } else {
-            staged.network.links.retain(|link| !link.between.contains(&original.name));
+            staged.network.links.retain(|link| !link.between.contains(name));
         }
     }
     staged
@@ -51,19 +69,23 @@ pub(super) fn with_lineup(scenario: &Scenario, lineup: &[(usize, Instant)]) -> S
 
 /// Breaks a precondition of the lock service.
 pub(super) fn apply_change(scenario: &mut Scenario, change: Change) {
-    fn poll_during_work(steps: &mut [Step]) {
-        for Step { action, .. } in steps {
-            match action {
-                Action::Work(duration) => *action = Action::Wait(*duration),
-                Action::Repeat { steps, .. } => poll_during_work(steps),
-                _ => {}
-            }
-        }
-    }
     match change {
-        Change::Setting(key, keyword) => _ = scenario.service.configure(&[(key, keyword)]),
+        Change::Setting(key, keyword) => {
+            scenario.service.configure(&[(key, keyword)]);
+        }
         Change::PollDuringWork => {
             scenario.clients.iter_mut().for_each(|client| poll_during_work(&mut client.steps));
+        }
+    }
+}
+
+/// Replaces `work` steps with `wait` steps, during which a client polls its library.
+fn poll_during_work(steps: &mut [Step]) {
+    for Step { action, .. } in steps {
+        match action {
+            Action::Work(duration) => *action = Action::Wait(*duration),
+            Action::Repeat { steps, .. } => poll_during_work(steps),
+            _ => {}
         }
     }
 }
@@ -73,12 +95,18 @@ pub(super) fn has_change(staged: &Scenario, original: &Scenario, change: Change)
     if let Change::Setting(key, _) = change {
         return staged.service.configured(key) != original.service.configured(key);
     }
+
+    // Look for a program that the change affects, and that `staged` has in its changed form.
     let mut changed = original.clone();
     apply_change(&mut changed, change);
     original.clients.iter().zip(&changed.clients).any(|(old, new)| {
         let is_staged = |client: &Client| client.name == new.name && client.steps == new.steps;
         old.steps != new.steps && staged.clients.iter().any(is_staged)
     })
+}
+
+fn has_client(scenario: &Scenario, name: &ProcessName) -> bool {
+    scenario.clients.iter().any(|client| client.name == *name)
 }
 
 fn identity(client: &Client) -> &str {
@@ -100,6 +128,7 @@ fn instance_name(name: &str, scenarios: [&Scenario; 2]) -> ProcessName {
     (2..1000).map(|n| format!("{stem}-{n}")).find(is_unused).unwrap_or_default().into()
 }
 
+/// Gives `copy` the same network links as `original`.
 fn copy_links(links: &mut Vec<Link>, original: &ProcessName, copy: &ProcessName) {
     for mut link in links.clone() {
         if let Some(end) = link.between.iter_mut().find(|end| **end == *original) {
@@ -109,6 +138,7 @@ fn copy_links(links: &mut Vec<Link>, original: &ProcessName, copy: &ProcessName)
     }
 }
 
+/// Returns whether any of the steps fences out the client `name`.
 fn fences_out(steps: &[Step], name: &ProcessName) -> bool {
     steps.iter().any(|step| match &step.action {
         Action::FenceOut { client, .. } => client == name,

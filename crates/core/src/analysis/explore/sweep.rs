@@ -5,36 +5,45 @@ use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::moves::Move;
 use crate::analysis::explore::order::EventOrder;
 use crate::analysis::explore::runner::{RunSummary, Runner};
+use crate::sim::time::Instant;
 
 /// A cursor over the durations of one family of moves.
 ///
 /// While the event order stays the same, every event time is linear in the duration. Durations
-/// that share an order thus form an interval, and only the shortest needs checking.
+/// that share an order thus form an interval, and only the shortest needs checking. All durations
+/// here are in microseconds.
 #[derive(Debug)]
 pub(super) struct Sweep {
     family: Family,
-    /// The next duration in microseconds, or `None` when the sweep is done.
+    /// The next duration, or `None` when the sweep is done.
     next_duration: Option<u64>,
     /// The event order at the current duration.
     current_order: EventOrder,
     /// The previous run's signature, when sweeping on a grid.
     last_signature: Option<u64>,
-    /// The shortest duration known to change the order, with its result. The sweep usually visits
-    /// that duration next, so keeping the result saves a run.
-    lookahead: Option<(u64, RunSummary)>,
+    /// The shortest duration known to change the order. The sweep usually visits that duration
+    /// next, so keeping the result saves a run.
+    lookahead: Option<Lookahead>,
+    /// The event order of `lookahead`. It is a separate field so that its allocations are reused.
     lookahead_order: EventOrder,
+}
+
+/// The result of running a duration before the sweep has reached it.
+#[derive(Debug)]
+struct Lookahead {
+    duration: u64,
+    summary: RunSummary,
 }
 
 impl Sweep {
     pub(super) fn new(family: Family) -> Self {
-        let (current_order, lookahead_order) = Default::default();
         Self {
             family,
             next_duration: Some(1),
-            current_order,
+            current_order: EventOrder::default(),
             last_signature: None,
             lookahead: None,
-            lookahead_order,
+            lookahead_order: EventOrder::default(),
         }
     }
 
@@ -46,81 +55,105 @@ impl Sweep {
         prefix: &[Move],
     ) -> Option<(Move, RunSummary)> {
         let duration = self.next_duration?;
-        let max_duration = self.family.max_duration.unwrap_or(0);
-        if let Some(step) = harness.strategy.grid_step {
-            return self.next_on_grid(runner, harness, prefix, step);
+        let grid_step = harness.strategy.grid_step;
+        let moves = [prefix, &[self.family.shortest_move]].concat();
+        let mut schedule = Schedule { runner, harness, moves, from: self.family.from };
+        if let Some(step) = grid_step {
+            return self.next_on_grid(&mut schedule, step);
         }
-        let mut moves = prefix.to_vec();
-        moves.push(self.family.shortest_move);
-        let from = self.family.from;
-        let mut run = |runner: &mut Runner, duration| {
-            if let Some(last) = moves.last_mut() {
-                *last = last.with_duration(duration);
-            }
-            runner.run_from(harness, &moves, from)
-        };
-        let summary =
-            if let Some((_, summary)) = self.lookahead.take_if(|(known, _)| *known == duration) {
+
+        let summary = match self.lookahead.take_if(|lookahead| lookahead.duration == duration) {
+            Some(lookahead) => {
                 std::mem::swap(&mut self.current_order, &mut self.lookahead_order);
-                summary
-            } else {
-                let summary = run(runner, duration);
-                runner.swap_order(&mut self.current_order);
-                summary
-            };
-        let lookahead = &mut self.lookahead;
-        let lookahead_order = &mut self.lookahead_order;
-        let mut has_same_order = |runner: &mut Runner, duration| {
-            let other = run(runner, duration);
-            let has_same_order = other.signature == summary.signature;
-            if !has_same_order {
-                *lookahead = Some((duration, other));
-                runner.swap_order(lookahead_order);
+                lookahead.summary
             }
-            has_same_order
+            None => {
+                let summary = schedule.run(duration);
+                schedule.runner.swap_order(&mut self.current_order);
+                summary
+            }
         };
-        self.next_duration = if duration >= max_duration {
-            None
-        } else if !has_same_order(runner, duration + 1) {
-            Some(duration + 1)
-        } else {
-            let slack = self.current_order.slack(runner.order());
-            let guess = slack
-                .map_or(max_duration, |slack| duration.saturating_add(slack))
-                .clamp(duration + 1, max_duration);
-            let interval_end = last_with_same_order(duration + 1, guess, &mut |duration| {
-                has_same_order(runner, duration)
-            });
-            Some(interval_end + 1).filter(|next| *next <= max_duration)
-        };
+        self.next_duration = self.next_change(&mut schedule, duration, summary.signature);
         Some((self.family.shortest_move.with_duration(duration), summary))
+    }
+
+    /// Returns the next duration to visit after `duration`, whose event order has `signature`.
+    fn next_change(
+        &mut self,
+        schedule: &mut Schedule<'_>,
+        duration: u64,
+        signature: u64,
+    ) -> Option<u64> {
+        let max_duration = self.family.max_duration.unwrap_or(0);
+        if duration >= max_duration {
+            return None;
+        }
+        let one_longer = duration + 1;
+        if !self.has_order(schedule, one_longer, signature) {
+            return Some(one_longer);
+        }
+
+        // Comparing the last two runs predicts how long the order stays the same.
+        let slack = self.current_order.slack(schedule.runner.order());
+        let guess = slack
+            .map_or(max_duration, |slack| duration.saturating_add(slack))
+            .clamp(one_longer, max_duration);
+        let interval_end = last_with_same_order(one_longer, guess, &mut |duration| {
+            self.has_order(schedule, duration, signature)
+        });
+        (interval_end < max_duration).then_some(interval_end + 1)
+    }
+
+    /// Runs `duration` and returns whether its event order has `signature`. If it does not, the run
+    /// becomes the lookahead.
+    fn has_order(&mut self, schedule: &mut Schedule<'_>, duration: u64, signature: u64) -> bool {
+        let summary = schedule.run(duration);
+        if summary.signature == signature {
+            return true;
+        }
+        self.lookahead = Some(Lookahead { duration, summary });
+        schedule.runner.swap_order(&mut self.lookahead_order);
+        false
     }
 
     /// Advances by `step` microseconds, or by 10% if that is more, until the event order changes.
     fn next_on_grid(
         &mut self,
-        runner: &mut Runner,
-        harness: &mut Harness,
-        prefix: &[Move],
+        schedule: &mut Schedule<'_>,
         step: u64,
     ) -> Option<(Move, RunSummary)> {
         let max_duration = self.family.max_duration.unwrap_or(0);
-        let mut moves = prefix.to_vec();
-        moves.push(self.family.shortest_move);
         while let Some(duration) = self.next_duration {
-            let duration = duration.max(harness.strategy.min_duration);
-            let next = (duration + step.max(duration / 10)) / step * step;
-            self.next_duration = Some(next).filter(|next| *next <= max_duration);
-            let mv = self.family.shortest_move.with_duration(duration);
-            if let Some(last) = moves.last_mut() {
-                *last = mv;
-            }
-            let summary = runner.run_from(harness, &moves, self.family.from);
-            if self.last_signature.replace(summary.signature) != Some(summary.signature) {
-                return Some((mv, summary));
+            let duration = duration.max(schedule.harness.strategy.min_duration);
+            let increment = step.max(duration / 10);
+            let next_grid_point = (duration + increment) / step * step;
+            self.next_duration = (next_grid_point <= max_duration).then_some(next_grid_point);
+
+            let summary = schedule.run(duration);
+            if self.last_signature != Some(summary.signature) {
+                self.last_signature = Some(summary.signature);
+                return Some((self.family.shortest_move.with_duration(duration), summary));
             }
         }
         None
+    }
+}
+
+/// A schedule that can be run with any duration of its last move.
+struct Schedule<'a> {
+    runner: &'a mut Runner,
+    harness: &'a mut Harness,
+    moves: Vec<Move>,
+    /// The time at which the last move takes effect.
+    from: Instant,
+}
+
+impl Schedule<'_> {
+    fn run(&mut self, duration: u64) -> RunSummary {
+        if let Some(last) = self.moves.last_mut() {
+            *last = last.with_duration(duration);
+        }
+        self.runner.run_from(self.harness, &self.moves, self.from)
     }
 }
 

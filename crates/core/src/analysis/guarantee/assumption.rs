@@ -4,10 +4,13 @@ use crate::analysis::guarantee::{Gap, add_distinct};
 use crate::model::service::{Precondition, System, TokenReset};
 use crate::run::Plan;
 use crate::scenario::{Fault, Scenario};
-use crate::sim::id::ResourceId;
+use crate::sim::id::{ProcessId, ResourceId};
 use crate::sim::kernel::MessageFault;
 use crate::sim::protocol::{MessageName, RequestKind};
 use crate::trace::describe::percent;
+
+/// The speed of a correct clock, in parts per million.
+pub(crate) const MILLION: i64 = 1_000_000;
 
 /// A condition that a guard needs but cannot enforce.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,6 +53,7 @@ pub enum Breach {
 
 /// Returns the IDs of all assumptions that the analysis can make.
 pub fn assumption_ids() -> Vec<&'static str> {
+    // An ID does not depend on the resource or the allowance, so any value will do.
     let general = [
         Breach::ResourceRestart(ResourceId(0)),
         Breach::KeysExpire(ResourceId(0)),
@@ -182,7 +186,10 @@ impl Breach {
                 .any(|fault| matches!(fault, Fault::Service { fault, .. } if fault == keyword)),
             Self::ResourceRestart(id) => {
                 let name = &scenario.resources[id.index()].name;
-                faults.any(|fault| matches!(fault, Fault::ForgetFence { resource, .. } if resource == name))
+                faults.any(|fault| match fault {
+                    Fault::ForgetFence { resource, .. } => resource == name,
+                    _ => false,
+                })
             }
             Self::KeysExpire(resource) => plan.resources[resource.index()].retention.is_some(),
             // Whether a delay reorders two writes depends on timing. The guarantee against other
@@ -193,23 +200,30 @@ impl Breach {
             Self::IdentityReused | Self::WriteDuplicated => {
                 self.duplicated_request().is_some_and(|kind| duplicates_request(plan, kind))
             }
-            Self::ClockDrift { allowance_ppm } => {
-                const MILLION: i64 = 1_000_000;
-                let speeds = || {
-                    let nodes = plan.run_info.nodes();
-                    nodes.map(|node| {
-                        MILLION + i64::from(plan.kernel.processes[node.index()].rate_ppm)
-                    })
-                };
-                speeds().min().zip(speeds().max()).is_some_and(|(slowest, fastest)| {
-                    fastest * MILLION > slowest * (MILLION + i64::from(allowance_ppm))
-                })
-            }
-            Self::ClockStops => plan.kernel.pauses.iter().any(|pause| {
-                pause.stops_clock && plan.run_info.nodes().any(|node| node == pause.process)
-            }),
+            Self::ClockDrift { allowance_ppm } => exceeds_drift(plan, allowance_ppm),
+            Self::ClockStops => stops_replica_clock(plan),
         }
     }
+}
+
+/// Returns the microseconds that a process's clock advances in one second of true time.
+pub(crate) fn clock_speed(plan: &Plan, process: ProcessId) -> i64 {
+    MILLION + i64::from(plan.kernel.processes[process.index()].rate_ppm)
+}
+
+/// Returns whether one replica's clock outruns another's by more than `allowance_ppm`.
+fn exceeds_drift(plan: &Plan, allowance_ppm: u32) -> bool {
+    let speeds = || plan.run_info.nodes().map(|node| clock_speed(plan, node));
+    let slowest = speeds().min().unwrap_or(MILLION);
+    let fastest = speeds().max().unwrap_or(MILLION);
+    // This compares `fastest / slowest` with the allowed ratio, without rounding.
+    fastest * MILLION > slowest * (MILLION + i64::from(allowance_ppm))
+}
+
+/// Returns whether any replica has a pause in which its clock stops.
+pub(crate) fn stops_replica_clock(plan: &Plan) -> bool {
+    let is_replica = |process| plan.run_info.nodes().any(|node| node == process);
+    plan.kernel.pauses.iter().any(|pause| pause.stops_clock && is_replica(pause.process))
 }
 
 /// Returns whether the network delivers a request of this kind twice.

@@ -14,9 +14,8 @@ mod reason;
 mod rules;
 mod settings;
 
-pub(crate) use assumption::duplicates_request;
 pub use assumption::{Assumption, Breach, assumption_ids};
-
+pub(crate) use assumption::{MILLION, clock_speed, duplicates_request, stops_replica_clock};
 pub(crate) use reason::store_caveat;
 
 use crate::run::{Plan, compile};
@@ -171,7 +170,8 @@ impl Scenario {
     pub fn guarantee(&self) -> Result<Guarantee, Errors> {
         // The end of the run does not matter, so spare the compiler the work of finding it.
         let until = self.until.or(Some(Instant::ZERO + HORIZON));
-        Ok(Guarantee::new(self, &compile(&Self { until, ..self.clone() })?.plan))
+        let plan = compile(&Self { until, ..self.clone() })?.plan;
+        Ok(Guarantee::new(self, &plan))
     }
 }
 
@@ -200,6 +200,7 @@ impl Guarantee {
                 cover,
             });
         }
+
         let describe = |breach| Assumption::new(scenario, breach);
         let reason = reason::describe(scenario, plan, &accesses, &assumed);
         Self {

@@ -14,11 +14,13 @@ pub(super) struct ClientSummary<'a> {
     pub(super) library: Library,
     /// The reachable reads and writes.
     pub(super) sites: Vec<AccessSite<'a>>,
+    /// Whether the program has an `acquire` or `try_acquire` step.
     pub(super) requests_lock: bool,
     /// Whether a step can request the lock after the client has had a grant.
     pub(super) acquires_again: bool,
     /// Whether two attempts of one lock request can be in flight, so that both may be granted.
     pub(super) retries_lock_request: bool,
+    /// Whether the program has a `fence_out` step.
     pub(super) fences_out: bool,
     /// The resources that the client can write to more than once under one grant.
     pub(super) rewrites: ResourceSet,
@@ -28,6 +30,7 @@ pub(super) struct ClientSummary<'a> {
 pub(super) struct AccessSite<'a> {
     pub(super) client: ProcessId,
     pub(super) step: StepId,
+    /// The request, or `None` for a read of a local copy.
     pub(super) message: Option<MessageName>,
     pub(super) resource: ResourceId,
     /// The write, or `None` for a read.
@@ -49,6 +52,7 @@ pub(super) struct MayBe {
     pub(super) denied: bool,
     /// The latest lock request failed, and the client still presents an earlier grant.
     pub(super) denied_with_old_grant: bool,
+    /// The client has released the lock since its latest grant.
     pub(super) released: bool,
     /// The client has polled its library since its latest grant.
     pub(super) polled: bool,
@@ -58,7 +62,7 @@ pub(super) struct MayBe {
     written: ResourceSet,
 }
 
-/// A set of resources, which may include the Raft register.
+/// A set of resources, which may include the Raft register. Each resource is one bit.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct ResourceSet(u32);
 
@@ -67,11 +71,11 @@ impl ResourceSet {
     const ALL: Self = Self(u32::MAX);
 
     pub(super) const fn contains(self, resource: ResourceId) -> bool {
-        self.0 & 1 << resource.0 != 0
+        self.0 & (1 << resource.0) != 0
     }
 
     const fn with(self, resource: ResourceId) -> Self {
-        Self(self.0 | 1 << resource.0)
+        Self(self.0 | (1 << resource.0))
     }
 
     const fn without(self, resource: ResourceId) -> Self {
@@ -90,6 +94,7 @@ impl<'a> ClientSummary<'a> {
         let states = reachable_states(&settings.program, library);
         let program = &settings.program[..states.len()];
         let in_loop = steps_in_loops(program);
+
         let mut summary = Self {
             library,
             sites: Vec::new(),
@@ -99,6 +104,7 @@ impl<'a> ClientSummary<'a> {
             fences_out: false,
             rewrites: ResourceSet::EMPTY,
         };
+
         for (index, (op, may)) in program.iter().zip(states).enumerate() {
             let site = |resource, request: Option<RequestKind>, write| AccessSite {
                 client,
@@ -111,7 +117,8 @@ impl<'a> ClientSummary<'a> {
             };
             match &op.kind {
                 OpKind::Read { from, cached } => {
-                    summary.sites.push(site(*from, (!cached).then_some(RequestKind::Read), None));
+                    let request = if *cached { None } else { Some(RequestKind::Read) };
+                    summary.sites.push(site(*from, request, None));
                 }
                 OpKind::Write(write) => {
                     if may.written.contains(write.store) {
@@ -229,6 +236,8 @@ fn reachable_states(program: &[Op], library: Library) -> Vec<MayBe> {
                 states[target] = states[target].or(before);
             }
             let Some(after) = before.after(&op.kind, library) else { break };
+
+            // The program can start over after any step.
             if library.restarts_with_grant {
                 let written = if library.restarts_with_live_grant {
                     after.written
@@ -237,12 +246,14 @@ fn reachable_states(program: &[Op], library: Library) -> Vec<MayBe> {
                 };
                 states[0] = states[0].or(MayBe { written, ..after });
             }
+
             match states.get_mut(index + 1) {
                 Some(next) => *next = next.or(after),
                 None => states.push(after),
             }
         }
         if states == previous_pass {
+            // The last entry may be the state after the last step.
             states.truncate(program.len());
             return states;
         }

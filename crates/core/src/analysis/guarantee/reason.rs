@@ -31,44 +31,55 @@ pub(super) fn describe(
     if accesses.is_empty() {
         return "No client reads or writes, so there is nothing to protect.".to_owned().into();
     }
-    let mut guarded = Vec::new();
     for access in accesses {
-        match access.cover {
-            Err(gap) => return describe_gap(scenario, plan, access, gap).into(),
-            Ok(guard) => add_distinct(&mut guarded, [(guard, access.resource)]),
+        if let Err(gap) = access.cover {
+            return describe_gap(scenario, plan, access, gap).into();
         }
     }
-    let mut mechanisms = Vec::new();
+
+    let mut guards = Vec::new();
+    add_distinct(&mut guards, accesses.iter().filter_map(|access| access.cover.ok()));
+    let mut clauses = Vec::new();
     let mut harms = Vec::new();
-    for &(guard, _) in &guarded {
-        let resources = guarded.iter().filter(|(other, _)| *other == guard);
-        let names: Vec<_> = resources.map(|(_, resource)| name(scenario, *resource)).collect();
-        let (mechanism, harm) = describe_guard(guard, &list(&names)).unzip();
-        add_distinct(&mut mechanisms, mechanism);
-        add_distinct(&mut harms, harm);
+    for guard in guards {
+        let resources = guarded_resources(scenario, accesses, guard);
+        if let Some(wording) = describe_guard(guard, &resources) {
+            add_distinct(&mut clauses, [wording.clause]);
+            add_distinct(&mut harms, [wording.harm]);
+        }
     }
     let harm = match harms[..] {
         [] => return "No client writes, so no read can be stale.".to_owned().into(),
         [harm] => harm,
         _ => "do harm",
     };
-    let limit =
+
+    let mechanism = capitalized(&clauses.join(", and "));
+    let caveat =
         store_caveat(plan, accesses).map(|clause| format!("; {clause}")).unwrap_or_default();
-    let mechanism = capitalized(&mechanisms.join(", and "));
     let mut conditions = Vec::new();
     add_distinct(
         &mut conditions,
         assumed.iter().filter_map(|breach| breach.timing_condition(plan)),
     );
     let sentence = if conditions.is_empty() {
-        format!("{mechanism}, so no pause or delay can {harm}{limit}.")
+        format!("{mechanism}, so no pause or delay can {harm}{caveat}.")
     } else {
-        format!("{mechanism}{limit}. The data is safe as long as {}.", conditions.join(" and "))
+        format!("{mechanism}{caveat}. The data is safe as long as {}.", conditions.join(" and "))
     };
-    Reason { sentence, mechanism: Some(format!("{mechanism}{limit}.")) }
+    Reason { sentence, mechanism: Some(format!("{mechanism}{caveat}.")) }
 }
 
-/// Returns a warning as a clause, if the data lives in a lock service's own store that has one.
+/// Lists the names of the resources at which `guard` covers an access.
+fn guarded_resources(scenario: &Scenario, accesses: &[Access], guard: Guard) -> String {
+    let guarded = accesses.iter().filter(|access| access.cover == Ok(guard));
+    let mut resources = Vec::new();
+    add_distinct(&mut resources, guarded.map(|access| access.resource));
+    let names: Vec<_> = resources.into_iter().map(|resource| name(scenario, resource)).collect();
+    list(&names)
+}
+
+/// Returns the lock service's warning about its own store as a clause, if the data lives there.
 pub(crate) fn store_caveat(plan: &Plan, accesses: &[Access]) -> Option<&'static str> {
     let uses_store = accesses.iter().any(|access| access.cover == Ok(Guard::Transaction));
     plan.coordinator.lock().filter(|_| uses_store)?.promises().caveat
@@ -78,38 +89,54 @@ fn name(scenario: &Scenario, resource: ResourceId) -> &str {
     scenario.resources.get(resource.index()).map_or("the register", |resource| &resource.name)
 }
 
-/// Returns a clause that describes the guard, and the harm that the guard prevents.
-fn describe_guard(guard: Guard, resources: &str) -> Option<(String, &'static str)> {
+/// A guard in words.
+struct GuardWording {
+    /// How the guard works.
+    clause: String,
+    /// What the guard prevents, as a verb phrase.
+    harm: &'static str,
+}
+
+/// Describes a guard at the named resources, or returns `None` if no guard is needed.
+fn describe_guard(guard: Guard, resources: &str) -> Option<GuardWording> {
     const STALE_WRITE: &str = "let a stale write through";
     const LOST_UPDATE: &str = "lose an update";
     const STALE_READ: &str = "make a read stale";
     Some(match guard {
-        Guard::Token => {
-            (format!("the fence at {resources} rejects writes with an old token"), STALE_WRITE)
-        }
-        Guard::TokenOnReads => (
-            format!("the fence at {resources} rejects reads and writes with an old token"),
-            LOST_UPDATE,
-        ),
-        Guard::Version => (
-            format!("a write to {resources} succeeds only if nothing changed since its read"),
-            LOST_UPDATE,
-        ),
-        Guard::Transaction => (
-            format!("each write to {resources} checks the lock in the same transaction"),
-            STALE_WRITE,
-        ),
-        Guard::IdempotencyKey => (
-            format!("each effect at {resources} always has the same idempotency key"),
-            "repeat an effect",
-        ),
-        Guard::Consensus => ("a majority agrees on the order of the log".to_owned(), STALE_READ),
-        Guard::ReadIndex => {
-            ("the leader confirms each read with a majority".to_owned(), STALE_READ)
-        }
-        Guard::LeaderLease => {
-            ("a leader's lease ends before the next election".to_owned(), STALE_READ)
-        }
+        Guard::Token => GuardWording {
+            clause: format!("the fence at {resources} rejects writes with an old token"),
+            harm: STALE_WRITE,
+        },
+        Guard::TokenOnReads => GuardWording {
+            clause: format!("the fence at {resources} rejects reads and writes with an old token"),
+            harm: LOST_UPDATE,
+        },
+        Guard::Version => GuardWording {
+            clause: format!(
+                "a write to {resources} succeeds only if nothing changed since its read"
+            ),
+            harm: LOST_UPDATE,
+        },
+        Guard::Transaction => GuardWording {
+            clause: format!("each write to {resources} checks the lock in the same transaction"),
+            harm: STALE_WRITE,
+        },
+        Guard::IdempotencyKey => GuardWording {
+            clause: format!("each effect at {resources} always has the same idempotency key"),
+            harm: "repeat an effect",
+        },
+        Guard::Consensus => GuardWording {
+            clause: "a majority agrees on the order of the log".to_owned(),
+            harm: STALE_READ,
+        },
+        Guard::ReadIndex => GuardWording {
+            clause: "the leader confirms each read with a majority".to_owned(),
+            harm: STALE_READ,
+        },
+        Guard::LeaderLease => GuardWording {
+            clause: "a leader's lease ends before the next election".to_owned(),
+            harm: STALE_READ,
+        },
         Guard::NotNeeded => return None,
     })
 }

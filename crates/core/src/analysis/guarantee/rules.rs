@@ -15,8 +15,8 @@ use crate::analysis::guarantee::assumption::counter_resets;
 use crate::analysis::guarantee::program::{AccessSite, ClientSummary};
 use crate::analysis::guarantee::{Breach, Gap, Guard, Pattern, group};
 use crate::model::client::{TokenChoice, WriteElse, WriteOp};
-use crate::model::resource::{self, Check, ResourceKind};
-use crate::model::service::{self, ComparedValue, Owner, Tokens};
+use crate::model::resource::{Check, ResourceKind, ResourceSettings};
+use crate::model::service::{ComparedValue, Owner, ServiceSettings, Tokens};
 use crate::run::Plan;
 use crate::scenario::Scenario;
 use crate::sim::id::{KeyId, ValueId};
@@ -39,6 +39,7 @@ type Conditions = Result<Vec<Breach>, Gap>;
 /// A summary of all writes to one resource. Values that are aliases count as one.
 #[derive(Clone, Default)]
 struct WriteSummary {
+    /// The idempotency keys that each value is sent with. `None` stands for a write without a key.
     keys_by_value: BTreeMap<ValueId, BTreeSet<Option<KeyId>>>,
     values_by_key: BTreeMap<KeyId, BTreeSet<ValueId>>,
 }
@@ -63,6 +64,7 @@ impl<'a> Analysis<'a> {
     pub(super) fn new(scenario: &'a Scenario, plan: &'a Plan) -> Self {
         let clients: Vec<_> =
             plan.run_info.clients().map(|client| ClientSummary::new(plan, client)).collect();
+
         let mut writes = vec![WriteSummary::default(); plan.resources.len() + 1];
         for write in clients.iter().flat_map(|client| &client.sites).filter_map(|site| site.write) {
             let summary = &mut writes[write.store.index()];
@@ -83,21 +85,24 @@ impl<'a> Analysis<'a> {
     /// Returns the strongest claim for each of [`Self::sites`].
     pub(super) fn claims(&self) -> Vec<Result<Claim, Gap>> {
         let claims: Vec<_> = self.sites().map(|site| self.best_claim(site)).collect();
+
         let mut reliance = vec![Reliance::default(); self.writes.len()];
         for (site, claim) in self.sites().zip(&claims) {
             let guard = claim.as_ref().map(|claim| claim.guard);
-            let reliance = &mut reliance[site.resource.index()];
-            reliance.fence |= matches!(guard, Ok(Guard::Token | Guard::TokenOnReads));
-            reliance.transaction |= guard == Ok(Guard::Transaction);
+            let relied_on = &mut reliance[site.resource.index()];
+            relied_on.fence |= matches!(guard, Ok(Guard::Token | Guard::TokenOnReads));
+            relied_on.transaction |= guard == Ok(Guard::Transaction);
         }
+
+        // Every write must meet the conditions of the checks that other writes rely on.
         let with_shared_conditions = |(site, claim): (&AccessSite<'_>, Result<Claim, Gap>)| {
             let mut claim = claim?;
             let Some(write) = site.write else { return Ok(claim) };
-            let reliance = reliance[site.resource.index()];
-            if reliance.fence {
+            let relied_on = reliance[site.resource.index()];
+            if relied_on.fence {
                 claim.unless.extend(self.fence_conditions(site, write)?);
             }
-            if reliance.transaction {
+            if relied_on.transaction {
                 claim.unless.extend(self.transaction_conditions(site, write)?);
             }
             Ok(claim)
@@ -122,13 +127,15 @@ impl<'a> Analysis<'a> {
     }
 
     fn best_claim(&self, site: &AccessSite<'_>) -> Result<Claim, Gap> {
-        let is_register = site.resource.index() == self.plan.resources.len();
+        let is_raft_register = site.resource.index() == self.plan.resources.len();
         let is_constant = self.writes[site.resource.index()].keys_by_value.is_empty();
         match (site.write, self.plan.coordinator.raft()) {
-            (Some(write), _) if is_register => group::write_claim(write),
+            (Some(write), _) if is_raft_register => group::write_claim(write),
             (Some(write), _) => self.write_claim(site, write),
             (None, _) if site.message.is_none() && !is_constant => Err(Gap::CachedRead),
-            (None, Some(settings)) if is_register && !is_constant => group::read_claim(settings),
+            (None, Some(settings)) if is_raft_register && !is_constant => {
+                group::read_claim(settings)
+            }
             (None, _) => Ok(Guard::NotNeeded.into()),
         }
     }
@@ -137,7 +144,7 @@ impl<'a> Analysis<'a> {
         &self.clients[site.client.index()]
     }
 
-    fn resource(&self, site: &AccessSite<'_>) -> &resource::ResourceSettings {
+    fn resource(&self, site: &AccessSite<'_>) -> &ResourceSettings {
         &self.plan.resources[site.resource.index()]
     }
 
@@ -146,8 +153,8 @@ impl<'a> Analysis<'a> {
         let WriteOp {
             key,
             add,
-            depends_on_read,
             // The functions below consider these.
+            depends_on_read: _,
             to: _,
             store: _,
             value: _,
@@ -155,7 +162,7 @@ impl<'a> Analysis<'a> {
             on_failure: _,
             retry_from: _,
         } = *write;
-        let resource::ResourceSettings {
+        let ResourceSettings {
             checks,
             kind,
             fence_on_reads: _,
@@ -164,24 +171,45 @@ impl<'a> Analysis<'a> {
             // A higher fence only rejects more requests.
             highest_token: _,
         } = self.resource(site);
-        let writes = &self.writes[site.resource.index()];
-        if let Some(key) = key.filter(|_| checks.contains(Check::IdempotencyKey)) {
-            require(writes.values_by_key[&key].len() == 1, Gap::KeyReused)?;
+
+        if checks.contains(Check::IdempotencyKey)
+            && let Some(key) = key
+        {
+            let values = &self.writes[site.resource.index()].values_by_key[&key];
+            require(values.len() == 1, Gap::KeyReused)?;
         }
+
+        let mut claim = if self.needs_order(site, write) {
+            self.ordering_claim(site, write)?
+        } else {
+            Guard::IdempotencyKey.into()
+        };
+
         let must_happen_once = match kind {
             ResourceKind::Effects => true,
             // A key on a log entry declares that a second copy of the entry is harmful.
             ResourceKind::Log => key.is_some(),
             ResourceKind::Register => false,
         };
+        if must_happen_once {
+            claim.unless.extend(self.at_most_once(site, write)?);
+        }
+        if add.is_some() {
+            claim.unless.extend(self.counted_once(site, write)?);
+        }
+        Ok(claim)
+    }
+
+    /// Returns whether a write can do harm by arriving late, even if it is applied only once.
+    fn needs_order(&self, site: &AccessSite<'_>, write: &WriteOp) -> bool {
         // If a resource has a single operation, applying it once leaves nothing to put in order.
-        let has_one_operation = writes.keys_by_value.len() == 1;
-        let needs_order = match kind {
-            ResourceKind::Effects => depends_on_read && !has_one_operation,
+        let has_one_operation = self.writes[site.resource.index()].keys_by_value.len() == 1;
+        match self.resource(site).kind {
+            ResourceKind::Effects => write.depends_on_read && !has_one_operation,
             ResourceKind::Log => {
                 // Without grants or terms, no entry is older than another.
-                let is_unordered = !depends_on_read
-                    && write.to == write.store
+                let is_unordered = !write.depends_on_read
+                    && !is_forwarded(write)
                     && !self.clients.iter().any(|client| client.requests_lock);
                 let happens_once =
                     (has_one_operation || is_unordered) && self.at_most_once(site, write).is_ok();
@@ -192,18 +220,7 @@ impl<'a> Analysis<'a> {
                 !happens_once || may_be_denied
             }
             ResourceKind::Register => true,
-        };
-        let mut claim = match needs_order {
-            true => self.ordering_claim(site, write)?,
-            false => Guard::IdempotencyKey.into(),
-        };
-        if must_happen_once {
-            claim.unless.extend(self.at_most_once(site, write)?);
         }
-        if add.is_some() {
-            claim.unless.extend(self.counted_once(site, write)?);
-        }
-        Ok(claim)
     }
 
     /// Requires that an operation is not repeated. No lock can ensure that, because even the
@@ -219,34 +236,37 @@ impl<'a> Analysis<'a> {
 
     /// Requires that `else: again` cannot add an amount to a number that already includes it.
     fn counted_once(&self, site: &AccessSite<'_>, write: &WriteOp) -> Conditions {
-        let checks = &self.resource(site).checks;
         if !site.is_in_loop && write.on_failure != WriteElse::Again {
             return Ok(Vec::new());
         }
+
         // The loop could set the number again, and the key would then keep the addition out.
         let sets_number = |other: &AccessSite<'_>| {
             other.resource == site.resource && other.write.is_some_and(|write| write.add.is_none())
         };
-        require(
-            !site.is_in_loop || !self.client(site).sites.iter().any(sets_number),
-            Gap::OwnWritesUnordered,
-        )?;
-        if write.key.is_some() && checks.contains(Check::IdempotencyKey) {
+        let may_be_reset = site.is_in_loop && self.client(site).sites.iter().any(sets_number);
+        require(!may_be_reset, Gap::OwnWritesUnordered)?;
+
+        if write.key.is_some() && self.resource(site).checks.contains(Check::IdempotencyKey) {
             return Ok(vec![Breach::KeysExpire(site.resource)]);
         }
         require(!site.is_in_loop, Gap::CountedTwice)?;
-        // The write runs again only after it was rejected. A rejection must therefore prove either
-        // that no attempt is ever applied, or that no later attempt can be.
+        self.rejection_is_final(site, write)
+    }
+
+    /// Requires that a rejection proves either that no attempt of the write is ever applied, or
+    /// that no later attempt can be. `else: again` repeats a write only after it was rejected.
+    fn rejection_is_final(&self, site: &AccessSite<'_>, write: &WriteOp) -> Conditions {
         let mut unless = Vec::new();
         let mut needs_fence = self.clients.iter().any(|client| client.fences_out);
-        for check in checks.as_slice() {
+        for check in self.resource(site).checks.as_slice() {
             match check {
                 Check::None | Check::External | Check::IdempotencyKey => {}
                 // A retry or copy of a successful write is rejected, because that write changed the
                 // version. A Raft leader that redirects a write may have forwarded it too.
                 Check::Version => {
                     let can_retry =
-                        self.client(site).library.retries_requests || write.to != write.store;
+                        self.client(site).library.retries_requests || is_forwarded(write);
                     require(!can_retry, Gap::CountedTwice)?;
                     unless.push(Breach::WriteDuplicated);
                 }
@@ -276,7 +296,9 @@ impl<'a> Analysis<'a> {
             Check::Token | Check::TokenOneWriter => self.fence_claim(site, write),
             Check::LockKey => self.transaction_claim(site, write),
         });
-        // `Ok` sorts before `Err`, and a specific gap before `Unchecked`.
+
+        // Prefer a claim that the scenario does not contradict, and then one with fewer
+        // assumptions. `Ok` sorts before `Err`, and a specific gap before `Unchecked`.
         let best = attempts.min_by_key(|attempt| match attempt {
             Ok(claim) => Ok((self.contradiction(claim).is_some(), claim.unless.len())),
             Err(gap) => Err(*gap == Gap::Unchecked),
@@ -306,7 +328,7 @@ impl<'a> Analysis<'a> {
             self.increasing_tokens(service, site)?
         } else {
             // A Raft leader adds its term to the writes that it forwards.
-            require(write.to != write.store, Gap::NoToken)?;
+            require(is_forwarded(write), Gap::NoToken)?;
             Vec::new()
         };
         unless.push(Breach::ResourceRestart(site.resource));
@@ -331,6 +353,7 @@ impl<'a> Analysis<'a> {
         let can_revive_grant =
             self.clients.iter().any(|client| client.library.renewal_revives_grant);
         require(!can_revive_grant, Gap::GrantRevived)?;
+
         let mut unless = match service.promises().lock_key {
             ComparedValue::Grant => Vec::new(),
             ComparedValue::Token => self.increasing_tokens(service, site)?,
@@ -357,7 +380,7 @@ impl<'a> Analysis<'a> {
     /// Requires that a write presents either no grant, or one that belongs to its client alone.
     fn require_own_grant(
         &self,
-        service: &service::ServiceSettings,
+        service: &ServiceSettings,
         site: &AccessSite<'_>,
         write: &WriteOp,
     ) -> Result<(), Gap> {
@@ -376,11 +399,7 @@ impl<'a> Analysis<'a> {
     }
 
     /// Requires that later grants have higher tokens.
-    fn increasing_tokens(
-        &self,
-        service: &service::ServiceSettings,
-        site: &AccessSite<'_>,
-    ) -> Conditions {
+    fn increasing_tokens(&self, service: &ServiceSettings, site: &AccessSite<'_>) -> Conditions {
         // In most systems, each node has a counter of its own.
         let node = self.plan.clients[site.client.index()].node;
         let uses_one_counter = self.plan.clients.iter().all(|client| client.node == node)
@@ -401,28 +420,33 @@ impl<'a> Analysis<'a> {
     fn own_write_order(&self, site: &AccessSite<'_>, write: &WriteOp) -> Conditions {
         let client = self.client(site);
         let is_ordered = self.resource(site).checks.contains(Check::Version);
+
         // A Raft leader forwards the writes of all clients under one term, so the late first
         // attempt of a confirmed write can undo another client's write.
-        let can_undo_other_client = write.to != write.store
+        let can_undo_other_client = is_forwarded(write)
             && client.library.retries_requests
             && self.writes[site.resource.index()].keys_by_value.len() > 1;
         if can_undo_other_client && !is_ordered {
             return Ok(vec![Breach::OwnWritesReordered(site.resource)]);
         }
+
         if is_ordered || !client.rewrites.contains(site.resource) {
             return Ok(Vec::new());
         }
         require(write.add.is_none(), Gap::OwnWritesUnordered)?;
+
         // The runs of a single step write the same value, so their order cannot matter.
         let has_other_write = client.sites.iter().any(|other| {
             other.write.is_some() && other.resource == site.resource && other.step != site.step
         });
-        Ok(has_other_write
-            .then_some(Breach::OwnWritesReordered(site.resource))
-            .into_iter()
-            .collect())
+        if has_other_write {
+            Ok(vec![Breach::OwnWritesReordered(site.resource)])
+        } else {
+            Ok(Vec::new())
+        }
     }
 
+    /// Returns whether another client has the same identity.
     fn shares_identity(&self, site: &AccessSite<'_>) -> bool {
         let identity = self.plan.clients[site.client.index()].identity;
         self.plan.clients.iter().filter(|client| client.identity == identity).count() > 1
@@ -442,6 +466,11 @@ impl<'a> Analysis<'a> {
 fn version_claim(write: &WriteOp) -> Result<Claim, Gap> {
     require(write.depends_on_read, Gap::BlindVersion)?;
     Ok(Guard::Version.into())
+}
+
+/// Returns whether a write goes to a Raft leader, which forwards it to the resource.
+fn is_forwarded(write: &WriteOp) -> bool {
+    write.to != write.store
 }
 
 const fn require(condition: bool, gap: Gap) -> Result<(), Gap> {

@@ -5,7 +5,7 @@
 //! means for the argument. Most settings cannot matter, because the argument already allows any
 //! request to be late, lost or repeated, and any lease to end at any moment.
 
-use crate::model::client;
+use crate::model::client::ClientSettings;
 use crate::model::service::Owner;
 use crate::run::Coordinator;
 use crate::sim::protocol::{
@@ -40,8 +40,8 @@ pub(super) struct Library {
 }
 
 impl Library {
-    pub(super) fn new(client: &client::ClientSettings, coordinator: &Coordinator) -> Self {
-        let client::ClientSettings {
+    pub(super) fn new(client: &ClientSettings, coordinator: &Coordinator) -> Self {
+        let ClientSettings {
             lease,
             new_identity_on_restart,
             // The rules compare these between clients, and `program` follows the steps.
@@ -59,6 +59,7 @@ impl Library {
         } = client;
         let LeaseSettings { ttl: _, renew_every, retry, deadline, loss, ownership, renewal } =
             lease;
+
         let service = coordinator.lock();
         let has_sessions = service.is_some_and(|service| match service.system.owner {
             Owner::Session => true,
@@ -69,17 +70,20 @@ impl Library {
         });
         let knows_of_loss = !guesses_loss(lease)
             && service.is_some_and(|service| service.promises().reports_only_real_losses);
+
         let loss = LossHandling::new(loss);
         let retries = Retries::new(retry, ownership);
-        let renewal = renew_every.map(|_| renewal_mode(renewal));
-        let overwrites_record = match renewal {
+        // A client that never renews has no mode.
+        let mode = renew_every.map(|_| renewal_mode(renewal));
+        let overwrites_record = match mode {
             None | Some(RenewalMode::Grant | RenewalMode::Reacquire) => false,
             // Such a client reads the lock record, and writes its own grant over one that looks
             // free or has its name.
             Some(RenewalMode::Owner) => clients_decide_expiry,
             Some(RenewalMode::Overwrite) => true,
         };
-        let renewal_replaces_grant = renewal == Some(RenewalMode::Reacquire);
+        let renewal_replaces_grant = mode == Some(RenewalMode::Reacquire);
+
         Self {
             restarts_with_grant: loss.restarts || loss.restores_lease,
             restarts_with_live_grant: (loss.restarts && !knows_of_loss) || loss.restores_lease,
@@ -90,7 +94,7 @@ impl Library {
             renewal_revives_grant: overwrites_record,
             retakes_lock: overwrites_record
                 || renewal_replaces_grant
-                || (renewal.is_some() && loss.reacquires),
+                || (mode.is_some() && loss.reacquires),
             retries_requests: retries.requests,
             retries_try_acquire: retries.try_acquire,
             retries_acquire: retries.acquire,
@@ -101,6 +105,7 @@ impl Library {
 
 /// The requests that can have two attempts in flight.
 struct Retries {
+    /// Reads and writes.
     requests: bool,
     try_acquire: bool,
     acquire: bool,
@@ -109,8 +114,8 @@ struct Retries {
 impl Retries {
     fn new(retry: &Retry, ownership: &Ownership) -> Self {
         let Retry {
-            request_timeout: timeout,
-            retries: limit,
+            request_timeout,
+            retries,
             // An attempt whose connection is refused never arrives.
             connect_attempts: _,
             // These only decide when a request is sent or arrives, or when the client gives up.
@@ -134,6 +139,7 @@ impl Retries {
             auto_release: _,
             on_reentry: _,
         } = ownership;
+
         let always_retries_once = match unknown_acquire {
             UnknownAcquire::Adopt => true,
             UnknownAcquire::Ignore | UnknownAcquire::Release => false,
@@ -142,11 +148,12 @@ impl Retries {
             OnUnansweredAcquire::Retry => true,
             OnUnansweredAcquire::Fail => false,
         };
+
         // Only lock requests can lack a timeout.
-        let lock_requests_time_out = timeout.is_some();
-        let try_acquire = lock_requests_time_out && (*limit > 0 || always_retries_once);
+        let lock_requests_time_out = request_timeout.is_some();
+        let try_acquire = lock_requests_time_out && (*retries > 0 || always_retries_once);
         Self {
-            requests: *limit > 0,
+            requests: *retries > 0,
             try_acquire,
             acquire: try_acquire || (lock_requests_time_out && keeps_asking),
         }
@@ -155,8 +162,11 @@ impl Retries {
 
 /// The ways in which a client continues after it loses its lease or its process.
 struct LossHandling {
+    /// Whether the program starts over after a loss.
     restarts: bool,
+    /// Whether the library asks for the lock again after a loss.
     reacquires: bool,
+    /// Whether a restarted process believes that it still has its lease.
     restores_lease: bool,
 }
 

@@ -17,6 +17,7 @@ use crate::analysis::explore::staging::without_faults;
 use crate::analysis::explore::{FaultBounds, SearchTask};
 use crate::analysis::guarantee::{Access, Breach, Guarantee};
 use crate::model::client::OpKind;
+use crate::run::Plan;
 use crate::scenario::Scenario;
 use crate::sim::id::{ProcessId, ResourceId};
 use crate::sim::time::Duration;
@@ -27,6 +28,11 @@ const MAX_TARGETS: usize = 32;
 const MAX_RIVALS: usize = 2;
 /// The time between an event and a fault that must come just before or after that event.
 const FAULT_OFFSET: Duration = Duration::from_millis(1);
+
+/// The access's client in a staged scenario, whose lineup always starts with that client.
+const CLIENT: ProcessId = ProcessId(0);
+/// The rival in a staged scenario.
+const RIVAL: ProcessId = ProcessId(1);
 
 /// A resumable series of races, which ends at the first harm.
 #[derive(Debug)]
@@ -39,10 +45,12 @@ pub(super) struct Races {
     pending: Vec<Race>,
     runner: Runner,
     max_records: u64,
+    /// The number of schedules checked so far.
     schedules: u64,
     pub(super) counterexample: Option<Counterexample>,
 }
 
+/// An access to hold back, and the client that runs in the gap.
 #[derive(Clone, Debug)]
 struct Race {
     access: Access,
@@ -61,29 +69,19 @@ impl Races {
     ) -> Self {
         let mut pending = Vec::new();
         for access in targets(guarantee) {
-            let own_index = access.client.index();
-            let writes_to_resource = |client: &usize| {
-                original.plan.clients[*client].program.iter().any(
-                    |op| matches!(&op.kind, OpKind::Write(write) if write.store == access.resource),
-                )
-            };
-            let others = (0..original.plan.clients.len()).filter(|client| *client != own_index);
-            let rivals = others
-                .filter(writes_to_resource)
-                .take(MAX_RIVALS)
-                .chain(Some(own_index).filter(writes_to_resource));
-            let rivals = [None].into_iter().chain(rivals.map(Some));
-            pending.extend(rivals.map(|rival| Race { access: *access, rival }));
+            pending.push(Race { access: *access, rival: None });
+            for rival in rivals(&original.plan, access) {
+                pending.push(Race { access: *access, rival: Some(rival) });
+            }
         }
         pending.reverse();
-        let runner = Runner::new(guarantee, &breaches);
-        let original = original.clone();
+
         Self {
-            original,
+            original: original.clone(),
             bounds,
+            runner: Runner::new(guarantee, &breaches),
             breaches,
             pending,
-            runner,
             max_records,
             schedules: 0,
             counterexample: None,
@@ -123,6 +121,7 @@ impl Races {
         }
         self.schedules += 1;
         let Some(harm) = self.runner.run(harness, moves).harm else { return };
+
         let is_staged = harness.scenario != without_faults(&self.original.scenario);
         let mut example = Counterexample::new(Baseline::FaultFree, moves, harm);
         example.remove_unneeded_moves(&mut self.runner, harness);
@@ -159,16 +158,43 @@ impl SearchTask for Races {
 /// Returns the accesses to race against, with the uncovered accesses first. Of a client's similar
 /// accesses, only the first and the last are used.
 fn targets(guarantee: &Guarantee) -> Vec<&Access> {
-    let class = |access: &Access| (access.client, access.resource, access.pattern, access.cover);
-    let gaps = guarantee.accesses.iter().filter(|access| access.cover.is_err());
+    let uncovered = guarantee.accesses.iter().filter(|access| access.cover.is_err());
     let mut targets: Vec<&Access> = Vec::new();
-    for first in gaps.chain(&guarantee.accesses) {
-        if targets.len() < MAX_TARGETS && targets.iter().all(|target| class(target) != class(first))
-        {
-            let last = guarantee.accesses.iter().rfind(|other| class(other) == class(first));
-            targets.push(first);
-            targets.extend(last.filter(|last| last.step != first.step));
+    for first in uncovered.chain(&guarantee.accesses) {
+        if targets.len() >= MAX_TARGETS {
+            break;
         }
+        if targets.iter().any(|target| is_similar(target, first)) {
+            continue;
+        }
+        let last = guarantee.accesses.iter().rfind(|other| is_similar(other, first));
+        targets.push(first);
+        targets.extend(last.filter(|last| last.step != first.step));
     }
     targets
+}
+
+/// Returns whether two accesses differ only in their step and message.
+fn is_similar(one: &Access, other: &Access) -> bool {
+    one.client == other.client
+        && one.resource == other.resource
+        && one.pattern == other.pattern
+        && one.cover == other.cover
+}
+
+/// Returns the indexes of the clients to race against an access: a few other writers of its
+/// resource, and then its own client if that is a writer too.
+fn rivals(plan: &Plan, access: &Access) -> Vec<usize> {
+    let is_writer = |client: &usize| {
+        let mut program = plan.clients[*client].program.iter();
+        program.any(|op| matches!(&op.kind, OpKind::Write(write) if write.store == access.resource))
+    };
+    let own_client = access.client.index();
+    let others = (0..plan.clients.len()).filter(|client| *client != own_client);
+
+    let mut rivals: Vec<_> = others.filter(is_writer).take(MAX_RIVALS).collect();
+    if is_writer(&own_client) {
+        rivals.push(own_client);
+    }
+    rivals
 }

@@ -10,6 +10,7 @@ type Edit = fn(&mut Editor<'_>) -> Option<String>;
 /// A design change that may prevent harm or keep work going.
 #[derive(Clone, Copy)]
 pub(super) struct Candidate {
+    /// A stable identifier. Presets refer to it, and several candidates can share one.
     pub(super) id: &'static str,
     pub(super) role: Role,
     pub(super) apply: Edit,

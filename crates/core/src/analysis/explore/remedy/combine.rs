@@ -59,6 +59,20 @@ struct Change {
 /// A set of changes, which are applied in the order of the catalog.
 type Changes = BTreeSet<Change>;
 
+/// How invasive a set of changes is. The fields are compared in order, and smaller is better.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    /// The catalog index of the least desirable change. Repairs to the existing design do not
+    /// count, so they come before new guards.
+    worst_candidate: usize,
+    change_count: usize,
+}
+
+struct RankedProposal {
+    rank: Rank,
+    proposal: Proposal,
+}
+
 /// Proposes changes to one design.
 pub(crate) struct Planner<'a> {
     pub(super) scenario: &'a Scenario,
@@ -74,29 +88,25 @@ impl Planner<'_> {
     /// Returns a proposal for each applicable change that has one of the roles, least invasive
     /// first. A proposal includes the other changes that its main change needs to protect the data.
     pub(crate) fn combinations(&self, roles: &[Role]) -> Vec<Proposal> {
-        let mut proposals: Vec<(_, Proposal)> = Vec::new();
+        let mut ranked: Vec<RankedProposal> = Vec::new();
         for main_change in self.changes(roles) {
-            let id = self.catalog()[main_change.candidate].id;
-            let is_proposed = proposals.iter().any(|(_, other)| other.id == id);
-            if is_proposed || self.apply(&[main_change].into()).wordings.is_empty() {
+            let id = self.candidate(main_change).id;
+            let is_proposed = ranked.iter().any(|other| other.proposal.id == id);
+            if is_proposed || !self.has_effect(main_change) {
                 continue;
             }
-            let main_change_only = (self.is_blocked || main_change.resource == self.resources[0])
-                .then(|| [main_change].into());
-            for changes in
-                self.minimal_covering_set(main_change).into_iter().chain(main_change_only)
-            {
-                let is_new = |new: &Proposal| {
-                    proposals.iter().all(|(_, other)| other.scenario != new.scenario)
-                };
-                if let Some(proposal) = self.propose(main_change, &changes).filter(is_new) {
-                    proposals.push(((self.rank(&changes), changes.len()), proposal));
+
+            // Take the first set of changes that gives a new design.
+            for changes in self.sets_around(main_change) {
+                let Some(proposal) = self.propose(main_change, &changes) else { continue };
+                if ranked.iter().all(|other| other.proposal.scenario != proposal.scenario) {
+                    ranked.push(RankedProposal { rank: self.rank(&changes), proposal });
                     break;
                 }
             }
         }
-        proposals.sort_by_key(|(rank, _)| *rank);
-        proposals.into_iter().map(|(_, proposal)| proposal).collect()
+        ranked.sort_by_key(|entry| entry.rank);
+        ranked.into_iter().map(|entry| entry.proposal).collect()
     }
 
     /// Returns a proposal for each applicable change that has one of the roles, by itself. Changes
@@ -104,15 +114,37 @@ impl Planner<'_> {
     pub(crate) fn single_changes(&self, roles: &[Role]) -> Vec<Proposal> {
         let changes = self.changes(roles).into_iter();
         let mut proposals: Vec<_> = changes
-            .filter(|change| change.resource == self.resources[0])
-            .filter_map(|change| self.propose(change, &[change].into()))
+            .filter(|change| self.is_most_urgent(*change))
+            .filter_map(|change| self.propose(change, &Changes::from([change])))
             .collect();
+
         let preset = self.scenario.service.preset.as_ref().map(|library| library.preset);
-        proposals.sort_by_key(|proposal| {
+        let has_switch = |proposal: &Proposal| {
             let entry = preset.and_then(|preset| preset.remedy(proposal.id));
-            entry.is_none_or(|entry| entry.sets.is_empty())
-        });
+            entry.is_some_and(|entry| !entry.sets.is_empty())
+        };
+        proposals.sort_by_key(|proposal| !has_switch(proposal));
         proposals
+    }
+
+    /// Returns the sets of changes to propose for `main_change`, best first: one that covers the
+    /// design, and then the change by itself.
+    fn sets_around(&self, main_change: Change) -> Vec<Changes> {
+        let mut sets = Vec::new();
+        sets.extend(self.minimal_covering_set(main_change));
+        if self.is_blocked || self.is_most_urgent(main_change) {
+            sets.push(Changes::from([main_change]));
+        }
+        sets
+    }
+
+    fn has_effect(&self, change: Change) -> bool {
+        !self.apply(&Changes::from([change])).wordings.is_empty()
+    }
+
+    /// Returns whether a change applies to the most urgent resource.
+    fn is_most_urgent(&self, change: Change) -> bool {
+        change.resource == self.resources[0]
     }
 
     /// Applies `changes`. Returns `None` if they have no effect, or give an invalid scenario or one
@@ -122,9 +154,10 @@ impl Planner<'_> {
         if wordings.is_empty() || warning_count(&scenario)? > warning_count(self.scenario)? {
             return None;
         }
+
         let mut titles: Vec<_> = wordings.values().map(|wording| wording.title.as_str()).collect();
         titles.dedup();
-        let candidate = &self.catalog()[main_change.candidate];
+        let candidate = self.candidate(main_change);
         let mut proposal = Proposal::new(candidate.id, titles.join(". "), scenario);
         if let Some(label) = candidate.label {
             proposal.label = label.replace("{ttl}", &self.ttl_name());
@@ -143,26 +176,35 @@ impl Planner<'_> {
         }
     }
 
-    /// Returns the catalog index of the least desirable change. Repairs to the existing design do
-    /// not count, so they come before new guards.
-    fn rank(&self, changes: &Changes) -> usize {
+    fn rank(&self, changes: &Changes) -> Rank {
         let affects_rank =
             |change: &&Change| matches!(self.role(**change), Role::Guard | Role::Mitigation);
-        changes.iter().rfind(affects_rank).map_or(0, |change| change.candidate)
+        let worst = changes.iter().rfind(affects_rank);
+        Rank {
+            worst_candidate: worst.map_or(0, |change| change.candidate),
+            change_count: changes.len(),
+        }
     }
 
     /// Returns a minimal set of changes that covers the design and depends on `main_change`.
     fn minimal_covering_set(&self, main_change: Change) -> Option<Changes> {
+        /// The roles of the changes to add to the main change, until the design is covered.
+        const ESCALATION: [&[Role]; 3] = [&[], &[Role::Support], &[Role::Support, Role::Guard]];
         if self.role(main_change) == Role::Mitigation {
             return None;
         }
-        let applied = [&[][..], &[Role::Support], &[Role::Support, Role::Guard]]
-            .into_iter()
-            .map(|roles| {
-                self.apply(&self.changes(roles).into_iter().chain([main_change]).collect())
-            })
-            .find(|applied| is_covered(&applied.scenario))?;
-        let mut changes: Changes = applied.wordings.into_keys().chain([main_change]).collect();
+
+        let apply_with = |roles: &[Role]| {
+            let mut changes = Changes::from_iter(self.changes(roles));
+            changes.insert(main_change);
+            self.apply(&changes)
+        };
+        let covered =
+            ESCALATION.into_iter().map(apply_with).find(|applied| is_covered(&applied.scenario))?;
+        let mut changes: Changes = covered.wordings.into_keys().chain([main_change]).collect();
+
+        // Drop each extra change that is not needed: guards first, and later entries of the catalog
+        // before earlier ones.
         let mut extras: Vec<_> =
             changes.iter().rev().copied().filter(|extra| *extra != main_change).collect();
         extras.sort_by_key(|extra| self.role(*extra) != Role::Guard);
@@ -172,19 +214,25 @@ impl Planner<'_> {
                 changes.insert(extra);
             }
         }
-        let others = &changes - &[main_change].into();
-        (self.role(main_change) == Role::Progress || !self.covers(&others)).then_some(changes)
+
+        // A change that frees the lock is needed even if the others alone cover the design.
+        let mut others = changes.clone();
+        others.remove(&main_change);
+        let is_needed = self.role(main_change) == Role::Progress || !self.covers(&others);
+        is_needed.then_some(changes)
     }
 
     fn covers(&self, changes: &Changes) -> bool {
         is_covered(&self.apply(changes).scenario)
     }
 
+    /// Applies each change in turn, and skips those that do not apply.
     fn apply(&self, changes: &Changes) -> Applied {
         let Self { scenario: original, is_blocked, .. } = *self;
         let ttl = self.ttl.filter(|_| uses_lock(original));
         let mut applied = Applied { scenario: original.clone(), wordings: BTreeMap::new() };
         for &change in changes {
+            // A change that does not apply may leave its edit half done, so it works on a copy.
             let mut edited = applied.scenario.clone();
             let mut editor = Editor {
                 original,
@@ -196,7 +244,7 @@ impl Planner<'_> {
                 note: None,
                 snippets: Vec::new(),
             };
-            if let Some(title) = library::apply(&self.catalog()[change.candidate], &mut editor) {
+            if let Some(title) = library::apply(self.candidate(change), &mut editor) {
                 let Editor { note, snippets, .. } = editor;
                 applied.wordings.insert(change, Wording { title, note, snippets });
                 applied.scenario = edited;
@@ -206,6 +254,7 @@ impl Planner<'_> {
         applied
     }
 
+    /// Returns every change that has one of the roles, for the most urgent resource first.
     fn changes(&self, roles: &[Role]) -> Vec<Change> {
         let all = self.resources.iter().flat_map(|&resource| {
             (0..self.catalog().len()).map(move |candidate| Change { candidate, resource })
@@ -214,7 +263,11 @@ impl Planner<'_> {
     }
 
     fn role(&self, change: Change) -> Role {
-        self.catalog()[change.candidate].role
+        self.candidate(change).role
+    }
+
+    fn candidate(&self, change: Change) -> &'static Candidate {
+        &self.catalog()[change.candidate]
     }
 
     fn catalog(&self) -> &'static [Candidate] {

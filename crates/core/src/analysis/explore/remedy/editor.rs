@@ -12,6 +12,7 @@ use crate::sim::time::Duration;
 pub(super) struct Editor<'a> {
     /// The scenario before any change.
     pub(super) original: &'a Scenario,
+    /// The copy that is being edited.
     pub(super) scenario: &'a mut Scenario,
     /// The index of the resource. A Raft group's register comes after the last resource.
     pub(super) resource: usize,
@@ -43,6 +44,7 @@ impl Editor<'_> {
         Target::new(self.scenario, self.resource)
     }
 
+    /// Returns the lock service's terms, with the library's name for the TTL if it has one.
     pub(super) fn vocabulary(&self) -> Vocabulary {
         let service = &self.scenario.service;
         let vocabulary = service.system.vocabulary;
@@ -54,8 +56,8 @@ impl Editor<'_> {
         self.scenario.service.setting_name(key).map(|name| format!("`{name}`"))
     }
 
-    /// Returns the name of the TTL for a title that states its new value. `general` is the lock
-    /// service's name for it.
+    /// Returns the name of the TTL for a title that states its new value, and records that in
+    /// `stated_setting`. `general` is the lock service's name for it.
     pub(super) fn state_ttl_name(&mut self, general: &str) -> String {
         let service = &self.scenario.service;
         self.stated_setting = service.setting_name("ttl").or(service.setting_name(IDLE_TIMEOUT));
@@ -70,6 +72,7 @@ impl Editor<'_> {
         }
     }
 
+    /// Returns the kind of the resource, or `None` for a Raft group's register.
     pub(super) fn kind(&self) -> Option<ResourceKind> {
         let exists = self.resource < self.original.resources.len();
         exists.then(|| self.original.resource_kind(self.resource))
@@ -97,29 +100,34 @@ impl Editor<'_> {
     /// Returns whether one client sends the resource different values under the same key.
     pub(super) fn has_coarse_key(&mut self) -> bool {
         let Some(target) = self.target() else { return false };
-        self.scenario.clients.iter_mut().any(|client| {
-            let steps = flatten(&mut client.steps).into_iter();
-            let mut values = BTreeMap::new();
-            steps.filter(|step| target.is_written_by(step)).filter_map(as_write).any(|write| {
-                let Some(key) = &write.idempotency_key else { return false };
-                *values.entry(key.clone()).or_insert_with(|| write.value.clone()) != write.value
-            })
-        })
+        for client in &mut self.scenario.clients {
+            let mut first_value_by_key = BTreeMap::new();
+            for write in target.writes_in(&mut client.steps) {
+                let Some(key) = &write.idempotency_key else { continue };
+                let first_value = first_value_by_key.entry(key).or_insert(&write.value);
+                if **first_value != write.value {
+                    return true;
+                }
+            }
+        }
+        false
     }
 
     /// Returns every client's writes to the resource.
     pub(super) fn writes(&mut self) -> Vec<&mut Write> {
         let Some(target) = self.target() else { return Vec::new() };
-        let steps = all_steps(self.scenario).filter(|step| target.is_written_by(step));
-        steps.filter_map(as_write).collect()
+        let clients = self.scenario.clients.iter_mut();
+        clients.flat_map(|client| target.writes_in(&mut client.steps)).collect()
     }
 }
 
 impl Target {
     pub(super) fn new(scenario: &Scenario, index: usize) -> Option<Self> {
         let name = scenario.resources.get(index)?.name.clone();
-        let group = scenario.group.as_ref();
-        let is_default = group.map_or(index == 0, |group| group.writes_to.as_ref() == Some(&name));
+        let is_default = match &scenario.group {
+            Some(group) => group.writes_to.as_ref() == Some(&name),
+            None => index == 0,
+        };
         Some(Self { name, is_default })
     }
 
@@ -135,19 +143,26 @@ impl Target {
         matches!(&step.action, Action::Read { from, .. } if self.matches(from.as_ref()))
     }
 
+    /// Returns a program's writes to the resource, including those inside repeats.
+    pub(super) fn writes_in<'a>(&self, steps: &'a mut [Step]) -> Vec<&'a mut Write> {
+        let steps = flatten(steps).into_iter();
+        steps.filter(|step| self.is_written_by(step)).filter_map(as_write).collect()
+    }
+
     /// Adds a read after each acquire that leads to a write without a read, or at the start of a
     /// program that has neither an acquire nor a read. Returns whether a read was added.
     pub(super) fn insert_reads(&self, steps: &mut Vec<Step>) -> bool {
         let changed = self.insert_reads_after_acquires(steps);
-        let is_blind = self.writes_first(steps);
-        if is_blind {
+        let still_writes_first = self.writes_first(steps);
+        if still_writes_first {
             steps.insert(0, self.read_step());
         }
-        changed || is_blind
+        changed || still_writes_first
     }
 
     fn insert_reads_after_acquires(&self, steps: &mut Vec<Step>) -> bool {
         let mut changed = false;
+        // Going backward keeps an insertion from shifting the steps that are still to be visited.
         for index in (0..steps.len()).rev() {
             if let Action::Repeat { steps: inner, .. } = &mut steps[index].action {
                 changed |= self.insert_reads_after_acquires(inner);
@@ -231,7 +246,7 @@ pub(super) fn as_write(step: &mut Step) -> Option<&mut Write> {
 }
 
 /// Returns the steps in program order, with each repeat replaced by its body.
-pub(super) fn flatten(steps: &mut [Step]) -> Vec<&mut Step> {
+fn flatten(steps: &mut [Step]) -> Vec<&mut Step> {
     let mut flat = Vec::new();
     for step in steps {
         match step {

@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 use std::iter;
 
 use crate::analysis::explore::remedy::editor::{
-    Editor, all_steps, any_step, as_write, checks, flatten, holders, is_acquire, is_blind,
+    Editor, Target, all_steps, any_step, as_write, checks, holders, is_acquire, is_blind,
     remove_checks, uses_lock,
 };
 use crate::analysis::guarantee::Gap;
 use crate::model::client::{Else, TokenChoice};
 use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::Vocabulary;
-use crate::scenario::{Action, FenceOn, Resource, ServedBy, Step};
+use crate::scenario::{Action, FenceOn, Resource, ServedBy, Step, Write};
 use crate::trace::describe::leading_name;
 
 /// Describes what a check makes a resource do, or returns `None` if it offers no protection.
@@ -49,6 +49,7 @@ pub(super) fn check_token(editor: &mut Editor<'_>) -> Option<String> {
     if !editor.can_add_checks() || !uses_lock(editor.scenario) || editor.checks_tokens() {
         return None;
     }
+
     let reads_first = editor.writes().iter().any(|write| !is_blind(write));
     let requests = if reads_first { "read and write" } else { "write" };
     let title = format!("Send a fencing token with every {requests}{}", editor.destination());
@@ -56,13 +57,10 @@ pub(super) fn check_token(editor: &mut Editor<'_>) -> Option<String> {
     // A token on writes alone does not reveal that the read before the write is stale.
     fence_reads(editor);
     editor.scenario.service.configure(token.settings);
+
     editor.note = token.name.map(|name| format!("Use {name}."));
-    editor.snippets = editor
-        .vocabulary()
-        .token_snippet
-        .into_iter()
-        .chain([Vocabulary::TOKEN_CHECK_SNIPPET])
-        .collect();
+    editor.snippets.extend(editor.vocabulary().token_snippet);
+    editor.snippets.push(Vocabulary::TOKEN_CHECK_SNIPPET);
     Some(title)
 }
 
@@ -106,11 +104,17 @@ fn add_version_check(editor: &mut Editor<'_>) -> Option<String> {
 /// former holder can read the current version and then write its old value.
 pub(super) fn rewrite_for_compare_and_set(editor: &mut Editor<'_>) -> Option<String> {
     const REWRITE: &str = "Compute every write from a read";
-    if !editor.can_add_checks() || !editor.target()?.base_writes_on_reads(editor.scenario) {
+    if !editor.can_add_checks() {
         return None;
     }
-    let check = add_version_check(editor);
-    Some(check.map_or_else(|| REWRITE.to_owned(), |check| format!("{REWRITE}. {check}")))
+    let had_blind_writes = editor.target()?.base_writes_on_reads(editor.scenario);
+    if !had_blind_writes {
+        return None;
+    }
+    Some(match add_version_check(editor) {
+        Some(check_title) => format!("{REWRITE}. {check_title}"),
+        None => REWRITE.to_owned(),
+    })
 }
 
 pub(super) fn keep_in_lock_store(editor: &mut Editor<'_>) -> Option<String> {
@@ -132,32 +136,36 @@ pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
     if kind == ResourceKind::Register && editor.has_gap(Gap::CountedTwice) {
         return key_additions(editor);
     }
+
     let name = editor.resource()?.name.clone();
     let has_coarse_key = editor.has_coarse_key();
     let mut writes = editor.writes();
-    let pairs: BTreeSet<_> =
-        writes.iter().map(|write| (&write.value, write.idempotency_key.as_ref())).collect();
-    let values: BTreeSet<_> = pairs.iter().map(|(value, _)| value).collect();
-    let keys: BTreeSet<_> = pairs.iter().filter_map(|(_, key)| *key).collect();
-    if !(checks_keys
-        || kind == ResourceKind::Effects
-        || kind == ResourceKind::Log && !keys.is_empty())
-    {
+    let usage = KeyUsage::of(&writes);
+    let must_happen_once = match kind {
+        ResourceKind::Effects => true,
+        ResourceKind::Log => usage.key_count > 0,
+        ResourceKind::Register => false,
+    };
+    if !checks_keys && !must_happen_once {
         return None;
     }
-    // On effects and logs, clients may send different values for the work that a key names.
-    let names_work = match kind {
-        ResourceKind::Register => keys.len() == pairs.len(),
+
+    // If the keys are already right, only the check is missing.
+    let keys_name_work = match kind {
+        ResourceKind::Register => usage.key_count == usage.pair_count,
+        // On effects and logs, clients may send different values for the work that a key names.
         ResourceKind::Effects | ResourceKind::Log => {
-            !has_coarse_key && pairs.iter().all(|(_, key)| key.is_some())
+            !has_coarse_key && writes.iter().all(|write| write.idempotency_key.is_some())
         }
     };
-    if names_work && values.len() == pairs.len() {
+    let has_one_key_per_value = usage.value_count == usage.pair_count;
+    if keys_name_work && has_one_key_per_value {
         let title = format!("Have {name} detect duplicates by their idempotency key");
         return add_check(editor, Check::IdempotencyKey, title);
     }
-    // An addition has no value that could name the work.
-    if values.iter().any(|value| value.is_empty()) {
+
+    // Otherwise, each value becomes its own key. An addition has no value that could name the work.
+    if writes.iter().any(|write| write.value.is_empty()) {
         return None;
     }
     for write in &mut writes {
@@ -167,6 +175,25 @@ pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
     add_check(editor, Check::IdempotencyKey, title.clone());
     editor.note = Some("Every retry and every successor must send the same key.".to_owned());
     Some(title)
+}
+
+/// The number of distinct values and idempotency keys among a resource's writes.
+struct KeyUsage {
+    value_count: usize,
+    key_count: usize,
+    /// The number of distinct combinations of a value and a key, or a value and no key.
+    pair_count: usize,
+}
+
+impl KeyUsage {
+    fn of(writes: &[&mut Write]) -> Self {
+        let values: BTreeSet<_> = writes.iter().map(|write| &write.value).collect();
+        let keys: BTreeSet<_> =
+            writes.iter().filter_map(|write| write.idempotency_key.as_ref()).collect();
+        let pairs: BTreeSet<_> =
+            writes.iter().map(|write| (&write.value, &write.idempotency_key)).collect();
+        Self { value_count: values.len(), key_count: keys.len(), pair_count: pairs.len() }
+    }
 }
 
 /// Gives each addition a key of its own. A step in a loop would need a new key in every round,
@@ -187,6 +214,7 @@ fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
             write.idempotency_key = Some(format!("{} {}", client.name, index + 1));
         }
     }
+
     // The key goes first, so that a retry gets the original result instead of a rejection.
     let resource = editor.resource()?;
     let others = checks(resource)
@@ -243,34 +271,43 @@ pub(super) fn exit_if_denied(editor: &mut Editor<'_>) -> Option<String> {
 /// Makes each writer acquire the lock before its first write and release it after its last.
 pub(super) fn write_under_lock(editor: &mut Editor<'_>) -> Option<String> {
     let target = editor.target().filter(|_| uses_lock(editor.scenario))?;
-    let writes =
-        |step: &Step| any_step(std::slice::from_ref(step), &|step| target.is_written_by(step));
     let mut changed = false;
-    for steps in editor.scenario.clients.iter_mut().map(|client| &mut client.steps) {
-        let Some(last) = steps.iter().rposition(writes) else { continue };
-        if !any_step(steps, &is_acquire) {
-            let acquire = Action::Acquire { retry_every: None, give_up_after: None };
-            steps.insert(last + 1, Step { label: None, action: Action::Release });
-            steps.insert(0, Step { label: None, action: acquire });
-            changed = true;
-        } else if let Some(release) =
-            steps[..last].iter().rposition(|step| step.action == Action::Release)
-            && !any_step(&steps[release..=last], &is_acquire)
-        {
-            steps[release..=last].rotate_left(1);
-            changed = true;
-        }
+    for client in &mut editor.scenario.clients {
+        changed |= hold_lock_for_writes(&mut client.steps, &target);
     }
     changed.then(|| "Hold the lock for every write".to_owned())
+}
+
+/// Adds an acquire and a release to a program that has no acquire, or else postpones a release that
+/// precedes the last write. Returns whether anything changed.
+fn hold_lock_for_writes(steps: &mut Vec<Step>, target: &Target) -> bool {
+    let contains_write =
+        |step: &Step| any_step(std::slice::from_ref(step), &|step| target.is_written_by(step));
+    let Some(last_write) = steps.iter().rposition(contains_write) else { return false };
+
+    if !any_step(steps, &is_acquire) {
+        let acquire = Action::Acquire { retry_every: None, give_up_after: None };
+        steps.insert(last_write + 1, Step { label: None, action: Action::Release });
+        steps.insert(0, Step { label: None, action: acquire });
+        return true;
+    }
+
+    let is_release = |step: &Step| step.action == Action::Release;
+    let Some(release) = steps[..last_write].iter().rposition(is_release) else { return false };
+    let after_release = &mut steps[release..=last_write];
+    if any_step(after_release, &is_acquire) {
+        return false;
+    }
+    // This moves the release from the first position to the last.
+    after_release.rotate_left(1);
+    true
 }
 
 pub(super) fn read_under_lock(editor: &mut Editor<'_>) -> Option<String> {
     let target = editor.target()?;
     let mut changed = false;
     for client in holders(editor.scenario) {
-        let steps = flatten(&mut client.steps).into_iter();
-        let mut writes = steps.filter(|step| target.is_written_by(step)).filter_map(as_write);
-        if writes.any(|write| !is_blind(write)) {
+        if target.writes_in(&mut client.steps).iter().any(|write| !is_blind(write)) {
             changed |= target.insert_reads(&mut client.steps);
         }
     }

@@ -1,4 +1,4 @@
-//! Keeps a change within what the user's client library allows, and words it in the library's terms.
+//! Keeps a change within what the user's client library allows, and words it in its terms.
 
 use crate::analysis::explore::remedy::catalog::Candidate;
 use crate::analysis::explore::remedy::editor::Editor;
@@ -8,33 +8,42 @@ use crate::sim::protocol::LeaseOverrides;
 /// Applies a change and returns its title. Returns `None` if the change does not apply, or if the
 /// scenario's preset does not allow it. The caller must then discard the edited scenario.
 pub(super) fn apply(candidate: &Candidate, editor: &mut Editor<'_>) -> Option<String> {
-    let before = editor.scenario.clone();
-    let Some(preset) = before.service.preset.as_ref().map(|library| library.preset) else {
+    let Some(preset) = editor.scenario.service.preset.as_ref().map(|library| library.preset) else {
         return (candidate.apply)(editor);
     };
     let entry = preset.remedy(candidate.id);
-    if entry.is_some_and(|entry| entry.limit.is_some()) {
+    let is_ruled_out = entry.is_some_and(|entry| entry.limit.is_some());
+    if is_ruled_out {
         return None;
     }
+
+    let before = editor.scenario.clone();
     let mut title = (candidate.apply)(editor)?;
     if let Some(entry) = entry {
+        title = reword(entry, title, editor);
+        // The library has settings for this change, which replace the general edit.
         if !entry.sets.is_empty() {
             *editor.scenario = with_settings(&before, entry)?;
-            return Some(reword(entry, title, editor));
+            return Some(title);
         }
-        title = reword(entry, title, editor);
     }
-    let folded = editor.scenario.fold_into_preset(&before);
+
+    let changed_settings = editor.scenario.fold_into_preset(&before);
     let is_possible = !candidate.needs_library
         || entry.is_some()
         || changes_only_settings(&before, editor.scenario);
-    let unstated = folded.iter().filter(|(name, _)| editor.stated_setting != Some(name));
-    let library = editor.scenario.service.preset.as_ref()?;
-    let settings: Vec<_> = unstated.filter_map(|(name, _)| library.assignment(name)).collect();
-    if !settings.is_empty() {
-        title = format!("{title} ({})", settings.join(", "));
+    if !is_possible {
+        return None;
     }
-    is_possible.then_some(title)
+
+    // List the library's settings that changed, except one that the title already states.
+    let library = editor.scenario.service.preset.as_ref()?;
+    let unstated = changed_settings.iter().filter(|(name, _)| editor.stated_setting != Some(name));
+    let assignments: Vec<_> = unstated.filter_map(|(name, _)| library.assignment(name)).collect();
+    if !assignments.is_empty() {
+        title = format!("{title} ({})", assignments.join(", "));
+    }
+    Some(title)
 }
 
 /// Replaces the general wording with that of the preset, and returns the title.
@@ -68,8 +77,11 @@ fn changes_only_settings(before: &Scenario, after: &Scenario) -> bool {
         LeaseOverrides::KEYS.iter().any(|key| old.get(key).is_none() && new.get(key).is_some())
     };
     let mut clients = before.clients.iter().zip(&after.clients);
-    clients.all(|(old, new)| old.steps == new.steps && !adds_override(&old.lease, &new.lease))
+    let keeps_clients =
+        clients.all(|(old, new)| old.steps == new.steps && !adds_override(&old.lease, &new.lease));
+    let adds_ttl = before.service.ttl.is_none() && after.service.ttl.is_some();
+    keeps_clients
+        && !adds_ttl
         && before.resources == after.resources
         && before.service.settings == after.service.settings
-        && before.service.ttl.is_some() >= after.service.ttl.is_some()
 }

@@ -11,18 +11,22 @@ use crate::sim::time::Duration;
 use crate::trace::describe::short_duration;
 
 /// Common TTLs, in seconds.
-const TTLS: [u64; 13] =
+const COMMON_TTL_SECONDS: [u64; 13] =
     [5, 10, 30, 60, 120, 300, 600, 1800, 3600, 2 * 3600, 6 * 3600, 12 * 3600, 24 * 3600];
 
+/// The part of a title that mentions the effect of [`add_releases`].
+const RELEASE_SUFFIX: &str = " and release after the last step";
+
 /// Returns the shortest common TTL of at least `min` that the lock service neither rejects nor
-/// clamps, or else the longest such TTL.
+/// clamps. Falls back to `min` itself, and then to the longest common TTL that is allowed.
 fn choose_ttl(service: &Service, min: Duration) -> Option<Duration> {
     let is_allowed = |duration: &Duration| {
         let ttl = Ttl::After(*duration);
         service.granted_ttl(ttl) == ttl
             && (service.system.validate)(&service.default_client(ttl)).is_none()
     };
-    let allowed: Vec<_> = TTLS.into_iter().map(Duration::from_seconds).filter(is_allowed).collect();
+    let allowed: Vec<_> =
+        COMMON_TTL_SECONDS.into_iter().map(Duration::from_seconds).filter(is_allowed).collect();
     let common = allowed.iter().copied().find(|ttl| *ttl >= min);
     common.or(Some(min).filter(is_allowed)).or(allowed.last().copied())
 }
@@ -32,22 +36,22 @@ pub(super) fn add_ttl(editor: &mut Editor<'_>) -> Option<String> {
     if editor.ttl.is_some() || !uses_lock(editor.scenario) {
         return None;
     }
-    let name = editor.vocabulary().ttl?;
-    let job = editor.scenario.longest_job();
+    let general_name = editor.vocabulary().ttl?;
+    let job_with_margin = editor.scenario.longest_job().times(2);
     let system_ttl = editor.scenario.service.system.ttl.duration();
     let ttl = match system_ttl {
-        Some(ttl) => choose_ttl(&editor.scenario.service, ttl.max(job.times(2)))?,
+        Some(ttl) => choose_ttl(&editor.scenario.service, ttl.max(job_with_margin))?,
         None => USUAL_TTL,
     };
     editor.scenario.set_ttl(Ttl::After(ttl));
     editor.ttl = Some(ttl);
-    let name = editor.state_ttl_name(name);
-    let mut title = format!("Let the lock expire: set {name} to {}", short_duration(ttl));
+
+    let name = editor.state_ttl_name(general_name);
+    let title = format!("Let the lock expire: set {name} to {}", short_duration(ttl));
     // The clients of a lock that normally has no TTL must learn to renew it.
-    if (system_ttl.is_none() || ttl < job.times(2))
-        && let Some(renewal) = renew(editor)
-    {
-        title = format!("{title}. {renewal}");
+    let needs_renewal = system_ttl.is_none() || ttl < job_with_margin;
+    if needs_renewal && let Some(renewal) = renew(editor) {
+        return Some(format!("{title}. {renewal}"));
     }
     Some(title)
 }
@@ -77,7 +81,7 @@ pub(super) fn keep_trying(editor: &mut Editor<'_>) -> Option<String> {
 }
 
 pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
-    let name = editor.vocabulary().ttl?;
+    let general_name = editor.vocabulary().ttl?;
     let old = editor.ttl?;
     let job = editor.scenario.longest_job();
     let renews = holders(editor.scenario)
@@ -86,13 +90,16 @@ pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     let min = if job >= old && !renews { job.times(2) } else { old.times(4) };
     let ttl = choose_ttl(&editor.scenario.service, min).filter(|ttl| *ttl > old)?;
     set_ttl(editor, ttl);
-    let name = editor.state_ttl_name(name);
+    let name = editor.state_ttl_name(general_name);
     Some(format!("Raise {name} to {}", short_duration(ttl)))
 }
 
 pub(super) fn use_server_clock(editor: &mut Editor<'_>) -> Option<String> {
     // Correct clocks agree with the server's, so the change would have no effect.
-    editor.scenario.clocks_mut().find(|clock| **clock != Clock::default())?;
+    if editor.scenario.clocks_mut().all(|clock| *clock == Clock::default()) {
+        return None;
+    }
+
     let settings = editor.vocabulary().server_clock_settings;
     let changes_service = editor.scenario.service.configure(settings);
     let mut changes_clients = false;
@@ -102,6 +109,7 @@ pub(super) fn use_server_clock(editor: &mut Editor<'_>) -> Option<String> {
             changes_clients = true;
         }
     }
+
     let title = match (changes_service, changes_clients) {
         (true, true) => "Use only the server's clock for the expiry, and count from the request",
         (true, false) => "Set and check the expiry with the server's clock",
@@ -122,6 +130,7 @@ pub(super) fn longer_work_limit(editor: &mut Editor<'_>) -> Option<String> {
             changed = true;
         }
     }
+
     editor.stated_setting = editor.original.service.setting_name("work_limit");
     let name = editor.setting_code("work_limit").unwrap_or_else(|| "the work limit".to_owned());
     changed.then(|| format!("Raise {name} to {}", short_duration(limit)))
@@ -140,8 +149,8 @@ pub(super) fn set_ttl(editor: &mut Editor<'_>, ttl: Duration) {
     }
 }
 
-/// Makes every holder release the lock. Returns a title suffix, which is empty if nothing changed.
-pub(super) fn add_releases(editor: &mut Editor<'_>) -> &'static str {
+/// Makes every holder release the lock. Returns whether anything changed.
+pub(super) fn add_releases(editor: &mut Editor<'_>) -> bool {
     let mut changed = false;
     for client in holders(editor.scenario) {
         if !any_step(&client.steps, &|step| step.action == Action::Release) {
@@ -150,49 +159,50 @@ pub(super) fn add_releases(editor: &mut Editor<'_>) -> &'static str {
             changed = true;
         }
     }
-    if changed { " and release after the last step" } else { "" }
+    changed
 }
 
 pub(super) fn renew(editor: &mut Editor<'_>) -> Option<String> {
     let every = renewal_interval(editor.ttl?);
     let mut changed = false;
     for client in holders(editor.scenario) {
-        let renews = lease_settings(editor.original, &client.lease)
-            .renew_every
-            .is_some_and(|old| old <= every);
-        if !renews {
+        let old = lease_settings(editor.original, &client.lease).renew_every;
+        if old.is_none_or(|old| old > every) {
             client.lease.renew_every = Some(Some(every));
+            changed = true;
         }
-        changed |= !renews;
     }
-    let title_suffix = add_releases(editor);
+    let title_suffix = if add_releases(editor) { RELEASE_SUFFIX } else { "" };
     let advice = editor.vocabulary().renew;
     changed.then(|| format!("{advice} every {}{title_suffix}", short_duration(every)))
 }
 
 pub(super) fn check_before_write(editor: &mut Editor<'_>) -> Option<String> {
     let target = editor.target().filter(|_| editor.vocabulary().can_check)?;
-    let writes = |step: &Step| target.is_written_by(step);
+    let is_write = |step: &Step| target.is_written_by(step);
     let check = Action::Check(CheckStep { method: CheckMethod::Service, on_failure: None });
     let mut changed = false;
     for client in holders(editor.scenario) {
-        changed |= insert_before(&mut client.steps, &writes, &check);
+        changed |= insert_before(&mut client.steps, &is_write, &check);
     }
     changed.then(|| "Check the lease right before writing".to_owned())
 }
 
 pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
     let ttl = editor.ttl.filter(|_| editor.scenario.service.features().has_ttl)?;
-    let margin = Duration::from_micros(ttl.micros() / 5);
+    let margin = ttl.divided_by(5);
     let target = editor.target()?;
-    let writes = |step: &Step| target.is_written_by(step);
+    let is_write = |step: &Step| target.is_written_by(step);
     let check = Action::Check(CheckStep { method: CheckMethod::Local, on_failure: None });
+
     let mut changed = false;
     for client in holders(editor.scenario) {
         let old = client.lease;
+        let settings = lease_settings(editor.original, &old);
         client.lease.safety_margin = old.safety_margin.max(Some(margin));
         client.lease.counted_from = Some(CountedFrom::Request);
-        let settings = lease_settings(editor.original, &old);
+
+        // Stop at the deadline, without a release or a grace period.
         cancel_work(&mut client.lease, &settings, LossDetection::Deadline);
         if settings.ownership.auto_release == AutoRelease::OnStop {
             client.lease.auto_release = Some(AutoRelease::Off);
@@ -202,10 +212,11 @@ pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
         }
         // Without renewals, the client would stop before its work is done.
         client.lease.renew_every = Some(settings.renew_every.or(Some(renewal_interval(ttl))));
+
         changed |= client.lease != old;
-        changed |= insert_before(&mut client.steps, &writes, &check);
+        changed |= insert_before(&mut client.steps, &is_write, &check);
     }
-    let title_suffix = add_releases(editor);
+    let title_suffix = if add_releases(editor) { RELEASE_SUFFIX } else { "" };
     changed
         .then(|| format!("Renew{title_suffix}, and stop {} before expiry", short_duration(margin)))
 }
@@ -237,11 +248,13 @@ fn cancel_work(lease: &mut LeaseOverrides, old: &LeaseSettings, detection: LossD
 
 pub(super) fn stop_without_release(editor: &mut Editor<'_>) -> Option<String> {
     // Without a fault, the release is too quick to be worth skipping.
-    editor.original.faults.first()?;
+    if editor.original.faults.is_empty() {
+        return None;
+    }
     let mut changed = false;
     for client in holders(editor.scenario) {
-        if lease_settings(editor.original, &client.lease).ownership.auto_release != AutoRelease::Off
-        {
+        let old = lease_settings(editor.original, &client.lease);
+        if old.ownership.auto_release != AutoRelease::Off {
             client.lease.auto_release = Some(AutoRelease::Off);
             changed = true;
         }
@@ -278,7 +291,7 @@ pub(super) fn forget_on_restart(editor: &mut Editor<'_>) -> Option<String> {
 /// Returns a third of the TTL, so that the lease survives a lost renewal. Intervals longer than a
 /// second are rounded down to whole seconds.
 fn renewal_interval(ttl: Duration) -> Duration {
-    let millis = ttl.micros() / 3000;
+    let millis = ttl.divided_by(3).micros() / 1000;
     Duration::from_millis(if millis > 1000 { millis / 1000 * 1000 } else { millis.max(1) })
 }
 
@@ -288,9 +301,10 @@ fn insert_before(steps: &mut Vec<Step>, predicate: &dyn Fn(&Step) -> bool, new: 
     let mut changed = false;
     let mut index = 0;
     while index < steps.len() {
+        let is_already_there = index > 0 && steps[index - 1].action == *new;
         if let Action::Repeat { steps: inner, .. } = &mut steps[index].action {
             changed |= insert_before(inner, predicate, new);
-        } else if predicate(&steps[index]) && (index == 0 || steps[index - 1].action != *new) {
+        } else if predicate(&steps[index]) && !is_already_there {
             steps.insert(index, Step { label: None, action: new.clone() });
             index += 1;
             changed = true;

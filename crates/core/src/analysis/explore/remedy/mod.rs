@@ -57,8 +57,10 @@ impl Search {
         // The search does not look for blocked clients if the scenario does harm. Check for them
         // here, because a token check that blocks them would still block them after a remedy.
         let checks_tokens = self.original().scenario.resources.iter().any(editor::checks_tokens);
-        let blocked =
-            self.blocked.or_else(|| checks_tokens.then(|| find_blocked(self.original()))?);
+        let blocked = match self.blocked {
+            None if checks_tokens => find_blocked(self.original()),
+            blocked => blocked,
+        };
         blocked.is_some_and(|blocked| blocked.after_crash_of.is_none())
     }
 
@@ -69,6 +71,7 @@ impl Search {
             |index| self.guarantee.gaps().any(|(access, _)| access.resource.index() == index);
         // The extra index stands for a Raft group's register, or for a design without resources.
         let mut resources: Vec<_> = (0..=self.original().scenario.resources.len()).collect();
+        // `false` sorts before `true`.
         resources.sort_by_key(|&index| (harmed != Some(index), !has_gap(index)));
         resources
     }
@@ -96,9 +99,13 @@ impl Trial {
     pub(crate) fn new(changed: &Scenario, options: Options) -> Option<Self> {
         let design = design_of(changed);
         let bounds = options.bounds(&design).ok()?;
-        // The search only cross-checks a design that the analysis covers.
-        let divisor = if combine::is_covered(&design) { 10 } else { 1 };
-        let search = Search::new(&design, bounds, options.budget.divided_by(divisor)).ok()?;
+        // For a design that the analysis covers, the search is only a cross-check.
+        let budget = if combine::is_covered(&design) {
+            options.budget.divided_by(10)
+        } else {
+            options.budget
+        };
+        let search = Search::new(&design, bounds, budget).ok()?;
         Some(Self { search: search.until_first_harm() })
     }
 
@@ -112,6 +119,7 @@ impl Trial {
         self.search.weakness()
     }
 
+    /// Returns whether the changed design is protected, as far as the trial has run.
     pub(crate) fn protects(&self) -> bool {
         self.search.rating() == Rating::Protected
     }
@@ -127,12 +135,13 @@ impl Trial {
         self.search.starvation().is_some()
     }
 
+    /// Returns what happens to the writes of the changed design in a run without faults.
     pub(crate) fn writes(&self) -> Writes {
         let run = self.search.baseline_run(Baseline::FaultFree);
         let is_lock = self.search.original().scenario.group.is_none();
         if is_lock && self.search.guarantee.has_writes() && !run.has_accepted_write {
             Writes::AllFail
-        } else if run.starved.write.difference(run.starved.lock).is_empty() {
+        } else if run.starved.failed_writers().is_empty() {
             Writes::Succeed
         } else {
             Writes::SomeFail

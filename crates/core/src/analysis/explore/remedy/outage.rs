@@ -8,12 +8,12 @@ use crate::scenario::Scenario;
 use crate::scenario::defaults::lease_settings;
 use crate::sim::protocol::{
     BeliefEnd, CountedFrom, LeaseOverrides, LeaseSettings, Note, OnDoubt, RenewedBy, RenewsUntil,
-    Ttl, UnknownAcquire,
+    Retry, Ttl, UnknownAcquire,
 };
 use crate::sim::setting::SettingType;
 use crate::sim::time::Duration;
+use crate::trace::RecordKind;
 use crate::trace::describe::duration;
-use crate::trace::{Record, RecordKind};
 
 /// The factors by which a remedy tries to scale a setting, mildest first.
 const FACTORS: [u64; 4] = [2, 3, 5, 10];
@@ -27,6 +27,7 @@ pub(crate) struct Outage {
     step_down_count: usize,
     /// The longest excessive wait for a lock that nobody was using.
     wait: Duration,
+    /// Whether any client acquires the lock.
     has_grant: bool,
 }
 
@@ -37,47 +38,61 @@ impl Outage {
         let plan = compile(scenario).ok()?.plan;
         let trace = simulate(&plan);
         let monitors = Monitors::replay(&plan.run_info, &plan.config(), &trace);
-        let has = |id| monitors.findings().iter().any(|finding| finding.id == id);
+        let has_finding = |id| monitors.findings().iter().any(|finding| finding.id == id);
+        if monitors.verdict() == Verdict::Violated || has_finding(FindingId::RunTruncated) {
+            return None;
+        }
+
         let waits = monitors.findings().iter().filter(|finding| {
             matches!(finding.id, OrphanedLock | StuckHolder | UnawareHolder | Unavailability)
         });
-        let count = |is_match: fn(&Note) -> bool| {
-            let has_note = |record: &&Record| matches!(&record.kind, RecordKind::Note { note, .. } if is_match(note));
-            trace.records.iter().filter(has_note).count()
+        let notes = || {
+            trace.records.iter().filter_map(|record| match &record.kind {
+                RecordKind::Note { note, .. } => Some(note),
+                _ => None,
+            })
         };
-        (monitors.verdict() != Verdict::Violated && !has(FindingId::RunTruncated)).then(|| Self {
-            loses_holder: has(FindingId::NeedlessStepDown) || has(FindingId::WorkStopped),
-            step_down_count: count(|note| {
-                matches!(note, Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. })
-            }),
+        let step_downs = notes()
+            .filter(|note| matches!(note, Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. }));
+        Some(Self {
+            loses_holder: has_finding(FindingId::NeedlessStepDown)
+                || has_finding(FindingId::WorkStopped),
+            step_down_count: step_downs.count(),
             wait: waits.filter_map(|finding| finding.duration).max().unwrap_or_default(),
-            has_grant: count(|note| matches!(note, Note::BeliefStarted { .. })) > 0,
+            has_grant: notes().any(|note| matches!(note, Note::BeliefStarted { .. })),
         })
     }
 
+    /// Returns whether the run has no outage.
     pub(crate) fn is_empty(self) -> bool {
         !self.loses_holder && self.wait == Duration::ZERO
     }
 
     /// Describes how `changed` improves on this outage, or returns `None` if it does not.
     pub(crate) fn improvement(self, changed: &Scenario) -> Option<String> {
-        let new = Self::of(changed).filter(|new| new.has_grant || !self.has_grant)?;
-        if new.loses_holder || new.wait > self.wait {
-            None
-        } else if self.loses_holder {
-            // A change that only makes the step-down unavoidable is no remedy.
-            (new.step_down_count < self.step_down_count.max(1)).then(|| {
-                "The holder then keeps its lease through the faults that you entered.".to_owned()
-            })
-        } else if new.wait == Duration::ZERO {
-            Some("In your scenario, nobody then waits long for the lock.".to_owned())
-        } else {
-            let from = duration(self.wait);
-            let to = duration(new.wait);
-            (new.wait.times(3) <= self.wait.times(2)).then(|| {
-                format!("In your scenario, the wait for the lock drops from {from} to {to}.")
-            })
+        let new = Self::of(changed)?;
+        let loses_grant = self.has_grant && !new.has_grant;
+        if loses_grant || new.loses_holder || new.wait > self.wait {
+            return None;
         }
+
+        if self.loses_holder {
+            // A change that only makes the step-down unavoidable is no remedy.
+            let steps_down_less =
+                new.step_down_count == 0 || new.step_down_count < self.step_down_count;
+            return steps_down_less.then(|| {
+                "The holder then keeps its lease through the faults that you entered.".to_owned()
+            });
+        }
+        if new.wait == Duration::ZERO {
+            return Some("In your scenario, nobody then waits long for the lock.".to_owned());
+        }
+
+        let drops_by_a_third = new.wait.times(3) <= self.wait.times(2);
+        let from = duration(self.wait);
+        let to = duration(new.wait);
+        drops_by_a_third
+            .then(|| format!("In your scenario, the wait for the lock drops from {from} to {to}."))
     }
 }
 
@@ -95,7 +110,8 @@ fn scale(
     })
 }
 
-/// Sets `key` for each holder for which `choose` returns a new value. Returns the first new value.
+/// Sets `key` for each holder for which `choose`, given the holder's original settings, returns a
+/// different value. Returns the first such value, or `None` if nothing changed.
 fn set<T: SettingType + Copy>(
     editor: &mut Editor<'_>,
     key: &str,
@@ -114,10 +130,11 @@ fn set<T: SettingType + Copy>(
 }
 
 /// Divides a duration, and rounds the result down to a value that a person would configure.
+/// Returns `None` if the result is less than a millisecond.
 fn fraction(whole: Duration, divisor: u64) -> Option<Duration> {
     let millis = whole.micros() / divisor / 1000;
-    let unit = [1000, 100, 10, 1].into_iter().find(|unit| millis >= *unit)?;
-    Some(Duration::from_millis(millis / unit * unit))
+    let unit_millis = [1000, 100, 10, 1].into_iter().find(|unit| millis >= *unit)?;
+    Some(Duration::from_millis(millis / unit_millis * unit_millis))
 }
 
 pub(super) fn shorter_timeout(editor: &mut Editor<'_>) -> Option<String> {
@@ -130,7 +147,10 @@ pub(super) fn shorter_timeout(editor: &mut Editor<'_>) -> Option<String> {
 
 pub(super) fn add_timeout(editor: &mut Editor<'_>) -> Option<String> {
     let timeout = set(editor, "request_timeout", &|old| {
-        old.retry.request_timeout.is_none().then_some(fraction(old.ttl.duration()?, 5)?)
+        if old.retry.request_timeout.is_some() {
+            return None;
+        }
+        fraction(old.ttl.duration()?, 5)
     })?;
     Some(format!("Let requests time out after {}", duration(timeout)))
 }
@@ -158,9 +178,13 @@ pub(super) fn renew_more_often(editor: &mut Editor<'_>) -> Option<String> {
 pub(super) fn retry_sooner(editor: &mut Editor<'_>) -> Option<String> {
     scale(editor, |editor, factor| {
         let delay = set(editor, "renewal_timeout", &|old| {
-            let slow_interval = Some(old.retry.retry_every)
-                .filter(|every| old.retry.request_timeout.is_some_and(|timeout| *every > timeout));
-            fraction(old.renew_every.and(old.retry.renewal_timeout.or(slow_interval))?, factor)
+            let Retry { retry_every, request_timeout, renewal_timeout, .. } = old.retry;
+            // Without a renewal timeout, the retry interval is worth shortening only if it is
+            // longer than the request timeout.
+            let is_slow = request_timeout.is_some_and(|timeout| retry_every > timeout);
+            let old_delay = renewal_timeout.or(is_slow.then_some(retry_every))?;
+            let renews = old.renew_every.is_some();
+            fraction(old_delay, factor).filter(|_| renews)
         })?;
         Some(format!("Retry an unanswered renewal after {}", duration(delay)))
     })
@@ -169,33 +193,51 @@ pub(super) fn retry_sooner(editor: &mut Editor<'_>) -> Option<String> {
 /// Moves the deadline toward the expiry, but never past it.
 pub(super) fn longer_deadline(editor: &mut Editor<'_>) -> Option<String> {
     scale(editor, |editor, factor| {
-        let limit = set(editor, "renew_deadline", &|old| {
-            let limit = old.deadline.renew_deadline?;
-            let Some(ttl) = old.ttl.duration() else { return Some(limit.times(factor)) };
-            let start =
-                old.renew_every.filter(|_| old.deadline.counted_from == CountedFrom::Renewal);
-            let max = ttl.saturating_sub(start.unwrap_or_default());
-            Some(max.saturating_sub(fraction(max.saturating_sub(limit), factor)?))
-        });
-        limit.map(|limit| format!("Longer renewal deadline: {}", duration(limit))).or_else(|| {
-            let margin =
-                set(editor, "safety_margin", &|old| fraction(old.deadline.safety_margin, factor))?;
-            Some(format!("Longer deadline: stop {} before expiry", duration(margin)))
-        })
+        let deadline = set(editor, "renew_deadline", &|old| extended_deadline(old, factor));
+        if let Some(deadline) = deadline {
+            return Some(format!("Longer renewal deadline: {}", duration(deadline)));
+        }
+        let margin =
+            set(editor, "safety_margin", &|old| fraction(old.deadline.safety_margin, factor))?;
+        Some(format!("Longer deadline: stop {} before expiry", duration(margin)))
     })
+}
+
+/// Returns a renewal deadline whose distance from the expiry is smaller by `factor`. If the lease
+/// never expires, the deadline itself is multiplied instead.
+fn extended_deadline(old: &LeaseSettings, factor: u64) -> Option<Duration> {
+    let deadline = old.deadline.renew_deadline?;
+    let Some(ttl) = old.ttl.duration() else { return Some(deadline.times(factor)) };
+
+    // A deadline that counts from the renewal starts one renewal interval into the lease.
+    let longest = match old.renew_every {
+        Some(interval) if old.deadline.counted_from == CountedFrom::Renewal => {
+            ttl.saturating_sub(interval)
+        }
+        _ => ttl,
+    };
+    let new_distance = fraction(longest.saturating_sub(deadline), factor)?;
+    Some(longest.saturating_sub(new_distance))
 }
 
 pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     scale(editor, |editor, factor| {
         let name = editor.vocabulary().ttl?;
         let ttl = editor.ttl?.times(factor);
-        let limit =
+        let deadline =
             set(editor, "renew_deadline", &|old| Some(old.deadline.renew_deadline?.times(factor)));
-        let suffix = limit.map(|limit| format!(", with a renewal deadline of {}", duration(limit)));
         set_ttl(editor, ttl);
         editor.stated_setting = Some(name);
-        (editor.scenario.service.granted_ttl(Ttl::After(ttl)) == Ttl::After(ttl))
-            .then(|| format!("Longer {name}: {}{}", duration(ttl), suffix.unwrap_or_default()))
+
+        let is_clamped = editor.scenario.service.granted_ttl(Ttl::After(ttl)) != Ttl::After(ttl);
+        if is_clamped {
+            return None;
+        }
+        let title = format!("Longer {name}: {}", duration(ttl));
+        Some(match deadline {
+            Some(deadline) => format!("{title}, with a renewal deadline of {}", duration(deadline)),
+            None => title,
+        })
     })
 }
 
@@ -237,11 +279,14 @@ pub(super) fn release_unknown(editor: &mut Editor<'_>) -> Option<String> {
 }
 
 pub(super) fn release_when_done(editor: &mut Editor<'_>) -> Option<String> {
-    Outage::of(editor.original).filter(|outage| !outage.loses_holder)?;
-    (!add_releases(editor).is_empty()).then(|| "Release the lock after the last step".to_owned())
+    if Outage::of(editor.original)?.loses_holder {
+        return None;
+    }
+    add_releases(editor).then(|| "Release the lock after the last step".to_owned())
 }
 
 pub(super) fn retry_requests(editor: &mut Editor<'_>) -> Option<String> {
-    let count = set(editor, "retries", &|old| (old.retry.retries == 0).then_some(3_u16))?;
+    const RETRIES: u16 = 3;
+    let count = set(editor, "retries", &|old| (old.retry.retries == 0).then_some(RETRIES))?;
     Some(format!("Retry unanswered requests up to {count} times"))
 }

@@ -84,8 +84,8 @@ pub(super) fn allow_more_drift(editor: &mut Editor<'_>) -> Option<String> {
 }
 
 pub(super) fn check_term(editor: &mut Editor<'_>) -> Option<String> {
-    editor.scenario.group.as_ref()?.writes_to.as_ref()?;
-    if !editor.can_add_checks() || editor.checks_tokens() {
+    let forwards_writes = editor.scenario.group.as_ref()?.writes_to.is_some();
+    if !forwards_writes || !editor.can_add_checks() || editor.checks_tokens() {
         return None;
     }
     let title = format!("Have {} check the term", editor.resource()?.name);

@@ -26,7 +26,8 @@ fn with_unfenced_reads(scenario: &Scenario) -> Option<Scenario> {
     let index = scenario.resources.iter().position(checks_tokens)?;
     let mut changed = scenario.clone();
     let was_blind = Target::new(scenario, index)?.base_writes_on_reads(&mut changed);
-    (scenario.group.is_none() && was_blind && !is_covered(&changed)).then_some(changed)
+    let has_lock_service = scenario.group.is_none();
+    (has_lock_service && was_blind && !is_covered(&changed)).then_some(changed)
 }
 
 /// Returns the design without each safeguard that the guarantee analysis relies on.
@@ -39,18 +40,20 @@ fn removals(scenario: &Scenario) -> Vec<Proposal> {
         .collect()
 }
 
+/// Removes `check` from every resource. Returns `None` if none has it, or if it is no safeguard.
 fn without_check(original: &Scenario, check: Check) -> Option<Proposal> {
     let mut scenario = original.clone();
     let mut titles = Vec::new();
     for (index, resource) in scenario.resources.iter_mut().enumerate() {
-        if checks(resource).contains(&check) {
-            titles.push(check_title(resource, check, original.service.system.vocabulary)?);
-            remove_checks(resource, |other| other == check);
-            if original.resource_kind(index) == ResourceKind::Effects
-                && checks(resource) == [Check::None]
-            {
-                resource.check = Some(Check::External.into());
-            }
+        if !checks(resource).contains(&check) {
+            continue;
+        }
+        titles.push(check_title(resource, check, original.service.system.vocabulary)?);
+        remove_checks(resource, |other| other == check);
+
+        let is_unchecked = checks(resource) == [Check::None];
+        if is_unchecked && original.resource_kind(index) == ResourceKind::Effects {
+            resource.check = Some(Check::External.into());
         }
     }
     preserve_kinds(original, &mut scenario);
