@@ -5,7 +5,7 @@ use crate::check::Verdict;
 use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::System;
 use crate::report::{Answer, AvailabilityLimits};
-use crate::run::Run;
+use crate::run::{Run, compile};
 use crate::scenario::{
     Action, Client, Errors, Fault, FenceOn, Pause, PauseStart, Preset, Resource, Scenario, Service,
     Step, Write, print,
@@ -16,6 +16,10 @@ use crate::sim::time::{Duration, Instant};
 
 const HOLDER: ProcessId = ProcessId(0);
 const RIVAL: ProcessId = ProcessId(1);
+/// The number of the job that the holder does. It appears in values and idempotency keys.
+const HOLDER_JOB: u8 = 1;
+/// The number of the rival's job, unless the rival repeats the holder's.
+const RIVAL_JOB: u8 = 2;
 const SECOND: Duration = Duration::from_seconds(1);
 
 /// The answers of "Check my design".
@@ -126,8 +130,8 @@ impl Questionnaire {
         self.fit_rival(self.draft())
     }
 
-    /// Returns the answers that produce a scenario's design, if there are any. Pauses, faults, needs
-    /// and titles are not part of the design.
+    /// Returns the answers that produce a scenario's design, if there are any. Pauses, faults,
+    /// needs and titles are not part of the design.
     pub fn describing(scenario: &Scenario) -> Option<Self> {
         let [holder, _rival] = &scenario.clients[..] else { return None };
         let duration = work_duration(holder)?;
@@ -142,10 +146,12 @@ impl Questionnaire {
             Some(library) => library.into(),
             None => Service { system, ttl, ..Service::default() },
         };
+
         // A fix can make the lock service's own check stricter than it is by default.
         let mut strict =
             Self { service: service.clone(), work, duration, guard: TargetCheck::LockKey };
         let has_strict_check = strict.service.configure(system.vocabulary.own_store_settings);
+
         let wanted = bare_design(scenario);
         TargetCheck::choices(system, work)
             .into_iter()
@@ -161,22 +167,26 @@ impl Questionnaire {
     ///
     /// Fails if the modified design is invalid.
     pub(crate) fn refit(&self, mut design: Scenario) -> Result<Scenario, Errors> {
-        let is_computed = |step: &Step| matches!(&step.action, Action::Write(write) if write.depends_on_read == Some(true));
-        let update = Self { work: Work::Update, guard: TargetCheck::Version, ..self.clone() };
-        let has_version_check = design
-            .resources
-            .first()
-            .is_some_and(|resource| resource.check == Some(Check::Version.into()));
-        // An overwrite that is computed from a read has become another kind of work.
-        if has_version_check && design.clients[HOLDER.index()].steps.iter().any(is_computed) {
-            let draft = update.draft();
-            design.resources = draft.resources;
-            for (client, model) in design.clients.iter_mut().zip(draft.clients) {
-                client.steps = model.steps;
-            }
-            return update.fit_rival(design);
+        let is_computed = |step: &Step| match &step.action {
+            Action::Write(write) => write.depends_on_read == Some(true),
+            _ => false,
+        };
+        let has_computed_write = design.clients[HOLDER.index()].steps.iter().any(is_computed);
+        let target = design.resources.first();
+        let has_version_check =
+            target.is_some_and(|target| target.check == Some(Check::Version.into()));
+        if !(has_computed_write && has_version_check) {
+            return self.fit_rival(design);
         }
-        self.fit_rival(design)
+
+        // An overwrite that is computed from a read has become another kind of work.
+        let update = Self { work: Work::Update, guard: TargetCheck::Version, ..self.clone() };
+        let draft = update.draft();
+        design.resources = draft.resources;
+        for (client, model) in design.clients.iter_mut().zip(draft.clients) {
+            client.steps = model.steps;
+        }
+        update.fit_rival(design)
     }
 
     /// Sets the rival's start time and job. They are not answers, but follow from the lock's
@@ -186,15 +196,16 @@ impl Questionnaire {
         if self.work == Work::Effect {
             // The rival repeats the holder's job only if a takeover means that the job is
             // unfinished. Otherwise every run would have a duplicate, whatever the lock does.
-            assign_orders(&mut design, 1);
+            assign_orders(&mut design, HOLDER_JOB);
             let mut unguarded = without_faults(&design);
             unguarded.resources[0].check = Some(Check::None.into());
             let metrics = unguarded.run()?.report.metrics;
             if metrics.duplicate_effects > 0 && metrics.late_writes_accepted == 0 {
-                assign_orders(&mut design, 2);
+                assign_orders(&mut design, RIVAL_JOB);
             }
         }
-        crate::run::compile(&design)?;
+
+        compile(&design)?;
         if let Some(answers) = self.with_check_of(&design) {
             design.summary = answers.summary();
         }
@@ -236,7 +247,7 @@ impl Questionnaire {
             summary: self.summary(),
             service,
             resources: self.resources(),
-            clients: vec![self.client("A", 1), self.client("B", 2)],
+            clients: vec![self.client("A", HOLDER_JOB), self.client("B", RIVAL_JOB)],
             ..Scenario::default()
         }
     }
@@ -286,11 +297,13 @@ impl Questionnaire {
         }
         write.idempotency_key =
             (self.guard == TargetCheck::IdempotencyKey).then(|| format!("job {job}"));
-        let mut actions = vec![if self.preset().is_some_and(|preset| preset.tries_once) {
+
+        let acquire = if self.preset().is_some_and(|preset| preset.tries_once) {
             Action::TryAcquire { on_failure: None }
         } else {
             Action::Acquire { retry_every: None, give_up_after: None }
-        }];
+        };
+        let mut actions = vec![acquire];
         if self.work == Work::Update || self.guard == TargetCheck::Version {
             actions.push(Action::Read { from: None, served_by: None });
         }
@@ -301,14 +314,15 @@ impl Questionnaire {
         if !self.preset().is_some_and(|preset| preset.keeps_lock) {
             actions.push(Action::Release);
         }
+
         let steps = actions.into_iter().map(|action| Step { action, label: None }).collect();
         Client { name: name.into(), steps, ..Client::default() }
     }
 }
 
-/// Lets the holder send order 1, and the rival the order with the given number.
+/// Lets the holder send its own order, and the rival the order with the given number.
 fn assign_orders(design: &mut Scenario, rival_order: u8) {
-    for (client, order) in design.clients.iter_mut().zip([1, rival_order]) {
+    for (client, order) in design.clients.iter_mut().zip([HOLDER_JOB, rival_order]) {
         for step in &mut client.steps {
             if let Action::Write(write) = &mut step.action {
                 write.value = format!("order {order}");
@@ -338,40 +352,42 @@ fn bare_design(scenario: &Scenario) -> serde_json::Value {
     })
 }
 
-/// Adds a schedule to the result of [`Questionnaire::design`]: the simplest schedule that does harm,
-/// or else a schedule in which the target's check prevents harm. If a crash leaves the lock stuck,
-/// or there is no target, the holder crashes instead. A design that does harm without faults is
-/// returned unchanged.
+/// Adds a schedule to the result of [`Questionnaire::design`]: the simplest schedule that does
+/// harm, or else a schedule in which the target's check prevents harm. If a crash leaves the lock
+/// stuck, or there is no target, the holder crashes instead. A design that does harm without faults
+/// is returned unchanged.
 pub fn most_instructive(design: &Scenario) -> Scenario {
     find_schedule(design).unwrap_or_else(|| design.clone())
 }
 
+/// Returns `None` if the design is invalid, does harm without faults, or never grants the lock.
 fn find_schedule(design: &Scenario) -> Option<Scenario> {
     let run = design.run().ok().filter(|run| run.report.verdict != Verdict::Violated)?;
-    let granted = grant_time(&run, HOLDER)?;
+    let granted_at = grant_time(&run, HOLDER)?;
     let work = work_duration(&design.clients[HOLDER.index()])?;
-    // Rounding gives the reader a time such as 2 s instead of 2.001 s.
-    let midway = granted + work.divided_by(2);
-    let rounded = Instant::from_micros(midway.micros() / 100_000 * 100_000);
-    let midway = if rounded > granted { rounded } else { midway };
-    if design.resources.is_empty() {
+    let midway = middle_of_work(granted_at, work);
+    let Some(target) = design.resources.first() else {
         return Some(with_crash(design, midway, None));
-    }
-    let mut schedules: Vec<_> =
-        [(PauseStart::At(midway), midway), (PauseStart::After("work".into()), granted + work)]
-            .into_iter()
-            .filter_map(|(start, earliest)| with_pause(design, work, start, earliest))
-            .collect();
+    };
+
+    let pause_during_work = with_pause(design, work, PauseStart::At(midway), midway);
+    let pause_after_work =
+        with_pause(design, work, PauseStart::After("work".into()), granted_at + work);
+    let mut schedules: Vec<_> = pause_during_work.into_iter().chain(pause_after_work).collect();
     if schedules.is_empty() {
+        // No pause lets the rival take over, so show what a crash does.
         let crash = with_crash(design, midway, None);
         let blocks_rival = grant_time(&crash.run().ok()?, RIVAL).is_none();
         return if blocks_rival { Some(crash) } else { counterexample(design).or(Some(crash)) };
     }
-    if design.resources.first()?.kind == Some(ResourceKind::Effects) {
+
+    if target.kind == Some(ResourceKind::Effects)
+        && let Some(write) = run.report.history.writes.first()
+    {
         // The holder crashes before it learns that its request took effect.
-        let applied = run.report.history.writes.first().map(|write| write.decided_at);
-        schedules.extend(applied.map(|at| with_crash(design, at, Some(SECOND))));
+        schedules.push(with_crash(design, write.decided_at, Some(SECOND)));
     }
+
     let first_that = |matches: fn(&Scenario) -> bool| {
         schedules.iter().find(|schedule| matches(schedule)).cloned()
     };
@@ -379,6 +395,15 @@ fn find_schedule(design: &Scenario) -> Option<Scenario> {
         .or_else(|| counterexample(design))
         .or_else(|| first_that(needs_its_check))
         .or_else(|| schedules.first().cloned())
+}
+
+/// Returns the time at which the work is half done. Rounding gives the reader a time such as 2 s
+/// instead of 2.001 s.
+fn middle_of_work(granted_at: Instant, work: Duration) -> Instant {
+    const UNIT_MICROS: u64 = 100_000;
+    let exact = granted_at + work.divided_by(2);
+    let rounded = Instant::from_micros(exact.micros() / UNIT_MICROS * UNIT_MICROS);
+    if rounded > granted_at { rounded } else { exact }
 }
 
 /// Pauses the holder until the rival has taken over and finished. The pause starts no earlier
@@ -389,18 +414,27 @@ fn with_pause(
     start: PauseStart,
     earliest: Instant,
 ) -> Option<Scenario> {
-    let mut scenario = design.clone();
-    let ttl =
-        design.service.granted_ttl(design.service.effective_ttl()).duration().unwrap_or_default();
-    // Some services wait for two TTLs and a lock delay.
-    let duration = ttl.times(3) + work + SECOND.times(90);
-    scenario.clients[HOLDER.index()].pauses = vec![Pause { start, duration, ..Pause::default() }];
-    let takeover = grant_time(&scenario.run().ok()?, RIVAL)?.since(earliest);
-    let needed = takeover + work;
+    let paused_for = |duration| {
+        let mut scenario = design.clone();
+        let pause = Pause { start: start.clone(), duration, ..Pause::default() };
+        scenario.clients[HOLDER.index()].pauses = vec![pause];
+        scenario
+    };
+
+    // A very long pause shows when the rival takes over. Some services wait for two TTLs and a lock
+    // delay.
+    let granted_ttl = design.service.granted_ttl(design.service.effective_ttl());
+    let long_pause = granted_ttl.duration().unwrap_or_default().times(3) + work + SECOND.times(90);
+    let run = paused_for(long_pause).run().ok()?;
+    let takeover = grant_time(&run, RIVAL)?.since(earliest);
+    if takeover >= long_pause {
+        return None;
+    }
+
     // The extra tenth keeps the two writes apart in the drawing.
+    let needed = takeover + work;
     let seconds = (needed + needed.divided_by(10)).micros().div_ceil(SECOND.micros());
-    scenario.clients[HOLDER.index()].pauses[0].duration = SECOND.times(seconds.max(1));
-    (takeover < duration).then_some(scenario)
+    Some(paused_for(SECOND.times(seconds.max(1))))
 }
 
 fn with_crash(design: &Scenario, at: Instant, restart_after: Option<Duration>) -> Scenario {
@@ -426,13 +460,15 @@ fn needs_its_check(schedule: &Scenario) -> bool {
 
 /// Returns the first harmful schedule that the search finds, unless the design is protected.
 fn counterexample(design: &Scenario) -> Option<Scenario> {
+    /// The steps are small so that the search stops soon after its first find.
+    const STEP_RECORDS: u64 = 10_000;
     if design.guarantee().ok()?.is_covered() {
         return None;
     }
     let options = Options { moves: 1, ..Options::default() };
     let mut explorer = Explorer::new(design, options).ok()?;
-    while explorer.answer() != Answer::Lucky && explorer.step(10_000) {}
-    let title = design.title.clone();
-    let summary = design.summary.clone();
-    Some(Scenario { title, summary, ..explorer.conclusion().counterexample? })
+    while explorer.answer() != Answer::Lucky && explorer.step(STEP_RECORDS) {}
+
+    let example = explorer.conclusion().counterexample?;
+    Some(Scenario { title: design.title.clone(), summary: design.summary.clone(), ..example })
 }
