@@ -16,6 +16,7 @@ pub(crate) struct TtlSweep {
 }
 
 impl TtlSweep {
+    /// Starts a sweep, or returns `None` if the scenario is invalid.
     pub(crate) fn new(id: RequestId, scenario: &Scenario) -> Option<Self> {
         let design = Design::of(scenario).ok()?;
         Some(Self { id, remaining: design.ttl_choices().into_iter(), design, points: Vec::new() })

@@ -18,27 +18,39 @@ pub(crate) fn verify(exercise: &str) -> Vec<Error> {
 #[derive(Debug)]
 pub(crate) struct Grading {
     id: RequestId,
-    input: Result<(Grader, Vec<Submission>), Errors>,
+    /// The work to do, or the reason that nothing can be graded.
+    batch: Result<Batch, Errors>,
     grades: Vec<Grade>,
+}
+
+#[derive(Debug)]
+struct Batch {
+    grader: Grader,
+    remaining: std::vec::IntoIter<Submission>,
+}
+
+impl Batch {
+    fn parse(exercise: &str, submissions: &str) -> Result<Self, Errors> {
+        let grader = Grader::new(Document::parse(exercise)?)?;
+        Ok(Self { grader, remaining: parse_submissions(submissions)?.into_iter() })
+    }
 }
 
 impl Grading {
     pub(crate) fn new(id: RequestId, exercise: &str, submissions: &str) -> Self {
-        let grader = Document::parse(exercise).and_then(Grader::new);
-        let input = grader.and_then(|grader| Ok((grader, parse_submissions(submissions)?)));
-        Self { id, input, grades: Vec::new() }
+        Self { id, batch: Batch::parse(exercise, submissions), grades: Vec::new() }
     }
 
     /// Grades one submission, or returns the response if none is left.
     pub(crate) fn step(&mut self) -> Option<WorkerResponse> {
-        let result = match &mut self.input {
-            Ok((grader, submissions)) if self.grades.len() < submissions.len() => {
-                self.grades.push(grader.grade(&submissions[self.grades.len()]));
-                return None;
-            }
-            Ok(_) => Ok(std::mem::take(&mut self.grades)),
-            Err(errors) => Err(errors.to_string()),
+        let batch = match &mut self.batch {
+            Ok(batch) => batch,
+            Err(errors) => return Some(WorkerResponse::Grades(self.id, Err(errors.to_string()))),
         };
-        Some(WorkerResponse::Grades(self.id, result))
+        let Some(submission) = batch.remaining.next() else {
+            return Some(WorkerResponse::Grades(self.id, Ok(std::mem::take(&mut self.grades))));
+        };
+        self.grades.push(batch.grader.grade(&submission));
+        None
     }
 }

@@ -15,6 +15,7 @@ use leaseline::analysis::questionnaire::most_instructive;
 use leaseline::{Answer, Conclusion, Options, Scenario};
 
 use availability::TtlSweep;
+use exercise::Grading;
 use report::ReportJob;
 
 pub use message::{
@@ -24,22 +25,35 @@ pub use message::{
 /// The number of records simulated per step. A step takes less than a millisecond.
 const STEP_RECORDS: u64 = 5_000;
 
-/// Serves the page's requests in small steps.
+/// Serves the page's requests in small steps. It keeps only the latest request of each kind.
 #[derive(Debug, Default)]
 pub struct Worker {
     options: Options,
-    map: Option<(RequestId, MapRequest)>,
-    job: Option<Job>,
+
+    // The jobs that stop while the worker is paused.
+    exploration: Option<Exploration>,
     report: Option<ReportJob>,
-    sweep: Option<TtlSweep>,
-    unscheduled: Option<(RequestId, Rc<Scenario>)>,
-    unverified: Option<(RequestId, String)>,
-    grading: Option<exercise::Grading>,
+    ttl_sweep: Option<TtlSweep>,
     is_paused: bool,
+
+    // The jobs that run even then.
+    map: Option<Pending<MapRequest>>,
+    design_to_schedule: Option<Pending<Rc<Scenario>>>,
+    /// A scenario file, as JSON.
+    exercise_to_verify: Option<Pending<String>>,
+    grading: Option<Grading>,
 }
 
+/// A request that is waiting to be served in a single step.
 #[derive(Debug)]
-struct Job {
+struct Pending<T> {
+    id: RequestId,
+    input: T,
+}
+
+/// An exploration in progress.
+#[derive(Debug)]
+struct Exploration {
     id: RequestId,
     explorer: Explorer,
     /// The phase in which the latest update was sent.
@@ -51,55 +65,59 @@ impl Worker {
     pub fn handle(&mut self, request: WorkerRequest) {
         match request {
             WorkerRequest::SetPaused(is_paused) => self.is_paused = is_paused,
-            WorkerRequest::Map(id, map) => self.map = Some((id, map)),
+            WorkerRequest::Design(id, scenario) => {
+                self.exploration = Exploration::new(id, &scenario, self.options);
+            }
             WorkerRequest::Report(id, scenario) => {
                 self.report = ReportJob::new(id, &scenario, self.options, self.report.take());
             }
-            WorkerRequest::TtlSeries(id, scenario) => self.sweep = TtlSweep::new(id, &scenario),
+            WorkerRequest::TtlSeries(id, scenario) => self.ttl_sweep = TtlSweep::new(id, &scenario),
+            WorkerRequest::Map(id, input) => self.map = Some(Pending { id, input }),
             WorkerRequest::Schedule(id, design) => {
-                self.unscheduled = design.map(|design| (id, design))
+                self.design_to_schedule = design.map(|input| Pending { id, input });
             }
-            WorkerRequest::Verify(id, exercise) => self.unverified = Some((id, exercise)),
+            WorkerRequest::Verify(id, input) => {
+                self.exercise_to_verify = Some(Pending { id, input });
+            }
             WorkerRequest::Grade { id, exercise, submissions } => {
-                self.grading = Some(exercise::Grading::new(id, &exercise, &submissions));
-            }
-            WorkerRequest::Design(id, scenario) => {
-                let explorer = Explorer::new(&scenario, self.options).ok();
-                self.job = explorer.map(|explorer| Job { id, explorer, reported_phase: None });
+                self.grading = Some(Grading::new(id, &exercise, &submissions));
             }
         }
     }
 
     /// Returns whether [`Worker::step`] has work to do.
     pub fn is_busy(&self) -> bool {
-        self.map.is_some()
-            || self.unverified.is_some()
-            || self.grading.is_some()
-            || self.unscheduled.is_some()
-            || !self.is_paused
-                && (self.job.is_some() || self.open_report_id().is_some() || self.sweep.is_some())
+        let has_urgent_job = self.map.is_some()
+            || self.design_to_schedule.is_some()
+            || self.exercise_to_verify.is_some()
+            || self.grading.is_some();
+        let has_pausable_job = self.exploration.is_some()
+            || self.open_report_id().is_some()
+            || self.ttl_sweep.is_some();
+        has_urgent_job || (has_pausable_job && !self.is_paused)
     }
 
     /// Does a small amount of work and passes any responses to `send`.
     pub fn step(&mut self, mut send: impl FnMut(WorkerResponse)) {
-        if let Some((id, exercise)) = self.unverified.take() {
-            send(WorkerResponse::Problems(id, exercise::verify(&exercise)));
+        if let Some(Pending { id, input }) = self.exercise_to_verify.take() {
+            send(WorkerResponse::Problems(id, exercise::verify(&input)));
         }
-        if let Some(response) = self.grading.as_mut().and_then(exercise::Grading::step) {
+        if let Some(response) = self.grading.as_mut().and_then(Grading::step) {
             self.grading = None;
             send(response);
         }
-        if let Some((id, design)) = self.unscheduled.take() {
-            send(WorkerResponse::Schedule(id, Rc::new(most_instructive(&design))));
+        if let Some(Pending { id, input }) = self.design_to_schedule.take() {
+            send(WorkerResponse::Schedule(id, Rc::new(most_instructive(&input))));
         }
+
         // Explore before computing the map: the first response is faster to produce, and the page
         // needs it sooner.
         if !self.is_paused
-            && let Some(response) = self.explore()
+            && let Some(response) = self.step_pausable_job()
         {
             send(response);
         }
-        if let Some((id, map)) = self.map.take()
+        if let Some(Pending { id, input: map }) = self.map.take()
             && let Some(cells) = safety_map(&map.scenario, &map.target, map.max, map.size)
         {
             send(WorkerResponse::Map(id, cells));
@@ -112,26 +130,44 @@ impl Worker {
     }
 
     /// Advances the exploration or the report, whichever was requested last, or else the TTL chart.
-    fn explore(&mut self) -> Option<WorkerResponse> {
-        if self.open_report_id() > self.job.as_ref().map(|job| job.id) {
+    fn step_pausable_job(&mut self) -> Option<WorkerResponse> {
+        // Later requests have higher numbers, and `None` is less than any number.
+        let exploration_id = self.exploration.as_ref().map(|exploration| exploration.id);
+        if self.open_report_id() > exploration_id {
             return self.report.as_mut()?.step();
         }
-        let Some(job) = &mut self.job else {
-            return self.sweep.as_mut()?.step().inspect(|_| self.sweep = None);
-        };
-        let response = job.step().map(|state| WorkerResponse::Design(job.id, state));
-        self.job.take_if(|job| job.explorer.phase() == Phase::Done);
-        response
+
+        if let Some(exploration) = &mut self.exploration {
+            let response = exploration.step();
+            if exploration.explorer.phase() == Phase::Done {
+                self.exploration = None;
+            }
+            return response;
+        }
+
+        // A sweep responds only once, when it is done.
+        let response = self.ttl_sweep.as_mut()?.step()?;
+        self.ttl_sweep = None;
+        Some(response)
     }
 }
 
-impl Job {
-    /// Advances the exploration, and returns its state once per phase.
-    fn step(&mut self) -> Option<DesignState> {
+impl Exploration {
+    /// Starts an exploration, or returns `None` if the scenario is invalid.
+    fn new(id: RequestId, scenario: &Scenario, options: Options) -> Option<Self> {
+        let explorer = Explorer::new(scenario, options).ok()?;
+        Some(Self { id, explorer, reported_phase: None })
+    }
+
+    /// Advances the exploration, and responds with its state once per phase.
+    fn step(&mut self) -> Option<WorkerResponse> {
         self.explorer.step(STEP_RECORDS);
         let phase = self.explorer.phase();
-        (self.reported_phase.replace(phase) != Some(phase))
-            .then(|| DesignState::from(&self.explorer))
+        if self.reported_phase == Some(phase) {
+            return None;
+        }
+        self.reported_phase = Some(phase);
+        Some(WorkerResponse::Design(self.id, DesignState::from(&self.explorer)))
     }
 }
 

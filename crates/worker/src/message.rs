@@ -108,5 +108,6 @@ pub fn encode(message: &impl Serialize) -> String {
 
 /// Parses a message, or returns `None` if it is malformed.
 pub fn decode<T: DeserializeOwned>(text: &str) -> Option<T> {
-    serde_json::from_value(text.parse().ok()?).ok()
+    let value: serde_json::Value = text.parse().ok()?;
+    serde_json::from_value(value).ok()
 }

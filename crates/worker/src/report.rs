@@ -25,9 +25,9 @@ impl ReportJob {
         options: Options,
         previous: Option<Self>,
     ) -> Option<Self> {
-        let mut previous = previous.map(|job| job.assessor);
-        let assessor = match previous.take_if(|assessor| assessor.reuse_for(scenario)) {
-            Some(assessor) => assessor,
+        let mut previous_assessor = previous.map(|job| job.assessor);
+        let assessor = match previous_assessor.take_if(|assessor| assessor.reuse_for(scenario)) {
+            Some(reused) => reused,
             None => Assessor::new(scenario, options, Detail::Full).ok()?,
         };
         Some(Self { id, assessor, reported_stage: None })
@@ -37,16 +37,21 @@ impl ReportJob {
         self.reported_stage == Some(Stage::Done)
     }
 
-    /// Advances the report. It is sent with both answers, with the fixes, and with the settings
-    /// that meet the needs.
+    /// Advances the report. There is a response when it has both answers, when it has the fixes,
+    /// and when it has the settings that meet the needs.
     pub(crate) fn step(&mut self) -> Option<WorkerResponse> {
         self.assessor.step(STEP_RECORDS);
         let stage = match self.assessor.stage() {
+            // The answers are not final yet.
             Stage::Safety | Stage::Figures => return None,
+            // These two stages share one update.
             Stage::Assumptions | Stage::Fixes => Stage::Assumptions,
             stage => stage,
         };
-        (self.reported_stage.replace(stage) != Some(stage))
-            .then(|| WorkerResponse::Report(self.id, Rc::new(self.assessor.report())))
+        if self.reported_stage == Some(stage) {
+            return None;
+        }
+        self.reported_stage = Some(stage);
+        Some(WorkerResponse::Report(self.id, Rc::new(self.assessor.report())))
     }
 }

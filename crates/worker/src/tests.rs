@@ -1,14 +1,22 @@
 use leaseline::analysis::assessment::Detail;
 use leaseline::analysis::explore::{Cell, MapTarget};
-use leaseline::course::gallery::gallery_entry;
+use leaseline::course::gallery::{gallery, gallery_entry};
 use leaseline::sim::time::Duration;
 use leaseline::{Document, Scenario, Verdict};
 
 use super::*;
 
-fn gallery(name: &str, variant: Option<&str>) -> Rc<Scenario> {
-    let document = Document::parse(gallery_entry(name).unwrap().json).unwrap();
-    variant.map(|name| document.variant(name).unwrap()).unwrap_or(document).scenario.into()
+fn document(name: &str) -> Document {
+    Document::parse(gallery_entry(name).unwrap().json).unwrap()
+}
+
+fn scenario(name: &str) -> Rc<Scenario> {
+    Rc::new(document(name).scenario)
+}
+
+/// Returns a scenario whose own run does harm.
+fn unfenced() -> Rc<Scenario> {
+    Rc::new(document("paused-holder").variant("fencing off").unwrap().scenario)
 }
 
 /// Stands in for the page, and checks that every message survives serialization.
@@ -29,6 +37,7 @@ impl Page {
         self.worker.handle(request);
     }
 
+    /// Steps the worker until it responds, and returns its first response.
     fn receive(&mut self) -> WorkerResponse {
         let mut responses = Vec::new();
         while responses.is_empty() {
@@ -39,6 +48,7 @@ impl Page {
         responses.remove(0)
     }
 
+    /// Returns the first state of the exploration that meets `condition`.
     fn wait_for(&mut self, condition: fn(&DesignState) -> bool) -> DesignState {
         loop {
             match self.receive() {
@@ -51,39 +61,45 @@ impl Page {
 
 #[test]
 fn a_new_request_supersedes_the_old_one() {
-    let mut page = Page::exploring(gallery("two-holders-fenced", None));
+    let mut page = Page::exploring(scenario("two-holders-fenced"));
     page.receive();
-    page.send(WorkerRequest::Design(2, gallery("paused-holder", Some("fencing off"))));
+    page.send(WorkerRequest::Design(2, unfenced()));
     assert!(matches!(page.receive(), WorkerResponse::Design(2, _)));
     assert_eq!(page.wait_for(|state| state.is_searched).answer, Some(Answer::Unsafe));
 }
 
 #[test]
 fn pausing_stops_the_search_but_not_the_map() {
-    let scenario = gallery("paused-holder", Some("fencing off"));
+    let scenario = unfenced();
     let mut page = Page::exploring(scenario.clone());
     page.send(WorkerRequest::SetPaused(true));
     assert!(!page.worker.is_busy());
-    let target = MapTarget::Pause { pause: (0, 0), over_ttl: false };
-    let max = (Duration::from_seconds(12), Duration::from_seconds(16));
-    page.send(WorkerRequest::Map(
-        2,
-        MapRequest { scenario, target, send_times: vec![], max, size: (4, 2) },
-    ));
+
+    let request = MapRequest {
+        scenario,
+        target: MapTarget::Pause { pause: (0, 0), over_ttl: false },
+        send_times: vec![],
+        max: (Duration::from_seconds(12), Duration::from_seconds(16)),
+        size: (4, 2),
+    };
+    page.send(WorkerRequest::Map(2, request));
     let WorkerResponse::Map(2, cells) = page.receive() else { panic!("expected a map") };
-    assert!(cells.len() == 8 && cells.contains(&Cell::Harmful));
+    assert_eq!(cells.len(), 4 * 2);
+    assert!(cells.contains(&Cell::Harmful));
+
     page.send(WorkerRequest::SetPaused(false));
     assert!(page.worker.is_busy());
 }
 
 #[test]
 fn a_report_has_both_answers_before_its_fixes_and_a_need_repeats_neither() {
-    let scenario = gallery("paused-holder", Some("fencing off"));
+    let scenario = unfenced();
     let mut page = Page::default();
     page.send(WorkerRequest::Report(1, scenario.clone()));
     let WorkerResponse::Report(1, first) = page.receive() else { panic!("expected a report") };
     let WorkerResponse::Report(1, last) = page.receive() else { panic!("expected a report") };
-    assert_eq!((first.cards(), first.advice.is_none()), (last.cards(), true));
+    assert_eq!(first.cards(), last.cards());
+    assert!(first.advice.is_none());
     assert_eq!(*last, scenario.assess(Options::default(), Detail::Full).unwrap());
     assert!(!page.worker.is_busy());
 
@@ -91,18 +107,22 @@ fn a_report_has_both_answers_before_its_fixes_and_a_need_repeats_neither() {
     with_need.needs.failover = Some(Duration::from_seconds(8));
     page.send(WorkerRequest::Report(2, with_need.into()));
     let WorkerResponse::Report(2, tuned) = page.receive() else { panic!("expected a report") };
-    assert!(tuned.tuning.is_some() && tuned.advice == last.advice);
+    assert!(tuned.tuning.is_some());
+    assert_eq!(tuned.advice, last.advice);
     assert!(!page.worker.is_busy());
 }
 
 #[test]
 fn a_protected_design_is_answered_first_and_later_results_only_add_to_it() {
-    let mut page = Page::exploring(gallery("paused-holder", None));
+    let mut page = Page::exploring(scenario("paused-holder"));
     let first = page.wait_for(|_| true);
-    assert_eq!((first.answer, first.is_searched), (Some(Answer::Protected), false));
+    assert_eq!(first.answer, Some(Answer::Protected));
+    assert!(!first.is_searched);
+
     let last =
         page.wait_for(|state| state.assumes.iter().all(|assumed| assumed.counterexample.is_some()));
-    assert_eq!((first.sentence, first.assumes.len()), (last.sentence, last.assumes.len()));
+    assert_eq!(first.sentence, last.sentence);
+    assert_eq!(first.assumes.len(), last.assumes.len());
     assert!(!last.assumes.is_empty());
     for (early, late) in first.assumes.into_iter().zip(last.assumes) {
         assert_eq!(early.sentence, late.sentence);
@@ -118,16 +138,17 @@ fn the_page_agrees_with_the_command_line_on_the_whole_gallery() {
     assert_eq!(Worker::default().options, Options::default());
     let budget = Options::default().budget.divided_by(40);
     let options = Options { budget, ..Options::default() };
-    for name in leaseline::course::gallery::gallery().iter().map(|entry| entry.name) {
-        let scenario = gallery(name, None);
-        let cli = scenario.explore(options).unwrap();
+    for name in gallery().iter().map(|entry| entry.name) {
+        let scenario = scenario(name);
+        let conclusion = scenario.explore(options).unwrap();
         let mut page = Page { worker: Worker { options, ..Worker::default() } };
         page.send(WorkerRequest::Design(1, scenario));
-        let page = page.wait_for(|state| state.is_searched);
-        assert_eq!((page.answer, page.sentence), (Some(cli.answer), cli.sentence), "{name}");
-        assert_eq!(page.counterexample.as_deref(), cli.counterexample.as_ref(), "{name}");
+        let state = page.wait_for(|state| state.is_searched);
 
-        let ids = page.assumes.iter().map(|assumption| &assumption.id);
-        assert!(ids.eq(cli.assumes.iter().map(|assumed| &assumed.id)), "{name}");
+        assert_eq!(state.answer, Some(conclusion.answer), "{name}");
+        assert_eq!(state.sentence, conclusion.sentence, "{name}");
+        assert_eq!(state.counterexample.as_deref(), conclusion.counterexample.as_ref(), "{name}");
+        let ids = state.assumes.iter().map(|assumed| &assumed.id);
+        assert!(ids.eq(conclusion.assumes.iter().map(|assumed| &assumed.id)), "{name}");
     }
 }
