@@ -1,13 +1,7 @@
 //! `leaseline check`: runs scenarios with all variants and compares them with their expectations.
 
-use std::fmt::Write as _;
 use std::path::Path;
 
-use crate::explore::run_in_parallel;
-use crate::input::{self, Input};
-use crate::output::{Output, write_file};
-use crate::progress::Progress;
-use crate::{Error, Result, try_map_all};
 use leaseline::analysis::explore::{Explorer, Phase, format_count};
 use leaseline::analysis::guarantee::assumption_ids;
 use leaseline::check::FindingId;
@@ -15,7 +9,13 @@ use leaseline::course::judge::verify_lesson;
 use leaseline::report::{Expectation, Protection, compare};
 use leaseline::run::write_outcome;
 use leaseline::trace::describe;
-use leaseline::{Answer, Conclusion, Options, Scenario};
+use leaseline::{Answer, Conclusion, Options, Run, Scenario};
+
+use crate::explore::run_in_parallel;
+use crate::input::{self, Input};
+use crate::output::{Output, write_file};
+use crate::progress::Progress;
+use crate::{Error, Result, try_map_all};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -37,15 +37,23 @@ const NO_EXPECTATIONS: &str = "no expectations; run `leaseline check --write FIL
 /// The result for one scenario.
 #[derive(Default)]
 struct CheckResult {
+    /// The number of runs: the base scenario and its variants.
     run_count: usize,
+    /// The number of runs that have expectations.
     checked_count: usize,
     /// The number of lesson steps that were played.
     step_count: usize,
-    /// The runs that differ from their expectation, each with the differences.
-    failures: Vec<(String, Vec<String>)>,
+    failures: Vec<Failure>,
     warnings: Vec<String>,
     /// The reason and the assumptions of each design that is protected as expected.
     guarantees: Vec<String>,
+}
+
+/// A run that differs from its expectation, or a lesson that has problems.
+struct Failure {
+    /// The name of the variant, "base" or "lesson".
+    label: String,
+    differences: Vec<String>,
 }
 
 pub(crate) fn check(arguments: &Arguments) -> Result<Output> {
@@ -53,18 +61,19 @@ pub(crate) fn check(arguments: &Arguments) -> Result<Output> {
     if arguments.write {
         write_outcomes(names)?;
     }
-    let results = try_map_all(names, |name| check_one(name, arguments.strict))?;
+    let results = try_map_all(names, |name| check_one(name, arguments))?;
+
     let width = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
     let mut output = Output::default();
     for (name, result) in names.iter().zip(&results) {
-        let _ = writeln!(output.stdout, "{}", summary_line(name, width, result));
+        output.push_line(&summary_line(name, width, result));
         for line in &result.guarantees {
-            let _ = writeln!(output.stdout, "      {line}");
+            output.push_line(&format!("      {line}"));
         }
         output.failed |= !result.failures.is_empty();
-        for (run, differences) in &result.failures {
+        for Failure { label, differences } in &result.failures {
             for difference in differences {
-                let _ = writeln!(output.stderr, "{name} ({run}): {difference}");
+                output.stderr += &format!("{name} ({label}): {difference}\n");
             }
         }
         output.warn(name, &result.warnings);
@@ -74,13 +83,14 @@ pub(crate) fn check(arguments: &Arguments) -> Result<Output> {
 
 fn summary_line(name: &str, width: usize, result: &CheckResult) -> String {
     if !result.failures.is_empty() {
-        let runs: Vec<&str> = result.failures.iter().map(|(run, _)| run.as_str()).collect();
-        return format!("FAIL  {name:<width$}  {}", runs.join(", "));
+        let labels: Vec<&str> =
+            result.failures.iter().map(|failure| failure.label.as_str()).collect();
+        return format!("FAIL  {name:<width$}  {}", labels.join(", "));
     }
-    let runs = if result.run_count == 1 {
-        "1 run".to_owned()
-    } else {
-        format!("{} runs", result.run_count)
+
+    let runs = match result.run_count {
+        1 => "1 run".to_owned(),
+        count => format!("{count} runs"),
     };
     let lesson = match result.step_count {
         0 => String::new(),
@@ -106,17 +116,19 @@ fn write_outcomes(names: &[String]) -> Result<()> {
 /// Finds the answer for a design that is expected to be protected.
 fn explore(input: &Input<'_>, scenario: &Scenario, expected: &Protection) -> Result<Conclusion> {
     let known_ids = assumption_ids();
-    if let Some(id) = expected.assumes.iter().flatten().find(|id| !known_ids.contains(&id.as_str()))
-    {
+    let mut listed_ids = expected.assumes.iter().flatten();
+    if let Some(id) = listed_ids.find(|id| !known_ids.contains(&id.as_str())) {
         let known_ids = known_ids.join(", ");
         return Err(input.error(format!(
             "expect.protected.assumes: must list only {known_ids} (found {id:?})"
         )));
     }
+
     let defaults = Options::default();
     let moves = expected.moves.unwrap_or(defaults.moves);
     let options = Options { max_duration: expected.within, moves, ..defaults };
     let mut explorer = Explorer::new(scenario, options).map_err(|errors| input.invalid(&errors))?;
+
     let progress = Progress::new("Trying other schedules");
     while explorer.phase() == Phase::Search {
         explorer.step_with(|tasks| run_in_parallel(tasks, &progress));
@@ -131,13 +143,16 @@ fn expect_protected(conclusion: &Conclusion, expected: &Protection) -> Result<St
         let answer = conclusion.answer.keyword();
         return Err(vec![format!("protected: expected protected, found {answer}. {sentence}")]);
     }
+
     let mut lines = vec![format!("Protected. {sentence}")];
     let mut unlisted = Vec::new();
     for assumed in &conclusion.assumes {
         let id = &assumed.id;
         let clause = describe::plain(&assumed.sentence);
         lines.push(format!("Assumes that {clause} ({id})."));
-        if expected.assumes.as_ref().is_some_and(|ids| ids.iter().all(|allowed| allowed != id)) {
+        // Without a list, every assumption is accepted.
+        let is_accepted = expected.assumes.as_ref().is_none_or(|listed| listed.contains(id));
+        if !is_accepted {
             unlisted.push(format!(
                 "protected.assumes: {id:?} is not listed, but the design assumes that {clause}"
             ));
@@ -150,59 +165,83 @@ fn expect_protected(conclusion: &Conclusion, expected: &Protection) -> Result<St
     if unlisted.is_empty() { Ok(lines.join("\n        ")) } else { Err(unlisted) }
 }
 
-fn check_one(name: &str, strict: bool) -> Result<CheckResult> {
+/// Checks one scenario with its variants and its lesson.
+fn check_one(name: &str, arguments: &Arguments) -> Result<CheckResult> {
     let input = Input::load(name, None)?;
     let mut result = CheckResult::default();
     for (variant, scenario) in input.scenarios() {
         let label = variant.map_or("base", |variant| &variant.name);
+        let expect = variant.map_or(&input.document.expect, |variant| &variant.expect);
+        // An empty expectation counts as none.
+        let expect = expect.as_ref().filter(|expect| **expect != Expectation::default());
         let run = input.run(scenario)?;
         result.run_count += 1;
+        result.checked_count += usize::from(expect.is_some());
+
         let cut_off_warning = run.report.cut_off_clause.as_deref().map(describe::plain);
-        result.warnings.extend(run.warnings.iter().chain(&cut_off_warning).map(|warning| {
-            match variant {
+        for warning in run.warnings.iter().chain(&cut_off_warning) {
+            result.warnings.push(match variant {
                 Some(_) => format!("{label}: {warning}"),
                 None => warning.clone(),
-            }
-        }));
-        let expect = variant.map_or(&input.document.expect, |variant| &variant.expect);
-        let expect = expect.as_ref().filter(|expect| **expect != Expectation::default());
-        result.checked_count += usize::from(expect.is_some());
-        let mut differences: Vec<String> = match expect {
-            Some(expect) => {
-                let differences = compare(expect, &run.report, &run.plan.run_info);
-                differences.iter().map(ToString::to_string).collect()
-            }
-            None if strict => vec![NO_EXPECTATIONS.to_owned()],
-            None => Vec::new(),
-        };
-        // A run that hit the record limit proves nothing, unless the limit is what the file tests.
-        let limit = FindingId::RunTruncated;
-        if !expect.is_some_and(|expect| expect.findings.has.contains(&limit)) {
-            let finding = run.report.findings.iter().find(|finding| finding.id == limit);
-            differences.extend(finding.map(|finding| describe::plain(&finding.sentence)));
+            });
         }
+
+        let mut differences = Vec::new();
+        if arguments.strict && expect.is_none() {
+            differences.push(NO_EXPECTATIONS.to_owned());
+        }
+        differences.extend(outcome_differences(&run, expect));
         if let Some(expected) = expect.and_then(|expect| expect.protected.as_ref()) {
-            match expect_protected(&explore(&input, scenario, expected)?, expected) {
+            let conclusion = explore(&input, scenario, expected)?;
+            match expect_protected(&conclusion, expected) {
                 Ok(guarantee) => result.guarantees.push(format!("{label}: {guarantee}")),
                 Err(shortfalls) => differences.extend(shortfalls),
             }
         }
-        let limits =
-            expect.map(|expect| expect.availability).unwrap_or_default().or(scenario.needs);
-        if !limits.is_empty() {
-            let availability = scenario.availability().map_err(|errors| input.invalid(&errors))?;
-            differences.extend(availability.shortfalls(&limits));
-        }
+        differences.extend(availability_shortfalls(&input, scenario, expect)?);
         if !differences.is_empty() {
-            result.failures.push((label.to_owned(), differences));
+            result.failures.push(Failure { label: label.to_owned(), differences });
         }
     }
+
     result.step_count = input.document.lesson.as_ref().map_or(0, |lesson| lesson.steps.len());
-    let lesson_errors = verify_lesson(&input.document);
-    if !lesson_errors.is_empty() {
-        result
-            .failures
-            .push(("lesson".to_owned(), lesson_errors.iter().map(ToString::to_string).collect()));
+    let problems: Vec<_> = verify_lesson(&input.document).iter().map(ToString::to_string).collect();
+    if !problems.is_empty() {
+        result.failures.push(Failure { label: "lesson".to_owned(), differences: problems });
     }
     Ok(result)
+}
+
+/// Returns the ways in which a run's outcome differs from its expectation.
+fn outcome_differences(run: &Run, expect: Option<&Expectation>) -> Vec<String> {
+    let mut differences = Vec::new();
+    if let Some(expect) = expect {
+        let mismatches = compare(expect, &run.report, &run.plan.run_info);
+        differences.extend(mismatches.iter().map(ToString::to_string));
+    }
+
+    // A run that hit the record limit proves nothing, unless the limit is what the file tests.
+    let expects_truncation =
+        expect.is_some_and(|expect| expect.findings.has.contains(&FindingId::RunTruncated));
+    let truncation =
+        run.report.findings.iter().find(|finding| finding.id == FindingId::RunTruncated);
+    if !expects_truncation && let Some(finding) = truncation {
+        differences.push(describe::plain(&finding.sentence));
+    }
+    differences
+}
+
+/// Returns the ways in which a design misses its expected availability or the scenario's needs.
+fn availability_shortfalls(
+    input: &Input<'_>,
+    scenario: &Scenario,
+    expect: Option<&Expectation>,
+) -> Result<Vec<String>> {
+    let expected = expect.map(|expect| expect.availability).unwrap_or_default();
+    let limits = expected.or(scenario.needs);
+    if limits.is_empty() {
+        return Ok(Vec::new());
+    }
+    let availability = scenario.availability().map_err(|errors| input.invalid(&errors))?;
+    Ok(availability.shortfalls(&limits))
 }

@@ -2,14 +2,6 @@
 
 use std::io::ErrorKind;
 
-use rayon::prelude::*;
-use serde::Serialize;
-use serde_json::{Value, json};
-
-use crate::input::ScenarioArgs;
-use crate::output::Output;
-use crate::progress::Progress;
-use crate::{Error, Result};
 use leaseline::analysis::assessment::{Assessor, DesignReport, Detail, Fix, Stage};
 use leaseline::analysis::availability::{AvailabilityMetric, Design, Figure, Proposal, Tuning};
 use leaseline::analysis::explore::{Budget, Clocks, Coverage, Rating, Safety, SearchTask};
@@ -18,6 +10,14 @@ use leaseline::scenario::{Keyword as _, parse_duration};
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;
 use leaseline::{Options, Scenario};
+use rayon::prelude::*;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use crate::input::{Input, ScenarioArgs};
+use crate::output::Output;
+use crate::progress::Progress;
+use crate::{Error, Result};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -36,7 +36,8 @@ pub(crate) struct Arguments {
     #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
     within: Option<Duration>,
     /// The number of pauses, delays, losses and crashes to combine.
-    #[arg(long, value_name = "1|2", default_value_t = 2, value_parser = clap::value_parser!(u8).range(1..=2))]
+    #[arg(long, value_name = "1|2", default_value_t = 2)]
+    #[arg(value_parser = clap::value_parser!(u8).range(1..=2))]
     moves: u8,
     /// Also inject faults that reset the token counter. These defeat every fence.
     #[arg(long)]
@@ -71,10 +72,12 @@ struct NeedArgs {
     #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
     clean_failover: Option<Duration>,
     /// An outage of the lock service that the holder must survive.
-    #[arg(long, value_name = "DURATION", value_parser = parse_duration, alias = "outage-tolerance")]
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
+    #[arg(alias = "outage-tolerance")]
     outage: Option<Duration>,
     /// A pause that the holder must survive.
-    #[arg(long, value_name = "DURATION", value_parser = parse_duration, alias = "pause-tolerance")]
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
+    #[arg(alias = "pause-tolerance")]
     pause: Option<Duration>,
 }
 
@@ -96,50 +99,66 @@ const RECORDS_PER_UPDATE: u64 = 1_000_000;
 pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
     let input = arguments.input.load()?;
     let original = &input.document.scenario;
-    let limits = input.document.expect.as_ref().map(|expect| expect.availability);
-    let needs = AvailabilityLimits::from(&arguments.needs)
-        .or(original.needs)
-        .or(AvailabilityLimits { stuck_lock: None, ..limits.unwrap_or_default() });
-    let scenario = Scenario { needs, ..original.clone() };
+    let scenario = Scenario { needs: arguments.effective_needs(&input), ..original.clone() };
     let mut output = Output::default();
     output.warn(input.name, &input.run(&scenario)?.warnings);
+
     if let Some(metric) = arguments.why.as_deref().and_then(AvailabilityMetric::from_keyword) {
-        let design = Design::of(&scenario).map_err(|errors| input.invalid(&errors))?;
-        let figure = design.figure(metric);
-        let missing = || input.error(format!("there is no schedule to show. {}", figure.sentence));
-        let schedule = figure.schedule.as_ref().ok_or_else(missing)?;
-        return Ok(Output { stderr: output.stderr, ..Output::json(schedule) });
+        let schedule = figure_schedule(&input, &scenario, metric)?;
+        return Ok(Output { stderr: output.stderr, ..Output::json(&schedule) });
     }
+
     let wants_evidence = arguments.verbose || arguments.json || arguments.why.is_some();
     let detail = if wants_evidence { Detail::Full } else { Detail::Brief };
     let mut assessor = Assessor::new(&scenario, arguments.options(), detail)
         .map_err(|errors| input.invalid(&errors))?;
+
     if let Some(id) = &arguments.why {
-        let report = finish(&mut assessor, Stage::Assumptions);
+        let report = run_through(&mut assessor, Stage::Assumptions);
         let example = counterexample(&report.safety, id).map_err(|message| input.error(message))?;
         return Ok(Output { stderr: output.stderr, ..Output::json(example) });
     }
     if arguments.json {
-        let report = finish(&mut assessor, Stage::Needs);
+        let report = run_through(&mut assessor, Stage::Needs);
         let json = ReportJson::new(original, &report, assessor.explorer().coverage());
         return Ok(Output { stderr: output.stderr, ..Output::json(&json) });
     }
     if arguments.markdown {
-        output.stdout = finish(&mut assessor, Stage::Needs).to_markdown(None);
+        output.stdout = run_through(&mut assessor, Stage::Needs).to_markdown(None);
         return Ok(output);
     }
+
     // The fixes take most of the time, so the answers do not wait for them.
-    output.stdout = finish(&mut assessor, Stage::Figures).answers_text();
+    output.stdout = run_through(&mut assessor, Stage::Figures).answers_text();
     match output.print() {
         Ok(()) => {}
         Err(error) if error.kind() == ErrorKind::BrokenPipe => return Ok(Output::default()),
         Err(error) => return Err(Error(format!("leaseline: cannot write: {error}"))),
     }
-    let report = finish(&mut assessor, Stage::Needs);
+    let report = run_through(&mut assessor, Stage::Needs);
     Ok(Output::text(report.details_text(detail) + hint(&report, detail)))
 }
 
+/// Returns the schedule that demonstrates an availability figure.
+fn figure_schedule(
+    input: &Input<'_>,
+    scenario: &Scenario,
+    metric: AvailabilityMetric,
+) -> Result<Scenario> {
+    let design = Design::of(scenario).map_err(|errors| input.invalid(&errors))?;
+    let Figure { schedule, sentence, .. } = design.figure(metric);
+    schedule.ok_or_else(|| input.error(format!("there is no schedule to show. {sentence}")))
+}
+
 impl Arguments {
+    /// Takes each need from the command line, or else the scenario, or else the file's expectation.
+    fn effective_needs(&self, input: &Input<'_>) -> AvailabilityLimits {
+        let expected = input.document.expect.as_ref().map(|expect| expect.availability);
+        AvailabilityLimits::from(&self.needs)
+            .or(input.document.scenario.needs)
+            .or(AvailabilityLimits { stuck_lock: None, ..expected.unwrap_or_default() })
+    }
+
     fn options(&self) -> Options {
         Options {
             max_duration: self.within,
@@ -168,7 +187,7 @@ fn hint(report: &DesignReport, detail: Detail) -> &'static str {
 }
 
 /// Advances the assessor to the end of `last_stage`, and returns the results so far.
-fn finish(assessor: &mut Assessor, last_stage: Stage) -> DesignReport {
+fn run_through(assessor: &mut Assessor, last_stage: Stage) -> DesignReport {
     while assessor.stage() <= last_stage {
         let stage = assessor.stage();
         let progress = Progress::new(match stage {
@@ -198,30 +217,45 @@ pub(crate) fn run_in_parallel(tasks: &mut [&mut dyn SearchTask], progress: &Prog
 /// Returns the harmful schedule, or the scenario that breaks the assumption `id`, or an error
 /// message.
 fn counterexample<'a>(safety: &'a Safety, id: &str) -> Result<&'a Scenario, String> {
-    let ids: Vec<_> = safety.assumes.iter().map(|assumed| assumed.id.as_str()).collect();
-    let mut matching = safety.assumes.iter().filter(|assumed| assumed.id == id);
-    let harm = safety.counterexample.as_ref().filter(|_| id == "harm");
-    harm.or_else(|| matching.find_map(|assumed| assumed.counterexample.as_ref())).ok_or_else(|| {
-        if safety.assumes.iter().any(|assumed| assumed.id == id && !assumed.is_simulated) {
-            return format!("there is no counterexample for {id:?}, because it is not simulated");
-        }
-        if ids.contains(&id) {
-            return format!("the search found no counterexample for {id:?}; try --thorough");
-        }
-        let harm = safety.counterexample.as_ref().map(|_| "harm");
-        let allowed: Vec<_> =
-            harm.into_iter().chain(ids).chain(AvailabilityMetric::keywords()).collect();
-        format!("for this design, --why must be one of {} (found {id:?})", allowed.join(", "))
-    })
+    if id == "harm"
+        && let Some(example) = &safety.counterexample
+    {
+        return Ok(example);
+    }
+
+    // Assumptions about different resources can share an ID.
+    let matching: Vec<_> = safety.assumes.iter().filter(|assumed| assumed.id == id).collect();
+    if let Some(example) = matching.iter().find_map(|assumed| assumed.counterexample.as_ref()) {
+        return Ok(example);
+    }
+    if matching.iter().any(|assumed| !assumed.is_simulated) {
+        return Err(format!("there is no counterexample for {id:?}, because it is not simulated"));
+    }
+    if !matching.is_empty() {
+        return Err(format!("the search found no counterexample for {id:?}; try --thorough"));
+    }
+
+    let mut allowed = Vec::new();
+    if safety.counterexample.is_some() {
+        allowed.push("harm");
+    }
+    allowed.extend(safety.assumes.iter().map(|assumed| assumed.id.as_str()));
+    allowed.extend(AvailabilityMetric::keywords());
+    Err(format!("for this design, --why must be one of {} (found {id:?})", allowed.join(", ")))
 }
 
+/// The output of `--json`.
 #[derive(Serialize)]
 struct ReportJson {
     answer: Rating,
+    /// The number of schedules checked.
     tried: u64,
+    /// The number of moves per schedule that the search finished.
     moves: u8,
+    /// The longest pause or delay that was tried.
     within_us: u64,
     sentence: String,
+    /// The smallest harmful schedule.
     nearest: Option<Scenario>,
     remedies: Vec<Value>,
     limits: Vec<String>,
@@ -241,6 +275,7 @@ impl ReportJson {
         let remedies = groups
             .into_iter()
             .flat_map(|(kind, fixes)| fixes.iter().map(move |fix| fix_json(kind, fix, scenario)));
+
         let assumes = report.safety.assumes.iter().map(|assumed| {
             json!({
                 "id": assumed.id,

@@ -1,11 +1,10 @@
 //! `leaseline grade`: reruns students' solutions against an exercise.
 
-use std::fmt::Write as _;
+use leaseline::course::judge::{Grade, Grader, grades_to_csv, parse_submissions, summarize_grades};
 
-use crate::input::{self, Input};
+use crate::input::{Input, read_submissions};
 use crate::output::Output;
 use crate::{Error, Result};
-use leaseline::course::judge::{Grade, Grader, grades_to_csv, parse_submissions, summarize_grades};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -26,16 +25,20 @@ pub(crate) fn grade(arguments: &Arguments) -> Result<Output> {
     if exercise == "-" && submissions == "-" {
         return Err(Error("only one of the two inputs can be standard input".to_owned()));
     }
-    let input = Input::load(exercise, None)?;
+
+    let exercise = Input::load(exercise, None)?;
     let mut grader =
-        Grader::new(input.document.clone()).map_err(|errors| input.invalid(&errors))?;
-    let submissions = parse_submissions(&input::read_submissions(submissions)?)
-        .map_err(|errors| Error::invalid(submissions, &errors))?;
-    let grades: Vec<_> = submissions.iter().map(|submission| grader.grade(submission)).collect();
-    Ok(match (csv, json) {
-        (true, _) => Output::text(grades_to_csv(&grades)),
-        (_, true) => Output::json(&grades),
-        _ => Output::text(table(&grades)),
+        Grader::new(exercise.document.clone()).map_err(|errors| exercise.invalid(&errors))?;
+    let list = read_submissions(submissions)?;
+    let parsed = parse_submissions(&list).map_err(|errors| Error::invalid(submissions, &errors))?;
+    let grades: Vec<_> = parsed.iter().map(|submission| grader.grade(submission)).collect();
+
+    Ok(if *csv {
+        Output::text(grades_to_csv(&grades))
+    } else if *json {
+        Output::json(&grades)
+    } else {
+        Output::text(table(&grades))
     })
 }
 
@@ -47,8 +50,7 @@ fn table(grades: &[Grade]) -> String {
         let status = status.keyword();
         let notes = format!("{answer}  {details}");
         let notes = notes.trim();
-        let _ =
-            writeln!(text, "{name:name_width$}  {status:status_width$}  {solved}/{tasks}  {notes}");
+        text += &format!("{name:name_width$}  {status:status_width$}  {solved}/{tasks}  {notes}\n");
     }
     format!("{text}{}\n", summarize_grades(grades))
 }

@@ -4,13 +4,15 @@ use std::fmt::Display;
 use std::fs::File;
 use std::io::{self, Read};
 
-use crate::{Error, Result};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
+use leaseline::course::gallery::{gallery, gallery_entry};
 use leaseline::course::judge::MAX_SUBMISSIONS_BYTES;
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{self, Variant};
 use leaseline::sim::setting::Keyword;
 use leaseline::{Document, Errors, Run, Scenario};
+
+use crate::{Error, Result};
 
 /// The maximum number of bytes to read. The parser's own limit is lower.
 const MAX_BYTES: u64 = 1 << 20;
@@ -90,9 +92,7 @@ pub(crate) fn open_link(link: &str) -> Result<Document> {
     match (link::decode(link), query_value(link, "scenario")) {
         (Ok(document), _) => Ok(document),
         // A link must not be able to name a local file.
-        (Err(LinkError::NoScenario), Some(name))
-            if leaseline::course::gallery::gallery_entry(&name).is_none() =>
-        {
+        (Err(LinkError::NoScenario), Some(name)) if gallery_entry(&name).is_none() => {
             Err(Error(format!("the link: {}", not_in_gallery(&name))))
         }
         (Err(LinkError::NoScenario), Some(name)) => {
@@ -118,8 +118,9 @@ fn display_name(name: &str) -> &str {
     }
 }
 
+/// Reads a gallery entry, standard input or a file.
 fn read_source(name: &str) -> Result<String> {
-    if let Some(entry) = leaseline::course::gallery::gallery_entry(name) {
+    if let Some(entry) = gallery_entry(name) {
         return Ok(entry.json.to_owned());
     }
     if name == "-" {
@@ -136,7 +137,7 @@ fn read_source(name: &str) -> Result<String> {
 
 /// Reads a source that will be overwritten, and therefore must be a file.
 pub(crate) fn read_editable(name: &str) -> Result<String> {
-    let is_in_gallery = leaseline::course::gallery::gallery_entry(name).is_some();
+    let is_in_gallery = gallery_entry(name).is_some();
     if name == "-" || is_in_gallery || link::is_link(name) {
         let name = display_name(name);
         return Err(Error(format!("{name}: not a file, so it cannot be updated")));
@@ -152,6 +153,7 @@ pub(crate) fn read_stdin() -> Result<String> {
 /// names in a legacy encoding, which leaves the links intact, so invalid UTF-8 is not an error.
 pub(crate) fn read_submissions(name: &str) -> Result<String> {
     let mut bytes = Vec::new();
+    // The extra byte lets the parser notice a list that is too long.
     let limit = MAX_SUBMISSIONS_BYTES as u64 + 1;
     let result = match name {
         "-" => io::stdin().take(limit).read_to_end(&mut bytes),
@@ -159,15 +161,17 @@ pub(crate) fn read_submissions(name: &str) -> Result<String> {
     };
     let name = display_name(name);
     result.map_err(|error| Error(format!("{name}: cannot be read: {error}")))?;
+
+    // UTF-16 text and binary formats contain zero bytes.
     if bytes.contains(&0) {
         return Err(Error(format!("{name}: not UTF-8 text; save the list as \"CSV UTF-8\"")));
     }
     Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
+/// Returns the error message for an unknown name, with a suggestion.
 fn not_in_gallery(name: &str) -> String {
-    let names: Vec<&str> =
-        leaseline::course::gallery::gallery().iter().map(|entry| entry.name).collect();
+    let names: Vec<&str> = gallery().iter().map(|entry| entry.name).collect();
     let suggestion = scenario::closest(name, &names);
     let hint = suggestion.map_or_else(
         || format!("available: {}", names.join(", ")),

@@ -1,12 +1,10 @@
 //! `leaseline link` and `leaseline open`: encode and decode links.
 
-use std::fmt::Write as _;
+use leaseline::scenario::link::{self, LONG_LINK_LEN};
 
 use crate::input::{self, Input};
-use crate::output::Output;
+use crate::output::{Output, scenario_file_text};
 use crate::{Error, Result};
-use leaseline::scenario::json::pretty_print;
-use leaseline::scenario::link::{self, LONG_LINK_LEN};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct LinkArguments {
@@ -34,6 +32,7 @@ pub(crate) fn link(arguments: &LinkArguments) -> Result<Output> {
         let message = "--base must not contain `#`: the fragment is reserved for the scenario";
         return Err(Error(message.to_owned()));
     }
+
     let mut output = Output::default();
     for name in &arguments.scenarios {
         let input = Input::load(name, arguments.variant.as_deref())?;
@@ -44,12 +43,13 @@ pub(crate) fn link(arguments: &LinkArguments) -> Result<Output> {
         let url = format!("{base}#{}", fragment.map_err(|error| input.error(error))?);
         if url.len() > LONG_LINK_LEN {
             let warning = format!(
-                "the link has {} characters; some programs truncate links longer than {LONG_LINK_LEN}",
+                "the link has {} characters; some programs truncate links longer than \
+                 {LONG_LINK_LEN}",
                 url.len()
             );
             output.warn(input.name, &[warning]);
         }
-        let _ = writeln!(output.stdout, "{url}");
+        output.push_line(&url);
     }
     Ok(output)
 }
@@ -60,5 +60,5 @@ pub(crate) fn open(arguments: &OpenArguments) -> Result<Output> {
         link => link.to_owned(),
     };
     let document = input::open_link(&link)?;
-    Ok(Output::text(format!("{}\n", pretty_print(&document.value, 0, 0))))
+    Ok(Output::text(scenario_file_text(&document.value)))
 }

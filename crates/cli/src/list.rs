@@ -1,7 +1,5 @@
 //! `leaseline list`: lists the gallery.
 
-use std::fmt::Write as _;
-
 use leaseline::course::gallery::gallery;
 use serde::Serialize;
 
@@ -51,9 +49,9 @@ fn to_text(entries: &[Entry]) -> String {
     let width = entries.iter().map(|entry| entry.name.chars().count()).max().unwrap_or(0);
     let mut text = String::new();
     for Entry { name, title, variants, .. } in entries {
-        let _ = writeln!(text, "{name:<width$}  {title}");
+        text += &format!("{name:<width$}  {title}\n");
         for variant in variants {
-            let _ = writeln!(text, "{:width$}    --variant \"{}\"", "", variant.name);
+            text += &format!("{:width$}    --variant \"{}\"\n", "", variant.name);
         }
     }
     text

@@ -23,6 +23,10 @@ use std::process::ExitCode;
 use clap::{Parser, Subcommand};
 use rayon::prelude::*;
 
+const EXIT_SUCCESS: u8 = 0;
+const EXIT_FAILED_EXPECTATION: u8 = 1;
+const EXIT_BAD_INPUT: u8 = 2;
+
 const EXAMPLES: &str = "\
 A SCENARIO is a gallery name (see `leaseline list`), a file, a link, or - for standard input.
 
@@ -92,10 +96,18 @@ fn try_map_all<T: Send>(
     names: &[String],
     process: impl Fn(&str) -> Result<T> + Sync,
 ) -> Result<Vec<T>> {
+    // Scenarios vary widely in cost, so rayon must not batch them.
     let results: Vec<_> = names.par_iter().with_max_len(1).map(|name| process(name)).collect();
-    let errors: Vec<_> =
-        results.iter().filter_map(|result| Some(result.as_ref().err()?.0.as_str())).collect();
-    if errors.is_empty() { results.into_iter().collect() } else { Err(Error(errors.join("\n"))) }
+
+    let mut values = Vec::new();
+    let mut messages = Vec::new();
+    for result in results {
+        match result {
+            Ok(value) => values.push(value),
+            Err(Error(message)) => messages.push(message),
+        }
+    }
+    if messages.is_empty() { Ok(values) } else { Err(Error(messages.join("\n"))) }
 }
 
 fn main() -> ExitCode {
@@ -103,10 +115,11 @@ fn main() -> ExitCode {
         Ok(arguments) => arguments,
         Err(error) => {
             // Help goes to standard output, a usage error to standard error.
-            let code = if error.use_stderr() { 2 } else { 0 };
+            let code = if error.use_stderr() { EXIT_BAD_INPUT } else { EXIT_SUCCESS };
             return finish(error.print(), code);
         }
     };
+
     let result = match &arguments.command {
         Command::New(arguments) => new::new(arguments),
         Command::Run(arguments) => run::run(arguments),
@@ -120,8 +133,11 @@ fn main() -> ExitCode {
         Command::Open(arguments) => link::open(arguments),
     };
     match result {
-        Ok(output) => finish(output.print(), u8::from(output.failed)),
-        Err(Error(message)) => finish(writeln!(io::stderr(), "{}", message.trim_end()), 2),
+        Ok(output) if output.failed => finish(output.print(), EXIT_FAILED_EXPECTATION),
+        Ok(output) => finish(output.print(), EXIT_SUCCESS),
+        Err(Error(message)) => {
+            finish(writeln!(io::stderr(), "{}", message.trim_end()), EXIT_BAD_INPUT)
+        }
     }
 }
 
@@ -129,8 +145,9 @@ fn main() -> ExitCode {
 fn finish(print_result: io::Result<()>, code: u8) -> ExitCode {
     match print_result {
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
+            // If this fails too, only the exit code is left to report the error.
             let _ = writeln!(io::stderr(), "leaseline: cannot write: {error}");
-            ExitCode::from(2)
+            ExitCode::from(EXIT_BAD_INPUT)
         }
         _ => ExitCode::from(code),
     }

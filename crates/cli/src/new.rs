@@ -1,18 +1,16 @@
 //! `leaseline new`: builds a scenario from the three questions of "Check my design".
 
-use std::fmt::Write as _;
 use std::path::PathBuf;
 
-use clap::builder::{PossibleValuesParser, TypedValueParser};
 use leaseline::Scenario;
 use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::model::service::System;
-use leaseline::scenario::json::pretty_print;
-use leaseline::scenario::{Keyword, Preset, Service, closest, parse_duration, print};
+use leaseline::scenario::{Keyword as _, Preset, Service, closest, parse_duration, print};
 use leaseline::sim::time::Duration;
 use serde_json::{Value, json};
 
-use crate::output::{Output, write_file};
+use crate::input::keyword;
+use crate::output::{Output, scenario_file_text, write_file};
 use crate::{Error, Result};
 
 #[derive(Debug, clap::Args)]
@@ -38,15 +36,11 @@ pub(crate) struct Arguments {
     output: Option<PathBuf>,
 }
 
-fn keyword<T: Keyword + Send + Sync>() -> impl TypedValueParser<Value = T> {
-    PossibleValuesParser::new(T::keywords())
-        .try_map(|keyword| T::from_keyword(&keyword).ok_or("unknown keyword"))
-}
-
 pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
     let Some(lock) = &arguments.lock else { return Ok(Output::text(list_locks())) };
     let Arguments { work, takes: duration, check: guard, .. } = *arguments;
-    let service = service(lock, &arguments.settings)?;
+    let service = parse_service(lock, &arguments.settings)?;
+
     let choices = TargetCheck::choices(service.system, work);
     if !choices.contains(&guard) {
         let allowed = choices.iter().map(|guard| guard.keyword()).collect::<Vec<_>>().join(", ");
@@ -56,9 +50,11 @@ pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
             "--check: with {lock} and --work {work}, must be one of {allowed} (found {found})"
         )));
     }
+
     let invalid = |errors| Error::invalid(lock, &errors);
     let scenario = Questionnaire { service, work, duration, guard }.scenario().map_err(invalid)?;
-    let text = format!("{}\n", pretty_print(&print(&scenario), 0, 0));
+    let text = scenario_file_text(&print(&scenario));
+
     let mut output = Output::default();
     output.warn(lock, &scenario.run().map_err(invalid)?.warnings);
     match &arguments.output {
@@ -69,45 +65,60 @@ pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
 }
 
 /// Parses the lock and its settings as the `service` of a scenario file.
-fn service(lock: &str, settings: &[String]) -> Result<Service> {
+fn parse_service(lock: &str, settings: &[String]) -> Result<Service> {
     let mut keys = json!({});
     for setting in settings {
         let error = || Error(format!("a setting must be SETTING=VALUE (found \"{setting}\")"));
         let (name, value) = setting.split_once('=').ok_or_else(error)?;
-        keys[name] = value.parse::<u64>().map_or_else(|_| value.into(), Value::from);
+        keys[name] = match value.parse::<u64>() {
+            Ok(number) => Value::from(number),
+            Err(_) => Value::from(value),
+        };
     }
-    if Preset::named(lock).is_some() {
+
+    let service = if Preset::named(lock).is_some() {
         keys["name"] = lock.into();
-        keys = json!({ "preset": keys });
+        json!({ "preset": keys })
     } else if System::from_keyword(lock).is_some() {
         keys["system"] = lock.into();
+        keys
     } else {
-        let hint = match closest(lock, &[Preset::names(), System::keywords()].concat()) {
-            Some(name) => format!("; did you mean \"{name}\"?"),
-            None => format!("\n\n{}", list_locks()),
-        };
-        return Err(Error(format!("{lock}: unknown preset or lock service{hint}")));
-    }
-    serde_json::from_value::<Scenario>(json!({ "leaseline": 1, "service": keys, "clients": [] }))
-        .map(|scenario| scenario.service)
-        .map_err(|error| Error(format!("{lock}: {error}")))
+        return Err(unknown_lock(lock));
+    };
+    let file = json!({ "leaseline": 1, "service": service, "clients": [] });
+    let scenario: Scenario =
+        serde_json::from_value(file).map_err(|error| Error(format!("{lock}: {error}")))?;
+    Ok(scenario.service)
+}
+
+fn unknown_lock(lock: &str) -> Error {
+    let hint = match closest(lock, &[Preset::names(), System::keywords()].concat()) {
+        Some(name) => format!("; did you mean \"{name}\"?"),
+        None => format!("\n\n{}", list_locks()),
+    };
+    Error(format!("{lock}: unknown preset or lock service{hint}"))
 }
 
 fn list_locks() -> String {
+    const SYSTEMS_PER_LINE: usize = 6;
     let width = Preset::names().into_iter().map(str::len).max().unwrap_or(0);
     let mut text = "Presets, with their default settings:\n".to_owned();
     for preset in Preset::all() {
-        let _ = write!(text, "  {:width$} ", preset.name);
+        text += &format!("  {:width$} ", preset.name);
         for setting in &preset.settings {
-            let _ = write!(text, " {}={}", setting.name, setting.default);
+            text += &format!(" {}={}", setting.name, setting.default);
         }
         text.push('\n');
     }
+
     text.push_str("\nLock services, which take settings such as ttl=30s:\n");
     let mut systems = System::keywords();
+    // A preset hides a lock service with the same name.
     systems.retain(|system| Preset::named(system).is_none());
-    for line in systems.chunks(6) {
-        let _ = writeln!(text, "  {}", line.join("  "));
+    for line in systems.chunks(SYSTEMS_PER_LINE) {
+        text += &format!("  {}\n", line.join("  "));
     }
-    text + "\nExample:\n  leaseline new client-go LeaseDuration=30s --check token | leaseline explore -\n"
+
+    text.push_str("\nExample:\n");
+    text + "  leaseline new client-go LeaseDuration=30s --check token | leaseline explore -\n"
 }

@@ -4,8 +4,9 @@ use std::fs::Metadata;
 use std::io::{self, Write as _};
 use std::path::Path;
 
+use leaseline::scenario::json::pretty_print;
 use serde::Serialize;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::{Error, Result};
 
@@ -31,6 +32,13 @@ impl Output {
         Self::text(format!("{}\n", json!(value)))
     }
 
+    /// Appends a line to standard output.
+    pub(crate) fn push_line(&mut self, line: &str) {
+        self.stdout.push_str(line);
+        self.stdout.push('\n');
+    }
+
+    /// Adds warnings about the input `name` to standard error.
     pub(crate) fn warn(&mut self, name: &str, warnings: &[String]) {
         self.stderr.extend(warnings.iter().map(|warning| format!("{name}: warning: {warning}\n")));
     }
@@ -40,6 +48,19 @@ impl Output {
         io::stdout().write_all(self.stdout.as_bytes())?;
         io::stdout().flush()
     }
+}
+
+/// Formats JSON in the style of the scenario files, with a final newline.
+pub(crate) fn scenario_file_text(value: &Value) -> String {
+    let indent = 0;
+    let column = 0;
+    format!("{}\n", pretty_print(value, indent, column))
+}
+
+/// Creates a directory and its parents, unless they exist.
+pub(crate) fn create_directory(directory: &Path) -> Result<()> {
+    std::fs::create_dir_all(directory)
+        .map_err(|error| Error(format!("{}: cannot be created: {error}", directory.display())))
 }
 
 /// Creates or replaces a file.
@@ -58,10 +79,12 @@ fn replace(file: &Path, metadata: &Metadata, text: &str) -> io::Result<()> {
     let mut name = file.file_name().unwrap_or_default().to_owned();
     name.push(format!(".{}.new", std::process::id()));
     let temp_file = file.with_file_name(name);
+
     let result = std::fs::write(&temp_file, text)
         .and_then(|()| std::fs::set_permissions(&temp_file, metadata.permissions()))
         .and_then(|()| std::fs::rename(&temp_file, &file));
     if result.is_err() {
+        // The original error matters more than a failure to clean up.
         let _ = std::fs::remove_file(&temp_file);
     }
     result

@@ -1,16 +1,15 @@
 //! `leaseline pictures`: draws the pictures that are published beside the page.
 
-use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
+use leaseline::course::gallery::{gallery, picture_name};
+use leaseline_draw::pictures::{Theme, style};
 use rayon::prelude::*;
 use serde::Serialize;
 
 use crate::input::Input;
-use crate::output::{Output, write_file};
-use crate::{Error, Result, svg};
-use leaseline::course::gallery::{gallery, picture_name};
-use leaseline_draw::pictures::{Theme, style};
+use crate::output::{Output, create_directory, write_file};
+use crate::{Result, svg};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -38,21 +37,28 @@ impl<T: Serialize> Serialize for OrderedMap<T> {
 /// prints a JSON index of the files.
 pub(crate) fn pictures(arguments: &Arguments) -> Result<Output> {
     let directory = &arguments.folder;
-    fs::create_dir_all(directory)
-        .map_err(|error| Error(format!("{}: cannot be created: {error}", directory.display())))?;
+    create_directory(directory)?;
     for (name, theme) in [("light", Theme::Light), ("dark", Theme::Dark), ("print", Theme::Print)] {
         write_file(&directory.join(format!("{name}.css")), &style(theme))?;
     }
-    let index = gallery().par_iter().map(|entry| {
-        let input = Input::load(entry.name, None)?;
-        let mut pictures = OrderedMap(Vec::new());
-        for (variant, _) in input.scenarios() {
-            let variant = variant.map(|variant| variant.name.as_str());
-            let file = picture_name(entry.name, variant);
-            write_file(&directory.join(&file), &svg::preview(&Input::load(entry.name, variant)?)?)?;
-            pictures.0.push((variant.unwrap_or_default().to_owned(), file));
-        }
-        Ok((entry.name.to_owned(), IndexEntry { title: input.document.scenario.title, pictures }))
-    });
-    Ok(Output::compact_json(&OrderedMap(index.collect::<Result<_>>()?)))
+
+    let index = gallery()
+        .par_iter()
+        .map(|entry| Ok((entry.name.to_owned(), draw_entry(entry.name, directory)?)))
+        .collect::<Result<_>>()?;
+    Ok(Output::compact_json(&OrderedMap(index)))
+}
+
+/// Writes the pictures of one gallery scenario and its variants.
+fn draw_entry(name: &str, directory: &Path) -> Result<IndexEntry> {
+    let base = Input::load(name, None)?;
+    let mut pictures = Vec::new();
+    for (variant, _) in base.scenarios() {
+        let variant_name = variant.map(|variant| variant.name.as_str());
+        let picture = svg::preview(&Input::load(name, variant_name)?)?;
+        let file = picture_name(name, variant_name);
+        write_file(&directory.join(&file), &picture)?;
+        pictures.push((variant_name.unwrap_or_default().to_owned(), file));
+    }
+    Ok(IndexEntry { title: base.document.scenario.title, pictures: OrderedMap(pictures) })
 }

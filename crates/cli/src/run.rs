@@ -1,12 +1,13 @@
 //! `leaseline run`: runs a scenario and prints the result.
 
+use leaseline::report::ReportHeader;
+use leaseline::trace::describe::plain;
+use leaseline::trace::{ascii, listing};
+
 use crate::Result;
 use crate::input::{Input, ScenarioArgs};
 use crate::output::Output;
 use crate::text::report_text;
-use leaseline::report::ReportHeader;
-use leaseline::trace::describe::plain;
-use leaseline::trace::{ascii, listing};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -36,6 +37,7 @@ pub(crate) fn run(arguments: &Arguments) -> Result<Output> {
     let Input { name, variant, ref document } = input;
     let run = input.run(&document.scenario)?;
     let header = ReportHeader { title: &document.scenario.title, variant, warnings: &run.warnings };
+
     let format = &arguments.format;
     if format.json {
         return Ok(Output::json(&run.report.to_json(&run.plan.run_info, &run.trace, &header)));

@@ -3,9 +3,6 @@
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use crate::input::{Input, ScenarioArgs};
-use crate::output::{Output, write_file};
-use crate::{Error, Result};
 use leaseline::Run;
 use leaseline::scenario::{self, Scenario};
 use leaseline::sim::time::Instant;
@@ -13,15 +10,19 @@ use leaseline_draw::Width;
 use leaseline_draw::pictures::{self, Picture, Theme};
 use leaseline_draw::view::{SceneOptions, ViewMode};
 
+use crate::input::{Input, ScenarioArgs, keyword};
+use crate::output::{Output, create_directory, write_file};
+use crate::{Error, Result};
+
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
     #[command(flatten)]
     input: ScenarioArgs,
     /// The color scheme: `auto` follows the viewer's system setting, `print` is black and white.
-    #[arg(long, value_parser = crate::input::keyword::<Theme>(), default_value = "light")]
+    #[arg(long, value_parser = keyword::<Theme>(), default_value = "light")]
     theme: Theme,
     /// How much to draw: `simple` omits replies and the messages of the lock service.
-    #[arg(long, value_parser = crate::input::keyword::<ViewMode>(), default_value = "simple")]
+    #[arg(long, value_parser = keyword::<ViewMode>(), default_value = "simple")]
     view: ViewMode,
     /// The width on paper (12cm, 120mm, 4.8in, 345pt) or in pixels. Labels are at least 8 pt at
     /// this width. In a narrow figure, time runs from top to bottom in the detailed view.
@@ -59,12 +60,11 @@ impl Playhead {
             Self::Verdict => run.report.initial_instant(),
             Self::At(at) => at,
             Self::TimeOfDay(time) => {
-                let no_start_time = "--at: a time of day requires the scenario to set `began`; \
-                           use an offset from the start, such as 15.3s";
-                let start_time =
-                    scenario.start_time.ok_or_else(|| Error(no_start_time.to_owned()))?;
-                let too_early = "--at: that time is before the start of the run";
-                time.instant(start_time).ok_or_else(|| Error(too_early.to_owned()))?
+                const NO_START_TIME: &str = "--at: a time of day requires the scenario to set \
+                                             `began`; use an offset from the start, such as 15.3s";
+                const TOO_EARLY: &str = "--at: that time is before the start of the run";
+                let start = scenario.start_time.ok_or_else(|| Error(NO_START_TIME.to_owned()))?;
+                time.instant(start).ok_or_else(|| Error(TOO_EARLY.to_owned()))?
             }
         };
         Ok(at.min(run.plan.until()))
@@ -99,8 +99,8 @@ fn write_story(input: &Input<'_>, arguments: &Arguments, directory: &Path) -> Re
     let Arguments { view, width, theme, .. } = *arguments;
     let run = input.run(&input.document.scenario)?;
     let slides = width.slides(&run, view);
-    std::fs::create_dir_all(directory)
-        .map_err(|error| Error(format!("{}: cannot be created: {error}", directory.display())))?;
+    create_directory(directory)?;
+
     let path = |number: usize| directory.join(format!("{number:02}.svg"));
     let mut output = Output::default();
     for (slide, number) in slides.iter().zip(1..) {
@@ -112,15 +112,18 @@ fn write_story(input: &Input<'_>, arguments: &Arguments, directory: &Path) -> Re
             theme,
         };
         write_file(&path(number), &pictures::svg(&picture))?;
-        output.stdout += &format!("{}  {}\n", path(number).display(), slide.caption);
+        output.push_line(&format!("{}  {}", path(number).display(), slide.caption));
     }
+
     output.warn(input.name, &run.warnings);
-    output.warn(input.name, slides.last().and_then(|slide| width.warning(&slide.scene)).as_slice());
+    let width_warning = slides.last().and_then(|slide| width.warning(&slide.scene));
+    output.warn(input.name, width_warning.as_slice());
+    // An earlier, longer story may have left files in the directory.
     let leftover = path(slides.len() + 1);
     if leftover.exists() {
-        let file = leftover.display();
-        output
-            .warn(input.name, &[format!("{file} and any later images are not part of this story")]);
+        let warning =
+            format!("{} and any later images are not part of this story", leftover.display());
+        output.warn(input.name, &[warning]);
     }
     Ok(output)
 }
@@ -149,14 +152,21 @@ fn draw(input: &Input<'_>, style: Style, at: Option<Playhead>) -> Result<Output>
     let Style { width, view, theme, has_heading } = style;
     let scenario = &input.document.scenario;
     let run = input.run(scenario)?;
-    let variants = scenario.with_each_read_mode();
-    let runs =
-        variants.iter().map(|(_, variant)| input.run(variant)).collect::<Result<Vec<_>>>()?;
+    // The picture of a Raft group compares its read modes.
+    let mut read_mode_runs = Vec::new();
+    for (_, with_mode) in scenario.with_each_read_mode() {
+        read_mode_runs.push(input.run(&with_mode)?);
+    }
+
     let playhead = at.map(|at| at.resolve(scenario, &run)).transpose()?;
-    let options =
-        SceneOptions { read_modes: &runs, shows_summary: has_heading, ..SceneOptions::default() };
+    let options = SceneOptions {
+        read_modes: &read_mode_runs,
+        shows_summary: has_heading,
+        ..SceneOptions::default()
+    };
     let scene = width.lay_out_at(&run, playhead.unwrap_or(run.plan.until()), view, options);
     let warning = width.warning(&scene);
+
     let mut output = Output::text(pictures::svg(&Picture {
         scene: Rc::new(scene),
         playhead,
@@ -183,7 +193,8 @@ mod tests {
 
     fn run_svg(args: &[&str]) -> Result<Output> {
         let argv = ["svg"].iter().chain(args);
-        svg(&Cli::try_parse_from(argv).map_err(|error| Error(error.to_string()))?.arguments)
+        let cli = Cli::try_parse_from(argv).map_err(|error| Error(error.to_string()))?;
+        svg(&cli.arguments)
     }
 
     #[test]

@@ -1,9 +1,8 @@
 //! Formats a report for the terminal.
 
-use std::fmt::Write as _;
-
 use leaseline::Run;
 use leaseline::report::ReportHeader;
+use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
@@ -12,65 +11,48 @@ use leaseline::trace::history::{Grant, Operation, RegisterOperation, RoleSpan};
 /// Formats a run's report, omitting empty sections.
 pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
     let report = &run.report;
-    let mut text = String::new();
+    let history = &report.history;
     let variant = header.variant.map_or(String::new(), |name| format!(" ({name})"));
-    let _ = writeln!(text, "{}{variant}", header.title);
-    let _ = writeln!(text, "{}: {}", report.verdict.title(), report.headline);
+    let mut text = format!("{}{variant}\n", header.title);
+    text += &format!("{}: {}\n", report.verdict.title(), report.headline);
+
     let causes = report.causes.iter().map(|cause| format!("{cause} ({})", cause.path));
-    let untested = "The scenario is too large to test every fault and setting.";
-    write_section(
-        &mut text,
-        "Causes",
-        causes.chain(report.has_untested_causes.then(|| untested.into())),
-    );
-    write_section(
-        &mut text,
-        "What happened",
-        report.chain.iter().map(|link| link.sentence.clone()).chain(report.notes.iter().cloned()),
-    );
-    if let Some(group) = &report.history.group {
-        write_section(&mut text, "Leaders", group.leaders().map(|leader| leader_line(run, leader)));
+    let untested = report
+        .has_untested_causes
+        .then(|| "The scenario is too large to test every fault and setting.".to_owned());
+    text += &section("Causes", causes.chain(untested));
+    let events = report.chain.iter().map(|link| link.sentence.clone());
+    text += &section("What happened", events.chain(report.notes.iter().cloned()));
+
+    if let Some(group) = &history.group {
+        text += &section("Leaders", group.leaders().map(|leader| leader_line(run, leader)));
         let operations = group.operations.iter().map(|operation| register_line(run, operation));
-        write_section(&mut text, "Register", operations);
+        text += &section("Register", operations);
     }
-    write_section(
-        &mut text,
-        "Grants",
-        report.history.grants.iter().map(|grant| grant_line(run, grant)),
-    );
-    write_section(
-        &mut text,
-        "Writes",
-        report.history.writes.iter().map(|write| operation_line(run, write)),
-    );
-    write_section(
-        &mut text,
-        "Reads",
-        report.history.reads.iter().map(|read| operation_line(run, read)),
-    );
-    let data = run.plan.run_info.resources().map(|resource| {
-        let values = report.history.data_at(resource, Instant::MAX);
-        let values: Vec<String> = values.iter().map(|value| describe::quoted(value)).collect();
-        let values = if values.is_empty() { "nothing".to_owned() } else { values.join(", ") };
-        format!("{}: {values}", run.plan.run_info.name(resource))
-    });
-    write_section(&mut text, "Final data", data);
+    text += &section("Grants", history.grants.iter().map(|grant| grant_line(run, grant)));
+    text += &section("Writes", history.writes.iter().map(|write| operation_line(run, write)));
+    text += &section("Reads", history.reads.iter().map(|read| operation_line(run, read)));
+
+    let resources = run.plan.run_info.resources();
+    text += &section("Final data", resources.map(|resource| final_data_line(run, resource)));
     let findings = report
         .findings
         .iter()
         .map(|finding| format!("{}: {}", finding.id.keyword(), finding.sentence));
-    write_section(&mut text, "Findings", findings);
-    text
+    text + &section("Findings", findings)
 }
 
-fn write_section(text: &mut String, title: &str, lines: impl Iterator<Item = String>) {
-    let mut lines = lines.peekable();
-    if lines.peek().is_some() {
-        let _ = writeln!(text, "\n{title}");
-    }
-    for line in lines {
-        let _ = writeln!(text, "  {line}");
-    }
+/// Formats a title and its indented lines, or nothing if there are no lines.
+fn section(title: &str, lines: impl Iterator<Item = String>) -> String {
+    let body: String = lines.map(|line| format!("  {line}\n")).collect();
+    if body.is_empty() { body } else { format!("\n{title}\n{body}") }
+}
+
+fn final_data_line(run: &Run, resource: ProcessId) -> String {
+    let values = run.report.history.data_at(resource, Instant::MAX);
+    let quoted: Vec<String> = values.iter().map(|value| describe::quoted(value)).collect();
+    let data = if quoted.is_empty() { "nothing".to_owned() } else { quoted.join(", ") };
+    format!("{}: {data}", run.plan.run_info.name(resource))
 }
 
 fn leader_line(run: &Run, leader: &RoleSpan) -> String {
@@ -89,12 +71,11 @@ fn register_line(run: &Run, operation: &RegisterOperation) -> String {
         let value = if operation.is_write { format!(" {value}") } else { String::new() };
         return format!("{at:>8}  {client} {verb}{value}: no response");
     };
+
     let latency = describe::duration(completed_at.since(operation.sent_at));
     let replica = operation.responder.map_or("", |replica| run.plan.run_info.name(replica));
-    let method = match (operation.is_write, operation.quorum_confirmed) {
-        (true, _) | (false, true) => "confirmed by a majority",
-        (false, false) => "served locally",
-    };
+    let used_quorum = operation.is_write || operation.quorum_confirmed;
+    let method = if used_quorum { "confirmed by a majority" } else { "served locally" };
     format!("{at:>8}  {client} {verb} {value}: {replica} responds after {latency}; {method}")
 }
 
@@ -125,11 +106,14 @@ fn operation_line(run: &Run, operation: &Operation) -> String {
         (Outcome::Rejected, Some(reason)) => format!("rejected: {}", reason.keyword()),
         (outcome, _) => outcome.keyword().to_owned(),
     };
-    let marks = match (operation.stale, operation.late) {
-        (true, _) => " (stale)",
-        (false, true) => " (late)",
-        (false, false) => "",
+    let marks = if operation.stale {
+        " (stale)"
+    } else if operation.late {
+        " (late)"
+    } else {
+        ""
     };
+
     let at = run.plan.run_info.time.instant(operation.decided_at);
     let client = run.plan.run_info.name(operation.client);
     let resource = run.plan.run_info.name(operation.resource);

@@ -4,8 +4,9 @@ use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
+/// Runs the binary without input.
 fn leaseline(arguments: &[&str]) -> Output {
     command(arguments).stdin(Stdio::null()).output().expect("the binary runs")
 }
@@ -16,6 +17,7 @@ fn command(arguments: &[&str]) -> Command {
     command
 }
 
+/// Runs the binary with `input` on standard input.
 pub(crate) fn with_input(arguments: &[&str], input: &[u8]) -> Output {
     let mut child = command(arguments)
         .stdin(Stdio::piped())
@@ -28,25 +30,41 @@ pub(crate) fn with_input(arguments: &[&str], input: &[u8]) -> Output {
     child.wait_with_output().expect("the binary exits")
 }
 
+/// Asserts success, and returns standard output.
 #[track_caller]
-pub(crate) fn stdout(output: &Output, code: i32) -> String {
-    let stderr = String::from_utf8_lossy(&output.stderr);
-    assert_eq!(output.status.code(), Some(code), "stderr: {stderr}");
+pub(crate) fn stdout(output: &Output) -> String {
+    stdout_with_code(output, 0)
+}
+
+/// Asserts that an expectation failed, and returns standard output.
+#[track_caller]
+pub(crate) fn failed_stdout(output: &Output) -> String {
+    stdout_with_code(output, 1)
+}
+
+#[track_caller]
+fn stdout_with_code(output: &Output, code: i32) -> String {
+    assert_eq!(output.status.code(), Some(code), "stderr: {}", stderr(output));
     String::from_utf8(output.stdout.clone()).expect("valid UTF-8")
+}
+
+pub(crate) fn stderr(output: &Output) -> String {
+    String::from_utf8_lossy(&output.stderr).into_owned()
 }
 
 /// Asserts exit code 2, empty standard output, and all of `parts` on standard error.
 #[track_caller]
 pub(crate) fn assert_bad_input(output: &Output, parts: &[&str]) {
-    let stderr = String::from_utf8_lossy(&output.stderr);
-    assert_eq!((output.status.code(), output.stdout.len()), (Some(2), 0), "stderr: {stderr}");
+    assert_eq!(stdout_with_code(output, 2), "");
+    let stderr = stderr(output);
     for part in parts {
         assert!(stderr.contains(part), "no {part:?} in: {stderr}");
     }
 }
 
-pub(crate) fn json(output: &Output) -> Value {
-    serde_json::from_str(&stdout(output, 0)).expect("JSON")
+/// Asserts success, and parses standard output.
+pub(crate) fn parse_json(output: &Output) -> Value {
+    serde_json::from_str(&stdout(output)).expect("JSON")
 }
 
 /// Writes a temporary file and returns its path.
@@ -65,51 +83,47 @@ const ONE_WRITE: &str = r#"{
     "expect": EXPECT
 }"#;
 
+/// Returns a scenario file with one write, one variant, and the given expectation as JSON.
 fn one_write(expect: &str) -> String {
     ONE_WRITE.replace("EXPECT", expect)
 }
 
+/// Turns a list of objects into a table with one column per key.
+fn pick(list: &Value, keys: &[&str]) -> Value {
+    let row = |object: &Value| keys.iter().map(|key| object[key].clone()).collect::<Value>();
+    list.as_array().expect("a list").iter().map(row).collect()
+}
+
 #[test]
 fn run_prints_json() {
-    let run = json(&leaseline(&["run", "paused-holder", "--json"]));
+    let run = parse_json(&leaseline(&["run", "paused-holder", "--json"]));
     assert_eq!(run["verdict"], "safe");
-    let grants: Vec<_> = run["grants"].as_array().expect("grants").iter().collect();
-    assert_eq!(grants.len(), 2);
-    for (grant, (client, token, at)) in
-        grants.iter().zip([("A", 33, 500_000), ("B", 34, 11_000_000)])
-    {
-        assert_eq!((&grant["client"], &grant["token"]), (&client.into(), &token.into()));
-        assert_eq!(grant["at_us"], at);
-    }
-    let writes = run["writes"].as_array().expect("writes");
-    let decisions: Vec<_> = (writes.iter())
-        .map(|write| (&write["client"], &write["outcome"], write["decided_at_us"].as_u64()))
-        .collect();
-    let expected = [
-        (&"B".into(), &"accepted".into(), Some(12_000_000)),
-        (&"A".into(), &"rejected".into(), Some(15_300_000)),
-    ];
-    assert_eq!(decisions, expected);
-    assert_eq!(writes[1]["reason"], "stale token");
     assert_eq!(run["variant"], Value::Null);
-    assert_eq!(
-        run["records"],
-        stdout(&leaseline(&["run", "paused-holder", "--trace"]), 0).lines().count()
-    );
+
+    let grants = pick(&run["grants"], &["client", "token", "at_us"]);
+    assert_eq!(grants, json!([["A", 33, 500_000], ["B", 34, 11_000_000]]));
+    let writes = pick(&run["writes"], &["client", "outcome", "decided_at_us"]);
+    assert_eq!(writes, json!([["B", "accepted", 12_000_000], ["A", "rejected", 15_300_000]]));
+    assert_eq!(run["writes"][1]["reason"], "stale token");
+
+    let trace = stdout(&leaseline(&["run", "paused-holder", "--trace"]));
+    assert_eq!(run["records"], trace.lines().count());
 }
 
 #[test]
 fn paused_holder_is_unsafe_without_fencing() {
-    let run = json(&leaseline(&["run", "paused-holder", "--variant", "fencing off", "--json"]));
-    assert_eq!((&run["verdict"], &run["variant"]), (&"violated".into(), &"fencing off".into()));
+    let run =
+        parse_json(&leaseline(&["run", "paused-holder", "--variant", "fencing off", "--json"]));
+    assert_eq!(run["verdict"], "violated");
+    assert_eq!(run["variant"], "fencing off");
     assert_eq!(run["metrics"]["stale_writes_accepted"], 1);
     let expected = ["B: write under valid lease", "A: write from expired lease"];
-    assert_eq!(run["data"]["storage"], serde_json::json!(expected));
+    assert_eq!(run["data"]["storage"], json!(expected));
 }
 
 #[test]
 fn json_has_exactly_the_documented_keys() {
-    let run = json(&leaseline(&["run", "paused-holder", "--json"]));
+    let run = parse_json(&leaseline(&["run", "paused-holder", "--json"]));
     let keys: Vec<&str> = run.as_object().expect("an object").keys().map(String::as_str).collect();
     let expected = [
         "leaseline",
@@ -138,27 +152,28 @@ fn json_has_exactly_the_documented_keys() {
 
 #[test]
 fn run_prints_report_timeline_and_trace() {
-    let report = stdout(&leaseline(&["run", "paused-holder"]), 0);
+    let report = stdout(&leaseline(&["run", "paused-holder"]));
     assert!(report.contains("No harm: Storage rejected A's late write"), "{report}");
-    let unfenced = stdout(&leaseline(&["run", "paused-holder", "--variant", "fencing off"]), 0);
+    let unfenced = stdout(&leaseline(&["run", "paused-holder", "--variant", "fencing off"]));
     assert!(unfenced.contains("\nUnsafe: "), "{unfenced}");
-    let timeline = stdout(&leaseline(&["run", "paused-holder", "--ascii"]), 0);
+    let timeline = stdout(&leaseline(&["run", "paused-holder", "--ascii"]));
     assert!(timeline.contains("[33 A="), "{timeline}");
-    let records = stdout(&leaseline(&["run", "paused-holder", "--trace"]), 0);
+    let records = stdout(&leaseline(&["run", "paused-holder", "--trace"]));
     assert!(records.starts_with(" 1  "), "{records}");
 }
 
 #[test]
 fn names_with_spaces_and_markup_work_in_arguments_and_pictures() {
     let name = "注文 <1> & \"x=y\"";
-    let scenario = serde_json::json!({ "leaseline": 1, "resources": [{ "name": "order service" }],
+    let scenario = json!({ "leaseline": 1, "resources": [{ "name": "order service" }],
         "clients": [{ "name": name, "steps": [{ "acquire": {} }, { "write": "a" }],
             "pauses": [{ "at": "0s", "for": "2s" }] }] });
-    let run =
-        |arguments: &[&str]| stdout(&with_input(arguments, scenario.to_string().as_bytes()), 0);
     for view in ["simple", "detailed"] {
-        let picture = run(&["svg", "-", "--view", view]);
-        let picture = roxmltree::Document::parse(&picture).expect("well-formed XML");
+        let output = with_input(&["svg", "-", "--view", view], scenario.to_string().as_bytes());
+        let text = stdout(&output);
+        let picture = roxmltree::Document::parse(&text).expect("well-formed XML");
+
+        // The name must not end up in an attribute that is an identifier or refers to one.
         let attributes = picture.descendants().flat_map(|node| node.attributes());
         for attribute in attributes.filter(|attribute| attribute.value().contains("注文")) {
             assert!(
@@ -203,8 +218,8 @@ fn all_validation_errors_are_printed_with_their_path() {
 #[test]
 fn hostile_input_fails_without_panicking() {
     let deep = "[".repeat(200_000);
-    let long = " ".repeat(300 << 10);
-    let longer = " ".repeat(3 << 20);
+    let over_parser_limit = " ".repeat(300 * 1024);
+    let over_read_limit = " ".repeat(3 * 1024 * 1024);
     let inputs: [&[u8]; 8] = [
         b"",
         b"{}",
@@ -212,14 +227,14 @@ fn hostile_input_fails_without_panicking() {
         b"\xff\xfe",
         b"{\"leaseline\": 2}",
         deep.as_bytes(),
-        long.as_bytes(),
-        longer.as_bytes(),
+        over_parser_limit.as_bytes(),
+        over_read_limit.as_bytes(),
     ];
     for input in inputs {
         for arguments in [["run", "-"], ["check", "-"]] {
             let output = with_input(&arguments, input);
             assert_bad_input(&output, &["standard input: "]);
-            let stderr = String::from_utf8_lossy(&output.stderr);
+            let stderr = stderr(&output);
             assert!(!stderr.contains("panicked"), "{stderr}");
         }
     }
@@ -228,17 +243,17 @@ fn hostile_input_fails_without_panicking() {
 #[test]
 fn file_and_stdin_give_the_same_result() {
     let path = file("alike.json", &one_write("{}"));
-    let from_file = json(&leaseline(&["run", &path, "--json"]));
-    let from_stdin = json(&with_input(&["run", "-", "--json"], one_write("{}").as_bytes()));
+    let from_file = parse_json(&leaseline(&["run", &path, "--json"]));
+    let from_stdin = parse_json(&with_input(&["run", "-", "--json"], one_write("{}").as_bytes()));
     assert_eq!(from_file, from_stdin);
-    assert_eq!(from_file["data"]["storage"], serde_json::json!(["x"]));
+    assert_eq!(from_file["data"]["storage"], json!(["x"]));
 }
 
 #[test]
 fn check_exits_with_0_on_success() {
     let path = file("holds.json", &one_write(r#"{ "verdict": "safe" }"#));
     let output = leaseline(&["check", &path, "tokens-33-34"]);
-    let text = stdout(&output, 0);
+    let text = stdout(&output);
     assert_eq!(text.lines().count(), 2, "one line per scenario: {text}");
     assert!(text.lines().all(|line| line.starts_with("ok ")), "{text}");
     assert!(text.lines().next().is_some_and(|line| line.contains("holds.json")), "{text}");
@@ -249,10 +264,10 @@ fn check_exits_with_1_and_reports_mismatches() {
     let expect = r#"{ "verdict": "degraded", "grants": [ { "client": "A", "at": "7s" } ] }"#;
     let path = file("fails.json", &one_write(expect));
     let output = leaseline(&["check", "tokens-33-34", &path]);
-    let text = stdout(&output, 1);
+    let text = failed_stdout(&output);
     assert_eq!(text.lines().count(), 2, "{text}");
     assert!(text.contains("FAIL"), "{text}");
-    let stderr = String::from_utf8_lossy(&output.stderr);
+    let stderr = stderr(&output);
     for part in
         ["(base): verdict: expected degraded, found safe", "grants[0].at: expected 7s, found 1ms"]
     {
@@ -264,7 +279,7 @@ fn check_exits_with_1_and_reports_mismatches() {
 fn check_includes_variants() {
     let text = one_write("{}").replace("no token", "stale token");
     let output = leaseline(&["check", &file("variant.json", &text)]);
-    assert!(stdout(&output, 1).contains("no lease"));
+    assert!(failed_stdout(&output).contains("no lease"));
 }
 
 #[test]
@@ -281,7 +296,7 @@ fn check_keeps_the_order_of_many_files() {
         (0..40).map(|n| file(&format!("many-{n}.json"), &one_write("{}"))).collect();
     let mut arguments = vec!["check"];
     arguments.extend(names.iter().map(String::as_str));
-    let text = stdout(&leaseline(&arguments), 0);
+    let text = stdout(&leaseline(&arguments));
     for (line, name) in text.lines().zip(&names) {
         assert!(line.contains(name), "{line} is not about {name}");
     }
@@ -289,10 +304,11 @@ fn check_keeps_the_order_of_many_files() {
 
 #[test]
 fn the_gallery_is_listed() {
-    let text = stdout(&leaseline(&["list"]), 0);
+    let text = stdout(&leaseline(&["list"]));
     assert!(text.contains("paused-holder") && text.contains("--variant \"fencing off\""), "{text}");
-    let list = json(&leaseline(&["list", "--json"]));
-    let entry = list.as_array().expect("a list").iter().find(|e| e["name"] == "paused-holder");
+    let list = parse_json(&leaseline(&["list", "--json"]));
+    let entry =
+        list.as_array().expect("a list").iter().find(|entry| entry["name"] == "paused-holder");
     assert_eq!(entry.expect("it is listed")["title"], "Paused holder, late write");
 }
 
@@ -301,22 +317,24 @@ fn svg_labels_the_lock_delay() {
     let scenario = r#"{ "leaseline": 1, "service": { "system": "consul", "ttl": "10s" },
         "clients": [ { "name": "A", "steps": [ { "acquire": {} }, { "exit": {} } ] },
                      { "name": "B", "starts": "1s", "steps": [ { "acquire": {} } ] } ] }"#;
-    let picture = stdout(&leaseline(&["svg", &file("lock-delay.json", scenario)]), 0);
+    let picture = stdout(&leaseline(&["svg", &file("lock-delay.json", scenario)]));
     assert!(picture.contains(">lock-delay: nobody") && !picture.contains("free for"), "{picture}");
 }
 
 #[test]
 fn svg_writes_to_stdout_or_a_file() {
-    let picture = stdout(&leaseline(&["svg", "paused-holder"]), 0);
+    let picture = stdout(&leaseline(&["svg", "paused-holder"]));
     assert!(picture.starts_with("<svg ") && picture.ends_with("</svg>\n"), "{picture}");
     assert!(picture.contains("<title>Paused holder, late write</title>"));
+
     let path = file("picture.svg", "");
     let output = leaseline(&["svg", "paused-holder", "-o", &path]);
-    assert_eq!(stdout(&output, 0), "");
+    assert_eq!(stdout(&output), "");
     assert_eq!(std::fs::read_to_string(&path).expect("written"), picture);
-    let dark = stdout(&leaseline(&["svg", "paused-holder", "--theme", "dark"]), 0);
+
+    let dark = stdout(&leaseline(&["svg", "paused-holder", "--theme", "dark"]));
     assert_ne!(dark, picture);
-    let unfenced = stdout(&leaseline(&["svg", "paused-holder", "--variant", "fencing off"]), 0);
+    let unfenced = stdout(&leaseline(&["svg", "paused-holder", "--variant", "fencing off"]));
     assert_ne!(unfenced, picture);
 }
 
@@ -334,10 +352,10 @@ fn svg_reports_input_and_output_errors() {
 #[test]
 fn help_has_examples() {
     for arguments in [vec!["--help"], vec!["run", "--help"]] {
-        let text = stdout(&leaseline(&arguments), 0);
+        let text = stdout(&leaseline(&arguments));
         assert!(text.contains("leaseline run"), "{text}");
     }
-    assert!(stdout(&leaseline(&["--help"]), 0).contains("Examples:"));
+    assert!(stdout(&leaseline(&["--help"])).contains("Examples:"));
     assert_bad_input(&leaseline(&[]), &["Usage"]);
     assert_bad_input(&leaseline(&["frobnicate"]), &["frobnicate"]);
 }
@@ -351,14 +369,14 @@ fn broken_pipe_is_not_an_error() {
         .expect("the binary runs");
     drop(child.stdout.take());
     let output = child.wait_with_output().expect("the binary exits");
-    assert_eq!(String::from_utf8_lossy(&output.stderr), "");
+    assert_eq!(stderr(&output), "");
     assert_eq!(output.status.code(), Some(0));
 }
 
 /// Runs `leaseline link` and returns the link.
 fn link_to(arguments: &[&str]) -> String {
     let output = leaseline(&[&["link"], arguments].concat());
-    stdout(&output, 0).trim_end().to_owned()
+    stdout(&output).trim_end().to_owned()
 }
 
 #[test]
@@ -371,9 +389,9 @@ fn link_and_scenario_give_the_same_trace() {
         "https://a.example/v1/?ui=min",
     ]);
     assert!(link.starts_with("https://a.example/v1/?ui=min#1."), "{link}");
-    let run = json(&leaseline(&["run", &link, "--json"]));
+    let run = parse_json(&leaseline(&["run", &link, "--json"]));
     let original =
-        json(&leaseline(&["run", "paused-holder", "--variant", "fencing off", "--json"]));
+        parse_json(&leaseline(&["run", "paused-holder", "--variant", "fencing off", "--json"]));
     assert_eq!(run["verdict"], "violated");
     assert_eq!(run["trace_hash"], original["trace_hash"]);
 }
@@ -381,21 +399,23 @@ fn link_and_scenario_give_the_same_trace() {
 #[test]
 fn link_and_open_round_trip() {
     let link = link_to(&["tokens-33-34"]);
-    let opened = stdout(&leaseline(&["open", &link]), 0);
+    let opened = stdout(&leaseline(&["open", &link]));
     let value: Value = serde_json::from_str(&opened).expect("JSON");
     assert_eq!(value["title"], "Tokens 33 and 34");
     let second_link = with_input(&["link", "-"], opened.as_bytes());
-    assert_eq!(stdout(&second_link, 0).trim_end(), link);
-    for form in [link.as_str(), &link[1..], &format!("https://a.example/{link}")] {
-        assert_eq!(stdout(&leaseline(&["open", form]), 0), opened);
+    assert_eq!(stdout(&second_link).trim_end(), link);
+
+    let without_hash = link.trim_start_matches('#');
+    for form in [link.as_str(), without_hash, &format!("https://a.example/{link}")] {
+        assert_eq!(stdout(&leaseline(&["open", form])), opened);
     }
-    assert_eq!(stdout(&with_input(&["open", "-"], format!("{link}\n").as_bytes()), 0), opened);
+    assert_eq!(stdout(&with_input(&["open", "-"], format!("{link}\n").as_bytes())), opened);
 }
 
 #[test]
 fn url_query_selects_a_gallery_scenario() {
     let url = "https://a.example/?scenario=paused-holder&variant=fencing%20off&theme=dark";
-    assert_eq!(json(&leaseline(&["run", url, "--json"]))["verdict"], "violated");
+    assert_eq!(parse_json(&leaseline(&["run", url, "--json"]))["verdict"], "violated");
     assert_bad_input(
         &leaseline(&["run", "https://a.example/?scenario=nothing"]),
         &["nothing", "paused-holder"],
@@ -439,16 +459,18 @@ fn misspelled_name_gets_a_suggestion() {
 #[test]
 fn strict_requires_expectations() {
     let path = file("strict.json", &one_write("{}"));
-    assert!(stdout(&leaseline(&["check", &path]), 0).contains("1 without expectations"));
+    assert!(stdout(&leaseline(&["check", &path])).contains("1 without expectations"));
+
     let output = leaseline(&["check", "--strict", "paused-holder", &path]);
-    let text = stdout(&output, 1);
+    let text = failed_stdout(&output);
     assert!(text.contains("FAIL") && text.trim_end().ends_with("strict.json  base"), "{text}");
-    let stderr = String::from_utf8_lossy(&output.stderr);
+    let stderr = stderr(&output);
     assert!(stderr.contains("strict.json (base): no expectations; "), "{stderr}");
+
     let expectation = r#""expect": { "writes": [ { "reason": "no token" } ] }"#;
     let scenario = one_write("{}").replace(expectation, r#""title": "it expects nothing""#);
     let output = leaseline(&["check", "--strict", &file("strict-variant.json", &scenario)]);
-    assert!(stdout(&output, 1).contains("base, no lease"), "a variant counts, too");
+    assert!(failed_stdout(&output).contains("base, no lease"), "a variant counts, too");
 }
 
 #[test]
@@ -456,15 +478,16 @@ fn write_records_the_current_outcome() {
     let path =
         file("kept.json", &one_write("{}").replace("\"check\": \"token\"", "\"check\": \"none\""));
     let output = leaseline(&["check", "--write", "--strict", &path]);
-    assert!(stdout(&output, 0).starts_with("ok "));
+    assert!(stdout(&output).starts_with("ok "));
     let written = std::fs::read_to_string(&path).expect("the file");
     assert!(
         written.contains(r#"{ "client": "A", "outcome": "accepted", "at": "3ms" }"#),
         "{written}"
     );
+
     let changed = written.replace("\"check\": \"none\"", "\"check\": \"token\"");
     let output = leaseline(&["check", &file("changed.json", &changed)]);
-    assert!(stdout(&output, 1).contains("no lease"), "a write without a token is now rejected");
+    assert!(failed_stdout(&output).contains("no lease"), "a write without a token is now rejected");
 }
 
 #[test]
@@ -483,7 +506,7 @@ fn write_changes_nothing_if_any_input_is_invalid() {
 fn pictures_are_well_formed_xml_with_any_title() {
     let scenario = br#"{ "leaseline": 1, "title": "a\uffff<&]]>",
         "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }] }"#;
-    roxmltree::Document::parse(&stdout(&with_input(&["svg", "-"], scenario), 0)).unwrap();
+    roxmltree::Document::parse(&stdout(&with_input(&["svg", "-"], scenario))).unwrap();
 }
 
 #[test]
@@ -494,12 +517,14 @@ fn explore_reports_answer_and_remedies() {
             "clients": [ { "name": "A", "steps": [ { "acquire": {} }, { "write": "a" } ] },
                          { "name": "B", "steps": [ { "acquire": {} }, { "write": "b" } ] } ] }"#,
     );
-    let text = stdout(&leaseline(&["explore", &scenario, "--moves", "1"]), 0);
+    let text = stdout(&leaseline(&["explore", &scenario, "--moves", "1"]));
     assert!(text.starts_with("Is the data safe?    Lucky, not protected\n"), "{text}");
     assert!(text.contains("What fixes it\n  1. Send a fencing token with every write\n"), "{text}");
     assert!(text.lines().count() <= 25, "{text}");
-    let arguments = ["explore", &scenario, "--moves", "1", "--within", "2500ms", "--json"];
-    let result = json(&leaseline(&arguments));
+
+    let common = ["explore", &scenario, "--moves", "1", "--within", "2500ms"];
+    let explore = |extra: &[&str]| leaseline(&[&common, extra].concat());
+    let result = parse_json(&explore(&["--json"]));
     let keys: Vec<_> = result.as_object().expect("an object").keys().collect();
     let expected = [
         "answer",
@@ -515,14 +540,13 @@ fn explore_reports_answer_and_remedies() {
         "needs",
     ];
     assert_eq!(keys, expected);
-    assert_eq!((&result["answer"], &result["within_us"]), (&"lucky".into(), &2_500_000.into()));
-    assert_eq!(
-        result["nearest"],
-        json(&leaseline(&[&arguments[..6], &["--why", "harm"]].concat()))
-    );
+    assert_eq!(result["answer"], "lucky");
+    assert_eq!(result["within_us"], 2_500_000);
+    assert_eq!(result["nearest"], parse_json(&explore(&["--why", "harm"])));
+
     // The counterexample reproduces the harm.
     let nearest = file("nearest.json", &result["nearest"].to_string());
-    assert_eq!(json(&leaseline(&["run", &nearest, "--json"]))["verdict"], "violated");
+    assert_eq!(parse_json(&leaseline(&["run", &nearest, "--json"]))["verdict"], "violated");
     assert_bad_input(&leaseline(&["explore", &scenario, "--within", "soon"]), &["--within"]);
 }
 
@@ -530,17 +554,18 @@ fn explore_reports_answer_and_remedies() {
 fn check_verifies_the_protected_expectation() {
     let check_with = |variant: &str, protected: &str| {
         let output = leaseline(&["open", &link_to(&["paused-holder", "--variant", variant])]);
-        let mut scenario: Value = serde_json::from_str(&stdout(&output, 0)).expect("JSON");
+        let mut scenario: Value = serde_json::from_str(&stdout(&output)).expect("JSON");
         let protected: Value = serde_json::from_str(protected).expect("JSON");
-        scenario["expect"] = serde_json::json!({ "protected": protected });
+        scenario["expect"] = json!({ "protected": protected });
         leaseline(&["check", &file(&format!("{variant}.json"), &scenario.to_string())])
     };
-    let fenced = stdout(&check_with("no pause", r#"{ "moves": 1, "within": "25s" }"#), 0);
+    let fenced = stdout(&check_with("no pause", r#"{ "moves": 1, "within": "25s" }"#));
     assert!(fenced.contains("\n      base: Protected. "), "{fenced}");
     assert!(fenced.contains(" (durable-fence).\n"), "{fenced}");
+
     let unfenced = check_with("fencing off", r#"{ "moves": 1 }"#);
-    stdout(&unfenced, 1);
-    let message = String::from_utf8_lossy(&unfenced.stderr);
+    failed_stdout(&unfenced);
+    let message = stderr(&unfenced);
     assert!(message.contains("protected: expected protected, found unsafe. "), "{message}");
     assert_bad_input(
         &check_with("no pause", "false"),
@@ -556,16 +581,17 @@ fn check_verifies_the_protected_expectation() {
 fn began_switches_output_to_times_of_day() {
     let scenario = file(
         "began.json",
-        r#"{ "leaseline": 1, "title": "A night", "began": "2026-12-01T02:59:58Z", "service": { "ttl": "10s" },
-            "resources": [ { "name": "storage" } ],
-            "clients": [ { "name": "A", "starts": "03:00:00", "steps": [ { "acquire": {} }, { "write": "a" } ],
+        r#"{ "leaseline": 1, "title": "A night", "began": "2026-12-01T02:59:58Z",
+            "service": { "ttl": "10s" }, "resources": [ { "name": "storage" } ],
+            "clients": [ { "name": "A", "starts": "03:00:00",
+                           "steps": [ { "acquire": {} }, { "write": "a" } ],
                            "pauses": [ { "at": "03:00:00.5", "for": "1s" } ] } ] }"#,
     );
-    let text = stdout(&leaseline(&["run", &scenario, "--trace"]), 0);
+    let text = stdout(&leaseline(&["run", &scenario, "--trace"]));
     assert!(text.contains("03:00:00.5") && !text.contains("2.5 s"), "{text}");
-    let text = stdout(&leaseline(&["run", &scenario]), 0);
+    let text = stdout(&leaseline(&["run", &scenario]));
     assert!(text.contains("03:00:0"), "{text}");
-    let svg = stdout(&leaseline(&["svg", &scenario]), 0);
+    let svg = stdout(&leaseline(&["svg", &scenario]));
     assert!(svg.contains(">03:00:04<"), "{svg}");
     assert_bad_input(
         &with_input(&["run", "-"], br#"{ "leaseline": 1, "until": "03:00:00", "clients": [] }"#),
@@ -575,17 +601,20 @@ fn began_switches_output_to_times_of_day() {
 
 #[test]
 fn check_counts_the_steps_of_a_lesson() {
-    assert!(stdout(&leaseline(&["check", "course/two-holders"]), 0).contains("; 4 lesson steps"));
+    assert!(stdout(&leaseline(&["check", "course/two-holders"])).contains("; 4 lesson steps"));
 }
 
 #[test]
 fn svg_writes_a_story_as_numbered_files() {
     let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("story");
-    let _ = std::fs::remove_dir_all(&directory);
+    if directory.exists() {
+        std::fs::remove_dir_all(&directory).unwrap();
+    }
     let arguments = ["svg", "paused-holder", "--story", directory.to_str().unwrap()];
-    let listing = stdout(&leaseline(&arguments), 0);
+    let listing = stdout(&leaseline(&arguments));
     assert!(listing.lines().count() > 3, "{listing}");
     assert_eq!(std::fs::read_dir(&directory).unwrap().count(), listing.lines().count());
+
     for (line, number) in listing.lines().zip(1..) {
         let (file, caption) = line.split_once(".svg  ").unwrap();
         assert!(file.ends_with(&format!("{number:02}")), "{line}");

@@ -1,5 +1,7 @@
 //! Checks the links and commands in the documentation.
 
+use std::process::Command;
+
 use leaseline_verify::files;
 
 const DOCUMENTS: [&str; 3] = ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md"];
@@ -16,7 +18,7 @@ fn relative_links_resolve() {
         // Markdown has no links inside code blocks.
         let text: String = files::read(&document).split("```").step_by(2).collect();
         let directory = document.rsplit_once('/').map_or("", |(directory, _)| directory);
-        for (_, rest) in text.match_indices("](").map(|(at, _)| text.split_at(at + 2)) {
+        for rest in text.split("](").skip(1) {
             let target = rest.split([')', '#']).next().unwrap_or_default();
             if target.is_empty() || target.contains("://") {
                 continue;
@@ -34,10 +36,12 @@ fn architecture_table_matches_the_source_tree() {
     let text = files::read("ARCHITECTURE.md");
     for row in text.lines().filter(|line| line.starts_with("| `")) {
         let paths = row.split('|').nth(1).unwrap_or_default();
+        // Every second piece is between backticks.
         for path in paths.split('`').skip(1).step_by(2) {
             assert!(files::exists(path), "ARCHITECTURE.md shows {path}, which does not exist");
         }
     }
+
     for file in files::walk("src") {
         let mut parts = file.split('/').skip(1);
         let (Some(name), child) = (parts.next(), parts.next()) else { continue };
@@ -53,8 +57,6 @@ fn architecture_table_matches_the_source_tree() {
 
 #[test]
 fn readme_picture_is_up_to_date() {
-    use std::process::Command;
-
     const PICTURE: &str = "docs/paused-holder.svg";
     assert!(files::read("README.md").contains(&format!("]({PICTURE})")), "README.md shows it");
     let output = Command::new(env!("CARGO_BIN_EXE_leaseline"))
@@ -66,33 +68,37 @@ fn readme_picture_is_up_to_date() {
     assert!(is_current, "{PICTURE} is out of date: run ./dev images and review the result");
 }
 
+/// Splits a command line as a shell would, as far as README.md needs: it handles double quotes and
+/// the pattern `scenarios/*.json`.
+fn shell_words(command: &str) -> Vec<String> {
+    let mut words = Vec::new();
+    for (index, piece) in command.split('"').enumerate() {
+        let is_quoted = index % 2 == 1;
+        if is_quoted {
+            words.push(piece.to_owned());
+            continue;
+        }
+        for word in piece.split_whitespace() {
+            if word == "scenarios/*.json" {
+                let all = files::walk("scenarios").into_iter();
+                words.extend(all.filter(|file| file.ends_with(".json")));
+            } else {
+                words.push(word.to_owned());
+            }
+        }
+    }
+    words
+}
+
 #[test]
 fn readme_commands_succeed() {
-    use std::process::Command;
-
     let readme = files::read("README.md");
     let commands: Vec<_> =
         readme.lines().filter_map(|line| line.strip_prefix("    cargo run -- ")).collect();
     assert!(!commands.is_empty(), "README.md shows no command");
     for command in commands {
         let command = command.split(" #").next().unwrap_or_default().trim();
-        let mut arguments = Vec::new();
-        for (index, piece) in command.split('"').enumerate() {
-            // Every second piece was in quotes.
-            if index % 2 == 1 {
-                arguments.push(piece.to_owned());
-                continue;
-            }
-            for argument in piece.split_whitespace() {
-                match argument {
-                    "scenarios/*.json" => {
-                        let all = files::walk("scenarios").into_iter();
-                        arguments.extend(all.filter(|file| file.ends_with(".json")));
-                    }
-                    argument => arguments.push(argument.to_owned()),
-                }
-            }
-        }
+        let mut arguments = shell_words(command);
         // Redirect output files to the temporary directory.
         if let Some(index) = arguments.iter().position(|argument| argument == "-o") {
             arguments[index + 1] =
@@ -113,15 +119,17 @@ fn readme_commands_succeed() {
 #[test]
 fn documented_ci_script_works() {
     use std::path::Path;
-    use std::process::Command;
     use std::{env, fs};
 
     let text = files::read("docs/guides/ci.md");
     let (_, script) = text.split_once("```sh\n").expect("a script");
     let (script, _) = script.split_once("```").expect("a closing code fence");
+
     let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join("ci");
     let file = directory.join("leases/incident.json");
     fs::create_dir_all(directory.join("leases")).expect("a writable directory");
+
+    // The script calls `leaseline`, so put the binary first on the path.
     let binary = Path::new(env!("CARGO_BIN_EXE_leaseline"));
     let inherited = env::var_os("PATH").unwrap_or_default();
     let directories =
@@ -132,10 +140,12 @@ fn documented_ci_script_works() {
         shell.args(["-c", command]).current_dir(&directory).env("PATH", &path);
         shell.output().expect("it runs").status.code()
     };
+
     let scenario = files::read("scenarios/paused-holder.json");
     fs::write(&file, &scenario).expect("a writable directory");
     assert_eq!(run("leaseline check --write leases/incident.json"), Some(0));
     assert_eq!(run(script), Some(0));
+
     let written = fs::read_to_string(&file).expect("the file");
     let changed = written.replace(r#""check": "token""#, r#""check": "none""#);
     fs::write(&file, changed).expect("a writable directory");

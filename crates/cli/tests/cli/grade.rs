@@ -5,7 +5,7 @@ use leaseline::scenario::{Changes, Document};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 
-use crate::commands::{assert_bad_input, json, stdout, with_input};
+use crate::commands::{assert_bad_input, parse_json, stdout, with_input};
 
 const PAUSE: &str = "/clients/0/pauses/0/for";
 
@@ -17,6 +17,7 @@ fn exercise_link() -> String {
     format!("#{}", link::encode_lesson(&exercise()).expect("a short link"))
 }
 
+/// Returns a link to a solution that makes `changes`, given as values by JSON Pointer.
 fn solution(changes: Value) -> String {
     let changes: Changes = serde_json::from_value(changes).expect("values by pointer");
     let scenario = changes.apply(&exercise().scenario).expect("a valid scenario");
@@ -26,8 +27,10 @@ fn solution(changes: Value) -> String {
 
 #[test]
 fn every_student_gets_a_row_without_a_final_newline() {
-    let right = solution(json!({ PAUSE: "10s" }));
-    let shared = link::encode(&link::decode(&right).unwrap().scenario).unwrap();
+    let correct = solution(json!({ PAUSE: "10s" }));
+    let truncated = correct[..correct.len() - 20].to_owned();
+    let scenario_link = link::encode(&link::decode(&correct).unwrap().scenario).unwrap();
+    // Each student is named after the status that they should get.
     let rows = [
         ("not solved", solution(json!({ PAUSE: "4s" }))),
         ("tampered", solution(json!({ PAUSE: "10s", "/service/ttl": "9s" }))),
@@ -35,14 +38,16 @@ fn every_student_gets_a_row_without_a_final_newline() {
         ("tampered", solution(json!({ "/clients/1": null }))),
         ("tampered", solution(json!({ "/clients/1/steps/-": { "release": {} } }))),
         ("other exercise", solution(json!({ "/title": "Week 2", "/service/ttl": "9s" }))),
-        ("damaged", right[..right.len() - 20].to_owned()),
+        ("damaged", truncated),
         ("missing", String::new()),
         ("missing", exercise_link()),
-        ("solved", shared),
-        ("solved", right),
+        ("solved", scenario_link),
+        ("solved", correct),
     ];
+
     let list = rows.each_ref().map(|(status, link)| format!("{status}\t{link}")).join("\n");
-    let grades = json(&with_input(&["grade", &exercise_link(), "-", "--json"], list.as_bytes()));
+    let grades =
+        parse_json(&with_input(&["grade", &exercise_link(), "-", "--json"], list.as_bytes()));
     assert_eq!(grades.as_array().unwrap().len(), rows.len());
     for grade in grades.as_array().unwrap() {
         assert_eq!(grade["status"], grade["name"], "{grade}");
@@ -53,7 +58,7 @@ fn every_student_gets_a_row_without_a_final_newline() {
 #[test]
 fn csv_quotes_names_and_disarms_formulas() {
     let list = format!(r#""=SUM(1,""2"")",{}"#, solution(json!({ PAUSE: "9s" })));
-    let csv = stdout(&with_input(&["grade", &exercise_link(), "-", "--csv"], list.as_bytes()), 0);
+    let csv = stdout(&with_input(&["grade", &exercise_link(), "-", "--csv"], list.as_bytes()));
     let row = csv.lines().nth(1).unwrap();
     assert!(row.starts_with(r#""'=SUM(1,""2"")",solved,1,1,"9s","","#), "{row}");
 }

@@ -4,8 +4,9 @@ use std::process::Output;
 
 use serde_json::{Value, json};
 
-use crate::commands::{assert_bad_input, json, stdout, with_input};
+use crate::commands::{assert_bad_input, failed_stdout, parse_json, stderr, stdout, with_input};
 
+/// Returns a scenario file in which two clients write to storage that has `check`.
 fn design(check: &str, expect: &Value) -> Value {
     let clients = ["A", "B"].map(|name| {
         json!({ "name": name, "steps": [{ "acquire": {} }, { "write": name }, { "release": {} }] })
@@ -16,45 +17,51 @@ fn design(check: &str, expect: &Value) -> Value {
     })
 }
 
+/// Runs a command with `file` on standard input.
 fn run(arguments: &[&str], file: &Value) -> Output {
     with_input(&[arguments, &["-"]].concat(), file.to_string().as_bytes())
+}
+
+/// Runs `leaseline explore` with single moves only, which is fast.
+fn explore(extra: &[&str], file: &Value) -> Output {
+    run(&[&["explore", "--moves", "1"], extra].concat(), file)
 }
 
 #[track_caller]
 fn assert_check_fails(file: &Value, message: &str) {
     let output = run(&["check"], file);
-    stdout(&output, 1);
-    let stderr = String::from_utf8_lossy(&output.stderr);
+    failed_stdout(&output);
+    let stderr = stderr(&output);
     assert!(stderr.contains(message), "{stderr}");
 }
 
 #[test]
 fn explore_lists_assumptions_with_their_counterexamples() {
     let file = design("token", &json!({}));
-    let explore = |extra: &[&str]| run(&[&["explore", "--moves", "1"], extra].concat(), &file);
-    let text = stdout(&explore(&["--verbose"]), 0);
+    let text = stdout(&explore(&["--verbose"], &file));
     assert!(
         text.contains("\nIt assumes that\n") && text.contains("(--why durable-fence)"),
         "{text}"
     );
-    let example = json(&explore(&["--why", "durable-fence"]));
-    assert_eq!(json(&run(&["run", "--json"], &example))["verdict"], "violated");
-    let result = json(&explore(&["--json"]));
+
+    let example = parse_json(&explore(&["--why", "durable-fence"], &file));
+    assert_eq!(parse_json(&run(&["run", "--json"], &example))["verdict"], "violated");
+
+    let result = parse_json(&explore(&["--json"], &file));
     let mut assumes = result["assumes"].as_array().expect("a list").iter();
     assert!(assumes.any(|assumed| assumed["counterexample"] == example));
     assert_eq!(result["remedies"], json!([]));
-    assert_bad_input(&explore(&["--why", "luck"]), &["durable-fence", "luck"]);
+    assert_bad_input(&explore(&["--why", "luck"], &file), &["durable-fence", "luck"]);
 }
 
 #[test]
 fn explore_says_which_assumptions_are_not_simulated() {
     let mut file = design("lock-key", &json!({}));
     file["service"] = json!({ "system": "kafka" });
-    let explore = |extra: &[&str]| run(&[&["explore", "--moves", "1"], extra].concat(), &file);
-    let text = stdout(&explore(&["--verbose"]), 0);
+    let text = stdout(&explore(&["--verbose"], &file));
     assert!(text.contains("(read-committed, not simulated)"), "{text}");
-    assert_eq!(json(&explore(&["--json"]))["assumes"][0]["simulated"], false);
-    assert_bad_input(&explore(&["--why", "read-committed"]), &["not simulated"]);
+    assert_eq!(parse_json(&explore(&["--json"], &file))["assumes"][0]["simulated"], false);
+    assert_bad_input(&explore(&["--why", "read-committed"], &file), &["not simulated"]);
 }
 
 #[test]
@@ -62,7 +69,7 @@ fn check_refuses_assumptions_that_are_not_listed() {
     let assuming =
         |ids: &[&str]| design("token", &json!({ "protected": { "assumes": ids, "moves": 1 } }));
     let mut ids = leaseline::analysis::guarantee::assumption_ids();
-    stdout(&run(&["check"], &assuming(&ids)), 0);
+    stdout(&run(&["check"], &assuming(&ids)));
     ids.retain(|id| *id != "durable-fence");
     assert_check_fails(&assuming(&ids), r#""durable-fence" is not listed"#);
     assert_check_fails(&assuming(&[]), "is not listed");
@@ -89,13 +96,13 @@ fn run_that_hits_the_record_limit_fails() {
 #[test]
 fn explore_reports_availability_with_its_schedules() {
     let file = design("token", &json!({}));
-    let explore = |extra: &[&str]| run(&[&["explore", "--moves", "1"], extra].concat(), &file);
-    let text = stdout(&explore(&[]), 0);
+    let text = stdout(&explore(&[], &file));
     assert!(text.contains("Failover takes up to 1.5 s"), "{text}");
-    let figures = &json(&explore(&["--json"]))["availability"];
+    let figures = &parse_json(&explore(&["--json"], &file))["availability"];
     assert_eq!(figures["failover"]["time_us"], 1_500_000);
     assert_eq!(figures["stuck_lock"]["value"], "no");
-    assert_eq!(figures["failover"]["schedule"], json(&explore(&["--why", "failover"])));
+    let schedule = parse_json(&explore(&["--why", "failover"], &file));
+    assert_eq!(figures["failover"]["schedule"], schedule);
 }
 
 #[test]
@@ -105,9 +112,10 @@ fn check_enforces_availability_limits() {
         "failover": "2s", "clean_failover": "1s", "outage_tolerance": "1h",
         "pause_tolerance": "900ms", "stuck_lock": false
     });
-    stdout(&run(&["check", "--strict"], &file(met.clone())), 0);
+    stdout(&run(&["check", "--strict"], &file(met.clone())));
     assert_check_fails(&file(json!({ "failover": "1s" })), "failover: expected at most 1s");
     assert_check_fails(&file(json!({ "pause_tolerance": "1s" })), "expected at least 1s");
+
     let mut without_ttl = file(met);
     without_ttl["service"]["ttl"] = json!("never");
     assert_check_fails(&without_ttl, "failover: expected at most 2s, found never");
@@ -117,15 +125,15 @@ fn check_enforces_availability_limits() {
 #[test]
 fn explore_proposes_settings_for_a_need_and_check_enforces_it() {
     let mut file = design("token", &json!({}));
-    let explore = |extra: &[&str]| run(&[&["explore", "--moves", "1"], extra].concat(), &file);
-    let result = json(&explore(&["--pause", "5s", "--json"]));
+    let result = parse_json(&explore(&["--pause", "5s", "--json"], &file));
     assert_eq!(result["availability"]["pause_tolerance"]["meets_need"], false);
-    assert!(stdout(&explore(&["--pause", "5s", "--markdown"]), 0).contains("To meet the needs"));
-    assert_bad_input(&explore(&["--outage", "long"]), &["--outage"]);
+    let markdown = stdout(&explore(&["--pause", "5s", "--markdown"], &file));
+    assert!(markdown.contains("To meet the needs"));
+    assert_bad_input(&explore(&["--outage", "long"], &file), &["--outage"]);
 
     file["needs"] = json!({ "pause_tolerance": "5s" });
     assert_check_fails(&file, "pause_tolerance: expected at least 5s");
     file["variants"] = json!({ "tuned": { "patch": result["needs"]["options"][0]["patch"] } });
-    let tuned = run(&["explore", "--moves", "1", "--variant", "tuned"], &file);
-    assert!(stdout(&tuned, 0).contains("Your settings meet your needs."));
+    let tuned = explore(&["--variant", "tuned"], &file);
+    assert!(stdout(&tuned).contains("Your settings meet your needs."));
 }

@@ -2,10 +2,11 @@
 
 use std::process::Output;
 
-use crate::commands::{assert_bad_input, json, stdout, with_input};
+use crate::commands::{assert_bad_input, parse_json, stdout, with_input};
 
 fn new(arguments: &str) -> Output {
-    with_input(&["new"].into_iter().chain(arguments.split_whitespace()).collect::<Vec<_>>(), b"")
+    let arguments: Vec<_> = ["new"].into_iter().chain(arguments.split_whitespace()).collect();
+    with_input(&arguments, b"")
 }
 
 #[test]
@@ -13,14 +14,15 @@ fn prints_a_scenario_that_runs() {
     for (arguments, verdict) in
         [("patroni ttl=40", "violated"), ("generic ttl=5s --check token", "safe")]
     {
-        let file = stdout(&new(arguments), 0);
-        assert_eq!(json(&with_input(&["run", "--json", "-"], file.as_bytes()))["verdict"], verdict);
+        let file = stdout(&new(arguments));
+        let run = parse_json(&with_input(&["run", "--json", "-"], file.as_bytes()));
+        assert_eq!(run["verdict"], verdict);
     }
 }
 
 #[test]
 fn lists_the_locks_and_explains_bad_answers() {
-    assert!(stdout(&new(""), 0).contains("LeaseDuration=15s"));
+    assert!(stdout(&new("")).contains("LeaseDuration=15s"));
     assert_bad_input(&new("clientgo"), &["did you mean \"client-go\""]);
     assert_bad_input(&new("client-go LeaseDuration"), &["SETTING=VALUE"]);
     assert_bad_input(&new("client-go LeaseDuration=5s"), &["greater than renewDeadline"]);
