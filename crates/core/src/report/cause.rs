@@ -47,7 +47,9 @@ pub struct Cause {
     /// Its path in the scenario, such as `clients[0].pauses[0]`. The key may be an omitted default.
     pub path: String,
     pub(crate) topic: Topic,
+    /// The start of the clause: "A".
     pub(crate) subject: String,
+    /// The rest of the clause: "was paused for 15 s".
     pub(crate) predicate: String,
 }
 

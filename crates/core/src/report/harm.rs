@@ -32,7 +32,8 @@ impl Report {
 pub(super) fn harms(run_info: &RunInfo, history: &History, monitors: &Monitors) -> Vec<Harm> {
     let mut findings = BTreeMap::new();
     for finding in monitors.harms() {
-        let Some(record) = finding.records[1] else { continue };
+        let Some(record) = finding.offending_record() else { continue };
+        // A drawing shows an operation on a Raft group's register at its first request.
         let is_on_register = history.operation(record).is_none();
         let request = finding.request.filter(|_| is_on_register);
         let record = request.and_then(|name| first_request(history, name)).unwrap_or(record);
@@ -40,7 +41,8 @@ pub(super) fn harms(run_info: &RunInfo, history: &History, monitors: &Monitors) 
         let id = findings.entry(record).or_insert(finding.id);
         *id = finding.id.max(*id);
     }
-    let mut errors = balance_errors(run_info, history);
+
+    let mut amounts = balance_errors(run_info, history);
     let harm = |(record, finding)| {
         let label = match finding {
             FindingId::LostUpdate => "update lost",
@@ -52,16 +54,18 @@ pub(super) fn harms(run_info: &RunInfo, history: &History, monitors: &Monitors) 
                 _ => "out of order",
             },
         };
-        Harm { record, finding, cost: errors.remove(&record).unwrap_or_else(|| label.to_owned()) }
+        Harm { record, finding, cost: amounts.remove(&record).unwrap_or_else(|| label.to_owned()) }
     };
     findings.into_iter().map(harm).collect()
 }
 
 /// Returns the record of the first attempt of an operation on a Raft group's register.
 fn first_request(history: &History, name: MessageName) -> Option<RecordId> {
-    let key = (name.client, name.n, name.kind == RequestKind::Write);
+    let is_write = name.kind == RequestKind::Write;
     let mut operations = history.group.as_ref()?.operations.iter();
-    operations.find(|op| (op.client, op.n, op.is_write) == key).map(|op| op.sent_record)
+    let operation = operations
+        .find(|op| op.client == name.client && op.n == name.n && op.is_write == is_write)?;
+    Some(operation.sent_record)
 }
 
 /// Labels each write that lost an amount, or that added an amount a second time.
@@ -69,20 +73,18 @@ fn balance_errors(run_info: &RunInfo, history: &History) -> BTreeMap<RecordId, S
     let shortfall = |balance: Balance| balance.expected - balance.actual;
     let mut labels = BTreeMap::new();
     for (resource, numeric) in &run_info.numeric {
-        for pair in history.balances(*resource).windows(2) {
-            let Some(write) = pair[1].write else { continue };
-            let loss = shortfall(pair[1]) - shortfall(pair[0]);
+        for &[before, after] in history.balances(*resource).array_windows() {
+            let Some(write) = after.write else { continue };
+            let loss = shortfall(after) - shortfall(before);
             let repeat = history.operation(write).filter(|operation| operation.is_redundant);
-            match repeat.and_then(|operation| operation.addition) {
+            let label = match repeat.and_then(|operation| operation.addition) {
                 Some(addition) if loss == -addition.amount => {
-                    labels
-                        .insert(write, format!("{} added twice", numeric.format(addition.amount)));
+                    format!("{} added twice", numeric.format(addition.amount))
                 }
-                _ if loss > 0 => {
-                    labels.insert(write, format!("{} lost", numeric.format(loss)));
-                }
-                _ => {}
-            }
+                _ if loss > 0 => format!("{} lost", numeric.format(loss)),
+                _ => continue,
+            };
+            labels.insert(write, label);
         }
     }
     labels
@@ -97,7 +99,8 @@ pub(super) fn describe_wrong_balances(run_info: &RunInfo, history: &History) -> 
             _ => format!(" in {}", run_info.name(*resource)),
         };
         (actual != expected).then(|| {
-            let [actual, expected] = [actual, expected].map(|amount| numeric.format(amount));
+            let actual = numeric.format(actual);
+            let expected = numeric.format(expected);
             format!("The balance{place} is {actual}. It should be {expected}.")
         })
     });

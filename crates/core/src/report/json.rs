@@ -23,6 +23,7 @@ pub struct ReportHeader<'a> {
 
 #[derive(Serialize)]
 struct Output<'a> {
+    /// The version of the format.
     leaseline: u32,
     title: &'a str,
     variant: Option<&'a str>,
@@ -161,9 +162,12 @@ impl Report {
             ended_at_us: grant.ended.map(|(at, _)| at.micros()),
             ended_by: grant.ended.map(|(_, by)| by.keyword()),
         });
-        let overlaps = (self.overlaps.iter())
+        let overlaps = self
+            .overlaps
+            .iter()
             .map(|span| Overlap { clients: names(&span.clients), range: range(&span.range) });
-        let data = (run_info.resources())
+        let data = run_info
+            .resources()
             .map(|id| (run_info.name(id).to_owned(), history.data_at(id, Instant::MAX).into()));
         let findings = self.findings.iter().map(|finding| Finding {
             id: finding.id.keyword(),
@@ -177,6 +181,7 @@ impl Report {
             let unit = if metric.is_duration() { "_us" } else { "" };
             (format!("{}{unit}", metric.keyword()), self.metrics.get(metric).into())
         });
+
         let output = Output {
             leaseline: 1,
             title: header.title,
@@ -222,11 +227,13 @@ fn group<'a>(run_info: &'a RunInfo, group: &'a history::GroupHistory) -> Group<'
 }
 
 fn operation<'a>(run_info: &'a RunInfo, op: &'a history::Operation) -> Operation<'a> {
+    // A read of the client's own copy sends no request.
+    let source = if op.sent_record.is_some() { "resource" } else { "own-copy" };
     Operation {
         client: run_info.name(op.client),
         resource: run_info.name(op.resource),
         value: op.is_write.then_some(&op.value),
-        served_by: (!op.is_write).then(|| op.sent_record.map_or("own-copy", |_| "resource")),
+        served_by: (!op.is_write).then_some(source),
         token: op.token.map(|token| token.0),
         sent_at_us: op.sent_at.micros(),
         decided_at_us: op.decided_at.micros(),

@@ -27,7 +27,7 @@ pub use harm::Harm;
 pub use headline::Headline;
 pub use json::ReportHeader;
 
-use std::collections::BTreeMap;
+use std::cell::OnceCell;
 
 use crate::check::{FindingId, Metrics, Monitors, RawFinding, Verdict};
 use crate::report::explain::{Explanation, Facts};
@@ -115,8 +115,21 @@ pub struct Report {
     /// The decisive change of leader, if the run has a Raft group.
     pub leader_change: Option<LeaderChange>,
     /// A clause that names the unfinished clients, if the run ended before their last read or
-    /// write. A run that reaches the record limit has a [`FindingId::RunTruncated`] finding instead.
+    /// write. A run that reaches the record limit has a [`FindingId::RunTruncated`] finding
+    /// instead.
     pub cut_off_clause: Option<String>,
+}
+
+impl RawFinding {
+    /// Returns the first part of the evidence, such as the update that a write overwrote.
+    pub(crate) const fn earlier_record(&self) -> Option<RecordId> {
+        self.records[0]
+    }
+
+    /// Returns the second part of the evidence, such as the write that overwrote an update.
+    pub(crate) const fn offending_record(&self) -> Option<RecordId> {
+        self.records[1]
+    }
 }
 
 impl Report {
@@ -131,20 +144,16 @@ impl Report {
                 classified.is_redundant = operation.is_redundant;
             }
         }
-        let counterexample = &Default::default();
+
+        let counterexample = &OnceCell::new();
         let facts = Facts { run_info, config, trace, history: &history, monitors, counterexample };
         let Explanation { headline, chain, mut notes, problem } = facts.explain_verdict();
         notes.extend(harm::describe_wrong_balances(run_info, &history));
-        let mut counts = BTreeMap::new();
-        let mut ordinal = |id| *counts.entry(id).and_modify(|count| *count += 1).or_insert(1);
-        let finding = |raw: &RawFinding| Finding {
-            id: raw.id,
-            at: raw.at,
-            duration: raw.duration,
-            clients: raw.clients.iter().collect(),
-            sentence: facts.explain_finding(raw, ordinal(raw.id)),
-            records: raw.records.into_iter().flatten().collect(),
-        };
+        let overlaps = monitors
+            .overlaps()
+            .iter()
+            .map(|span| Overlap { clients: span.clients.iter().collect(), range: span.range });
+
         let mut report = Self {
             verdict: monitors.verdict(),
             headline,
@@ -155,10 +164,8 @@ impl Report {
             problem,
             chain,
             notes,
-            findings: monitors.findings().iter().map(finding).collect(),
-            overlaps: (monitors.overlaps().iter())
-                .map(|span| Overlap { clients: span.clients.iter().collect(), range: span.range })
-                .collect(),
+            findings: facts.explain_findings(),
+            overlaps: overlaps.collect(),
             unavailable: monitors.unavailable().iter().map(|span| span.range).collect(),
             metrics: *monitors.metrics(),
             leader_change: facts.raft().and_then(|raft| raft.leader_change()),
@@ -175,10 +182,13 @@ impl Report {
 
     /// Notes that the run was cut off, unless `unfinished` is empty.
     pub(crate) fn note_cut_off(&mut self, run_info: &RunInfo, unfinished: &[ProcessId]) {
+        const MAX_NAMES: usize = 4;
         let names: Vec<_> = unfinished.iter().map(|client| run_info.name(*client)).collect();
         let all = match names[..] {
             [] => return,
-            [first, ..] if names.len() > 4 => format!("{first} and {} others", names.len() - 1),
+            [first, ..] if names.len() > MAX_NAMES => {
+                format!("{first} and {} others", names.len() - 1)
+            }
             _ => describe::list(&names),
         };
         let end = run_info.time.instant(self.history.end);
@@ -191,7 +201,8 @@ impl Report {
     /// Replaces the reason of a harmless run with a caveat, because the harm may be yet to come.
     fn qualify(&mut self, caveat: String) {
         if self.verdict == Verdict::Safe {
-            self.notes.extend(self.headline.reason.replace(caveat));
+            let old_reason = self.headline.reason.replace(caveat);
+            self.notes.extend(old_reason);
         }
     }
 

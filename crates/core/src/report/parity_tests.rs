@@ -14,18 +14,20 @@ fn run(scenario: &Value) -> Report {
     let mut monitors = Monitors::new(&run.plan.run_info, &run.plan.config());
     Simulator::default().run(&run.plan, &mut monitors);
     monitors.finish();
-    assert_eq!((monitors.verdict(), *monitors.metrics()), (run.report.verdict, run.report.metrics));
+    assert_eq!(monitors.verdict(), run.report.verdict);
+    assert_eq!(*monitors.metrics(), run.report.metrics);
     run.report
 }
 
-/// Runs two clients' programs under a lock, and then through a Raft leader.
-fn run_both(check: &str, steps: [Value; 2], faults: Value) -> [Report; 2] {
+/// Runs a scenario under a lock, and then through a Raft leader. Client `w` runs `steps`, and
+/// client `v` runs `other_step` half a second later.
+fn run_both(check: &str, steps: Value, other_step: &Value, faults: &Value) -> [Report; 2] {
     let mut lock = json!({
         "leaseline": 1, "until": "2s", "faults": faults,
         "resources": [{ "name": "api", "check": check }],
         "clients": [
-            { "name": "w", "steps": steps[0] },
-            { "name": "v", "starts": "500ms", "steps": steps[1] },
+            { "name": "w", "steps": steps },
+            { "name": "v", "starts": "500ms", "steps": [other_step] },
         ],
     });
     let mut raft = lock.clone();
@@ -45,7 +47,8 @@ fn resource_findings_do_not_depend_on_the_coordinator() {
     let update = json!({ "write": { "value": "y", "depends_on_read": true } });
     let duplicate = json!([{ "duplicate": { "message": "w.write#1", "after": "100ms" } }]);
     let none = json!([]);
-    for (check, steps, other, faults, expected) in [
+
+    for (check, steps, other_step, faults, expected_findings) in [
         ("token", json!([keyed("a")]), &wait, &duplicate, "duplicate-effect"),
         ("external", json!([write]), &wait, &duplicate, "duplicate-effect"),
         ("none", json!([write, write]), &wait, &duplicate, "repeated-write own-writes-reordered"),
@@ -57,24 +60,27 @@ fn resource_findings_do_not_depend_on_the_coordinator() {
         ("version", json!([wait, read, update]), &write, &none, ""),
         ("none", json!([read, wait, cached]), &write, &none, "stale-read"),
     ] {
-        for report in run_both(check, [steps, json!([other])], faults.clone()) {
+        for report in run_both(check, steps, other_step, faults) {
             let ids: Vec<_> = report.findings.iter().map(|finding| finding.id.keyword()).collect();
-            assert_eq!(ids.join(" "), expected, "{check}: {}", report.description());
+            assert_eq!(ids.join(" "), expected_findings, "{check}: {}", report.description());
         }
     }
 }
 
 #[test]
 fn a_fault_applies_once_to_a_forwarded_write() {
-    let write_times = |faults| {
-        let steps = [json!([{ "write": "x" }, { "write": "y" }]), json!([{ "wait": "1s" }])];
+    // Returns the times at which the resource handled writes, in tenths of a second.
+    let write_times = |fault| {
+        let steps = json!([{ "write": "x" }, { "write": "y" }]);
+        let idle = json!({ "wait": "1s" });
         let tenths = |report: Report| -> Vec<_> {
             report.history.writes.iter().map(|write| write.decided_at.micros() / 100_000).collect()
         };
-        let [lock, raft] = run_both("token", steps, json!([faults])).map(tenths);
+        let [lock, raft] = run_both("token", steps, &idle, &json!([fault])).map(tenths);
         assert_eq!(lock, raft);
         raft
     };
+
     let delay = |message| json!({ "delay": { "message": message, "by": "100ms" } });
     assert_eq!(write_times(delay("w.write#1")), [1, 1]);
     assert_eq!(write_times(delay("w.write#1.reply")), [0, 1]);
@@ -90,7 +96,8 @@ fn gallery(name: &str) -> Value {
 #[test]
 fn a_deposed_leaders_write_is_stale_and_late() {
     let report = run(&gallery("term-as-token"));
-    assert!(report.history.writes[1].stale && report.history.writes[1].late);
+    let old_leaders_write = &report.history.writes[1];
+    assert!(old_leaders_write.stale && old_leaders_write.late);
     assert!(report.findings.iter().any(|finding| finding.id == FindingId::StaleWriteRejected));
 }
 

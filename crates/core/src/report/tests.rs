@@ -1,10 +1,13 @@
 //! Tests the report's wording against handwritten traces.
+//!
+//! Times are in tenths of a second. `write(A, 1)` is a write by A under the first grant.
 
 use crate::check::trace_builder::{A, B, STORAGE, TraceBuilder, grant, rejected, write};
 use crate::model::resource::{Check, ResourceKind};
-use crate::report::Report;
-use crate::sim::id::ValueId;
+use crate::report::{Report, ReportHeader};
+use crate::sim::id::{FencingToken, ValueId};
 use crate::sim::protocol::{Decision, ExitCause, GrantEnd, LossSignal, Note, Outcome, Reason};
+use crate::sim::time::Instant;
 use crate::trace::RecordKind;
 
 /// Renders the headline, chain links, notes and findings, one per line.
@@ -24,8 +27,7 @@ fn render(report: &Report) -> String {
 
 /// Returns the final contents of the storage.
 fn data(builder: &TraceBuilder) -> Vec<String> {
-    let end = crate::sim::time::Instant::MAX;
-    builder.report().history.data_at(STORAGE, end)
+    builder.report().history.data_at(STORAGE, Instant::MAX)
 }
 
 /// Returns the verdict and headline.
@@ -50,12 +52,16 @@ fn register_keeps_the_last_value_and_log_keeps_all() {
 fn uneventful_runs_have_a_headline() {
     let mut builder = TraceBuilder::new(100);
     assert_eq!(sentence(&builder), "safe: Nothing was written. Nobody got the lock.");
+
     builder.grant_to(5, A);
     assert_eq!(sentence(&builder), "safe: Nothing was written. No client has a write step.");
+
     builder.note(6, A, Note::Exited { reason: ExitCause::CheckFailed });
     assert_eq!(sentence(&builder), "safe: Nothing was written. A exited because its check failed.");
+
     builder.decide(7, write(A, 1));
     insta::assert_snapshot!("quiet", render(&builder.report()));
+
     builder.decide(8, Decision { grant: None, ..write(B, 1) });
     assert_eq!(sentence(&builder), "safe: B wrote without the lock, but did no harm.");
 }
@@ -63,7 +69,7 @@ fn uneventful_runs_have_a_headline() {
 #[test]
 fn describes_a_defective_token_and_a_truncated_run() {
     let mut builder = TraceBuilder::new(200);
-    let token = Some(crate::sim::id::FencingToken(33));
+    let token = Some(FencingToken(33));
     builder.grant_with_token(5, A, token);
     builder.grant_with_token(20, B, token);
     builder.event(60, A, RecordKind::Truncated);
@@ -73,10 +79,11 @@ fn describes_a_defective_token_and_a_truncated_run() {
 #[test]
 fn a_chain_has_at_most_seven_sentences_in_order() {
     let mut builder = TraceBuilder::new(2000);
-    for turn in 0..9 {
-        builder.grant_to(5 + turn * 110, A);
-        builder.decide(20 + turn * 110, write(A, turn as u32 + 1));
-        builder.end_grant(105 + turn * 110, turn as u32 + 1, GrantEnd::Expiry);
+    for number in 1..=9 {
+        let start = u64::from(number - 1) * 110;
+        builder.grant_to(start + 5, A);
+        builder.decide(start + 20, write(A, number));
+        builder.end_grant(start + 105, number, GrantEnd::Expiry);
     }
     let chain = builder.report().chain;
     assert_eq!(chain.len(), 7);
@@ -86,8 +93,7 @@ fn a_chain_has_at_most_seven_sentences_in_order() {
 #[test]
 fn json_keys_are_in_the_documented_order() {
     let builder = TraceBuilder::paused_holder(rejected(write(A, 1), Reason::StaleToken));
-    let header =
-        crate::report::ReportHeader { title: "Paused holder", variant: None, warnings: &[] };
+    let header = ReportHeader { title: "Paused holder", variant: None, warnings: &[] };
     let object = builder.report().to_json(&builder.run_info, &builder.trace, &header);
     let text = serde_json::to_string_pretty(&object).expect("serializable");
     // Mask the hash, because it changes with every new kind of record.
@@ -111,34 +117,46 @@ fn late_write_by_the_holder_mentions_the_older_grant() {
 
 #[test]
 fn chain_mentions_that_the_client_learned_of_its_loss() {
+    #[derive(Clone, Copy, Debug, PartialEq)]
+    enum Learns {
+        BeforeExpiry,
+        BetweenPauseAndExpiry,
+        BetweenExpiryAndPause,
+    }
+
     let loss = Note::LossDetected { grant: grant(1), signal: LossSignal::Deadline };
-    for (at, pause) in [(95, None), (108, Some((120, 140))), (95, Some((60, 70)))] {
+    for learns in
+        [Learns::BeforeExpiry, Learns::BetweenPauseAndExpiry, Learns::BetweenExpiryAndPause]
+    {
         let mut builder = TraceBuilder::new(200);
         builder.run_info.checks = vec![vec![Check::None]];
         builder.grant_to(5, A);
         builder.start_belief(6, A, 1);
-        if let Some((from, to)) = pause.filter(|(from, _)| *from < at) {
-            builder.pause(from, A, 0, to);
-            builder.resume(to, A, 0);
+
+        if learns == Learns::BetweenPauseAndExpiry {
+            builder.pause(60, A, 0, 70);
+            builder.resume(70, A, 0);
         }
-        if at < 105 {
-            builder.note(at, A, loss);
+        if learns == Learns::BetweenExpiryAndPause {
+            builder.end_grant(105, 1, GrantEnd::Expiry);
+            builder.note(108, A, loss);
+        } else {
+            builder.note(95, A, loss);
+            builder.end_grant(105, 1, GrantEnd::Expiry);
         }
-        builder.end_grant(105, 1, GrantEnd::Expiry);
-        if at > 105 {
-            builder.note(at, A, loss);
-        }
+
         builder.grant_to(110, B);
         builder.decide(115, write(B, 2));
-        if let Some((from, to)) = pause.filter(|(from, _)| *from > at) {
-            builder.pause(from, A, 0, to);
-            builder.resume(to, A, 0);
+        if learns == Learns::BetweenExpiryAndPause {
+            builder.pause(120, A, 0, 140);
+            builder.resume(140, A, 0);
         }
         let sent = builder.send_write(150, A, 1);
         builder.decide_on(153, Some(sent), write(A, 1));
+
         let text = render(&builder.report());
-        assert!(!text.contains("not notified"), "{text}");
-        assert!(text.contains("A learned that its lease was gone"), "{text}");
+        assert!(!text.contains("not notified"), "{learns:?}: {text}");
+        assert!(text.contains("A learned that its lease was gone"), "{learns:?}: {text}");
     }
 }
 
@@ -172,10 +190,12 @@ fn the_same_value_accepted_twice_may_be_the_same_effect() {
         let text = run(check).report().description();
         assert!(text.contains("may be the same effect"), "{text}");
     }
+
     assert_eq!(
         sentence(&run(Check::External)),
         "violated: “by A” happened twice. B redid A's work."
     );
+
     let mut register = run(Check::None);
     register.run_info.kinds = vec![ResourceKind::Register];
     let text = register.report().description();

@@ -16,10 +16,33 @@ use crate::sim::protocol::Reason;
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::RunInfo;
-use crate::trace::history::{GroupHistory, RegisterOperation, RoleSpan};
+use crate::trace::history::{Grant, GroupHistory, Operation, RegisterOperation, RoleSpan};
 
 /// The allowed difference between an actual and an expected time.
 const TOLERANCE_MICROS: u64 = 1000;
+
+/// What a number stands for, which determines its tolerance and its format.
+#[derive(Clone, Copy)]
+enum Unit {
+    Count,
+    Micros,
+}
+
+impl Unit {
+    const fn tolerance(self) -> u64 {
+        match self {
+            Self::Count => 0,
+            Self::Micros => TOLERANCE_MICROS,
+        }
+    }
+
+    fn format(self, value: u64) -> String {
+        match self {
+            Self::Count => value.to_string(),
+            Self::Micros => Duration::from_micros(value).to_string(),
+        }
+    }
+}
 
 /// A difference between the expected and the actual outcome of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,7 +56,8 @@ pub struct Mismatch {
 }
 
 impl Bounds {
-    fn contains(self, value: u64, tolerance: u64) -> bool {
+    fn contains(self, value: u64, unit: Unit) -> bool {
+        let tolerance = unit.tolerance();
         self.min.is_none_or(|min| value.saturating_add(tolerance) >= min)
             && self.max.is_none_or(|max| value <= max.saturating_add(tolerance))
     }
@@ -79,12 +103,8 @@ pub fn compare(expected: &Expectation, report: &Report, run_info: &RunInfo) -> V
     comparison.check_data(&expected.data, report);
     comparison.check_tallies(expected, report);
     for (metric, bounds) in &expected.metrics {
-        comparison.check_bounds(
-            metric.keyword(),
-            *bounds,
-            report.metrics.get(*metric),
-            metric.is_duration(),
-        );
+        let unit = if metric.is_duration() { Unit::Micros } else { Unit::Count };
+        comparison.check_bounds(metric.keyword(), *bounds, report.metrics.get(*metric), unit);
     }
     comparison.check_findings(expected, report);
     for (at, holder) in &expected.holder_at {
@@ -109,19 +129,14 @@ impl Comparison<'_> {
         }
     }
 
-    fn check_bounds(&mut self, path: &str, bounds: Bounds, actual: u64, is_duration: bool) {
-        if bounds.contains(actual, if is_duration { TOLERANCE_MICROS } else { 0 }) {
-            return;
+    fn check_bounds(&mut self, path: &str, bounds: Bounds, actual: u64, unit: Unit) {
+        if !bounds.contains(actual, unit) {
+            self.add(path, bounds.describe(|value| unit.format(value)), unit.format(actual));
         }
-        let format_value = |value: u64| match is_duration {
-            true => Duration::from_micros(value).to_string(),
-            false => value.to_string(),
-        };
-        self.add(path, bounds.describe(format_value), format_value(actual));
     }
 
     fn check_instant(&mut self, path: &str, bounds: Bounds<Instant>, actual: Instant) {
-        self.check_bounds(path, bounds.map(Instant::micros), actual.micros(), true);
+        self.check_bounds(path, bounds.map(Instant::micros), actual.micros(), Unit::Micros);
     }
 
     /// Returns whether the lengths match, and records a mismatch if they do not.
@@ -135,59 +150,54 @@ impl Comparison<'_> {
     }
 
     fn check_grants(&mut self, expected: &[ExpectedGrant], report: &Report) {
-        let describe_token = |token: Option<FencingToken>| match token {
-            Some(token) => format!("token {token}"),
-            None => "no token".to_owned(),
+        let run_info = self.run_info;
+        let describe = |grant: &Grant| {
+            let client = run_info.name(grant.client);
+            format!("{client} {} at {}", describe_token(grant.token), grant.at)
         };
-        let actual: Vec<String> = (report.history.grants.iter())
-            .map(|g| {
-                format!("{} {} at {}", self.run_info.name(g.client), describe_token(g.token), g.at)
-            })
-            .collect();
+        let actual: Vec<_> = report.history.grants.iter().map(describe).collect();
         if !self.check_len("grants", expected.len(), &actual) {
             return;
         }
+
         for (index, (want, got)) in expected.iter().zip(&report.history.grants).enumerate() {
+            let path = |key: &str| format!("grants[{index}].{key}");
             if let Some(client) = &want.client {
-                let actual_client = self.run_info.name(got.client).to_owned();
-                self.check_eq(&format!("grants[{index}].client"), client, &actual_client);
+                self.check_eq(&path("client"), client, run_info.name(got.client));
             }
             if let Some(token) = want.token {
-                let matches = match (token, got.token) {
-                    (Some(bounds), Some(actual_token)) => bounds.contains(actual_token.0, 0),
-                    (expected, actual_token) => expected.is_none() && actual_token.is_none(),
-                };
-                if !matches {
-                    let expected = token.map_or(describe_token(None), |bounds| {
-                        bounds.describe(|token| describe_token(Some(FencingToken(token))))
-                    });
-                    self.add(
-                        &format!("grants[{index}].token"),
-                        expected,
-                        describe_token(got.token),
-                    );
-                }
+                self.check_token(&path("token"), token, got.token);
             }
             if let Some(at) = want.at {
-                self.check_instant(&format!("grants[{index}].at"), at, got.at);
+                self.check_instant(&path("at"), at, got.at);
             }
         }
     }
 
+    /// Checks a grant's token. `None` expects a grant without a token.
+    fn check_token(&mut self, path: &str, expected: Option<Bounds>, actual: Option<FencingToken>) {
+        let expected = match (expected, actual) {
+            (None, None) => return,
+            (Some(bounds), Some(token)) if bounds.contains(token.0, Unit::Count) => return,
+            (None, Some(_)) => describe_token(None),
+            (Some(bounds), _) => bounds.describe(|token| describe_token(Some(FencingToken(token)))),
+        };
+        self.add(path, expected, describe_token(actual));
+    }
+
     fn check_writes(&mut self, expected: &[ExpectedWrite], report: &Report) {
-        let actual: Vec<String> = (report.history.writes.iter())
-            .map(|w| {
-                let client = self.run_info.name(w.client);
-                let at = w.decided_at;
-                format!("{client} {} at {at}", w.outcome.keyword())
-            })
-            .collect();
+        let run_info = self.run_info;
+        let describe = |write: &Operation| {
+            let client = run_info.name(write.client);
+            format!("{client} {} at {}", write.outcome.keyword(), write.decided_at)
+        };
+        let actual: Vec<_> = report.history.writes.iter().map(describe).collect();
         if !self.check_len("writes", expected.len(), &actual) {
             return;
         }
+
         for (index, (want, got)) in expected.iter().zip(&report.history.writes).enumerate() {
             let path = |key: &str| format!("writes[{index}].{key}");
-            let run_info = self.run_info;
             if let Some(client) = &want.client {
                 self.check_eq(&path("client"), client, run_info.name(got.client));
             }
@@ -211,69 +221,64 @@ impl Comparison<'_> {
     }
 
     fn check_leaders(&mut self, expected: &[ExpectedLeader], report: &Report) {
-        let leaders = report.history.group.iter().flat_map(GroupHistory::leaders);
-        let leaders: Vec<_> = leaders.collect();
         let run_info = self.run_info;
-        let describe = |leader: &&RoleSpan| {
-            format!(
-                "{} in term {} from {}",
-                run_info.name(leader.replica),
-                leader.term,
-                leader.range.from
-            )
+        let leaders = || report.history.group.iter().flat_map(GroupHistory::leaders);
+        let describe = |leader: &RoleSpan| {
+            let name = run_info.name(leader.replica);
+            format!("{name} in term {} from {}", leader.term, leader.range.from)
         };
-        if !self.check_len(
-            "leaders",
-            expected.len(),
-            &leaders.iter().map(describe).collect::<Vec<_>>(),
-        ) {
+        let actual: Vec<_> = leaders().map(describe).collect();
+        if !self.check_len("leaders", expected.len(), &actual) {
             return;
         }
-        for (index, (want, got)) in expected.iter().zip(leaders).enumerate() {
+
+        for (index, (want, got)) in expected.iter().zip(leaders()).enumerate() {
+            let path = |key: &str| format!("leaders[{index}].{key}");
             if let Some(replica) = &want.replica {
-                let path = format!("leaders[{index}].replica");
-                self.check_eq(&path, replica, run_info.name(got.replica));
+                self.check_eq(&path("replica"), replica, run_info.name(got.replica));
             }
             if let Some(term) = want.term {
-                let path = format!("leaders[{index}].term");
-                self.check_bounds(&path, term, got.term.into(), false);
+                self.check_bounds(&path("term"), term, got.term.into(), Unit::Count);
             }
             if let Some(at) = want.at {
-                self.check_instant(&format!("leaders[{index}].at"), at, got.range.from);
+                self.check_instant(&path("at"), at, got.range.from);
             }
         }
     }
 
     fn check_reads(&mut self, expected: &[ExpectedRead], report: &Report) {
-        let reads = report.history.group.iter().flat_map(GroupHistory::reads);
-        let reads: Vec<_> = reads.collect();
         let run_info = self.run_info;
-        let value = |read: &RegisterOperation| match read.completed_at {
-            Some(_) => format!("{:?}", read.value),
+        let reads = || report.history.group.iter().flat_map(GroupHistory::reads);
+        let describe_value = |value: Option<&str>| match value {
+            Some(value) => format!("{value:?}"),
             None => "no response".to_owned(),
         };
-        let describe =
-            |read: &&RegisterOperation| format!("{} {}", run_info.name(read.client), value(read));
-        if !self.check_len("reads", expected.len(), &reads.iter().map(describe).collect::<Vec<_>>())
-        {
+        let result = |read: &RegisterOperation| {
+            describe_value(read.completed_at.is_some().then_some(&read.value))
+        };
+        let actual: Vec<_> = reads()
+            .map(|read| format!("{} {}", run_info.name(read.client), result(read)))
+            .collect();
+        if !self.check_len("reads", expected.len(), &actual) {
             return;
         }
-        for (index, (want, got)) in expected.iter().zip(reads).enumerate() {
+
+        for (index, (want, got)) in expected.iter().zip(reads()).enumerate() {
             if let Some(client) = &want.client {
                 let path = format!("reads[{index}].client");
                 self.check_eq(&path, client, run_info.name(got.client));
             }
-            if let Some(expected_value) = &want.value {
-                let expected_value = expected_value.as_ref();
-                let expected_value =
-                    expected_value.map_or("no response".to_owned(), |value| format!("{value:?}"));
-                self.check_eq(&format!("reads[{index}].value"), &expected_value, &value(got));
+            if let Some(value) = &want.value {
+                let path = format!("reads[{index}].value");
+                self.check_eq(&path, &describe_value(value.as_deref()), &result(got));
             }
             if let Some(bounds) = want.latency {
                 let path = format!("reads[{index}].takes");
                 let bounds = bounds.map(Duration::micros);
                 match got.latency() {
-                    Some(latency) => self.check_bounds(&path, bounds, latency.micros(), true),
+                    Some(latency) => {
+                        self.check_bounds(&path, bounds, latency.micros(), Unit::Micros)
+                    }
                     None => self.add(&path, "a response".to_owned(), "no response".to_owned()),
                 }
             }
@@ -310,7 +315,7 @@ impl Comparison<'_> {
             };
             for (effect, bounds) in effects {
                 let count = report.history.tally(resource, effect);
-                self.check_bounds(&format!("{path}[{effect:?}]"), *bounds, count, false);
+                self.check_bounds(&format!("{path}[{effect:?}]"), *bounds, count, Unit::Count);
             }
         }
     }
@@ -321,14 +326,19 @@ impl Comparison<'_> {
         let tolerance = Duration::from_micros(TOLERANCE_MICROS);
         let from = at - tolerance;
         let to = at + tolerance;
-        let mut holders: Vec<(TimeRange, ProcessId)> = (report.history.grants.iter())
+        let mut holders: Vec<(TimeRange, ProcessId)> = report
+            .history
+            .grants
+            .iter()
             .flat_map(|grant| grant.held.iter().map(|range| (*range, grant.client)))
             .filter(|(range, _)| !range.is_empty() && range.from <= to && range.to >= from)
             .collect();
         holders.sort_compact_by_key(|holder| *holder);
+
         let matches = match expected {
             Some(name) => holders.iter().any(|(_, client)| self.run_info.name(*client) == name),
             None => {
+                // The lock was free at some point unless the grants cover the whole range.
                 let held_until = holders.iter().fold(from, |until, (range, _)| {
                     if range.from <= until { until.max(range.to) } else { until }
                 });
@@ -336,7 +346,8 @@ impl Comparison<'_> {
             }
         };
         if !matches {
-            let names: Vec<&str> = holders.iter().map(|(_, c)| self.run_info.name(*c)).collect();
+            let names: Vec<&str> =
+                holders.iter().map(|(_, client)| self.run_info.name(*client)).collect();
             let actual = if names.is_empty() { "nobody".to_owned() } else { names.join(", ") };
             let expected = expected.unwrap_or("nobody").to_owned();
             self.add(&format!("holder_at[\"{at}\"]"), expected, actual);
@@ -347,7 +358,7 @@ impl Comparison<'_> {
         let is_reported = |id: FindingId| report.findings.iter().any(|finding| finding.id == id);
         for id in expected.findings.has.iter().filter(|id| !is_reported(**id)) {
             let mut reported_ids: Vec<&str> =
-                report.findings.iter().map(|f| f.id.keyword()).collect();
+                report.findings.iter().map(|finding| finding.id.keyword()).collect();
             reported_ids.dedup();
             let actual =
                 if reported_ids.is_empty() { "none".to_owned() } else { reported_ids.join(", ") };
@@ -356,5 +367,12 @@ impl Comparison<'_> {
         for id in expected.findings.lacks.iter().filter(|id| is_reported(**id)) {
             self.add("findings.lacks", format!("no {}", id.keyword()), id.keyword().to_owned());
         }
+    }
+}
+
+fn describe_token(token: Option<FencingToken>) -> String {
+    match token {
+        Some(token) => format!("token {token}"),
+        None => "no token".to_owned(),
     }
 }

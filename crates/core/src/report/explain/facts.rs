@@ -49,6 +49,14 @@ pub(crate) struct Termination {
     pub(crate) verb: &'static str,
 }
 
+/// A lock request that its client has not committed, so that it blocks all others.
+#[derive(Clone, Copy)]
+pub(crate) struct OpenTransaction {
+    pub(crate) owner: ProcessId,
+    /// The record of the first request that had to wait for it.
+    pub(crate) first_blocked: RecordId,
+}
+
 /// The cause of a long wait for the lock.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum WaitCause {
@@ -244,26 +252,29 @@ impl<'a> Facts<'a> {
 
     /// Explains why a late write is not stale, or returns `None` if it is stale.
     pub(crate) fn not_stale_reason(&self, write: &Operation) -> Option<&'static str> {
-        let later = self.superseding_operation(write).is_some_and(|later| later.is_write);
-        match (write.stale, later) {
-            (true, _) => None,
-            (false, false) => Some("no newer write had arrived yet"),
-            (false, true) if self.run_info.has_effects(write.resource) => {
-                Some("that effect had not happened yet")
-            }
-            (false, true) => Some("the write built on the newer data"),
+        if write.stale {
+            return None;
         }
+        let follows_newer_write =
+            self.superseding_operation(write).is_some_and(|newer| newer.is_write);
+        Some(if !follows_newer_write {
+            "no newer write had arrived yet"
+        } else if self.run_info.has_effects(write.resource) {
+            "that effect had not happened yet"
+        } else {
+            "the write built on the newer data"
+        })
     }
 
     /// Returns whether an earlier write with the same idempotency key was accepted.
     fn is_duplicate(&self, operation: &Operation) -> bool {
-        let key = self.key_of(operation.record);
-        let earlier = self.history.writes.iter().filter(|other| {
+        let Some(key) = self.key_of(operation.record) else { return false };
+        self.history.writes.iter().any(|other| {
             other.resource == operation.resource
                 && other.record < operation.record
                 && other.outcome == Outcome::Accepted
-        });
-        key.is_some() && earlier.map(|other| self.key_of(other.record)).any(|other| other == key)
+                && self.key_of(other.record) == Some(key)
+        })
     }
 
     /// Returns the earlier operation that made `operation` stale or caused its rejection.
@@ -310,30 +321,34 @@ impl<'a> Facts<'a> {
         self.pauses(client).find(|pause| pause.span.range.overlaps(range) && pause.affects_worker())
     }
 
+    /// Determines why the clients of a finding had to wait.
     pub(crate) fn wait_cause(&self, finding: &RawFinding) -> WaitCause {
         let range = finding.range();
         let is_held = self.history.grants.iter().any(|grant| {
             let overlaps = |held: &TimeRange| held.overlaps(range);
             !finding.clients.contains(grant.client) && grant.held.iter().any(overlaps)
         });
-        let paused_waiter =
-            || finding.clients.iter().find(|client| self.pause_within(*client, range).is_some());
-        match (is_held, self.open_transaction(range), paused_waiter()) {
-            (true, ..) => WaitCause::Holder,
-            (false, Some((_, client)), _) => WaitCause::OpenTransaction(client),
-            (false, None, Some(client)) => WaitCause::WaiterPaused(client),
-            (false, None, None) => WaitCause::NotGranted,
+        if is_held {
+            return WaitCause::Holder;
         }
+        if let Some(transaction) = self.open_transaction(range) {
+            return WaitCause::OpenTransaction(transaction.owner);
+        }
+        let is_paused = |client: &ProcessId| self.pause_within(*client, range).is_some();
+        finding
+            .clients
+            .iter()
+            .find(is_paused)
+            .map_or(WaitCause::NotGranted, WaitCause::WaiterPaused)
     }
 
-    /// Finds the transaction that was open midway through `range`. Returns the record of the first
-    /// request that it blocked, and the transaction's owner.
-    pub(crate) fn open_transaction(&self, range: TimeRange) -> Option<(RecordId, ProcessId)> {
+    /// Finds the transaction that was open midway through `range`.
+    pub(crate) fn open_transaction(&self, range: TimeRange) -> Option<OpenTransaction> {
         let middle = range.from + range.duration().divided_by(2);
         let records = self.trace.records.iter().take_while(|record| record.at <= middle);
         records.fold(None, |open, record| match record.kind {
             RecordKind::Note { note: Note::Blocked { by, .. }, .. } => {
-                open.or(Some((record.number, by)))
+                open.or(Some(OpenTransaction { owner: by, first_blocked: record.number }))
             }
             RecordKind::Note { note: Note::Unblocked, .. } => None,
             _ => open,
@@ -366,7 +381,9 @@ impl<'a> Facts<'a> {
         self.history.grants.iter().rfind(|grant| {
             finding.clients.contains(grant.client)
                 && grant.holds_at(finding.at)
-                && (grant.ended, grant.expires_at, self.config.ttl) == (None, None, None)
+                && grant.ended.is_none()
+                && grant.expires_at.is_none()
+                && self.config.ttl.is_none()
         })
     }
 
@@ -418,13 +435,14 @@ impl<'a> Facts<'a> {
 
     /// Returns whether a needless step-down was the client's own decision rather than an expiry.
     pub(crate) fn gave_up(&self, finding: &RawFinding) -> bool {
-        finding.records[1]
+        finding
+            .offending_record()
             .is_some_and(|record| finding.clients.contains(self.trace.get(record).process))
     }
 
     /// Explains why the holder in a `work-stopped` finding stopped.
     pub(crate) fn stop_reason(&self, finding: &RawFinding) -> String {
-        let Some(record) = finding.records[0] else { return String::new() };
+        let Some(record) = finding.earlier_record() else { return String::new() };
         match self.trace.get(record).kind {
             RecordKind::Note {
                 note: Note::BeliefEnded { reason: BeliefEnd::Lost(LossSignal::Event), .. },
@@ -436,7 +454,7 @@ impl<'a> Facts<'a> {
 
     /// Returns the time from a `work-stopped` finding to the takeover, if there was one.
     pub(crate) fn time_to_takeover(&self, finding: &RawFinding) -> Option<Duration> {
-        Some(self.trace.get(finding.records[1]?).at.since(finding.at))
+        Some(self.trace.get(finding.offending_record()?).at.since(finding.at))
     }
 
     /// Returns the whole period without work that a wait belongs to. It can outlast the lease,
@@ -500,7 +518,7 @@ impl<'a> Facts<'a> {
     pub(crate) fn last_read(&self, write: &Operation) -> Option<&'a Operation> {
         let version = |record| self.decision(record).map(|decision| decision.version);
         let base_version = self.decision(write.record).and_then(|decision| decision.computed_from);
-        (self.history.reads.iter().rev()).find(|read| {
+        self.history.reads.iter().rev().find(|read| {
             read.client == write.client
                 && read.resource == write.resource
                 && Some(read.record) < write.sent_record
@@ -516,14 +534,15 @@ impl<'a> Facts<'a> {
             RecordKind::Note { note: Note::CacheRead { version, .. }, .. } => version,
             _ => return None,
         };
-        let candidates = self.history.reads.iter().chain(&self.history.writes).filter(|op| {
-            let is_own = op.client == copy.client && op.resource == copy.resource;
-            is_own && op.outcome == Outcome::Accepted && op.record < copy.record
-        });
-        let candidates = candidates.filter(|op| {
-            self.decision(op.record).is_some_and(|decision| decision.version == version)
-        });
-        candidates.max_by_key(|op| op.record)
+        let is_source = |op: &&Operation| {
+            op.client == copy.client
+                && op.resource == copy.resource
+                && op.outcome == Outcome::Accepted
+                && op.record < copy.record
+                && self.decision(op.record).is_some_and(|decision| decision.version == version)
+        };
+        let operations = self.history.reads.iter().chain(&self.history.writes);
+        operations.filter(is_source).max_by_key(|op| op.record)
     }
 
     /// Returns whether the response to a read arrived before the given record.
@@ -536,6 +555,7 @@ impl<'a> Facts<'a> {
             .any(|arrival| arrival.loss.is_none() && Some(arrival.record) < before)
     }
 
+    /// Returns the idempotency key of the write with the given record, if it has one.
     pub(crate) fn key_of(&self, record: RecordId) -> Option<&'a str> {
         self.decision(record)?.key.map(|key| self.run_info.key(key))
     }
@@ -562,9 +582,12 @@ impl<'a> Facts<'a> {
                 let verb = if outage.is_shutdown { "shut down" } else { "crashed" };
                 Termination { record: outage.start_record, verb }
             });
+
+        // The end of a program matters only if the lock that it leaves behind never expires.
         let has_no_ttl = self.config.ttl.is_none();
         outages.chain(self.notes_between(client, from, to).filter_map(move |entry| {
             let verb = match entry.note {
+                // The outages already include shutdowns.
                 Note::Exited { reason: ExitCause::Shutdown } => return None,
                 Note::Exited { .. } => "exited",
                 Note::ProgramEnded if has_no_ttl => "finished",

@@ -1,6 +1,9 @@
 //! One clause for each kind of finding. The notes omit times; the list of findings has them.
 
+use std::collections::BTreeMap;
+
 use crate::check::{FindingId, RawFinding};
+use crate::report::Finding;
 use crate::report::explain::facts::{Facts, StepDown, WaitCause};
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::describe;
@@ -10,16 +13,36 @@ use crate::trace::history::Operation;
 /// explaining every finding of an endless loop would take quadratic time.
 const MAX_EXPLAINED: usize = 200;
 
+/// Puts findings into words.
 #[derive(Clone, Copy)]
 pub(crate) struct FindingFormatter<'a> {
     pub(crate) facts: Facts<'a>,
+    /// Whether the clauses say when things happened.
     pub(crate) with_times: bool,
 }
 
 impl Facts<'_> {
+    /// Returns all findings of the run with their explanations.
+    pub(crate) fn explain_findings(&self) -> Vec<Finding> {
+        let mut counts: BTreeMap<FindingId, usize> = BTreeMap::new();
+        let explain = |raw: &RawFinding| {
+            let ordinal = counts.entry(raw.id).or_default();
+            *ordinal += 1;
+            Finding {
+                id: raw.id,
+                at: raw.at,
+                duration: raw.duration,
+                clients: raw.clients.iter().collect(),
+                sentence: self.explain_finding(raw, *ordinal),
+                records: raw.records.into_iter().flatten().collect(),
+            }
+        };
+        self.monitors.findings().iter().map(explain).collect()
+    }
+
     /// Returns a finding as a full sentence, with times. `ordinal` counts from 1 among the findings
     /// of its kind.
-    pub(crate) fn explain_finding(&self, finding: &RawFinding, ordinal: usize) -> String {
+    fn explain_finding(&self, finding: &RawFinding, ordinal: usize) -> String {
         let formatter = FindingFormatter { facts: *self, with_times: true };
         let clause = if ordinal <= MAX_EXPLAINED {
             formatter.clause(finding)
@@ -56,14 +79,16 @@ impl FindingFormatter<'_> {
     /// Describes a finding, without capitalization or a final period.
     pub(crate) fn clause(&self, finding: &RawFinding) -> String {
         let facts = &self.facts;
-        let [earlier, operation] = finding.records.map(|record| facts.operation(record));
+        let earlier = facts.operation(finding.earlier_record());
+        let operation = facts.operation(finding.offending_record());
+        if operation.is_none()
+            && let Some(clause) = facts.raft().and_then(|raft| raft.clause(self, finding))
+        {
+            return clause;
+        }
+
         let names = facts.names(finding.clients);
         match (finding.id, operation) {
-            (_, None)
-                if let Some(text) = facts.raft().and_then(|raft| raft.clause(self, finding)) =>
-            {
-                text
-            }
             (FindingId::Overlap, _) => {
                 format!("{}, {}", self.time_range(finding), describe_overlap(facts, finding))
             }
@@ -78,7 +103,7 @@ impl FindingFormatter<'_> {
             (FindingId::LostUpdate, Some(write)) => self.lost_update(write, earlier),
             (FindingId::DuplicateEffect, Some(write)) => self.duplicate_effect(write, earlier),
             (FindingId::RepeatedWrite, Some(write)) => self.repeated_write(write, earlier),
-            (FindingId::KeyCollision, Some(write)) => self.write_swallowed(write, earlier),
+            (FindingId::KeyCollision, Some(write)) => self.key_collision(write, earlier),
             (FindingId::OwnWritesReordered, Some(write)) => format!(
                 "{} accepted two of {names}'s writes in the wrong order: the one sent earlier came \
                  last{}",
@@ -94,13 +119,13 @@ impl FindingFormatter<'_> {
             (FindingId::Unavailability, _) => self.unavailability(finding),
             (FindingId::NeedlessStepDown, _) => self.needless_step_down(finding),
             (FindingId::WorkStopped, _) => self.work_stopped(finding),
-            (FindingId::OrphanedLock, _) => self.held_by_the_dead(finding),
+            (FindingId::OrphanedLock, _) => self.orphaned_lock(finding),
             (FindingId::StuckHolder, _) => format!(
                 "{names}'s worker was paused while {names} held the lease, and others waited for \
                  it {}",
                 self.time_range(finding)
             ),
-            (FindingId::UnawareHolder, _) => self.held_without_knowing(finding),
+            (FindingId::UnawareHolder, _) => self.unaware_holder(finding),
             (FindingId::ExpiredLate, _) => {
                 let holder = facts.grant(finding.grant);
                 format!(
@@ -120,7 +145,7 @@ impl FindingFormatter<'_> {
             ),
             (FindingId::NeverSteppedDown, _) => self.never_stepped_down(finding),
             (FindingId::DefectiveToken, _) => self.defective_token(finding),
-            (FindingId::LeaseResurrected, _) => self.lease_came_back(finding),
+            (FindingId::LeaseResurrected, _) => self.lease_resurrected(finding),
             (FindingId::RunTruncated, _) => format!(
                 "the run was cut short after {} records, at {}; the rest is unknown",
                 facts.trace.records.len(),
@@ -167,16 +192,17 @@ impl FindingFormatter<'_> {
         let facts = &self.facts;
         let client = facts.sender_name(write);
         let tenure = if write.grant.is_some() { "lease" } else { "term" };
-        let timing =
-            match finding.records[0].map(|end| write.decided_at.since(facts.trace.get(end).at)) {
-                Some(_) if facts.newer_grant(write).is_some() => {
-                    format!("under an old grant, while {client} held a newer one")
-                }
-                Some(duration) if duration.micros() > 0 => {
-                    format!("{} after {client}'s {tenure} ended", describe::duration(duration))
-                }
-                _ => format!("just as {client}'s {tenure} ended"),
-            };
+        let ended_at = finding.earlier_record().map(|end| facts.trace.get(end).at);
+        let timing = match ended_at {
+            Some(_) if facts.newer_grant(write).is_some() => {
+                format!("under an old grant, while {client} held a newer one")
+            }
+            Some(ended_at) if ended_at < write.decided_at => {
+                let delay = describe::duration(write.decided_at.since(ended_at));
+                format!("{delay} after {client}'s {tenure} ended")
+            }
+            _ => format!("just as {client}'s {tenure} ended"),
+        };
         let order =
             facts.not_stale_reason(write).map_or(String::new(), |reason| format!("; {reason}"));
         let resource = facts.name(write.resource);
@@ -189,7 +215,7 @@ impl FindingFormatter<'_> {
         let at = self.at(write.decided_at);
         let resource = facts.name(write.resource);
         let client = facts.name(write.client);
-        let holder = finding.records[0].and_then(|record| facts.history.grant_of(record));
+        let holder = finding.earlier_record().and_then(|record| facts.history.grant_of(record));
         let holder = holder.map_or("another client", |holder| facts.name(holder.client));
         let denied = format!("{client} had been denied the lock, which {holder} held");
         format!("{resource} accepted {client}'s write{at} although {denied}")
@@ -221,7 +247,8 @@ impl FindingFormatter<'_> {
         let facts = &self.facts;
         if let Some(amount) = facts.added_amount(write) {
             return format!(
-                "{} applied {}'s addition of {amount} again{}, to a number that already included it",
+                "{} applied {}'s addition of {amount} again{}, to a number that already \
+                 included it",
                 facts.name(write.resource),
                 facts.name(write.client),
                 self.at(write.decided_at),
@@ -251,7 +278,7 @@ impl FindingFormatter<'_> {
         format!("{resource} accepted {value} {from}, which may be the same effect twice")
     }
 
-    fn write_swallowed(&self, write: &Operation, first: Option<&Operation>) -> String {
+    fn key_collision(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
         let key = facts.key_of(write.record).map_or(String::new(), describe::quoted);
         format!(
@@ -317,7 +344,7 @@ impl FindingFormatter<'_> {
         format!("{name} gave up{at} because {reason}, and nobody took the lock for {gap}")
     }
 
-    fn held_by_the_dead(&self, finding: &RawFinding) -> String {
+    fn orphaned_lock(&self, finding: &RawFinding) -> String {
         let facts = &self.facts;
         let span = self.time_range(finding);
         let names = facts.names(finding.clients);
@@ -334,7 +361,7 @@ impl FindingFormatter<'_> {
         )
     }
 
-    fn held_without_knowing(&self, finding: &RawFinding) -> String {
+    fn unaware_holder(&self, finding: &RawFinding) -> String {
         let names = self.facts.names(finding.clients);
         let span = self.time_range(finding);
         let subject = if self.facts.others_waited(finding) { "others " } else { "" };
@@ -357,7 +384,7 @@ impl FindingFormatter<'_> {
         let facts = &self.facts;
         let client = facts.names(finding.clients);
         let grant = facts.grant(finding.grant);
-        let next = finding.records[1].and_then(|record| facts.history.grant_of(record));
+        let next = finding.offending_record().and_then(|record| facts.history.grant_of(record));
         let (Some(grant), Some(next)) = (grant, next) else {
             return format!("{client} never stepped down");
         };
@@ -372,10 +399,10 @@ impl FindingFormatter<'_> {
         )
     }
 
-    fn lease_came_back(&self, finding: &RawFinding) -> String {
-        let end = finding.records[0].map(|record| self.at(self.facts.trace.get(record).at));
+    fn lease_resurrected(&self, finding: &RawFinding) -> String {
         let names = self.facts.names(finding.clients);
-        let end = end.unwrap_or_default();
+        let ended_at = finding.earlier_record().map(|record| self.facts.trace.get(record).at);
+        let end = ended_at.map_or(String::new(), |at| self.at(at));
         format!("{names}'s lease had ended{end} but was revived{}", self.at(finding.at))
     }
 

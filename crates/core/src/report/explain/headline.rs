@@ -45,14 +45,15 @@ pub(super) fn quoted_value(value: &str) -> String {
     const MAX_WORDS: usize = 4;
     const MAX_CHARS: usize = 28;
     let mut spaces = value.chars().enumerate().filter(|(_, c)| c.is_whitespace());
-    let length = spaces.nth(MAX_WORDS - 1).map_or(MAX_CHARS, |(index, _)| index.min(MAX_CHARS));
+    let last_word_end = spaces.nth(MAX_WORDS - 1).map(|(index, _)| index);
+    let length = last_word_end.map_or(MAX_CHARS, |end| end.min(MAX_CHARS));
     describe::quoted_prefix(value, length)
 }
 
 impl Facts<'_> {
     pub(super) fn draft_headline(&self, subject: Subject<'_>) -> Draft {
         match subject {
-            Subject::Finding(finding) => match self.operation(finding.records[1]) {
+            Subject::Finding(finding) => match self.operation(finding.offending_record()) {
                 Some(operation) => self.operation_headline(finding, operation),
                 None if let Some(raft) = self.raft() => raft.headline(finding),
                 None => self.lock_headline(finding),
@@ -77,7 +78,7 @@ impl Facts<'_> {
 
     /// Describes a finding about a read or write at a resource.
     fn operation_headline(&self, finding: &RawFinding, operation: &Operation) -> Draft {
-        let earlier = self.operation(finding.records[0]);
+        let earlier = self.operation(finding.earlier_record());
         let rival = earlier.map(|earlier| earlier.client).filter(|id| *id != operation.client);
         let client = self.name(operation.client);
         let resource = self.name(operation.resource);
@@ -104,11 +105,13 @@ impl Facts<'_> {
                     .because(format!("{client} repeated a write that had succeeded"))
                     .ranked_as(Topic::Flaw)
             }
-            FindingId::DuplicateEffect => Draft::new(self.duplicates(operation)).because(
-                rival.map_or(format!("{client} sent the same write again"), |rival| {
-                    format!("{client} redid {}'s work", self.name(rival))
-                }),
-            ),
+            FindingId::DuplicateEffect => {
+                let reason = match rival {
+                    Some(rival) => format!("{client} redid {}'s work", self.name(rival)),
+                    None => format!("{client} sent the same write again"),
+                };
+                Draft::new(self.duplicates(operation)).because(reason)
+            }
             FindingId::StaleRead => Draft::new(format!("{client} read stale data"))
                 .because("its local copy had missed a newer write"),
             FindingId::KeyCollision => {
@@ -133,6 +136,7 @@ impl Facts<'_> {
         } else {
             format!("{sender}'s stale write landed{place} after a newer one")
         });
+
         let has_check = |check| self.run_info.has_check(write.resource, check);
         let noun = self.token_noun();
         if self.run_info.compares_tokens(write.resource) {
@@ -163,11 +167,12 @@ impl Facts<'_> {
         let mut repeats = BTreeMap::<&str, usize>::new();
         let findings = self.monitors.findings().iter();
         for finding in findings.filter(|finding| finding.id == FindingId::DuplicateEffect) {
-            let repeat = self.operation(finding.records[1]);
+            let repeat = self.operation(finding.offending_record());
             if let Some(repeat) = repeat.filter(|repeat| repeat.resource == write.resource) {
                 *repeats.entry(&repeat.effect).or_default() += 1;
             }
         }
+
         let is_twice = repeats.values().all(|count| *count == 1);
         let times = if is_twice { "twice" } else { "more than once" };
         let effect = quoted_value(&write.effect);
@@ -181,6 +186,7 @@ impl Facts<'_> {
     fn rejection(&self, write: &Operation) -> Draft {
         let resource = self.name(write.resource);
         let sender = self.sender_name(write);
+        // The sender still had its grant or its term.
         let is_rightful = write.epoch().is_some() && !write.late;
         let outcome = if is_rightful {
             let role = if write.grant.is_some() { "the lock's holder" } else { "the leader" };
@@ -189,6 +195,7 @@ impl Facts<'_> {
             let adjective = if write.late { "late " } else { "" };
             format!("{resource} rejected {sender}'s {adjective}write")
         };
+
         let highest = write.highest_before;
         let noun = self.token_noun();
         let reason = match (write.reason, write.token) {
@@ -287,6 +294,7 @@ impl Facts<'_> {
     fn unused_lease(&self, finding: &RawFinding) -> (Draft, &'static str) {
         let duration = short_duration(finding.range().duration());
         let wait = self.whole_wait(finding);
+        // Compare the texts, because a difference that is rounded away does not matter.
         if short_duration(wait.duration()) == duration {
             (Draft::new(format!("an unused lease blocked others for {duration}")), "it")
         } else {
@@ -294,6 +302,7 @@ impl Facts<'_> {
         }
     }
 
+    /// Describes a period without work, and the part of it that was a lock delay.
     fn no_work(&self, wait: TimeRange) -> Draft {
         let delay = self.lock_delay_during(wait).map_or(String::new(), |delay| {
             let range = delay.range();
@@ -310,12 +319,11 @@ impl Facts<'_> {
             WaitCause::WaiterPaused(client) => {
                 draft.because(format!("{} was paused while it waited", self.name(client)))
             }
-            WaitCause::OpenTransaction(client) => draft
-                .because(format!(
-                    "{}'s uncommitted lock request blocked {waiters}",
-                    self.name(client)
-                ))
-                .ranked_as(Topic::Flaw),
+            WaitCause::OpenTransaction(client) => {
+                let owner = self.name(client);
+                let reason = format!("{owner}'s uncommitted lock request blocked {waiters}");
+                draft.because(reason).ranked_as(Topic::Flaw)
+            }
             WaitCause::NotGranted if self.lock_delay_during(finding.range()).is_some() => {
                 draft.because("the lock had not been released")
             }
@@ -339,6 +347,7 @@ impl Facts<'_> {
                 None => draft,
             };
         }
+
         let draft = Draft::new("nothing was written");
         if history.grants.is_empty() {
             return draft.because("nobody got the lock");
@@ -353,8 +362,10 @@ impl Facts<'_> {
 
     /// Returns the first early step-down in a run with a lock service and at least one write.
     pub(super) fn quiet_step_down(&self) -> Option<StepDown> {
-        let mut beliefs = self.history.beliefs().filter(|_| !self.history.writes.is_empty());
-        beliefs.find_map(|belief| self.early_step_down(belief))
+        if self.history.writes.is_empty() {
+            return None;
+        }
+        self.history.beliefs().find_map(|belief| self.early_step_down(belief))
     }
 
     /// Describes the first client that exited early, such as after a failed check.

@@ -29,7 +29,7 @@ pub(crate) struct Explanation {
 
 impl Facts<'_> {
     pub(crate) fn explain_verdict(&self) -> Explanation {
-        let subject = select_subject(self, self.monitors.verdict(), self.monitors.findings());
+        let subject = self.select_subject();
         let draft = self.draft_headline(subject);
         let problem = match subject {
             Subject::Finding(finding) if finding.id.severity() != Severity::Remark => {
@@ -53,6 +53,7 @@ impl Facts<'_> {
     fn overlap_problem(&self, subject: Subject<'_>) -> Option<Problem> {
         let finding = *self.monitors.findings().iter().find(|raw| raw.id == FindingId::Overlap)?;
         let is_subject = matches!(subject, Subject::Finding(raw) if raw.id == FindingId::Overlap);
+        // No topic outranks a flaw, so no cause replaces the reason of another headline.
         Some(Problem { finding, reason_topic: (!is_subject).then_some(Topic::Flaw) })
     }
 
@@ -64,14 +65,14 @@ impl Facts<'_> {
         match subject {
             Subject::Finding(finding) => {
                 // The chain about an operation ends with the decision and its reason.
-                let is_told = self.operation(finding.records[1]).is_some()
+                let is_told = self.operation(finding.offending_record()).is_some()
                     && finding.id != FindingId::KeyCollision;
                 if !is_told {
                     notes.push(formatter.clause(finding));
                 }
-                match findings.iter().filter(|other| other.id == finding.id).count() {
-                    ..=1 => {}
-                    count => notes.push(format!("in all, {count} {}", plural(finding.id))),
+                let count = findings.iter().filter(|other| other.id == finding.id).count();
+                if count > 1 {
+                    notes.push(format!("in all, {count} {}", plural(finding.id)));
                 }
             }
             Subject::Write(_) => {}
@@ -128,60 +129,73 @@ const fn plural(id: FindingId) -> &'static str {
     }
 }
 
-/// Selects the earliest event of the most serious kind.
-fn select_subject<'a>(
-    facts: &Facts<'a>,
-    verdict: Verdict,
-    findings: &'a [RawFinding],
-) -> Subject<'a> {
-    use FindingId::{
-        ExpiredLate, KeyCollision, LateWriteAccepted, LockDelay, NeedlessStepDown, OrphanedLock,
-        Overlap, StaleWriteRejected, StuckHolder, Unavailability, UnawareHolder,
-        ValidWriteRejected, WorkStopped,
-    };
-    let first = |id: &FindingId| findings.iter().find(|raw| raw.id == *id);
-    let finding = |ids: &[FindingId]| ids.iter().find_map(first).map(Subject::Finding);
-    let write = |outcome: Outcome| {
-        let mut writes = facts.history.writes.iter();
-        writes.find(|write| write.outcome == outcome).map(Subject::Write)
-    };
-    let chosen = match verdict {
-        Verdict::Violated => {
-            let harms = || findings.iter().filter(|raw| raw.id.severity() == Severity::Harm);
-            // Prefer a writer whose lease another client released. Its causal chain shows both
-            // failures: the other client lost its own lease, and then released the writer's.
-            let is_victim = |raw: &RawFinding| {
-                facts
-                    .grant(raw.grant)
-                    .is_some_and(|grant| grant.foreign_release(facts.trace).is_some())
-            };
-            let worst = harms().min_by_key(|raw| (raw.id, !is_victim(raw)));
-            // One write can cause several findings. Prefer its consequence, such as a lost update,
-            // to the fact that it was stale. Consequences come later in `FindingId`.
-            let is_same_operation =
-                |raw: &&RawFinding| worst.is_some_and(|worst| worst.records[1] == raw.records[1]);
-            harms().filter(is_same_operation).max_by_key(|raw| raw.id).map(Subject::Finding)
-        }
-        Verdict::Degraded => {
-            // Only a hindrance explains this verdict. A check that stopped a late write did its
-            // job, so it must not stand where the reader expects the cause.
-            let final_stop =
-                findings.iter().find(|raw| raw.id == WorkStopped && raw.records[1].is_none());
-            // A step-down explains the wait that follows it.
-            let is_stepped_down = |dead: &RawFinding| {
-                let step_down = first(&NeedlessStepDown).or(final_stop);
-                step_down.is_some_and(|step_down| step_down.at <= dead.at)
-            };
-            (first(&OrphanedLock).filter(|dead| !is_stepped_down(dead)).map(Subject::Finding))
-                .or_else(|| finding(&[KeyCollision, ValidWriteRejected, NeedlessStepDown]))
-                .or_else(|| final_stop.map(Subject::Finding))
-                .or_else(|| finding(&[StuckHolder, UnawareHolder]))
-                .or_else(|| finding(&[Unavailability, ExpiredLate, LockDelay, WorkStopped]))
-        }
-        Verdict::Safe => finding(&[StaleWriteRejected])
+impl<'a> Facts<'a> {
+    /// Selects the earliest event of the most serious kind.
+    fn select_subject(&self) -> Subject<'a> {
+        let subject = match self.monitors.verdict() {
+            Verdict::Violated => self.main_harm().map(Subject::Finding),
+            Verdict::Degraded => self.main_hindrance().map(Subject::Finding),
+            Verdict::Safe => self.main_close_call(),
+        };
+        subject.unwrap_or(Subject::Nothing)
+    }
+
+    /// Returns the first finding of the first kind in `ids` that occurs in the run.
+    fn first_finding(&self, ids: &[FindingId]) -> Option<&'a RawFinding> {
+        let findings = self.monitors.findings();
+        ids.iter().find_map(|id| findings.iter().find(|finding| finding.id == *id))
+    }
+
+    fn main_harm(&self) -> Option<&'a RawFinding> {
+        let findings = self.monitors.findings();
+        let harms = || findings.iter().filter(|harm| harm.id.severity() == Severity::Harm);
+
+        // Prefer a writer whose lease another client released. Its causal chain shows both
+        // failures: the other client lost its own lease, and then released the writer's.
+        let is_victim = |harm: &RawFinding| {
+            self.grant(harm.grant).is_some_and(|grant| grant.foreign_release(self.trace).is_some())
+        };
+        let operation = harms().min_by_key(|harm| (harm.id, !is_victim(harm)))?.offending_record();
+
+        // One write can cause several findings. Prefer its consequence, such as a lost update, to
+        // the fact that it was stale. Consequences come later in `FindingId`.
+        harms().filter(|harm| harm.offending_record() == operation).max_by_key(|harm| harm.id)
+    }
+
+    /// Only a hindrance explains a degraded run. A check that stopped a late write did its job, so
+    /// it must not stand where the reader expects the cause.
+    fn main_hindrance(&self) -> Option<&'a RawFinding> {
+        use FindingId::{
+            ExpiredLate, KeyCollision, LockDelay, NeedlessStepDown, OrphanedLock, StuckHolder,
+            Unavailability, UnawareHolder, ValidWriteRejected, WorkStopped,
+        };
+        let final_stop =
+            self.monitors.findings().iter().find(|finding| {
+                finding.id == WorkStopped && self.time_to_takeover(finding).is_none()
+            });
+
+        // A step-down explains the wait that follows it.
+        let step_down = self.first_finding(&[NeedlessStepDown]).or(final_stop);
+        let orphaned_lock = self
+            .first_finding(&[OrphanedLock])
+            .filter(|orphaned| step_down.is_none_or(|step_down| step_down.at > orphaned.at));
+
+        orphaned_lock
+            .or_else(|| self.first_finding(&[KeyCollision, ValidWriteRejected, NeedlessStepDown]))
+            .or(final_stop)
+            .or_else(|| self.first_finding(&[StuckHolder, UnawareHolder]))
+            .or_else(|| self.first_finding(&[Unavailability, ExpiredLate, LockDelay, WorkStopped]))
+    }
+
+    /// Returns the event that came closest to harm in a safe run.
+    fn main_close_call(&self) -> Option<Subject<'a>> {
+        let finding = |ids: &[FindingId]| self.first_finding(ids).map(Subject::Finding);
+        let write = |outcome: Outcome| {
+            self.history.writes.iter().find(|write| write.outcome == outcome).map(Subject::Write)
+        };
+        finding(&[FindingId::StaleWriteRejected])
             .or_else(|| write(Outcome::Rejected))
             .or_else(|| write(Outcome::Deduplicated))
-            .or_else(|| finding(&[LateWriteAccepted, Overlap])),
-    };
-    chosen.unwrap_or(Subject::Nothing)
+            .or_else(|| finding(&[FindingId::LateWriteAccepted, FindingId::Overlap]))
+    }
 }

@@ -12,7 +12,14 @@ use crate::sim::time::{Instant, TimeRange};
 use crate::trace::history::{Belief, Grant, Operation};
 use crate::trace::{RecordKind, describe};
 
-impl Chain<'_> {
+/// A holder's discovery that its lease was gone.
+#[derive(Clone, Copy)]
+struct DetectedLoss {
+    signal: LossSignal,
+    record: RecordId,
+}
+
+impl<'a> Chain<'a> {
     /// Summarizes an uneventful run: each grant, its first write and its end.
     pub(super) fn add_all_grants(&mut self) {
         let facts = self.facts;
@@ -32,6 +39,7 @@ impl Chain<'_> {
                 let accepted = format!("{resource} accepted {write}{token}");
                 self.add(Helpful, first.record, format!("{accepted}; {name} held the lease"));
             }
+
             let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.id);
             for belief in beliefs.filter(|belief| facts.ended_by_loss_or_exit(belief)) {
                 self.add_belief_end(Helpful, belief);
@@ -50,32 +58,30 @@ impl Chain<'_> {
         for belief in beliefs.filter(|belief| finding.clients.contains(belief.client)) {
             let Some(grant) = facts.history.grant(belief.grant) else { continue };
             self.add_grant(Essential, grant);
-            let grant = &*grant.period_before(finding.records[0].unwrap_or(grant.record));
+            let grant = &*grant.period_before(finding.earlier_record().unwrap_or(grant.record));
             let name = facts.name(belief.client);
             let until = belief.range.to;
-            if let Some((ended_at, _)) =
-                grant.ended.filter(|(ended_at, _)| *ended_at < range.to.min(until))
+            if let Some((ended_at, _)) = grant.ended
+                && ended_at < range.to.min(until)
             {
                 let detected_loss =
                     grant.end_record.and_then(|end| facts.loss_detected_before(grant, end));
-                let suffix = match self.add_decisive_pause(grant, ended_at, until) {
-                    Some(true) => format!("; {name} was paused and could not notice"),
-                    _ if detected_loss.is_some() => String::new(),
-                    _ if facts.is_misled_by_clock(grant) => time_left_suffix(name),
-                    _ => format!("; {name} did not know"),
-                };
+                let pause = self.add_decisive_pause(grant, ended_at, until);
+                let suffix = facts
+                    .unawareness(grant, ended_at, pause, detected_loss)
+                    .unwrap_or_else(|| format!("; {name} did not know"));
                 self.add_grant_end(Essential, grant, &suffix);
             }
+
             if belief.range.from == range.from {
                 let overlap = describe_overlap(&facts, finding);
                 let clause = format!("{name} learned of its grant; from then on, {overlap}");
                 self.add(Helpful, belief.start_record, clause);
             }
+            let mut final_notes = facts.notes_between(belief.client, range.to, range.to);
             if until == range.to {
                 self.add_belief_end(Helpful, belief);
-            } else if let Some(end) = (facts.notes_between(belief.client, range.to, range.to))
-                .find(|entry| entry.note == Note::ProgramEnded)
-            {
+            } else if let Some(end) = final_notes.find(|entry| entry.note == Note::ProgramEnded) {
                 self.add(Helpful, end.record, format!("{name} finished its program"));
             }
         }
@@ -88,11 +94,13 @@ impl Chain<'_> {
         self.add(priority, record, format!("{name} stopped believing it held the lease: {reason}"));
     }
 
+    /// Adds "the lock service granted A the lease with token 33, until 10.0 s".
     pub(super) fn add_grant(&mut self, priority: Priority, grant: &Grant) {
         let grant = grant.first_period();
         let time = |at| self.facts.time(at);
         let token_phrase =
             grant.token.map_or(String::new(), |token| format!(" with token {token}"));
+
         let until = match (grant.first_expiry, grant.expires_at) {
             (Some(first), Some(last)) if last > first => {
                 // Some services keep a lease past its stated expiry.
@@ -117,7 +125,7 @@ impl Chain<'_> {
     pub(super) fn add_grant_end(&mut self, priority: Priority, grant: &Grant, suffix: &str) {
         let (Some((at, cause)), Some(record)) = (grant.ended, grant.end_record) else { return };
         let facts = self.facts;
-        let name = self.facts.name(grant.client);
+        let name = facts.name(grant.client);
         let mut notes = facts.history.clients[grant.client.index()].notes.iter();
         let release =
             notes.find(|entry| entry.note == Note::AutoReleaseStarted { grant: grant.id });
@@ -127,45 +135,32 @@ impl Chain<'_> {
             );
             self.add(Helpful, entry.record, clause);
         }
+
         let next = facts.history.grants.get(grant.id.index() + 1).filter(|next| next.at == at);
         let successor = next.map_or("another client", |next| facts.name(next.client));
-        let clause = match (cause, grant.foreign_release(facts.trace)) {
-            (_, Some(release))
-                if let RecordKind::Sent { payload: Payload::Release { checks, .. }, .. } =
-                    release.kind =>
-            {
-                let service = describe::service(facts.run_info);
-                let reason = match checks {
-                    ReleaseChecks::Nothing => &format!("{service} did not check the owner"),
-                    ReleaseChecks::Cached => "its copy of the lock record was out of date",
-                    _ => "both have the same identity",
-                };
-                format!(
-                    "{}'s release freed {name}'s lease, because {reason}",
-                    facts.name(release.process)
-                )
-            }
-            (GrantEnd::Expiry, _) => format!("{name}'s lease expired"),
-            (GrantEnd::Release, _) => format!("{name} released the lease"),
-            (GrantEnd::WorkLimit, _) => {
+        let clause = match cause {
+            _ if let Some(clause) = facts.describe_foreign_release(grant) => clause,
+            GrantEnd::Expiry => format!("{name}'s lease expired"),
+            GrantEnd::Release => format!("{name} released the lease"),
+            GrantEnd::WorkLimit => {
                 format!(
                     "{name} had worked too long without polling, so its library released the lease"
                 )
             }
-            (GrantEnd::Reacquired, _) if successor == name => {
+            GrantEnd::Reacquired if successor == name => {
                 format!("{name} was granted the lease again")
             }
-            (GrantEnd::Reacquired, _) => {
+            GrantEnd::Reacquired => {
                 format!(
                     "{successor} was granted {name}'s lease, because both have the same identity"
                 )
             }
-            (GrantEnd::Takeover, _) if facts.is_expired_by_rival_clock(record) => {
+            GrantEnd::Takeover if facts.is_expired_by_rival_clock(record) => {
                 format!(
                     "{successor} took over {name}'s lease, which had expired by {successor}'s clock"
                 )
             }
-            (GrantEnd::Takeover, _) => format!("{successor} took over {name}'s lease"),
+            GrantEnd::Takeover => format!("{successor} took over {name}'s lease"),
             _ => format!("{name}'s lease ended: {}", describe::grant_end(cause)),
         };
         self.add(priority, record, clause + suffix);
@@ -180,6 +175,8 @@ impl Chain<'_> {
         if let Some(lapse) = lapse {
             self.add_revival(priority, grant, lapse.revival_record);
         }
+
+        // A grant that was revived has several periods. The one before the operation counts.
         let grant = &*grant.period_before(operation.record);
         let ended = grant.ended.filter(|_| operation.late || lapse.is_some());
         let Some((ended_at, cause)) = ended else { return };
@@ -187,20 +184,20 @@ impl Chain<'_> {
         let sent_at = operation.sent_at;
         let detected_loss =
             facts.loss_detected_before(grant, operation.sent_record.unwrap_or(operation.record));
-        let paused = if sent_at < ended_at {
-            None
+        let was_in_flight = sent_at < ended_at;
+        let pause =
+            if was_in_flight { None } else { self.add_decisive_pause(grant, ended_at, sent_at) };
+        let suffix = if was_in_flight {
+            self.explain_in_flight(operation, ended_at)
         } else {
-            self.add_decisive_pause(grant, ended_at, sent_at)
+            facts
+                .unawareness(grant, ended_at, pause, detected_loss)
+                .unwrap_or_else(|| facts.describe_step_at(grant, ended_at))
         };
-        let suffix = match paused {
-            _ if sent_at < ended_at => self.explain_in_flight(operation, ended_at),
-            Some(true) => format!("; {name} was paused and could not notice"),
-            _ if detected_loss.is_some() => String::new(),
-            _ if facts.is_misled_by_clock(grant) => time_left_suffix(name),
-            _ => facts.describe_step_at(grant, ended_at),
-        };
-        let mut is_explained = sent_at < ended_at || paused.is_some() || detected_loss.is_some();
-        if let Some((signal, record)) = detected_loss {
+
+        // A lost renewal is worth a link mainly if nothing else explains the late operation.
+        let mut is_explained = was_in_flight || pause.is_some() || detected_loss.is_some();
+        if let Some(DetectedLoss { signal, record }) = detected_loss {
             let signal = facts.loss_reason(grant.client, signal);
             let clause =
                 format!("{name} learned that its lease was gone ({signal}), but continued");
@@ -213,6 +210,7 @@ impl Chain<'_> {
             self.add(Helpful, step.record, format!("{name}'s wall clock was set {offset}"));
         }
         self.add_lost_renewal(if is_explained { Optional } else { Helpful }, grant, ended_at);
+
         let release = grant.foreign_release(facts.trace);
         if let Some(release) = release {
             self.add_late_release(release.process, release.at, release.number);
@@ -221,6 +219,7 @@ impl Chain<'_> {
         self.add_grant_end(Essential, grant, if released_by_holder { "" } else { &suffix });
     }
 
+    /// Adds the event that brought an ended grant back.
     fn add_revival(&mut self, priority: Priority, grant: &Grant, record: RecordId) {
         let trace = self.facts.trace;
         let name = self.facts.name(grant.client);
@@ -237,7 +236,7 @@ impl Chain<'_> {
     /// also adds a link for that pause.
     fn explain_in_flight(&mut self, operation: &Operation, ended_at: Instant) -> String {
         let facts = self.facts;
-        let noun = self.facts.operation_noun(operation);
+        let noun = facts.operation_noun(operation);
         let delivery = facts.trace.get(operation.record).cause.map(|cause| facts.trace.get(cause));
         let stall = facts.pauses(operation.resource).find(|pause| {
             let range = pause.span.range;
@@ -255,14 +254,14 @@ impl Chain<'_> {
         }
     }
 
-    /// Adds the pause in which the lease ended, or else the longest one before `until`. Returns
-    /// whether the worker was paused at `ended_at`, or `None` if there was no pause.
+    /// Adds the pause in which the lease ended, or else the longest one before `until`, and
+    /// returns that pause.
     fn add_decisive_pause(
         &mut self,
         grant: &Grant,
         ended_at: Instant,
         until: Instant,
-    ) -> Option<bool> {
+    ) -> Option<Pause<'a>> {
         let facts = self.facts;
         let held = TimeRange::new(grant.at, until);
         let pauses = || facts.pauses(grant.client).filter(|pause| pause.span.range.overlaps(held));
@@ -270,6 +269,7 @@ impl Chain<'_> {
             |pause: &Pause<'_>| pause.span.range.contains(ended_at) && pause.affects_worker();
         let duration = |pause: &Pause<'_>| pause.span.range.duration();
         let pause = pauses().find(at_end).or_else(|| pauses().max_by_key(duration))?;
+
         let at = pause.span.range.from;
         let start_record = pause.span.start_record;
         let checked = facts.notes_between(grant.client, at, at).any(|entry| {
@@ -277,7 +277,7 @@ impl Chain<'_> {
         });
         let suffix = ", just after a check confirmed that it held the lease";
         self.add_pause(Essential, pause, if checked { suffix } else { "" });
-        Some(pause.stops_worker_at(ended_at))
+        Some(pause)
     }
 
     /// Adds the first renewal message that was lost after the last successful renewal.
@@ -287,50 +287,87 @@ impl Chain<'_> {
         grant: &Grant,
         ended_at: Instant,
     ) {
-        let last = grant.renewals.last().map_or(grant.record, |(_, record)| *record);
-        let losses = (self.facts.history.messages.iter())
+        let last_renewal = grant.renewals.last().map_or(grant.record, |(_, record)| *record);
+        let losses = self
+            .facts
+            .history
+            .messages
+            .iter()
             .filter(|message| {
-                (message.name.kind, message.name.client) == (RequestKind::Renew, grant.client)
+                message.name.kind == RequestKind::Renew && message.name.client == grant.client
             })
             .flat_map(|message| message.arrivals())
-            .filter(|arrival| arrival.record > last && arrival.at <= ended_at)
+            .filter(|arrival| arrival.record > last_renewal && arrival.at <= ended_at)
             .filter_map(|arrival| Some((arrival.record, describe::loss_cause(arrival.loss?))));
         if let Some((record, reason)) = losses.min() {
             let name = self.facts.name(grant.client);
-            self.add(
-                priority,
-                record,
-                format!("one of {name}'s renewal messages was lost {reason}"),
-            );
+            let clause = format!("one of {name}'s renewal messages was lost {reason}");
+            self.add(priority, record, clause);
         }
     }
 
+    /// Adds the release with which `client` freed another client's lease.
     fn add_late_release(&mut self, client: ProcessId, at: Instant, record: RecordId) {
         let facts = self.facts;
         let grant =
             facts.history.grants.iter().rfind(|grant| grant.client == client && grant.at < at);
-        let suffix = match grant
-            .and_then(|grant| grant.ended)
-            .filter(|(ended_at, _)| *ended_at < at)
-        {
-            Some((end, _)) => format!(", although its own lease had ended at {}", facts.time(end)),
+        let ended_at = grant.and_then(|grant| grant.ended).map(|(ended_at, _)| ended_at);
+        let suffix = match ended_at.filter(|ended_at| *ended_at < at) {
+            Some(end) => format!(", although its own lease had ended at {}", facts.time(end)),
             None => String::new(),
         };
         self.add(Helpful, record, format!("{} sent its release{suffix}", facts.name(client)));
     }
 }
 
-fn time_left_suffix(holder: &str) -> String {
-    format!("; by {holder}'s clock, there was still time left")
-}
-
 impl Facts<'_> {
+    /// Returns the suffix that says why a holder missed the end of its lease, or `None` if no
+    /// reason is known. The suffix is empty if the holder did notice.
+    fn unawareness(
+        &self,
+        grant: &Grant,
+        ended_at: Instant,
+        pause: Option<Pause<'_>>,
+        detected_loss: Option<DetectedLoss>,
+    ) -> Option<String> {
+        let name = self.name(grant.client);
+        if pause.is_some_and(|pause| pause.stops_worker_at(ended_at)) {
+            Some(format!("; {name} was paused and could not notice"))
+        } else if detected_loss.is_some() {
+            Some(String::new())
+        } else if self.is_misled_by_clock(grant) {
+            Some(format!("; by {name}'s clock, there was still time left"))
+        } else {
+            None
+        }
+    }
+
+    /// Describes how another client's release ended `grant`, if one did.
+    fn describe_foreign_release(&self, grant: &Grant) -> Option<String> {
+        let release = grant.foreign_release(self.trace)?;
+        let RecordKind::Sent { payload: Payload::Release { checks, .. }, .. } = release.kind else {
+            return None;
+        };
+        let service = describe::service(self.run_info);
+        let reason = match checks {
+            ReleaseChecks::Nothing => &format!("{service} did not check the owner"),
+            ReleaseChecks::Cached => "its copy of the lock record was out of date",
+            _ => "both have the same identity",
+        };
+        let releaser = self.name(release.process);
+        let holder = self.name(grant.client);
+        Some(format!("{releaser}'s release freed {holder}'s lease, because {reason}"))
+    }
+
     /// Returns whether the holder would have noticed the end of `grant` if the clocks had agreed.
     fn is_misled_by_clock(&self, grant: &Grant) -> bool {
+        let (Some((_, cause)), Some(end_record)) = (grant.ended, grant.end_record) else {
+            return false;
+        };
         let lease = self.run_info.leases.get(grant.client.index());
-        let has_expired = match grant.ended.zip(grant.end_record) {
-            Some(((_, GrantEnd::Expiry), _)) => true,
-            Some(((_, GrantEnd::Takeover), end)) => self.is_expired_by_rival_clock(end),
+        let has_expired = match cause {
+            GrantEnd::Expiry => true,
+            GrantEnd::Takeover => self.is_expired_by_rival_clock(end_record),
             _ => false,
         };
         has_expired && lease.is_some_and(|lease| lease.watches_timestamp)
@@ -350,15 +387,11 @@ impl Facts<'_> {
     }
 
     /// Returns how the holder learned that its lease was gone, if it did before the given record.
-    fn loss_detected_before(
-        &self,
-        lost_grant: &Grant,
-        before: RecordId,
-    ) -> Option<(LossSignal, RecordId)> {
+    fn loss_detected_before(&self, lost_grant: &Grant, before: RecordId) -> Option<DetectedLoss> {
         let notes = self.history.clients[lost_grant.client.index()].notes.iter();
         notes.take_while(|entry| entry.record < before).find_map(|entry| match entry.note {
             Note::LossDetected { grant, signal } if grant == lost_grant.id => {
-                Some((signal, entry.record))
+                Some(DetectedLoss { signal, record: entry.record })
             }
             _ => None,
         })

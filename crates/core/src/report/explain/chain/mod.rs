@@ -7,7 +7,7 @@ mod shutdown;
 mod step_down;
 mod waiting;
 
-use crate::check::FindingId;
+use crate::check::{FindingId, RawFinding};
 use crate::report::ChainLink;
 use crate::report::explain::facts::{Facts, Pause};
 use crate::report::explain::verdict::Subject;
@@ -21,7 +21,15 @@ const MAX_LINKS: usize = 7;
 /// Collects candidate links, in any order.
 struct Chain<'a> {
     facts: Facts<'a>,
-    links: Vec<(Priority, ChainLink)>,
+    candidates: Vec<Candidate>,
+}
+
+/// A link that the chain includes if there is room.
+struct Candidate {
+    link: ChainLink,
+    priority: Priority,
+    /// The position among the candidates, which orders the links about one record.
+    order: usize,
 }
 
 /// The importance of a link, highest first.
@@ -34,41 +42,54 @@ enum Priority {
 
 /// Returns the most important links, in chronological order.
 pub(super) fn explain(facts: Facts<'_>, subject: Subject<'_>) -> Vec<ChainLink> {
-    let mut chain = Chain { facts, links: Vec::new() };
+    let mut chain = Chain { facts, candidates: Vec::new() };
     let (finding, operation) = match subject {
-        Subject::Finding(finding) => (Some(finding), facts.operation(finding.records[1])),
+        Subject::Finding(finding) => (Some(finding), facts.operation(finding.offending_record())),
         Subject::Write(write) => (None, Some(write)),
         Subject::Nothing => (None, None),
     };
     if let Some(operation) = operation {
         chain.add_operation(finding, operation);
     }
-    match (facts.raft(), finding) {
-        (Some(raft), Some(finding)) if let Some(writes) = raft.lost_update(finding) => {
-            chain.add_lost_register_update(raft, writes);
+    if let Some(raft) = facts.raft() {
+        match finding.and_then(|finding| raft.lost_update(finding)) {
+            Some(update) => chain.add_lost_register_update(raft, update),
+            None => chain.add_raft(raft, operation),
         }
-        (Some(raft), _) => chain.add_raft(raft, operation),
-        _ if operation.is_some() => {}
-        (None, Some(finding)) if finding.id == FindingId::Overlap => chain.add_overlap(finding),
-        (None, Some(finding))
-            if matches!(finding.id, FindingId::NeedlessStepDown | FindingId::WorkStopped) =>
-        {
-            chain.add_step_down(finding)
-        }
-        (None, Some(finding)) => chain.add_wait(finding),
-        (None, None) => chain.add_all_grants(),
+    } else if operation.is_none() {
+        chain.add_lock(finding);
     }
-    let is_uneventful = matches!(subject, Subject::Nothing);
-    let last_link = chain.links.iter().map(|(_, link)| link.at).max().filter(|_| !is_uneventful);
-    chain.add_shutdowns(last_link.unwrap_or(Instant::MAX));
-    let mut links: Vec<_> = chain.links.into_iter().enumerate().collect();
-    links.sort_compact_by_key(|(_, (priority, _))| *priority);
-    links.truncate(MAX_LINKS);
-    links.sort_compact_by_key(|(index, (_, link))| (link.at, link.record, *index));
-    links.into_iter().map(|(_, (_, link))| link).collect()
+
+    // A shutdown after the last link has no bearing on the subject.
+    let last_link_at = match subject {
+        Subject::Nothing => None,
+        _ => chain.candidates.iter().map(|candidate| candidate.link.at).max(),
+    };
+    chain.add_shutdowns(last_link_at.unwrap_or(Instant::MAX));
+    chain.into_links()
 }
 
 impl Chain<'_> {
+    /// Adds the links for a run with a lock service, if its subject is not a read or write.
+    fn add_lock(&mut self, finding: Option<&RawFinding>) {
+        let Some(finding) = finding else { return self.add_all_grants() };
+        match finding.id {
+            FindingId::Overlap => self.add_overlap(finding),
+            FindingId::NeedlessStepDown | FindingId::WorkStopped => self.add_step_down(finding),
+            _ => self.add_wait(finding),
+        }
+    }
+
+    /// Keeps the most important candidates, and puts them in chronological order.
+    fn into_links(self) -> Vec<ChainLink> {
+        let mut candidates = self.candidates;
+        candidates.sort_compact_by_key(|candidate| candidate.priority);
+        candidates.truncate(MAX_LINKS);
+        candidates
+            .sort_compact_by_key(|Candidate { link, order, .. }| (link.at, link.record, *order));
+        candidates.into_iter().map(|candidate| candidate.link).collect()
+    }
+
     /// Adds "At 4.2 s {clause}.", with the time of `record`.
     fn add(&mut self, priority: Priority, record: RecordId, clause: String) {
         self.add_at(priority, self.facts.trace.get(record).at, record, clause);
@@ -80,9 +101,10 @@ impl Chain<'_> {
         let text = describe::sentence(self.facts.run_info, &clause);
         let sentence = format!("At {time} {clause}.");
         let link = ChainLink { at, time, text, sentence, record };
-        match self.links.iter_mut().find(|(_, other)| *other == link) {
-            Some((existing, _)) => *existing = priority.min(*existing),
-            None => self.links.push((priority, link)),
+        let order = self.candidates.len();
+        match self.candidates.iter_mut().find(|candidate| candidate.link == link) {
+            Some(existing) => existing.priority = existing.priority.min(priority),
+            None => self.candidates.push(Candidate { link, priority, order }),
         }
     }
 

@@ -11,41 +11,20 @@ use crate::trace::history::Operation;
 use crate::trace::{RecordKind, describe};
 
 impl Chain<'_> {
+    /// Adds the story of an operation: its lease, what it conflicts with, and its outcome.
     pub(super) fn add_operation(&mut self, finding: Option<&RawFinding>, operation: &Operation) {
         let facts = self.facts;
         let id = finding.map(|finding| finding.id);
-        let evidence = finding.and_then(|finding| finding.records[0]);
-        let name = facts.name(operation.client);
-        let resource = facts.name(operation.resource);
+        let evidence = finding.and_then(RawFinding::earlier_record);
         self.add_lease(Essential, operation);
-        let (source, role) = match id {
-            Some(StaleRead) => (facts.copy_source(operation), "its copy dates from then"),
-            Some(LostUpdate) => {
-                (facts.last_read(operation), "its later write is based on this read")
-            }
-            Some(DuplicateEffect) if operation.addition.is_some() => {
-                (facts.last_read(operation), "the number already included its addition")
-            }
-            _ => (None, ""),
-        };
-        if let Some(source) = source {
-            let verb = if source.is_write { "wrote to" } else { "read" };
-            self.add(Essential, source.record, format!("{name} {verb} {resource}; {role}"));
-        }
+        self.add_source(id, operation);
         if id == Some(FindingId::WrittenWithoutLock) {
             if let Some(holder) = evidence.and_then(|record| facts.history.grant_of(record)) {
                 self.add_grant(Essential, holder);
             }
-            let denial = facts.history.denials.iter().rfind(|denial| {
-                (denial.client, denial.request) == (operation.client, RequestKind::Acquire)
-                    && Some(denial.record) < operation.sent_record
-            });
-            if let Some(denial) = denial {
-                let service = describe::service(facts.run_info);
-                let clause = format!("{service} denied {name} the lock, but {name} continued");
-                self.add(Essential, denial.record, clause);
-            }
+            self.add_ignored_denial(operation);
         }
+
         let earlier = match id {
             Some(LostUpdate | DuplicateEffect | StaleRead | KeyCollision) => {
                 facts.operation(evidence)
@@ -61,9 +40,46 @@ impl Chain<'_> {
         if let Some(grant) = facts.grant_with_same_owner(operation) {
             self.add_grant(Essential, grant);
         }
+
         self.add_forgotten_fence(operation);
         self.add_request(operation);
         self.add_decision(id, operation);
+    }
+
+    /// Adds the earlier operation from which the client knew the data, if that matters.
+    fn add_source(&mut self, id: Option<FindingId>, operation: &Operation) {
+        let facts = self.facts;
+        let (source, role) = match id {
+            Some(StaleRead) => (facts.copy_source(operation), "its copy dates from then"),
+            Some(LostUpdate) => {
+                (facts.last_read(operation), "its later write is based on this read")
+            }
+            Some(DuplicateEffect) if operation.addition.is_some() => {
+                (facts.last_read(operation), "the number already included its addition")
+            }
+            _ => return,
+        };
+        let Some(source) = source else { return };
+        let name = facts.name(operation.client);
+        let resource = facts.name(operation.resource);
+        let verb = if source.is_write { "wrote to" } else { "read" };
+        self.add(Essential, source.record, format!("{name} {verb} {resource}; {role}"));
+    }
+
+    /// Adds the last time that the client was denied the lock before it sent `operation`.
+    fn add_ignored_denial(&mut self, operation: &Operation) {
+        let facts = self.facts;
+        let denial = facts.history.denials.iter().rfind(|denial| {
+            denial.client == operation.client
+                && denial.request == RequestKind::Acquire
+                && Some(denial.record) < operation.sent_record
+        });
+        if let Some(denial) = denial {
+            let service = describe::service(facts.run_info);
+            let name = facts.name(operation.client);
+            let clause = format!("{service} denied {name} the lock, but {name} continued");
+            self.add(Essential, denial.record, clause);
+        }
     }
 
     /// Adds the last restart before `operation` in which its resource forgot the fence.
@@ -83,7 +99,7 @@ impl Chain<'_> {
     pub(super) fn add_accepted(&mut self, priority: Priority, operation: &Operation) {
         let facts = self.facts;
         let resource = operation.resource;
-        let noun = self.facts.token_noun();
+        let noun = facts.token_noun();
         let raised = operation.highest_after > operation.highest_before;
         let fence = match operation.token.filter(|_| raised) {
             Some(token) if facts.run_info.has_check(resource, Check::TokenEqual) => {
@@ -103,7 +119,9 @@ impl Chain<'_> {
     /// Adds the request, and what its sender believed at the time.
     fn add_request(&mut self, operation: &Operation) {
         let Operation { client, sender, sent_at, .. } = *operation;
-        let (facts, Some(record)) = (self.facts, operation.sent_record) else { return };
+        let Some(record) = operation.sent_record else { return };
+        let facts = self.facts;
+
         let just_resumed = facts
             .pauses(sender)
             .any(|pause| pause.affects_worker() && pause.span.ends_at == sent_at);
@@ -119,21 +137,21 @@ impl Chain<'_> {
         let passed_local_check = facts.notes_between(client, ended_at, sent_at).any(|entry| {
             entry.record < record && entry.note == Note::Checked { at_service: false, holds: true }
         });
-        let verb = match (operation.late && sent_at >= ended_at, just_resumed, believed) {
-            (true, ..) if passed_local_check && !facts.run_info.checks_clock(client) => {
-                "was told by its library that it still held the lease, and sent"
+        let was_sent_late = operation.late && sent_at >= ended_at;
+
+        let verb = if !was_sent_late {
+            if just_resumed { "resumed and sent" } else { "sent" }
+        } else if passed_local_check && facts.run_info.checks_clock(client) {
+            "found its lease still valid by its own clock and sent"
+        } else if passed_local_check {
+            "was told by its library that it still held the lease, and sent"
+        } else {
+            match (just_resumed, believed) {
+                (true, true) => "resumed, still believing it held the lease, and sent",
+                (true, false) => "resumed and no longer believed it held the lease, but still sent",
+                (false, true) => "still believed that it held the lease and sent",
+                (false, false) => "no longer believed it held the lease, but still sent",
             }
-            (true, ..) if passed_local_check => {
-                "found its lease still valid by its own clock and sent"
-            }
-            (true, true, true) => "resumed, still believing it held the lease, and sent",
-            (true, true, false) => {
-                "resumed and no longer believed it held the lease, but still sent"
-            }
-            (true, false, true) => "still believed that it held the lease and sent",
-            (true, false, false) => "no longer believed it held the lease, but still sent",
-            (false, true, _) => "resumed and sent",
-            (false, ..) => "sent",
         };
         let owner = if sender == client { "its" } else { &format!("{}'s", facts.name(client)) };
         let noun = facts.operation_noun(operation);
@@ -141,9 +159,10 @@ impl Chain<'_> {
         self.add(Helpful, record, format!("{} {verb} {owner} {noun}{token}", facts.name(sender)));
     }
 
+    /// Adds the resource's decision about `operation`, with its reason and any harm.
     fn add_decision(&mut self, id: Option<FindingId>, operation: &Operation) {
         let facts = self.facts;
-        let name = self.facts.name(operation.client);
+        let name = facts.name(operation.client);
         let resource = facts.name(operation.resource);
         let request = facts.describe_request(operation);
         let accepted = format!("{resource} accepted {request}");

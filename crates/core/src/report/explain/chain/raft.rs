@@ -2,12 +2,15 @@
 
 use crate::report::explain::chain::Priority::{Essential, Helpful, Optional};
 use crate::report::explain::chain::{Chain, MAX_LINKS};
-use crate::report::explain::raft::RaftFacts;
+use crate::report::explain::raft::{LostUpdate, RaftFacts};
 use crate::sim::protocol::{Note, Outcome, Payload, RaftMessage, RaftNote, ReadMode};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::RecordKind;
 use crate::trace::describe::{duration, list, quoted};
-use crate::trace::history::{CommittedWrite, Operation, RegisterOperation, RoleSpan};
+use crate::trace::history::{LeaseSpan, Operation, RegisterOperation, RoleSpan};
+
+/// A lease check that is followed by a pause within this time counts as "just before" that pause.
+const JUST_BEFORE: Duration = Duration::from_millis(2);
 
 impl Chain<'_> {
     /// Adds the links about the group. `subject` is the operation at a resource that the headline
@@ -18,60 +21,75 @@ impl Chain<'_> {
         let Some((old, next)) = raft.old_and_next_leader() else { return };
         let served_at = subject.map(|op| op.sent_at).or_else(|| raft.response_sent_at(read?));
         let until = next.map(|next| next.range.from).or(served_at).unwrap_or(facts.history.end);
+
         self.add_faults(raft, until);
         if let Some(next) = next {
-            self.add_election(raft, old, next);
+            self.add_expired_promise(raft, old, next);
+            self.add_election(next);
         }
         if let Some(lease) = raft.last_lease(old, until) {
             let article = if next.is_some() { "the last" } else { "a" };
-            let name = facts.name(old.replica);
-            let end = facts.time(lease.range.to);
-            let mut clause =
-                format!("{name} sent {article} heartbeat that a majority acknowledged");
-            if raft.info.reads == ReadMode::Lease {
-                let verb = if raft.truncated_lease(old, *lease) == *lease {
-                    "ran"
-                } else {
-                    "was due to run"
-                };
-                clause += &format!("; its lease {verb} until {end}");
-            }
-            self.add_at(Optional, lease.range.from, lease.record, clause);
+            self.add_heartbeat(raft, old, lease, article);
         }
         if subject.is_some() {
             return;
         }
+
         let accepted = facts.history.writes.iter().filter(|op| op.outcome == Outcome::Accepted);
-        accepted.rev().take(MAX_LINKS).for_each(|write| self.add_accepted(Optional, write));
-        let until = read.and_then(|read| read.completed_at).unwrap_or(facts.history.end);
-        let mut writes = raft.group.operations.iter().filter(|op| op.is_write);
-        if let Some(write) = writes.rfind(|write| write.completed_at.is_some_and(|at| at <= until))
-            && let Some((replica, record)) = write.responder.zip(write.response_record)
-        {
-            let replica = facts.name(replica);
-            let client = facts.name(write.client);
-            let committed = format!("{replica} had committed {}", quoted(&write.value));
-            self.add(Essential, record, format!("{committed} and confirmed it to {client}"));
+        for write in accepted.rev().take(MAX_LINKS) {
+            self.add_accepted(Optional, write);
         }
+        let answered_at = read.and_then(|read| read.completed_at).unwrap_or(facts.history.end);
+        self.add_last_confirmed_write(raft, answered_at);
         if let Some(read) = read {
             self.add_register_read(raft, read);
         }
     }
 
-    /// Adds an update to the register, the write that overwrote it, and the read behind that write.
-    pub(super) fn add_lost_register_update(
+    /// Adds the heartbeat that started `lease`, as "a" or "the last" heartbeat.
+    fn add_heartbeat(
         &mut self,
         raft: RaftFacts<'_>,
-        [lost, write]: [&CommittedWrite; 2],
+        leader: &RoleSpan,
+        lease: &LeaseSpan,
+        article: &str,
     ) {
-        let own = raft.group.operations.iter().filter(|op| op.client == write.client);
-        let earlier = own.take_while(|op| !op.is_write || op.n != write.n);
-        if let Some(read) = earlier.filter(|op| !op.is_write).last() {
+        let name = self.facts.name(leader.replica);
+        let mut clause = format!("{name} sent {article} heartbeat that a majority acknowledged");
+        if raft.info.reads == ReadMode::Lease {
+            let ran_in_full = raft.truncated_lease(leader, *lease) == *lease;
+            let verb = if ran_in_full { "ran" } else { "was due to run" };
+            clause += &format!("; its lease {verb} until {}", self.facts.time(lease.range.to));
+        }
+        self.add_at(Optional, lease.range.from, lease.record, clause);
+    }
+
+    /// Adds the last write to the register that was confirmed by `until`.
+    fn add_last_confirmed_write(&mut self, raft: RaftFacts<'_>, until: Instant) {
+        let mut writes = raft.group.operations.iter().filter(|op| op.is_write);
+        if let Some(write) = writes.rfind(|write| write.completed_at.is_some_and(|at| at <= until))
+            && let Some(replica) = write.responder
+            && let Some(record) = write.response_record
+        {
+            let replica = self.facts.name(replica);
+            let client = self.facts.name(write.client);
+            let committed = format!("{replica} had committed {}", quoted(&write.value));
+            self.add(Essential, record, format!("{committed} and confirmed it to {client}"));
+        }
+    }
+
+    /// Adds an update to the register, the write that overwrote it, and the read behind that write.
+    pub(super) fn add_lost_register_update(&mut self, raft: RaftFacts<'_>, update: LostUpdate<'_>) {
+        let LostUpdate { lost, overwrite } = update;
+        let own = raft.group.operations.iter().filter(|op| op.client == overwrite.client);
+        let before_overwrite = own.take_while(|op| !(op.is_write && op.n == overwrite.n));
+        if let Some(read) = before_overwrite.filter(|op| !op.is_write).last() {
             self.add_register_read(raft, read);
         }
-        self.add_faults(raft, write.at);
-        for write in [lost, write] {
-            let [replica, client] = [write.replica, write.client].map(|id| self.facts.name(id));
+        self.add_faults(raft, overwrite.at);
+        for write in [lost, overwrite] {
+            let replica = self.facts.name(write.replica);
+            let client = self.facts.name(write.client);
             self.add(Essential, write.record, format!("{replica} committed {client}'s write"));
         }
     }
@@ -83,12 +101,13 @@ impl Chain<'_> {
         for pause in pauses.filter(|pause| pause.span.range.from <= until) {
             let from = pause.span.range.from;
             let checked = raft.group.lease_checks.iter().any(|&(replica, at, is_valid)| {
-                let just_before = at <= from && from.since(at) < Duration::from_millis(2);
+                let just_before = at <= from && from.since(at) < JUST_BEFORE;
                 is_valid && replica == pause.span.process && just_before
             });
             let suffix = if checked { ", just after it had found its lease valid" } else { "" };
             self.add_pause(Helpful, pause, suffix);
         }
+
         for transfer in raft.group.transfers.iter().filter(|transfer| transfer.at <= until) {
             let verb = match (raft.info.reads, transfer.keeps_lease) {
                 (ReadMode::Lease, true) => "kept its lease and told",
@@ -99,6 +118,7 @@ impl Chain<'_> {
             let to = facts.name(transfer.to);
             self.add(Helpful, transfer.record, format!("{from} {verb} {to} to take over"));
         }
+
         for fault in facts.history.faults.iter().rev().filter(|fault| fault.at <= until) {
             let Some(info) = facts.run_info.faults.get(usize::from(fault.fault)) else { continue };
             let clause = match info.crashed {
@@ -109,35 +129,45 @@ impl Chain<'_> {
         }
     }
 
-    fn add_election(&mut self, raft: RaftFacts<'_>, old: &RoleSpan, next: &RoleSpan) {
-        let facts = self.facts;
-        let name = self.facts.name(next.replica);
+    /// Adds the moment at which the next leader's promise to the old one ran out, if it did.
+    fn add_expired_promise(&mut self, raft: RaftFacts<'_>, old: &RoleSpan, next: &RoleSpan) {
         let elected_at = next.range.from;
-        let promise = raft.group.promises.iter().rfind(|promise| {
-            (promise.replica, promise.leader) == (next.replica, old.replica)
+        let last_promise = raft.group.promises.iter().rfind(|promise| {
+            promise.replica == next.replica
+                && promise.leader == old.replica
                 && promise.range.from <= elected_at
         });
-        if let Some(promise) =
-            promise.filter(|last| !last.is_canceled && last.range.to <= elected_at)
-        {
-            let timeout = raft.info.election_timeout;
-            let actual = promise.range.duration();
-            // A promise made before the run started is clipped at time zero, so its shorter
-            // duration does not indicate clock drift.
-            let drifted = timeout != actual && promise.range.from > Instant::ZERO;
-            let actual =
-                if drifted { &format!(" ({} of true time)", duration(actual)) } else { "" };
-            let old = facts.name(old.replica);
-            let timeout = duration(timeout);
-            let clause = format!(
-                "{name} had heard nothing from {old} for {timeout} by its own clock{actual}, and \
-                 could vote for another leader"
-            );
-            self.add_at(Helpful, promise.range.to, next.record, clause);
+        let Some(promise) = last_promise else { return };
+        if promise.is_canceled || promise.range.to > elected_at {
+            return;
         }
+
+        let timeout = raft.info.election_timeout;
+        let actual = promise.range.duration();
+        // A promise made before the run started is clipped at time zero, so its shorter duration
+        // does not indicate clock drift.
+        let drifted = timeout != actual && promise.range.from > Instant::ZERO;
+        let true_time = if drifted { &format!(" ({} of true time)", duration(actual)) } else { "" };
+        let clause = format!(
+            "{} had heard nothing from {} for {} by its own clock{true_time}, and could vote for \
+             another leader",
+            self.facts.name(next.replica),
+            self.facts.name(old.replica),
+            duration(timeout),
+        );
+        self.add_at(Helpful, promise.range.to, next.record, clause);
+    }
+
+    /// Adds the election of `next`, with the votes that had arrived by then.
+    fn add_election(&mut self, next: &RoleSpan) {
+        let facts = self.facts;
+        let name = facts.name(next.replica);
         let vote =
             RaftMessage::RequestVoteResponse { term: next.term, pre_vote: false, granted: true };
-        let voters: Vec<_> = (facts.history.messages.iter())
+        let voters: Vec<_> = facts
+            .history
+            .messages
+            .iter()
             .filter(|message| message.payload == Payload::Raft(vote) && message.to == next.replica)
             .filter(|message| message.arrival.is_some_and(|arrival| arrival.record < next.record))
             .map(|message| facts.name(message.from))
@@ -147,13 +177,11 @@ impl Chain<'_> {
             [voter] => format!(" with {voter}'s vote"),
             _ => format!(" with the votes of {}", list(&voters)),
         };
-        self.add(
-            Essential,
-            next.record,
-            format!("{name} was elected{votes} for term {}", next.term),
-        );
+        let clause = format!("{name} was elected{votes} for term {}", next.term);
+        self.add(Essential, next.record, clause);
     }
 
+    /// Adds a read of the register and its response.
     fn add_register_read(&mut self, raft: RaftFacts<'_>, read: &RegisterOperation) {
         let facts = self.facts;
         let RecordKind::Sent { to, .. } = facts.trace.get(read.sent_record).kind else { return };
@@ -162,18 +190,17 @@ impl Chain<'_> {
         let sent_at = facts.time(read.sent_at);
         let request_clause = format!("{client} asked {to} for the value");
         let Some(response) = read.response_record else {
-            return self.add(
-                Essential,
-                read.sent_record,
-                format!("{request_clause} but got no response"),
-            );
+            let clause = format!("{request_clause} but got no response");
+            return self.add(Essential, read.sent_record, clause);
         };
+
         let serve_record = facts.trace.records[..response.index()].iter().rfind(|record| {
             let RecordKind::Note { note: Note::Raft(note), .. } = record.kind else { return false };
             let RaftNote::ReadServed { client, n, .. } = note else { return false };
-            (Some(record.process), client, n) == (read.responder, read.client, read.n)
+            Some(record.process) == read.responder && client == read.client && n == read.n
         });
         let Some(serve_record) = serve_record else { return };
+
         let quorum_phrase = if read.quorum_confirmed {
             "after asking a majority"
         } else {

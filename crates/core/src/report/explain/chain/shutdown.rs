@@ -22,13 +22,15 @@ impl Chain<'_> {
     fn add_shutdown(&mut self, client: ProcessId, start: &ClientNote) {
         let facts = self.facts;
         let notes = || facts.notes_between(client, start.at, start.at);
+        // Another link may already report the exit that the shutdown caused.
         let is_told = |entry: &ClientNote| {
             matches!(entry.note, Note::Exited { .. })
-                && self.links.iter().any(|(_, link)| link.record == entry.record)
+                && self.candidates.iter().any(|candidate| candidate.link.record == entry.record)
         };
         if notes().any(is_told) {
             return;
         }
+
         let mut consequences = notes().filter(|entry| entry.record > start.record);
         let action = consequences.find_map(|entry| match entry.note {
             Note::BeliefEnded { reason: BeliefEnd::Released, .. } => {

@@ -7,12 +7,14 @@ use crate::sim::protocol::RequestKind;
 use crate::sim::time::TimeRange;
 
 impl Chain<'_> {
+    /// Adds the grant of a holder that gave up or lost its lease, and what kept it from renewing.
     pub(super) fn add_step_down(&mut self, finding: &RawFinding) {
         let facts = self.facts;
-        let history = self.facts.history;
+        let history = facts.history;
         let Some(grant) = facts.grant(finding.grant) else { return };
         let name = facts.name(grant.client);
         self.add_grant(Essential, grant);
+
         let last_renewal = grant.renewals.iter().rfind(|(at, _)| *at <= finding.at);
         if let Some((_, record)) = last_renewal {
             self.add(Helpful, *record, format!("{name}'s lease was last renewed"));
@@ -20,18 +22,20 @@ impl Chain<'_> {
         self.add_lost_renewal(Essential, grant, finding.at);
         let since = last_renewal.map_or(grant.record, |(_, record)| *record);
         let next_renewal = history.messages.iter().find(|message| {
-            (message.from, message.name.kind) == (grant.client, RequestKind::Renew)
+            message.from == grant.client
+                && message.name.kind == RequestKind::Renew
                 && message.record > since
         });
         if let Some(renewal) = next_renewal.filter(|renewal| renewal.sent_at >= finding.at) {
             self.add(Essential, renewal.record, format!("{name} sent its next renewal, too late"));
         }
         self.add_wait_faults(TimeRange::new(grant.at, finding.at));
+
         let mut beliefs = history.beliefs().filter(|belief| belief.grant == grant.id);
         if let Some(belief) = beliefs.find(|belief| belief.range.to >= finding.at) {
             self.add_belief_end(Essential, belief);
         }
-        let has_expired = grant.end_record == finding.records[1];
+        let has_expired = grant.end_record == finding.offending_record();
         self.add_grant_end(if has_expired { Essential } else { Optional }, grant, "");
         if let Some(next) = history.grants.get(grant.id.index() + 1) {
             self.add_grant(Helpful, next);

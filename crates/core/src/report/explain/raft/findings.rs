@@ -4,7 +4,7 @@ use crate::check::monitors::counterexample;
 use crate::check::{FindingId, RawFinding};
 use crate::report::explain::findings::FindingFormatter;
 use crate::report::explain::headline::{Draft, quoted_value};
-use crate::report::explain::raft::RaftFacts;
+use crate::report::explain::raft::{LostUpdate, RaftFacts, StaleRead};
 use crate::sim::protocol::ReadMode;
 use crate::sim::time::{Duration, TimeRange};
 use crate::trace::describe::{duration, quoted, short_duration};
@@ -23,8 +23,9 @@ impl RaftFacts<'_> {
         let span = formatter.time_range(finding);
         Some(match finding.id {
             FindingId::TwoLeaders => {
-                let [old, new] =
-                    [old?, new?].map(|role| format!("{} (term {})", name(role), role.term));
+                let with_term = |role: &RoleSpan| format!("{} (term {})", name(role), role.term);
+                let old = with_term(old?);
+                let new = with_term(new?);
                 let verb = if self.info.writes_externally { "written" } else { "answered reads" };
                 format!("{span}, {old} and {new} would both have {verb} without asking a majority")
             }
@@ -39,15 +40,16 @@ impl RaftFacts<'_> {
                 format!("{span}, no leader could reach a majority{end}")
             }
             FindingId::LostUpdate => {
-                let [other, client] =
-                    self.lost_update(finding)?.map(|write| self.facts.name(write.client));
+                let LostUpdate { lost, overwrite } = self.lost_update(finding)?;
+                let other = self.facts.name(lost.client);
+                let client = self.facts.name(overwrite.client);
                 let at = formatter.at(finding.at);
                 format!(
                     "{client}'s write{at} overwrote {other}'s update, which {client} had not read"
                 )
             }
             _ => {
-                let [read, missed] = self.stale_read(finding)?;
+                let StaleRead { read, missed } = self.stale_read(finding)?;
                 let response = self.describe_response(read);
                 let newer = quoted(&missed.value);
                 let observation = match missed.is_write {
@@ -92,16 +94,17 @@ impl RaftFacts<'_> {
     /// Returns the headline for a finding about the group itself.
     pub(in crate::report::explain) fn headline(self, finding: &RawFinding) -> Draft {
         let name = |process| self.facts.name(process);
-        if let Some([read, missed]) = self.stale_read(finding) {
+        if let Some(StaleRead { read, missed }) = self.stale_read(finding) {
             let replica = read.responder.map_or("a replica", name);
             let value = quoted_value(&read.value);
             let observed = if missed.is_write { "confirmed" } else { "read" };
             return Draft::new(format!("{replica} served the stale value {value}"))
                 .because(format!("a newer one had already been {observed}"));
         }
-        if let Some([lost, write]) = self.lost_update(finding) {
-            return Draft::new(format!("{}'s update was lost", name(lost.client)))
-                .because(format!("{} overwrote it without having read it", name(write.client)));
+        if let Some(LostUpdate { lost, overwrite }) = self.lost_update(finding) {
+            return Draft::new(format!("{}'s update was lost", name(lost.client))).because(
+                format!("{} overwrote it without having read it", name(overwrite.client)),
+            );
         }
         let duration = short_duration(finding.range().duration());
         Draft::new(format!("no leader could reach a majority for {duration}"))
@@ -130,6 +133,7 @@ impl RaftFacts<'_> {
         }
     }
 
+    /// Explains why an answered read is not stale.
     fn freshness_reason(self, read: &RegisterOperation) -> String {
         let concurrent = self.group.operations.iter().find(|write| {
             let is_newer = write.is_write && write.version > read.version;
@@ -139,20 +143,23 @@ impl RaftFacts<'_> {
         if let Some(newer) = concurrent.map(|write| quoted_value(&write.value)) {
             return format!("the read was sent before {newer} was confirmed");
         }
+        if self.info.reads == ReadMode::Local {
+            return "nobody knew of a newer value than its own copy".to_owned();
+        }
+        if read.quorum_confirmed {
+            return "a majority had confirmed its leadership".to_owned();
+        }
+
         let at = read.completed_at.unwrap_or(read.sent_at);
         let end = self.facts.history.end;
         let is_responder =
             |role: &&RoleSpan| role.range.contains(at) && Some(role.replica) == read.responder;
         let leader = self.group.leaders().find(is_responder);
+        let exclusive_ranges = leader.map(|leader| self.exclusive_ranges(leader, end));
         // Elections must be impossible from the request to the response, because the leader may
         // have checked its lease at any point in between.
         let covers = |range: &TimeRange| range.contains(read.sent_at) && range.contains(at);
-        match leader.and_then(|leader| self.exclusive_ranges(leader, end).into_iter().find(covers))
-        {
-            _ if self.info.reads == ReadMode::Local => {
-                "nobody knew of a newer value than its own copy".to_owned()
-            }
-            _ if read.quorum_confirmed => "a majority had confirmed its leadership".to_owned(),
+        match exclusive_ranges.into_iter().flatten().find(covers) {
             Some(range) if range.to >= end => "nobody else could be elected".to_owned(),
             Some(range) => {
                 format!("nobody else could be elected before {}", self.facts.time(range.to))

@@ -55,30 +55,57 @@ pub(crate) struct RaftFacts<'a> {
     pub(super) group: &'a GroupHistory,
 }
 
+/// A read of the register that returned an outdated value.
+#[derive(Clone, Copy)]
+struct StaleRead<'a> {
+    read: &'a RegisterOperation,
+    /// The earlier operation that had revealed a newer value.
+    missed: &'a RegisterOperation,
+}
+
+/// An update to the register that another write overwrote.
+#[derive(Clone, Copy)]
+pub(super) struct LostUpdate<'a> {
+    pub(super) lost: &'a CommittedWrite,
+    pub(super) overwrite: &'a CommittedWrite,
+}
+
 impl<'a> Facts<'a> {
+    /// Returns the facts about the run's Raft group, if it has one.
     pub(crate) fn raft(self) -> Option<RaftFacts<'a>> {
-        let (info, group) = self.run_info.group.as_ref().zip(self.history.group.as_ref())?;
+        let info = self.run_info.group.as_ref()?;
+        let group = self.history.group.as_ref()?;
         Some(RaftFacts { facts: self, info, group })
     }
 }
 
 impl<'a> RaftFacts<'a> {
-    /// Returns a finding's stale read, and the operation that had revealed a newer value.
-    fn stale_read(self, finding: &RawFinding) -> Option<[&'a RegisterOperation; 2]> {
-        let [missed, read] = (finding.id == FindingId::StaleRead).then_some(finding.records)?;
+    /// Returns the stale read that a finding is about, if any.
+    fn stale_read(self, finding: &RawFinding) -> Option<StaleRead<'a>> {
+        if finding.id != FindingId::StaleRead {
+            return None;
+        }
         let operation_for =
             |record| self.group.operations.iter().find(|op| op.response_record == record);
-        Some([operation_for(read)?, operation_for(missed)?])
+        Some(StaleRead {
+            read: operation_for(finding.offending_record())?,
+            missed: operation_for(finding.earlier_record())?,
+        })
     }
 
-    /// Returns a finding's lost update to the register, and the write that overwrote it.
-    pub(super) fn lost_update(self, finding: &RawFinding) -> Option<[&'a CommittedWrite; 2]> {
-        let [lost, write] = (finding.id == FindingId::LostUpdate).then_some(finding.records)?;
+    /// Returns the lost update to the register that a finding is about, if any.
+    pub(super) fn lost_update(self, finding: &RawFinding) -> Option<LostUpdate<'a>> {
+        if finding.id != FindingId::LostUpdate {
+            return None;
+        }
         let write_for = |record| self.group.writes.iter().find(|write| write.record == record);
-        Some([write_for(lost?)?, write_for(write?)?])
+        Some(LostUpdate {
+            lost: write_for(finding.earlier_record()?)?,
+            overwrite: write_for(finding.offending_record()?)?,
+        })
     }
 
-    fn stale_reads(self) -> impl Iterator<Item = [&'a RegisterOperation; 2]> {
+    fn stale_reads(self) -> impl Iterator<Item = StaleRead<'a>> {
         self.facts.monitors.findings().iter().filter_map(move |finding| self.stale_read(finding))
     }
 
@@ -86,13 +113,14 @@ impl<'a> RaftFacts<'a> {
     pub(super) fn unreachable_replica(self, read: &RegisterOperation) -> Option<ProcessId> {
         let messages = || self.facts.history.messages.iter();
         let first = messages().find(|message| message.record == read.sent_record)?;
-        let key = |message: &Message| {
-            (message.name.client, message.name.kind, message.name.n, message.name.reply)
+        let is_attempt = |Message { name, .. }: &&Message| {
+            name.client == first.name.client
+                && name.kind == first.name.kind
+                && name.n == first.name.n
+                && name.reply == first.name.reply
         };
-        let mut attempts = messages().filter(|message| key(message) == key(first));
-        attempts
-            .all(|message| message.arrival.is_some_and(|arrival| arrival.loss.is_some()))
-            .then_some(first.to)
+        let is_lost = |message: &Message| message.arrival.is_some_and(|end| end.loss.is_some());
+        messages().filter(is_attempt).all(is_lost).then_some(first.to)
     }
 
     /// Returns the replica that a read was sent to, if it was a leader that reached no quorum.
@@ -114,6 +142,7 @@ impl<'a> RaftFacts<'a> {
         (needs_quorum && is_leader && !paused && !reached_quorum).then_some(to)
     }
 
+    /// Returns the time at which a replica sent the response to `operation`.
     pub(super) fn response_sent_at(self, operation: &RegisterOperation) -> Option<Instant> {
         let delivery = self.facts.trace.get(operation.response_record?);
         let RecordKind::Delivered { message, .. } = delivery.kind else { return None };
@@ -141,40 +170,51 @@ impl<'a> RaftFacts<'a> {
 
     /// Returns the time of a read served on an expired lease, preferring [`Self::key_read`].
     fn served_after_expiry(self, leader: &RoleSpan) -> Option<Instant> {
-        let by_leader = |read: &&RegisterOperation| read.responder == Some(leader.replica);
-        let others = self.group.reads().filter(|read| !read.quorum_confirmed).filter(by_leader);
-        let mut response_times = self
-            .key_read()
-            .into_iter()
-            .chain(others)
-            .filter_map(|read| self.response_sent_at(read));
-        response_times
-            .find(|at| self.last_lease(leader, *at).is_some_and(|lease| lease.range.to < *at))
+        let unconfirmed = self
+            .group
+            .reads()
+            .filter(|read| !read.quorum_confirmed && read.responder == Some(leader.replica));
+        let reads = self.key_read().into_iter().chain(unconfirmed);
+        let is_after_expiry =
+            |at: &Instant| self.last_lease(leader, *at).is_some_and(|lease| lease.range.to < *at);
+        reads.filter_map(|read| self.response_sent_at(read)).find(is_after_expiry)
     }
 
     /// Returns the periods before `until` in which too few replicas were free to vote for another
     /// leader.
     pub(super) fn exclusive_ranges(self, leader: &RoleSpan, until: Instant) -> Vec<TimeRange> {
-        let node_count = self.facts.run_info.nodes().count();
-        let mut changes = Vec::new();
+        /// A start sorts before an end at the same instant, so that adjacent ranges merge.
+        #[derive(PartialEq, Eq, PartialOrd, Ord)]
+        enum Edge {
+            Start,
+            End,
+        }
+
+        let mut edges = Vec::new();
         for replica in self.facts.run_info.nodes() {
             for range in self.vote_blocked_ranges(replica, leader) {
-                changes.extend([(range.from, true), (range.to, false)]);
+                edges.extend([(range.from, Edge::Start), (range.to, Edge::End)]);
             }
         }
-        // Starts sort before ends, so that adjacent ranges merge.
-        changes.sort_compact_by_key(|(at, is_start)| (*at, !*is_start));
-        let mut blocked_count = 0;
+        edges.sort_compact();
+
+        // Sweep over the edges, and count the replicas that are free to vote.
+        let replicas = self.facts.run_info.nodes().count();
+        let majority = replicas / 2 + 1;
+        let mut free = replicas;
         let mut since = Instant::ZERO;
         let mut exclusive_ranges = Vec::new();
-        for (at, is_start) in changes {
-            let previous = blocked_count;
-            blocked_count = if is_start { blocked_count + 1 } else { blocked_count - 1 };
-            let blocks_election = |n| 2 * (node_count - n) <= node_count;
-            match (blocks_election(previous), blocks_election(blocked_count)) {
-                (false, true) => since = at,
-                (true, false) => exclusive_ranges.push(TimeRange::new(since, at.min(until))),
-                _ => {}
+        for (at, edge) in edges {
+            let could_elect = free >= majority;
+            match edge {
+                Edge::Start => free -= 1,
+                Edge::End => free += 1,
+            }
+            let can_elect = free >= majority;
+            if could_elect && !can_elect {
+                since = at;
+            } else if !could_elect && can_elect {
+                exclusive_ranges.push(TimeRange::new(since, at.min(until)));
             }
         }
         exclusive_ranges.retain(|range| !range.is_empty());
@@ -184,15 +224,21 @@ impl<'a> RaftFacts<'a> {
     /// Returns the periods in which a replica was the leader, bound by a promise, or down.
     fn vote_blocked_ranges(self, replica: ProcessId, leader: &RoleSpan) -> Vec<TimeRange> {
         let leadership = (replica == leader.replica).then_some(leader.range);
-        let promises = self.group.promises.iter();
-        let promises = promises
-            .filter(|promise| promise.replica == replica && promise.leader == leader.replica);
-        let outages = self.facts.history.outages_of(replica).map(|outage| outage.range);
-        let outages = outages.filter(|range| range.from >= leader.range.from);
-        let ranges =
-            leadership.into_iter().chain(promises.map(|promise| promise.range)).chain(outages);
-        let mut ranges: Vec<_> = ranges.collect();
+        let promises = self
+            .group
+            .promises
+            .iter()
+            .filter(|promise| promise.replica == replica && promise.leader == leader.replica)
+            .map(|promise| promise.range);
+        let outages = self
+            .facts
+            .history
+            .outages_of(replica)
+            .map(|outage| outage.range)
+            .filter(|range| range.from >= leader.range.from);
+        let mut ranges: Vec<_> = leadership.into_iter().chain(promises).chain(outages).collect();
         ranges.sort_compact_by_key(|range| range.from);
+
         let mut merged: Vec<TimeRange> = Vec::new();
         for range in ranges {
             match merged.last_mut().filter(|last| range.from <= last.to) {
@@ -205,7 +251,7 @@ impl<'a> RaftFacts<'a> {
 
     /// Returns the read that determines the verdict: the first stale one, or the last answered.
     pub(super) fn key_read(self) -> Option<&'a RegisterOperation> {
-        let stale = self.stale_reads().next().map(|[read, _]| read);
+        let stale = self.stale_reads().next().map(|stale| stale.read);
         let last_completed = || self.group.reads().rfind(|read| read.completed_at.is_some());
         stale.or_else(last_completed).or_else(|| self.group.reads().next_back())
     }
@@ -229,33 +275,38 @@ impl<'a> RaftFacts<'a> {
         }
     }
 
+    /// Returns the change of leader for the drawing, or `None` if nobody ever led.
     pub(crate) fn leader_change(self) -> Option<LeaderChange> {
         let (old, next) = self.old_and_next_leader()?;
         let late_read_at = self.served_after_expiry(old);
-        let until = next.map(|next| next.range.from).or(late_read_at);
+        let elected_at = next.map(|next| next.range.from);
+        let until = elected_at.or(late_read_at);
+        let end = self.facts.history.end;
+        let lease = self.last_lease(old, until.unwrap_or(end));
+
+        // A finding about an overlap has the two leaders' elections as its evidence.
         let records = [Some(old.record), next.map(|next| next.record)];
         let overlap =
             self.facts.monitors.findings().iter().find(|finding| finding.records == records);
-        let stale_reads = (self.stale_reads())
-            .filter_map(|[read, missed]| Some((read.sent_record, missed.completed_at?)));
+        let stale_reads = self.stale_reads().filter_map(|StaleRead { read, missed }| {
+            Some((read.sent_record, missed.completed_at?))
+        });
         let reads_without_quorum = self.group.reads().filter(|read| {
             let arrival = || self.facts.history.message(read.sent_record)?.arrival;
             read.completed_at.is_none()
                 && arrival().is_some_and(|arrival| arrival.loss.is_none())
                 && self.leader_without_quorum(read).is_some()
         });
+
         Some(LeaderChange {
             old: *old,
             next: next.copied(),
-            lease: self
-                .last_lease(old, until.unwrap_or(self.facts.history.end))
-                .map(|lease| self.truncated_lease(old, *lease)),
+            lease: lease.map(|lease| self.truncated_lease(old, *lease)),
             until,
             relied_until: self.facts.monitors.lease_reliance_end(old.term),
             // Stop at the next election: a leader transfer elects the successor before the
             // followers' promises expire.
-            exclusive_ranges: self
-                .exclusive_ranges(old, next.map_or(self.facts.history.end, |next| next.range.from)),
+            exclusive_ranges: self.exclusive_ranges(old, elected_at.unwrap_or(end)),
             overlap: overlap.map(RawFinding::range),
             key_read: self.key_read().map(|read| read.sent_record),
             stale_reads: stale_reads.collect(),
