@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::analysis::availability::MICROS_PER_MILLI;
 use crate::report::AvailabilityLimits;
 use crate::scenario::Scenario;
 use crate::sim::setting::keyword_enums;
@@ -84,12 +85,13 @@ impl AvailabilityMetric {
     /// Rounds a time for display, so that it never promises more than was measured.
     pub(super) const fn round(self, time: Duration) -> Duration {
         let micros = time.micros();
-        let unit = match micros {
-            0..100_000 => 1000,
-            100_000..1_000_000 => 10_000,
-            1_000_000..120_000_000 => 100_000,
-            _ => 1_000_000,
+        let unit_millis = match micros / MICROS_PER_MILLI {
+            0..100 => 1,
+            100..1000 => 10,
+            1000..120_000 => 100,
+            _ => 1000,
         };
+        let unit = unit_millis * MICROS_PER_MILLI;
         let count = if self.is_tolerance() { micros / unit } else { micros.div_ceil(unit) };
         Duration::from_micros(count * unit)
     }
@@ -103,7 +105,7 @@ impl AvailabilityMetric {
     }
 }
 
-/// The value of a [`AvailabilityMetric`].
+/// The value of an [`AvailabilityMetric`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FigureValue {
     /// A failover time or a tolerance, in whole milliseconds.
@@ -123,6 +125,10 @@ pub enum FigureValue {
 }
 
 impl FigureValue {
+    const fn yes_if(condition: bool) -> Self {
+        if condition { Self::Yes } else { Self::No }
+    }
+
     /// Returns the time, if the value is a time.
     pub const fn duration(self) -> Option<Duration> {
         match self {
@@ -185,7 +191,7 @@ impl Figure {
         Self { metric, value, sentence, consequence, schedule }
     }
 
-    /// Returns the value for display after [`AvailabilityMetric::label`], such as "up to 23.9 s" or "No".
+    /// Returns the text that follows [`AvailabilityMetric::label`], such as "up to 23.9 s" or "No".
     pub fn text(&self) -> String {
         let is_tolerance = self.metric.is_tolerance();
         match self.value {
@@ -209,8 +215,11 @@ impl Figure {
 
     /// Returns whether work can stop for good, or stops at the slightest fault.
     pub fn is_bad(&self) -> bool {
-        matches!(self.value, FigureValue::Never | FigureValue::Yes)
-            || self.metric.is_tolerance() && self.value == FigureValue::Time(Duration::ZERO)
+        match self.value {
+            FigureValue::Never | FigureValue::Yes => true,
+            FigureValue::Time(Duration::ZERO) => self.metric.is_tolerance(),
+            _ => false,
+        }
     }
 
     /// Ranks the figures of one metric. A better figure has a higher rank.
@@ -223,31 +232,36 @@ impl Figure {
         }
     }
 
+    /// Returns whether the figure is better than `other` by enough to be displayed differently.
+    pub(super) fn is_visibly_better_than(&self, other: &Self) -> bool {
+        self.merit() > other.merit() && self.text() != other.text()
+    }
+
     /// Returns whether the figure meets its limit, or `None` if `needs` has no limit for it.
     pub fn meets(&self, needs: &AvailabilityLimits) -> Option<bool> {
         if self.metric == AvailabilityMetric::StuckLock {
-            return Some(
-                self.value == if needs.stuck_lock? { FigureValue::Yes } else { FigureValue::No },
-            );
+            return Some(self.value == FigureValue::yes_if(needs.stuck_lock?));
         }
         Some(self.metric.is_met(self.value, self.metric.need(needs)?))
     }
 
     /// Describes how the figure breaks its limit, if there is a limit.
     fn shortfall(&self, limits: &AvailabilityLimits) -> Option<String> {
-        let is_met = self.meets(limits)?;
-        let time = self.value.duration();
+        if self.meets(limits)? {
+            return None;
+        }
         let expected = match self.metric.need(limits) {
             Some(min) if self.metric.is_tolerance() => format!("at least {min}"),
             Some(max) => format!("at most {max}"),
-            None if limits.stuck_lock? => FigureValue::Yes.keyword().to_owned(),
-            None => FigureValue::No.keyword().to_owned(),
+            None => FigureValue::yes_if(limits.stuck_lock?).keyword().to_owned(),
         };
-        let found = time.map_or_else(|| self.text().to_lowercase(), |time| time.to_string());
+        let found = match self.value {
+            FigureValue::Time(time) => time.to_string(),
+            _ => self.text().to_lowercase(),
+        };
         let key = self.metric.keyword();
         let sentence = without_markup(&self.sentence);
-        (!is_met)
-            .then(|| format!("availability.{key}: expected {expected}, found {found}. {sentence}"))
+        Some(format!("availability.{key}: expected {expected}, found {found}. {sentence}"))
     }
 }
 

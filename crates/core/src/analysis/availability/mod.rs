@@ -25,6 +25,9 @@ use lock::LockDesign;
 use raft::RaftDesign;
 use search::{Runner, Unknown};
 
+const MICROS_PER_MILLI: u64 = 1000;
+const MICROS_PER_SECOND: u64 = 1_000_000;
+
 /// The parts of a scenario that determine its availability.
 ///
 /// Scenarios that differ only in their pauses, faults, start times or seed have equal designs.
@@ -55,31 +58,25 @@ impl Design {
     ///
     /// Fails if the scenario is invalid.
     pub fn of(scenario: &Scenario) -> Result<Self, Errors> {
-        // Without an explicit end, compiling would simulate the scenario to find its end.
-        let until = scenario.until.or(Some(Instant::ZERO + Duration::from_seconds(1)));
-        let scenario = &Scenario { until, ..scenario.clone() };
+        let scenario = &with_explicit_end(scenario);
         let plan = compile(scenario)?.plan;
-        Ok(Self(match scenario.group.as_ref().zip(plan.coordinator.raft()) {
-            Some((group, settings)) => {
+        let kind = match (&scenario.group, plan.coordinator.raft()) {
+            (Some(group), Some(settings)) => {
                 Kind::Raft(Box::new(RaftDesign::new(group, &scenario.network, settings)))
             }
-            None => Kind::Lock(Box::new(LockDesign::new(scenario, &plan))),
-        }))
+            _ => Kind::Lock(Box::new(LockDesign::new(scenario, &plan))),
+        };
+        Ok(Self(kind))
     }
 
     /// Measures every figure.
     pub fn measure(&self) -> Availability {
-        Availability {
-            figures: AvailabilityMetric::ALL
-                .into_iter()
-                .map(|metric| self.figure(metric))
-                .collect(),
-        }
+        let figures = AvailabilityMetric::ALL.into_iter().map(|metric| self.figure(metric));
+        Availability { figures: figures.collect() }
     }
 
     /// Measures one figure. The value is [`FigureValue::NotKnown`] if that would take too much work.
     pub fn figure(&self, metric: AvailabilityMetric) -> Figure {
-        let cases = self.cases(metric, &mut Runner::default());
         let without_schedule = |value, sentence: &str| Figure {
             metric,
             value,
@@ -87,7 +84,7 @@ impl Design {
             consequence: sentence.to_owned(),
             schedule: None,
         };
-        match cases.map(|cases| cases.into_iter().min_by_key(Figure::merit)) {
+        match self.worst_case(metric, &mut Runner::default()) {
             Ok(Some(worst)) => worst,
             Ok(None) => {
                 without_schedule(FigureValue::NotApplicable, "No client acquires the lock.")
@@ -96,16 +93,18 @@ impl Design {
         }
     }
 
-    /// Measures `metric` for each choice of the holder and the successor.
-    fn cases(
+    /// Measures `metric` for each choice of the holder and the successor, and returns the worst
+    /// figure. There is none if no client acquires the lock.
+    fn worst_case(
         &self,
         metric: AvailabilityMetric,
         runner: &mut Runner,
-    ) -> search::Result<Vec<Figure>> {
-        match &self.0 {
-            Kind::Lock(design) => design.measure(metric, runner),
-            Kind::Raft(design) => design.measure(metric, runner),
-        }
+    ) -> search::Result<Option<Figure>> {
+        let cases = match &self.0 {
+            Kind::Lock(design) => design.measure(metric, runner)?,
+            Kind::Raft(design) => design.measure(metric, runner)?,
+        };
+        Ok(cases.into_iter().min_by_key(Figure::merit))
     }
 
     /// Returns whether the figure for `metric` is at least as good as `need`. For a tolerance, this
@@ -116,14 +115,17 @@ impl Design {
         need: Duration,
         runner: &mut Runner,
     ) -> search::Result<bool> {
-        match &self.0 {
-            Kind::Lock(design) if metric.is_tolerance() => design.survives(metric, need, runner),
-            _ if self.expiry_wait(metric) > Some(need) => Ok(false),
-            _ => {
-                let worst = self.cases(metric, runner)?.into_iter().min_by_key(Figure::merit);
-                Ok(worst.is_some_and(|figure| metric.is_met(figure.value, need)))
-            }
+        if let Kind::Lock(design) = &self.0
+            && metric.is_tolerance()
+        {
+            return design.survives(metric, need, runner);
         }
+        // No experiment is needed if the timeout alone takes too long.
+        if self.expiry_wait(metric).is_some_and(|wait| wait > need) {
+            return Ok(false);
+        }
+        let worst = self.worst_case(metric, runner)?;
+        Ok(worst.is_some_and(|figure| metric.is_met(figure.value, need)))
     }
 
     /// Returns the part of a failover time that a successor spends waiting for a timeout, if any.
@@ -147,15 +149,17 @@ impl Design {
 
     /// Returns the TTLs to compare, in ascending order and including the design's own TTL.
     pub fn ttl_choices(&self) -> Vec<Duration> {
-        let around =
-            |ttl: Duration| [2, 4, 6, 12, 18].map(|sixths| ttl.times(sixths).divided_by(6));
-        let choices = self.ttl().into_iter().flat_map(around);
-        // Some lock services accept only whole seconds.
-        let rounded = |ttl: Duration| match ttl.micros() / 1_000_000 {
-            seconds @ 2.. if Some(ttl) != self.ttl() => Duration::from_seconds(seconds),
-            _ => ttl,
+        /// From a third of the design's TTL to three times that TTL.
+        const SIXTHS: [u64; 5] = [2, 4, 6, 12, 18];
+
+        let Some(own_ttl) = self.ttl() else { return Vec::new() };
+        let choice = |sixths| {
+            let ttl = own_ttl.times(sixths).divided_by(6);
+            // Some lock services accept only whole seconds.
+            let seconds = ttl.micros() / MICROS_PER_SECOND;
+            if seconds >= 2 && ttl != own_ttl { Duration::from_seconds(seconds) } else { ttl }
         };
-        choices.map(rounded).collect()
+        SIXTHS.map(choice).to_vec()
     }
 
     /// Measures the design with another TTL. Renewal intervals and deadlines scale with the TTL.
@@ -178,6 +182,13 @@ impl Design {
     pub fn ttl_series(&self) -> Vec<TtlPoint> {
         self.ttl_choices().into_iter().filter_map(|ttl| self.at_ttl(ttl)).collect()
     }
+}
+
+/// Returns a copy of `scenario` that is cheap to compile. Without an explicit end, compiling would
+/// simulate the scenario to find its end.
+fn with_explicit_end(scenario: &Scenario) -> Scenario {
+    let until = scenario.until.unwrap_or(Instant::ZERO + Duration::from_seconds(1));
+    Scenario { until: Some(until), ..scenario.clone() }
 }
 
 /// Removes the pauses and clock steps of `nodes`, which belong to the schedule.

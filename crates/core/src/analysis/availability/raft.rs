@@ -6,7 +6,7 @@ use crate::analysis::availability::search::{
 };
 use crate::analysis::availability::watch::Watch;
 use crate::analysis::availability::{
-    AvailabilityMetric, Figure, FigureValue, clear_faults, scaled,
+    AvailabilityMetric, Figure, FigureValue, MICROS_PER_SECOND, clear_faults, scaled,
 };
 use crate::model::raft::GroupSettings;
 use crate::run::compile;
@@ -15,6 +15,13 @@ use crate::scenario::{
     SERVICE, Scenario, Transfer,
 };
 use crate::sim::time::{Duration, Instant};
+
+/// The term of a leader that wins the first election of an experiment.
+const SECOND_TERM: u32 = 2;
+/// The length of an experiment, in election timeouts.
+const EXPERIMENT_TIMEOUTS: u64 = 12;
+/// The longest outage or pause to try, in election timeouts.
+const MAX_FAULT_TIMEOUTS: u64 = 4;
 
 /// The replicas of a group and the links between them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,20 +35,34 @@ pub(super) struct RaftDesign {
 /// The experiments in which one particular replica is the first leader.
 struct Leadership<'a> {
     design: &'a RaftDesign,
+    /// The leader's index among the replicas.
     leader: usize,
+}
+
+/// An experiment in which a new leader takes over.
+#[derive(Default)]
+struct Takeover {
+    schedule: Scenario,
+    at: Instant,
 }
 
 impl RaftDesign {
     pub(super) fn new(group: &Group, network: &Network, settings: &GroupSettings) -> Self {
-        let start = GroupStart::default();
-        let transfers = Vec::new();
-        let mut group = Group { start, transfers, value: None, writes_to: None, ..group.clone() };
+        let mut group = Group {
+            start: GroupStart::default(),
+            transfers: Vec::new(),
+            value: None,
+            writes_to: None,
+            ..group.clone()
+        };
         clear_faults(&mut group.replicas);
+
         let is_replica = |name: &ProcessName| {
             *name == SERVICE || group.replicas.iter().any(|replica| replica.name == *name)
         };
         let mut network = network.clone();
         network.links.retain(|link| link.between.iter().all(is_replica));
+
         Self {
             group,
             network,
@@ -54,8 +75,8 @@ impl RaftDesign {
     pub(super) fn with_election_timeout(&self, election_timeout: Duration) -> Option<Self> {
         let heartbeat = scaled(self.heartbeat, self.election_timeout, election_timeout);
         let design = Self { election_timeout, heartbeat, ..self.clone() };
-        compile(&Leadership { design: &design, leader: 0 }.eager(0)).ok()?;
-        Some(design)
+        let experiment = Leadership { design: &design, leader: 0 }.eager(0);
+        compile(&experiment).is_ok().then_some(design)
     }
 
     /// Measures `metric` with each replica as the leader, skipping interchangeable replicas.
@@ -100,7 +121,8 @@ impl Leadership<'_> {
         let replicas = &self.design.group.replicas;
         let is_symmetric = self.design.network.links.is_empty()
             && replicas.iter().all(|replica| replica.clock == replicas[0].clock);
-        0..if is_symmetric { 1 } else { replicas.len() - 1 }
+        let followers = replicas.len() - 1;
+        if is_symmetric { 0..1 } else { 0..followers }
     }
 
     /// Returns an experiment in which one follower draws the shortest election timeout.
@@ -112,16 +134,13 @@ impl Leadership<'_> {
     /// `timeout`, and the other followers draw the longest.
     fn experiment(&self, candidate: usize, timeout: Duration) -> Scenario {
         let &RaftDesign { ref group, ref network, election_timeout, heartbeat } = self.design;
-        let follower = |(index, name): (usize, &ProcessName)| FollowerStart {
+        let longest_timeout = election_timeout.times(2);
+        let followers = self.followers().enumerate().map(|(index, name)| FollowerStart {
             name: name.clone(),
             since_heartbeat: None,
-            first_timeout: Some(if index == candidate {
-                timeout
-            } else {
-                election_timeout.times(2)
-            }),
-        };
-        let followers = self.followers().enumerate().map(follower).collect();
+            first_timeout: Some(if index == candidate { timeout } else { longest_timeout }),
+        });
+        let followers = followers.collect();
         let group = Group {
             election_timeout: Some(election_timeout),
             heartbeat: Some(heartbeat),
@@ -129,7 +148,7 @@ impl Leadership<'_> {
             ..group.clone()
         };
         Scenario {
-            until: Some(Instant::ZERO + election_timeout.times(12)),
+            until: Some(Instant::ZERO + election_timeout.times(EXPERIMENT_TIMEOUTS)),
             group: Some(group),
             network: network.clone(),
             clients: vec![Client { name: "client".into(), ..Client::default() }],
@@ -151,34 +170,32 @@ impl Leadership<'_> {
     /// Returns the time just after the leader's third heartbeat.
     fn after_heartbeat(&self) -> Instant {
         let rate_ppm = self.design.group.replicas[self.leader].clock.rate_ppm.unwrap_or(0);
+        let second = Duration::from_seconds(1);
         let local_second =
-            Duration::from_micros(1_000_000_u64.saturating_add_signed(rate_ppm.into()));
-        Instant::ZERO
-            + scaled(self.design.heartbeat.times(2), local_second, Duration::from_seconds(1))
-            + GRAIN
+            Duration::from_micros(MICROS_PER_SECOND.saturating_add_signed(rate_ppm.into()));
+        // The leader times the two intervals on its own clock, which may drift.
+        let two_intervals = scaled(self.design.heartbeat.times(2), local_second, second);
+        Instant::ZERO + two_intervals + GRAIN
     }
 
-    /// Returns the experiment with the latest takeover, and the time of that takeover.
-    fn slowest(
-        &self,
-        experiments: Vec<Scenario>,
-        runner: &mut Runner,
-    ) -> Result<(Scenario, Instant)> {
-        let mut worst = (Scenario::default(), Instant::ZERO);
+    /// Returns the latest takeover in any of `experiments`.
+    fn slowest(&self, experiments: Vec<Scenario>, runner: &mut Runner) -> Result<Takeover> {
+        let no_leader = Unknown("No new leader emerged within ten election timeouts.");
+        let mut slowest = Takeover::default();
         for scenario in experiments {
-            let takeover = runner.run(&scenario, &|watch| watch.takeover_at.is_some())?.takeover_at;
-            let at =
-                takeover.ok_or(Unknown("No new leader emerged within ten election timeouts."))?;
-            if at > worst.1 {
-                worst = (self.ending(scenario, at), at);
+            let at = runner.takeover(&scenario)?.ok_or(no_leader)?;
+            if at > slowest.at {
+                slowest = Takeover { schedule: self.ending(scenario, at), at };
             }
         }
-        Ok(worst)
+        Ok(slowest)
     }
 
+    /// Measures the failover time after the leader's crash, or shows that the group recovers.
     fn crash(&self, metric: AvailabilityMetric, runner: &mut Runner) -> Result<Figure> {
         let at = self.after_heartbeat();
         let timeout = self.design.election_timeout;
+        // Only the failover time depends on the candidate's worst timeout.
         let range = if metric == AvailabilityMetric::Failover { timeout } else { Duration::ZERO };
         let mut experiments = Vec::new();
         for candidate in self.candidates() {
@@ -189,19 +206,21 @@ impl Leadership<'_> {
             // Votes can split any number of times, so only elections that succeed have a bound.
             let extra = peak(range, GRAIN, &mut |extra| {
                 let watch = runner.run(&crashed(extra), &|watch| watch.takeover_at.is_some())?;
-                Ok(watch.takeover_at.filter(|_| watch.term == 2).map_or(0, Instant::micros))
+                let takeover_at = watch.takeover_at.filter(|_| watch.term == SECOND_TERM);
+                Ok(takeover_at.map_or(0, Instant::micros))
             })?;
             experiments.push(crashed(extra));
         }
-        let (schedule, takeover) = self.slowest(experiments, runner)?;
+        let takeover = self.slowest(experiments, runner)?;
+
         if metric == AvailabilityMetric::StuckLock {
             let wording = Wording {
                 sentence: "Any follower starts an election after `election_timeout`.".to_owned(),
                 consequence: "The other replicas elect a new leader after a crash.".to_owned(),
             };
-            return Ok(Figure::new(metric, FigureValue::No, wording, schedule));
+            return Ok(Figure::new(metric, FigureValue::No, wording, takeover.schedule));
         }
-        let time = upper_bound(takeover.since(at));
+        let time = upper_bound(takeover.at.since(at));
         let wording = Wording {
             sentence: "A follower waits for up to twice `election_timeout`. Each \
                 split vote adds as much again."
@@ -212,9 +231,10 @@ impl Leadership<'_> {
                 metric.format(time)
             ),
         };
-        Ok(Figure::new(metric, FigureValue::Time(time), wording, schedule))
+        Ok(Figure::new(metric, FigureValue::Time(time), wording, takeover.schedule))
     }
 
+    /// Measures the failover time of a clean shutdown, which is a leadership transfer.
     fn transfer(&self, runner: &mut Runner) -> Result<Figure> {
         let metric = AvailabilityMetric::CleanFailover;
         let at = self.after_heartbeat();
@@ -225,9 +245,9 @@ impl Leadership<'_> {
             }
             scenario
         };
-        let (schedule, takeover) =
-            self.slowest(self.followers().map(transfer_to).collect(), runner)?;
-        let time = upper_bound(takeover.since(at));
+        let takeover = self.slowest(self.followers().map(transfer_to).collect(), runner)?;
+
+        let time = upper_bound(takeover.at.since(at));
         let wording = Wording {
             sentence: "The leader transfers its leadership before it exits.".to_owned(),
             consequence: format!(
@@ -235,9 +255,10 @@ impl Leadership<'_> {
                 metric.format(time)
             ),
         };
-        Ok(Figure::new(metric, FigureValue::Time(time), wording, schedule))
+        Ok(Figure::new(metric, FigureValue::Time(time), wording, takeover.schedule))
     }
 
+    /// Returns an experiment in which the leader is cut off or paused, depending on `metric`.
     fn disrupted(
         &self,
         metric: AvailabilityMetric,
@@ -259,42 +280,40 @@ impl Leadership<'_> {
         scenario
     }
 
+    /// Finds the longest outage or pause that the leader survives.
     fn tolerance(&self, metric: AvailabilityMetric, runner: &mut Runner) -> Result<Figure> {
         let &RaftDesign { election_timeout, heartbeat, .. } = self.design;
         let baseline = self.baseline(runner)?;
-        if let Some((at, _)) = baseline.loss {
+        if let Some(loss) = baseline.loss {
             let wording = Wording {
                 sentence: "Heartbeats and their responses take longer than `election_timeout`."
                     .to_owned(),
                 consequence: "The leader can lose its leadership even without a fault.".to_owned(),
             };
-            return Ok(Figure::new(
-                metric,
-                FigureValue::Never,
-                wording,
-                self.ending(self.eager(0), at),
-            ));
+            let schedule = self.ending(self.eager(0), loss.at);
+            return Ok(Figure::new(metric, FigureValue::Never, wording, schedule));
         }
+
         // Followers treat all heartbeats alike, but the leader is closest to failing a quorum
         // check if it misses the first responses after the previous check.
         let round = election_timeout.micros().div_ceil(heartbeat.micros()) as usize;
-        let mut threshold = Threshold::new(election_timeout.times(4));
+        let mut threshold = Threshold::new(election_timeout.times(MAX_FAULT_TIMEOUTS));
         let mut worst = None;
         for candidate in self.candidates() {
             for at in around(baseline.round_times(round)) {
                 threshold.lower(&mut |duration| {
                     let scenario = self.disrupted(metric, candidate, at, duration);
-                    let loss =
-                        runner.run(&scenario, &|watch| watch.is_settled(at + duration))?.loss;
-                    if let Some((lost_at, _)) = loss {
-                        worst = Some(self.ending(scenario, lost_at + election_timeout));
+                    let watch = runner.run(&scenario, &|watch| watch.is_settled(at + duration))?;
+                    if let Some(loss) = watch.loss {
+                        worst = Some(self.ending(scenario, loss.at + election_timeout));
                     }
-                    Ok(loss.is_some())
+                    Ok(watch.loss.is_some())
                 })?;
             }
         }
         let schedule =
             worst.ok_or(Unknown("No new leader emerged within four election timeouts."))?;
+
         let fault =
             if metric == AvailabilityMetric::OutageTolerance { "is cut off" } else { "pauses" };
         let time = threshold.tolerance();

@@ -1,5 +1,6 @@
 //! Runs experiments within a budget, and searches for their worst timing.
 
+use crate::analysis::availability::MICROS_PER_MILLI;
 use crate::analysis::availability::watch::Watch;
 use crate::run::{Simulator, compile};
 use crate::scenario::Scenario;
@@ -26,6 +27,7 @@ pub(super) type Result<T> = std::result::Result<T, Unknown>;
 #[derive(Debug, Default)]
 pub(super) struct Runner {
     simulator: Simulator,
+    /// The part of [`BUDGET`] that has been spent.
     work: u64,
 }
 
@@ -40,14 +42,27 @@ impl Runner {
         let plan = compile(scenario).map_err(|_| invalid)?.plan;
         let mut watch = Watch::new(&plan);
         self.simulator.reset(&plan, &mut watch);
+
         let done_at = self.simulator.run_until_done(&plan, &mut watch, is_done);
         watch.now = done_at.map_or(plan.until(), |at| (at + AFTERMATH).min(plan.until()));
         let records = self.simulator.run_until(&plan, watch.now, None, &mut watch);
+
         self.work += COMPILE_COST + u64::from(records);
-        if self.work > BUDGET || watch.is_truncated && !is_done(&watch) {
+        let was_cut_short = watch.is_truncated && !is_done(&watch);
+        if self.work > BUDGET || was_cut_short {
             return Err(Unknown("Measuring this design would take too many simulated events."));
         }
         Ok(watch)
+    }
+
+    /// Runs an experiment to its end.
+    pub(super) fn run_to_end(&mut self, scenario: &Scenario) -> Result<Watch> {
+        self.run(scenario, &|_| false)
+    }
+
+    /// Runs an experiment until a successor takes over, and returns the time of that takeover.
+    pub(super) fn takeover(&mut self, scenario: &Scenario) -> Result<Option<Instant>> {
+        Ok(self.run(scenario, &|watch| watch.takeover_at.is_some())?.takeover_at)
     }
 }
 
@@ -59,18 +74,19 @@ pub(super) fn peak(
     grain: Duration,
     score: &mut dyn FnMut(Duration) -> Result<u64>,
 ) -> Result<Duration> {
-    let Some(bits) = (range.micros() / grain.micros()).checked_ilog2() else {
+    let Some(highest_bit) = (range.micros() / grain.micros()).checked_ilog2() else {
         return Ok(Duration::ZERO);
     };
     let mut best = Duration::ZERO;
     let mut best_score = score(Duration::ZERO)?;
-    for bit in (0..=bits).rev() {
+    // Decide one bit of the multiple at a time. A step past the drop lowers the score.
+    for bit in (0..=highest_bit).rev() {
         let candidate = best + grain.times(1 << bit);
         if candidate <= range {
-            let score = score(candidate)?;
-            if score > best_score {
+            let candidate_score = score(candidate)?;
+            if candidate_score > best_score {
                 best = candidate;
-                best_score = score;
+                best_score = candidate_score;
             }
         }
     }
@@ -84,7 +100,7 @@ pub(super) fn around(events: Vec<Instant>) -> impl Iterator<Item = Instant> {
 
 /// Rounds a failover time up to whole milliseconds, which covers the error due to [`GRAIN`].
 pub(super) const fn upper_bound(time: Duration) -> Duration {
-    Duration::from_millis(time.micros().div_ceil(1000))
+    Duration::from_millis(time.micros().div_ceil(MICROS_PER_MILLI))
 }
 
 /// The search for the shortest fault that costs the lease, over several start times.
@@ -96,17 +112,17 @@ pub(super) struct Threshold {
 
 impl Threshold {
     pub(super) const fn new(longest: Duration) -> Self {
-        Self { millis: longest.micros() / 1000 + 1 }
+        Self { millis: longest.micros() / MICROS_PER_MILLI + 1 }
     }
 
     /// Adds half a millisecond, which covers the error due to [`GRAIN`].
     const fn padded(millis: u64) -> Duration {
-        Duration::from_micros(millis * 1000 + 500)
+        Duration::from_micros(millis * MICROS_PER_MILLI + MICROS_PER_MILLI / 2)
     }
 
     /// Returns the duration that a holder must survive to have a tolerance of `tolerance`.
     pub(super) const fn shortest_beyond(tolerance: Duration) -> Duration {
-        Self::padded(tolerance.micros().div_ceil(1000))
+        Self::padded(tolerance.micros().div_ceil(MICROS_PER_MILLI))
     }
 
     /// Returns the shortest fatal duration.
@@ -127,10 +143,13 @@ impl Threshold {
         let before = self.millis;
         let mut low = 0;
         // Most start times are no worse than the worst so far, or worse by only a message delay.
-        let mut guesses = [1, 4].into_iter();
+        // So try just below the threshold before bisecting.
+        let mut first_steps_millis = [1, 4].into_iter();
         while low < self.millis {
-            let middle = low.midpoint(self.millis);
-            let guess = guesses.next().map_or(middle, |step| self.millis.saturating_sub(step));
+            let guess = match first_steps_millis.next() {
+                Some(step) => self.millis.saturating_sub(step),
+                None => low.midpoint(self.millis),
+            };
             if is_fatal(Self::padded(guess))? {
                 self.millis = guess;
             } else {

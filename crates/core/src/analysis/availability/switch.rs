@@ -11,6 +11,12 @@ struct Benefit {
     helps: &'static [AvailabilityMetric],
 }
 
+impl Benefit {
+    fn is_on_in(&self, library: &Library) -> bool {
+        (self.is_on)(library.general_value(self.key))
+    }
+}
+
 const BENEFITS: [Benefit; 4] = [
     Benefit {
         key: "auto_release",
@@ -37,6 +43,7 @@ const BENEFITS: [Benefit; 4] = [
 /// A choice, or the removal of an optional duration, that can improve a figure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Switch {
+    /// The library's name for the setting.
     pub(super) name: &'static str,
     pub(super) value: SettingValue,
     /// The general setting that the switch changes.
@@ -56,12 +63,10 @@ impl Switch {
             for value in choices.chain(removal) {
                 let mut changed = library.clone();
                 changed.replace(&setting.name, Some(value));
-                let starts = |benefit: &&Benefit| {
-                    let is_on =
-                        |library: &Library| (benefit.is_on)(library.general_value(benefit.key));
-                    !is_on(library) && is_on(&changed)
-                };
-                if let Some(&Benefit { key, helps, .. }) = BENEFITS.iter().find(starts) {
+                let gained = BENEFITS
+                    .iter()
+                    .find(|benefit| !benefit.is_on_in(library) && benefit.is_on_in(&changed));
+                if let Some(&Benefit { key, helps, .. }) = gained {
                     switches.push(Self { name: &setting.name, value, key, helps });
                 }
             }
@@ -71,8 +76,9 @@ impl Switch {
 
     pub(super) fn turn_on(self, scenario: &mut Scenario) {
         if let Some(library) = &mut scenario.service.preset {
-            library
-                .replace(self.name, Some(self.value).filter(|value| *value != SettingValue::Never));
+            // "Never" is the default of an optional duration, so the setting is removed instead.
+            let value = (self.value != SettingValue::Never).then_some(self.value);
+            library.replace(self.name, value);
         }
     }
 }

@@ -6,7 +6,7 @@ use crate::sim::kernel::Observer;
 use crate::sim::protocol::{
     BeliefEnd, GrantEnd, LossSignal, Note, OnLoss, Payload, RaftNote, ReplicaRole,
 };
-use crate::sim::time::{Duration, Instant};
+use crate::sim::time::{Instant, TimeRange};
 use crate::trace::{Record, RecordKind};
 
 /// The way in which a holder lost its lease.
@@ -18,6 +18,20 @@ pub(super) enum Loss {
     Ended(GrantEnd),
     /// A successor took over.
     Takeover,
+}
+
+/// The moment at which the holder lost its lease.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Lost {
+    pub(super) at: Instant,
+    pub(super) how: Loss,
+}
+
+/// The moment at which the lock service ended a grant.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Freed {
+    pub(super) at: Instant,
+    pub(super) by: GrantEnd,
 }
 
 /// A message to or from the holder.
@@ -32,7 +46,9 @@ struct Message {
 /// The events of an experiment. The holder is the first client, or a Raft group's first leader.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Watch {
+    /// The index of the holder's process.
     holder: usize,
+    /// Whether the holder keeps working after it detects the loss of its lease.
     ignores_loss: bool,
     messages: Vec<Message>,
     /// The times at which the holder received the confirmation of a renewal.
@@ -46,17 +62,18 @@ pub(super) struct Watch {
     /// The time at which the holder crashed or sent its release.
     pub(super) stopped_at: Option<Instant>,
     /// The first loss of the lease before the holder stopped.
-    pub(super) loss: Option<(Instant, Loss)>,
+    pub(super) loss: Option<Lost>,
     /// The time at which the holder first concluded that it had lost its lease.
     pub(super) loss_detected_at: Option<Instant>,
     /// The end of the latest grant, or `None` while the lock is held.
-    pub(super) freed: Option<(Instant, GrantEnd)>,
+    pub(super) freed: Option<Freed>,
     /// The time from which a successor could work.
     pub(super) takeover_at: Option<Instant>,
     /// The highest Raft term.
     pub(super) term: u32,
     /// The time up to which the experiment has run.
     pub(super) now: Instant,
+    /// Whether the run stopped at the simulator's record limit.
     pub(super) is_truncated: bool,
 }
 
@@ -89,24 +106,28 @@ impl Watch {
         /// A renewal that is never confirmed includes all of its retries.
         const MAX_MESSAGES: usize = 18;
         let messages = self.messages.iter().filter(|message| message.round == round);
+        let messages = messages.take(MAX_MESSAGES);
         let mut times: Vec<_> =
-            messages.take(MAX_MESSAGES).flat_map(|sent| [sent.sent_at, sent.arrives_at]).collect();
+            messages.flat_map(|message| [message.sent_at, message.arrives_at]).collect();
         times.sort_unstable();
         times.dedup();
         times
     }
 
-    /// Returns the start and length of the longest period in which the lease was not extended.
-    pub(super) fn longest_silence(&self) -> Option<(Instant, Duration)> {
-        let ends =
-            self.extensions.iter().skip(1).copied().chain([self.stopped_at.unwrap_or(self.now)]);
-        let periods = self.extensions.iter().zip(ends).map(|(from, to)| (*from, to.since(*from)));
-        periods.max_by_key(|(_, length)| *length)
+    /// Returns the longest period in which the lease was not extended.
+    pub(super) fn longest_silence(&self) -> Option<TimeRange> {
+        let starts = self.extensions.iter().copied();
+        let last_end = self.stopped_at.unwrap_or(self.now);
+        let ends = starts.clone().skip(1).chain([last_end]);
+        // A renewal that was in flight can extend the lease after the holder has stopped.
+        let silences = starts.zip(ends).map(|(from, to)| TimeRange::new(from, to.max(from)));
+        silences.max_by_key(|silence| silence.duration())
     }
 
-    fn lose(&mut self, at: Instant, loss: Loss) {
+    /// Records the first loss between the holder's acquisition and its stop.
+    fn lose(&mut self, at: Instant, how: Loss) {
         if self.stopped_at.is_none() && self.acquired_at.is_some() {
-            self.loss.get_or_insert((at, loss));
+            self.loss.get_or_insert(Lost { at, how });
         }
     }
 
@@ -114,8 +135,9 @@ impl Watch {
         match note {
             Note::BeliefStarted { .. } if is_holder && self.acquired_at.is_none() => {
                 self.acquired_at = Some(at);
-                if let Some((_, by)) = self.freed {
-                    self.lose(at, Loss::Ended(by));
+                // The grant may have ended before its response arrived.
+                if let Some(freed) = self.freed {
+                    self.lose(at, Loss::Ended(freed.by));
                 }
             }
             Note::BeliefStarted { .. } | Note::Raft(RaftNote::RoundAcked { .. }) if !is_holder => {
@@ -146,19 +168,19 @@ impl Watch {
                 self.extensions.push(at);
                 self.freed = None;
             }
+            // Another grant replaces this one, so the lock stays held.
             Note::GrantEnded { by: GrantEnd::Reacquired | GrantEnd::Takeover, .. } => {}
             Note::GrantEnded { by, .. } => {
-                self.freed = Some((at, by));
+                self.freed = Some(Freed { at, by });
                 self.lose(at, Loss::Ended(by));
             }
             Note::Raft(RaftNote::RoleChanged { role, term }) => {
                 self.term = self.term.max(term);
-                match (is_holder, role == ReplicaRole::Leader) {
-                    (true, false) if at > Instant::ZERO => {
-                        self.lose(at, Loss::StepDown(LossSignal::Silence))
-                    }
-                    (false, true) => self.lose(at, Loss::Takeover),
-                    _ => {}
+                let leads = role == ReplicaRole::Leader;
+                if is_holder && !leads && at > Instant::ZERO {
+                    self.lose(at, Loss::StepDown(LossSignal::Silence));
+                } else if !is_holder && leads {
+                    self.lose(at, Loss::Takeover);
                 }
             }
             _ => {}

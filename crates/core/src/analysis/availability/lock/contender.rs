@@ -1,5 +1,6 @@
 //! Reduces clients to the facts that affect availability.
 
+use crate::analysis::availability::MICROS_PER_SECOND;
 use crate::model::client::{Else, MAX_REPEAT_DEPTH, OpKind};
 use crate::run::Plan;
 use crate::scenario::defaults::lease_settings;
@@ -14,8 +15,22 @@ pub(super) struct Contender {
     /// The lease settings, clock and node, without a name or a program.
     pub(super) client: Client,
     /// The one-way delay to each node of the lock service.
-    pub(super) delays: Vec<(ProcessName, Duration)>,
+    pub(super) delays: Vec<NodeDelay>,
     pub(super) usage: Usage,
+}
+
+/// The delay between a client and one node of the lock service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct NodeDelay {
+    pub(super) node: ProcessName,
+    pub(super) one_way: Duration,
+}
+
+/// A holder whose retries are spaced out, so that they fit into a run.
+pub(super) struct SlowedHolder {
+    pub(super) holder: Contender,
+    /// The new time between retries.
+    pub(super) interval: Duration,
 }
 
 /// The way a program uses the lock.
@@ -28,13 +43,16 @@ pub(super) struct Usage {
     /// The longest time from the program's first attempt to its last, or `None` if it never stops
     /// trying. Experiments ignore it, unless a successor must watch the lock for longer.
     pub(super) patience: Option<Duration>,
-    /// Whether the program makes single attempts, so that the service cannot queue or notify it.
-    pub(super) polls: bool,
+    /// Whether the program has a `try_acquire` step. The service cannot queue or notify such a
+    /// client.
+    pub(super) makes_single_attempts: bool,
+    /// Whether the program has a `release` step.
     pub(super) releases: bool,
     /// The longest stretch of work without a chance to renew: the whole critical section of a
     /// client that never renews, or the longest step of a worker that renews between steps.
     pub(super) busy_for: Duration,
-    /// The longest time that the program holds the lock without polling.
+    /// The longest time that the program holds the lock without polling its library, as a Kafka
+    /// consumer does with `poll`. The work limit applies to this time.
     pub(super) unpolled_for: Duration,
     /// The part of the work limit that the program leaves unused. Experiments ignore that limit.
     pub(super) work_slack: Option<Duration>,
@@ -46,74 +64,81 @@ impl Contender {
     pub(super) fn all(scenario: &Scenario, plan: &Plan) -> Vec<Self> {
         let mut contenders: Vec<Self> = Vec::new();
         for (id, client) in plan.run_info.clients().zip(&scenario.clients) {
-            let Some(mut usage) = Usage::of(plan, id) else { continue };
-            let mut client = Client {
-                connects_to: client.connects_to.clone(),
-                clock: Clock { steps: Vec::new(), ..client.clock.clone() },
-                lease: client.lease,
-                ..Client::default()
-            };
-            if plan.clients[id.index()].lease.retry.acquire_timeout.is_some() {
-                client.lease.acquire_timeout = Some(None);
-            }
-            if plan.clients[id.index()].lease.retry.acquire_attempts > 0 {
-                client.lease.acquire_attempts = Some(0);
-            }
-            // An experiment's holder never polls, so keep the limit only if the program reaches it.
-            let work_limit = plan.clients[id.index()].lease.renewal.work_limit;
-            if let Some(limit) = work_limit.filter(|limit| usage.unpolled_for < *limit) {
-                usage.work_slack = Some(limit.saturating_sub(usage.unpolled_for));
-                client.lease.work_limit = Some(None);
-            }
-            let delay = |node| (plan.run_info.name(node).into(), one_way(plan, id, node));
-            let delays: Vec<_> = plan.run_info.nodes().map(delay).collect();
-            match contenders
-                .iter_mut()
-                .find(|other| other.client == client && other.delays == delays)
-            {
-                Some(Self { usage: known, .. }) => {
-                    known.retry_every = known.retry_every.max(usage.retry_every);
-                    known.gives_up |= usage.gives_up;
-                    // One patient client is enough to replace a dead holder.
-                    known.patience = known.patience.zip(usage.patience).map(|(a, b)| a.max(b));
-                    known.unpolled_for = known.unpolled_for.max(usage.unpolled_for);
-                    known.work_slack = known.work_slack.into_iter().chain(usage.work_slack).min();
-                    known.polls |= usage.polls;
-                    known.releases &= usage.releases;
-                    known.busy_for = known.busy_for.max(usage.busy_for);
-                }
-                None => contenders.push(Self { client, delays, usage }),
+            let Some(new) = Self::of(plan, id, client) else { continue };
+            let is_alike = |known: &Self| known.client == new.client && known.delays == new.delays;
+            match contenders.iter().position(is_alike) {
+                Some(index) => contenders[index].usage.merge(new.usage),
+                None => contenders.push(new),
             }
         }
         contenders
     }
 
-    /// Returns a holder that retries less often, with its retry interval, if this holder would
-    /// retry more often during an outage than a run can hold.
-    pub(super) fn with_fewer_retries(&self, base: &Scenario) -> Option<(Self, Duration)> {
+    /// Reduces one client. Returns `None` if its program never acquires the lock.
+    fn of(plan: &Plan, id: ProcessId, client: &Client) -> Option<Self> {
+        let mut usage = Usage::of(plan, id)?;
+        let mut client = Client {
+            connects_to: client.connects_to.clone(),
+            clock: Clock { steps: Vec::new(), ..client.clock.clone() },
+            lease: client.lease,
+            ..Client::default()
+        };
+
+        // An experiment's clients never give up. `Usage::patience` remembers these two limits.
+        let lease = &plan.clients[id.index()].lease;
+        if lease.retry.acquire_timeout.is_some() {
+            client.lease.acquire_timeout = Some(None);
+        }
+        if lease.retry.acquire_attempts > 0 {
+            client.lease.acquire_attempts = Some(0);
+        }
+
+        // An experiment's holder never polls, so keep the limit only if the program reaches it.
+        if let Some(limit) = lease.renewal.work_limit
+            && usage.unpolled_for < limit
+        {
+            usage.work_slack = Some(limit.saturating_sub(usage.unpolled_for));
+            client.lease.work_limit = Some(None);
+        }
+
+        let delay_to = |node| NodeDelay {
+            node: plan.run_info.name(node).into(),
+            one_way: one_way(plan, id, node),
+        };
+        let delays = plan.run_info.nodes().map(delay_to).collect();
+        Some(Self { client, delays, usage })
+    }
+
+    /// Spaces out this holder's retries, if an outage would cause more than a run can hold.
+    pub(super) fn with_fewer_retries(&self, base: &Scenario) -> Option<SlowedHolder> {
         const MAX_RETRIES: u64 = 1200;
         const FEWER_RETRIES: u64 = 300;
+
         let lease = lease_settings(base, &self.client.lease);
         let retry = lease.retry;
+        // A holder retries its renewals, if it has any, until its lease or its deadline ends.
         let ttl = base.service.granted_ttl(lease.ttl).duration();
-        let span =
-            lease.renew_every.and(ttl.into_iter().chain(lease.deadline.renew_deadline).min())?;
-        if span <= retry.renewal_timeout.unwrap_or(retry.retry_every).times(MAX_RETRIES) {
+        let first_limit = ttl.into_iter().chain(lease.deadline.renew_deadline).min();
+        let retries_for = first_limit.filter(|_| lease.renew_every.is_some())?;
+        let own_interval = retry.renewal_timeout.unwrap_or(retry.retry_every);
+        if retries_for <= own_interval.times(MAX_RETRIES) {
             return None;
         }
-        let interval =
-            Duration::from_seconds(span.divided_by(FEWER_RETRIES).micros().div_ceil(1_000_000));
+
+        let seconds = retries_for.divided_by(FEWER_RETRIES).micros().div_ceil(MICROS_PER_SECOND);
+        let interval = Duration::from_seconds(seconds);
         // Such a client already waits for its timeout, even if its connection is refused.
-        let waits = retry.renewal_timeout.is_none() && retry.connect_attempts == 0;
-        if waits && retry.request_timeout.is_none_or(|timeout| timeout >= interval) {
+        let waits_for_timeout = retry.renewal_timeout.is_none() && retry.connect_attempts == 0;
+        if waits_for_timeout && retry.request_timeout.is_none_or(|timeout| timeout >= interval) {
             return None;
         }
+
         let mut holder = self.clone();
         match retry.renewal_timeout {
             Some(_) => holder.client.lease.renewal_timeout = Some(Some(interval)),
             None => holder.client.lease.retry_every = Some(interval),
         }
-        Some((holder, interval))
+        Some(SlowedHolder { holder, interval })
     }
 
     /// Returns whether the client, whose settings are `lease`, releases the lock at a shutdown.
@@ -123,69 +148,126 @@ impl Contender {
 
     /// Returns the one-way delay to the most distant node.
     pub(super) fn one_way(&self) -> Duration {
-        self.delays.iter().map(|(_, delay)| *delay).max().unwrap_or_default()
+        self.delays.iter().map(|delay| delay.one_way).max().unwrap_or_default()
+    }
+
+    /// Returns the one-way delay to the nearest node.
+    pub(super) fn shortest_one_way(&self) -> Duration {
+        self.delays.iter().map(|delay| delay.one_way).min().unwrap_or_default()
+    }
+
+    /// Returns the round-trip time to the most distant node.
+    pub(super) fn round_trip(&self) -> Duration {
+        self.one_way().times(2)
     }
 }
 
 impl Usage {
     /// Summarizes a client's program. Returns `None` if the program never acquires the lock.
+    ///
+    /// This walks through the program as if every attempt got the lock immediately.
     fn of(plan: &Plan, client: ProcessId) -> Option<Self> {
         let settings = &plan.clients[client.index()];
         let lease = &settings.lease;
         let round_trip = |to| one_way(plan, client, to).times(2);
         let to_resource = |resource| round_trip(plan.run_info.resource(resource));
-        let mut usage = Self::default();
-        let mut now = settings.starts_at;
+
+        let mut usage = Self { patience: patience(plan, client), ..Self::default() };
+        let mut clock = ProgramClock::new(settings.starts_at);
         let mut held_since = None;
-        let mut repeat_starts = [Instant::ZERO; MAX_REPEAT_DEPTH];
-        let mut polled_at = now;
+        let mut unpolled_since = clock.now;
         for op in &settings.program {
-            let step_start = now;
+            let step_start = clock.now;
             match op.kind {
                 OpKind::Acquire { retry_every, give_up_after } => {
-                    usage.retry_every =
-                        usage.retry_every.max(retry_every.unwrap_or(lease.retry.retry_every));
+                    let interval = retry_every.unwrap_or(lease.retry.retry_every);
+                    usage.retry_every = usage.retry_every.max(interval);
                     usage.gives_up |= give_up_after.is_some();
-                    held_since = Some(now);
+                    held_since = Some(clock.now);
                 }
                 OpKind::TryAcquire { .. } => {
                     usage.retry_every = usage.retry_every.max(lease.retry.retry_every);
                     usage.gives_up = true;
-                    usage.polls = true;
-                    held_since = Some(now);
+                    usage.makes_single_attempts = true;
+                    held_since = Some(clock.now);
                 }
-                OpKind::Release => (usage.releases, held_since) = (true, None),
-                OpKind::Work(duration) | OpKind::Wait(duration) => now += duration,
-                OpKind::WaitUntil(at) => now = now.max(at),
-                OpKind::Read { from, cached: false } => now += to_resource(from),
-                OpKind::Write(ref write) => now += to_resource(write.to),
-                OpKind::CheckService { .. } => now += round_trip(settings.node),
-                OpKind::RepeatStart { slot } => repeat_starts[usize::from(slot)] = now,
-                OpKind::AwaitIteration { slot, after } => {
-                    now = now.max(repeat_starts[usize::from(slot)] + after);
+                OpKind::Release => {
+                    usage.releases = true;
+                    held_since = None;
                 }
+                OpKind::Read { from, cached: false } => clock.now += to_resource(from),
+                OpKind::Write(ref write) => clock.now += to_resource(write.to),
+                OpKind::CheckService { .. } => clock.now += round_trip(settings.node),
                 OpKind::Exit => break,
-                _ => {}
+                _ => clock.advance(&op.kind),
             }
+
             if op.kind.polls() || held_since.is_none() {
-                polled_at = now;
+                unpolled_since = clock.now;
             }
-            usage.unpolled_for = usage.unpolled_for.max(now.since(polled_at));
-            // A sleep needs the lock only if more work follows under the same grant.
-            let is_sleep = matches!(
-                op.kind,
-                OpKind::Wait(_) | OpKind::WaitUntil(_) | OpKind::AwaitIteration { .. }
-            );
+            usage.unpolled_for = usage.unpolled_for.max(clock.now.since(unpolled_since));
+
             let busy_since = match (lease.renew_every, lease.renewal.renewed_by) {
-                (None, _) => held_since.filter(|_| !is_sleep),
+                // A sleep needs the lock only if more work follows under the same grant.
+                (None, _) => held_since.filter(|_| !is_sleep(&op.kind)),
                 (Some(_), RenewedBy::Worker) => held_since.and(Some(step_start)),
                 (Some(_), RenewedBy::Thread) => None,
             };
-            usage.busy_for = usage.busy_for.max(now.since(busy_since.unwrap_or(now)));
+            if let Some(busy_since) = busy_since {
+                usage.busy_for = usage.busy_for.max(clock.now.since(busy_since));
+            }
         }
-        usage.patience = patience(plan, client);
-        (usage.retry_every > Duration::ZERO).then_some(usage)
+
+        // Only a step that acquires the lock sets the interval.
+        let acquires = usage.retry_every > Duration::ZERO;
+        acquires.then_some(usage)
     }
+
+    /// Takes on the worst traits of another program.
+    fn merge(&mut self, other: Self) {
+        self.retry_every = self.retry_every.max(other.retry_every);
+        self.gives_up |= other.gives_up;
+        self.makes_single_attempts |= other.makes_single_attempts;
+        self.releases &= other.releases;
+        self.busy_for = self.busy_for.max(other.busy_for);
+        self.unpolled_for = self.unpolled_for.max(other.unpolled_for);
+        self.work_slack = self.work_slack.into_iter().chain(other.work_slack).min();
+        // Patience is the exception: one patient client is enough to replace a dead holder.
+        self.patience = match (self.patience, other.patience) {
+            (Some(own), Some(others)) => Some(own.max(others)),
+            _ => None,
+        };
+    }
+}
+
+/// Estimates the time at each step of a program, without simulating it.
+struct ProgramClock {
+    now: Instant,
+    /// The start of the current `repeat` at each depth.
+    repeat_starts: [Instant; MAX_REPEAT_DEPTH],
+}
+
+impl ProgramClock {
+    const fn new(start: Instant) -> Self {
+        Self { now: start, repeat_starts: [Instant::ZERO; MAX_REPEAT_DEPTH] }
+    }
+
+    /// Lets the time of a step's work or sleep pass. The caller adds the time of any requests.
+    fn advance(&mut self, step: &OpKind) {
+        match *step {
+            OpKind::Work(duration) | OpKind::Wait(duration) => self.now += duration,
+            OpKind::WaitUntil(at) => self.now = self.now.max(at),
+            OpKind::RepeatStart { slot } => self.repeat_starts[usize::from(slot)] = self.now,
+            OpKind::AwaitIteration { slot, after } => {
+                self.now = self.now.max(self.repeat_starts[usize::from(slot)] + after);
+            }
+            _ => {}
+        }
+    }
+}
+
+const fn is_sleep(step: &OpKind) -> bool {
+    matches!(step, OpKind::Wait(_) | OpKind::WaitUntil(_) | OpKind::AwaitIteration { .. })
 }
 
 /// Returns how long a client keeps trying if every attempt is denied, or `None` if it never stops.
@@ -193,42 +275,37 @@ fn patience(plan: &Plan, client: ProcessId) -> Option<Duration> {
     let settings = &plan.clients[client.index()];
     let retry = &settings.lease.retry;
     let round_trip = one_way(plan, client, settings.node).times(2);
-    let mut now = settings.starts_at;
-    let mut repeat_starts = [Instant::ZERO; MAX_REPEAT_DEPTH];
-    let mut first = None;
+
+    let mut clock = ProgramClock::new(settings.starts_at);
+    let mut first_attempt = None;
     let mut patience = Duration::ZERO;
     for op in &settings.program {
         match op.kind {
             OpKind::Acquire { retry_every, give_up_after } => {
                 let period =
                     retry_every.unwrap_or(retry.retry_every) + retry.retry_jitter + round_trip;
-                let retries = retry.acquire_attempts.checked_sub(1);
-                let limits = [
-                    give_up_after.or(retry.acquire_timeout),
-                    retries.map(|count| period.times(count.into())),
-                ];
-                return Some(now.since(first.unwrap_or(now)) + limits.into_iter().flatten().min()?);
+                // Zero attempts stand for no limit.
+                let max_retries = retry.acquire_attempts.checked_sub(1);
+                let retry_limit = max_retries.map(|count| period.times(count.into()));
+                let timeout = give_up_after.or(retry.acquire_timeout);
+                let tries_for = timeout.into_iter().chain(retry_limit).min()?;
+                return Some(clock.now.since(first_attempt.unwrap_or(clock.now)) + tries_for);
             }
             OpKind::TryAcquire { on_failure } => {
-                patience = now.since(*first.get_or_insert(now));
+                patience = clock.now.since(*first_attempt.get_or_insert(clock.now));
                 if on_failure == Else::Exit {
                     break;
                 }
-                now += round_trip;
-            }
-            OpKind::Work(duration) | OpKind::Wait(duration) => now += duration,
-            OpKind::WaitUntil(at) => now = now.max(at),
-            OpKind::RepeatStart { slot } => repeat_starts[usize::from(slot)] = now,
-            OpKind::AwaitIteration { slot, after } => {
-                now = now.max(repeat_starts[usize::from(slot)] + after)
+                clock.now += round_trip;
             }
             OpKind::Exit => break,
-            _ => {}
+            _ => clock.advance(&op.kind),
         }
     }
     Some(patience)
 }
 
+/// Looks up the delay of a link in the kernel's matrix, which has one row for each sender.
 fn one_way(plan: &Plan, from: ProcessId, to: ProcessId) -> Duration {
     plan.kernel.one_way[from.index() * plan.kernel.processes.len() + to.index()]
 }

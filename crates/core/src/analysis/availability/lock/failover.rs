@@ -1,13 +1,25 @@
 //! Experiments in which the holder stops: failover times and stuck locks.
 
-use crate::analysis::availability::lock::pair::{HOLDER, MAX_ATTEMPTS, Pair, open_ended, repeat};
+use crate::analysis::availability::lock::pair::{
+    Finish, HOLDER, MAX_ATTEMPTS, Pair, open_ended, repeat,
+};
 use crate::analysis::availability::search::{GRAIN, Result, Runner, peak, upper_bound};
 use crate::analysis::availability::watch::Watch;
-use crate::analysis::availability::{AvailabilityMetric, Figure, FigureValue};
+use crate::analysis::availability::{AvailabilityMetric, Figure, FigureValue, MICROS_PER_MILLI};
 use crate::model::client::Else;
 use crate::scenario::{Action, Cut, Fault, Scenario};
 use crate::sim::protocol::{GrantEnd, RenewsUntil, TakeoverTtl};
-use crate::sim::time::{Duration, Instant};
+use crate::sim::time::{Duration, Instant, TimeRange};
+
+/// One attempt to get the lock, after which the program continues either way.
+const SINGLE_ATTEMPT: Action = Action::TryAcquire { on_failure: Some(Else::Continue) };
+
+/// The way in which the holder stops.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Stop {
+    Release,
+    Crash,
+}
 
 /// A single fault that might leave the lock held for good.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,14 +44,23 @@ struct Handover {
     time: Option<Duration>,
 }
 
+/// Runs a handover, given the successor's start time and the steps before its `acquire`.
+type RunHandover<'a> = dyn FnMut(Instant, Vec<Action>) -> Result<Handover> + 'a;
+
 impl Handover {
+    /// Ranks handovers for [`peak`]: the time in microseconds. No takeover at all ranks highest.
     fn score(&self) -> u64 {
         self.time.map_or(u64::MAX, Duration::micros)
     }
 
     /// Returns whether the holder's release left nothing to take over, as with a finished job.
-    const fn is_unnecessary(&self) -> bool {
-        self.time.is_none() && matches!(self.alone.freed, Some((_, GrantEnd::Release)))
+    fn is_unnecessary(&self) -> bool {
+        self.time.is_none() && self.alone.freed.is_some_and(|freed| freed.by == GrantEnd::Release)
+    }
+
+    /// Returns the time of the takeover, if the holder stopped and a successor took over.
+    fn takeover_at(&self) -> Option<Instant> {
+        Some(self.alone.stopped_at? + self.time?)
     }
 }
 
@@ -57,14 +78,16 @@ impl Pair<'_> {
         metric: AvailabilityMetric,
         runner: &mut Runner,
     ) -> Result<Option<Figure>> {
-        let Some((patience, ttl)) = self.successor.usage.patience.zip(self.awaited_ttl()) else {
+        let (Some(patience), Some(ttl)) = (self.successor.usage.patience, self.awaited_ttl())
+        else {
             return Ok(None);
         };
         let is_too_short =
-            self.has_client_side_expiry && patience <= ttl + self.successor.one_way().times(2);
+            self.has_client_side_expiry && patience <= ttl + self.successor.round_trip();
         if !is_too_short || metric.is_tolerance() || self.releases(metric) {
             return Ok(None);
         }
+
         let acquire = match patience {
             Duration::ZERO => Action::TryAcquire { on_failure: None },
             _ => {
@@ -73,12 +96,13 @@ impl Pair<'_> {
                 Action::Acquire { retry_every: Some(interval), give_up_after: Some(patience) }
             }
         };
-        let crashed = self.stopping(Duration::ZERO, self.margin(), false);
+        let crashed = self.stopping(Duration::ZERO, self.margin(), Stop::Crash);
         let first = self.acquired_at + self.margin().times(2);
         let schedule = self.with_callers(&crashed, &acquire, first, ttl + patience);
-        if runner.run(&schedule, &|watch| watch.takeover_at.is_some())?.takeover_at.is_some() {
+        if runner.takeover(&schedule)?.is_some() {
             return Ok(None);
         }
+
         let value = if metric == AvailabilityMetric::StuckLock {
             FigureValue::Yes
         } else {
@@ -95,22 +119,30 @@ impl Pair<'_> {
         self.ttl.and(self.base.service.granted_ttl(requested).duration())
     }
 
+    /// Measures the failover time after a crash or a clean shutdown.
     pub(super) fn failover(
         &self,
         metric: AvailabilityMetric,
         runner: &mut Runner,
     ) -> Result<Figure> {
-        let releases = self.releases(metric);
-        // A lease has the most time left just after it was renewed or granted.
-        let renewed = self.baseline.round_times(1).first().map(|at| at.since(self.acquired_at));
-        let mut worst = self.slowest_handover(GRAIN, releases, runner)?;
-        if let Some(held_for) = renewed.or((releases || self.ttl.is_none()).then(|| self.margin()))
-        {
-            let later = self.slowest_handover(held_for + GRAIN, releases, runner)?;
-            if later.score().div_ceil(1000) >= worst.score().div_ceil(1000) {
+        let stop = if self.releases(metric) { Stop::Release } else { Stop::Crash };
+
+        // A lease has the most time left just after it was granted or renewed, so try both.
+        let mut worst = self.slowest_handover(GRAIN, stop, runner)?;
+        let later_stop = match self.baseline.round_times(1).first() {
+            Some(renewed_at) => Some(renewed_at.since(self.acquired_at)),
+            None if stop == Stop::Release || self.ttl.is_none() => Some(self.margin()),
+            None => None,
+        };
+        if let Some(held_for) = later_stop {
+            let later = self.slowest_handover(held_for + GRAIN, stop, runner)?;
+            // Figures are whole milliseconds. In a tie, show the holder at work for longer.
+            let millis = |handover: &Handover| handover.score().div_ceil(MICROS_PER_MILLI);
+            if millis(&later) >= millis(&worst) {
                 worst = later;
             }
         }
+
         let value = match worst.time {
             Some(time) => FigureValue::Time(upper_bound(time)),
             None if worst.is_unnecessary() => FigureValue::NotApplicable,
@@ -120,34 +152,36 @@ impl Pair<'_> {
         if metric == AvailabilityMetric::Failover && self.base.service.system.releases_on_disconnect
         {
             let dead = runner.run(&self.dying(GRAIN.times(2)), &|watch| watch.freed.is_some())?;
-            let held_for = dead.freed.map(|(at, _)| at.since(self.acquired_at));
+            let held_for = dead.freed.map(|freed| freed.at.since(self.acquired_at));
             wording.sentence = self.explain_disconnect(held_for);
         }
         Ok(Figure::new(metric, value, wording, open_ended(worst.scenario)))
     }
 
     /// Returns an experiment in which the holder releases the lock or crashes after `held_for`.
-    fn stopping(&self, offset: Duration, held_for: Duration, releases: bool) -> Scenario {
+    fn stopping(&self, offset: Duration, held_for: Duration, stop: Stop) -> Scenario {
         let at = self.acquired_at + offset + held_for;
-        if !releases {
+        if stop == Stop::Crash {
+            // The work must still be in progress at the crash.
+            let work = held_for.times(2) + self.margin();
             return Scenario {
                 faults: vec![crash(at)],
-                ..self.holding(offset, held_for.times(2) + self.margin(), false)
+                ..self.holding(offset, work, Finish::KeepLock)
             };
         }
-        let mut scenario = self.holding(offset, held_for, true);
+
+        let mut scenario = self.holding(offset, held_for, Finish::Release);
         if self.lease.renewal.renews_until == RenewsUntil::Forever {
             // These renewals end only with the process.
-            scenario.faults.push(crash(
-                at + self.holder.usage.busy_for + self.holder.one_way().times(2) + GRAIN,
-            ));
+            let released_by = at + self.holder.usage.busy_for + self.holder.round_trip();
+            scenario.faults.push(crash(released_by + GRAIN));
         }
         scenario
     }
 
     /// Returns an experiment in which the holder crashes without closing its connection.
     fn dying(&self, held_for: Duration) -> Scenario {
-        let mut scenario = self.stopping(Duration::ZERO, held_for, false);
+        let mut scenario = self.stopping(Duration::ZERO, held_for, Stop::Crash);
         let at = self.acquired_at + held_for - GRAIN;
         scenario.faults.push(Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None });
         scenario
@@ -157,78 +191,93 @@ impl Pair<'_> {
     fn slowest_handover(
         &self,
         held_for: Duration,
-        releases: bool,
+        stop: Stop,
         runner: &mut Runner,
     ) -> Result<Handover> {
-        let range = if releases { Duration::ZERO } else { self.scan_interval };
-        let stopping = |earlier| self.stopping(range.saturating_sub(earlier), held_for, releases);
-        let earlier = peak(range, GRAIN, &mut |earlier| {
-            let watch = runner.run(&stopping(earlier), &|watch| watch.freed.is_some())?;
-            let times = watch.freed.zip(watch.stopped_at);
-            Ok(times.map_or(0, |((freed, _), stopped)| freed.since(stopped).micros()))
-        })?;
-        let scenario = stopping(earlier);
-        let alone = runner.run(&scenario, &|_| false)?;
-        let (first, range) = self.successor_starts(&alone);
+        let scenario = self.with_worst_scan_phase(held_for, stop, runner)?;
+        let alone = runner.run_to_end(&scenario)?;
         let mut run = |starts, prelude| self.handover(&scenario, &alone, starts, prelude, runner);
-        let earliest = run(first, Vec::new())?;
+
+        let candidates = self.successor_starts(&alone);
+        let earliest = run(candidates.from, Vec::new())?;
         if earliest.time.is_none() {
             return Ok(earliest);
         }
-        let starts =
-            first + peak(range, GRAIN, &mut |later| Ok(run(first + later, Vec::new())?.score()))?;
+        let starts = worst_start(candidates, &mut run)?;
+        // In this handover, the successor's attempts are evenly spaced.
         let steady = run(starts, Vec::new())?;
-        if self.has_client_side_expiry && alone.freed.is_none() && self.jitter > Duration::ZERO {
+
+        let has_jitter = self.jitter > Duration::ZERO;
+        if has_jitter && self.has_client_side_expiry && alone.freed.is_none() {
             return self.with_worst_jitter(steady, starts, &mut run);
         }
-        if self.jitter > Duration::ZERO
-            && let Some((stopped, time)) = alone.stopped_at.zip(steady.time)
-        {
+        if has_jitter && let Some(takeover_at) = steady.takeover_at() {
             // If the service denies requests for a while after the lock is free, jitter can put an
             // attempt just before the end of that period.
-            let first = (stopped + time - self.retry_period()).max(starts);
-            let range = (stopped + time).since(first);
-            let later =
-                peak(range, GRAIN, &mut |later| Ok(run(first + later, Vec::new())?.score()))?;
-            let late = run(first + later, Vec::new())?;
+            let last_period =
+                TimeRange::new((takeover_at - self.retry_period()).max(starts), takeover_at);
+            let late_start = worst_start(last_period, &mut run)?;
+            let late = run(late_start, Vec::new())?;
             if late.score() > steady.score() + GRAIN.times(2).micros() {
                 return Ok(late);
             }
         }
+
         // Show the whole wait if starting whole intervals earlier gives the same result.
         let wait = starts.since(alone.stopped_at.unwrap_or(starts));
-        let intervals = wait.micros() / self.slowest_retry().micros();
-        let waiting =
-            run(starts - self.slowest_retry().times(intervals.min(MAX_ATTEMPTS)), Vec::new())?;
+        let intervals = (wait.micros() / self.slowest_retry().micros()).min(MAX_ATTEMPTS);
+        let waiting = run(starts - self.slowest_retry().times(intervals), Vec::new())?;
         Ok(if waiting.score() >= steady.score() { waiting } else { steady })
     }
 
-    /// Returns the start and length of a range of start times that covers every phase of a waiting
-    /// successor's attempts. Attempts long before the lock is free do not need to be simulated.
-    fn successor_starts(&self, alone: &Watch) -> (Instant, Duration) {
+    /// Returns an experiment without a successor, shifted so that the lock service's expiry scan
+    /// frees the lock as late as possible.
+    fn with_worst_scan_phase(
+        &self,
+        held_for: Duration,
+        stop: Stop,
+        runner: &mut Runner,
+    ) -> Result<Scenario> {
+        let range = if stop == Stop::Release { Duration::ZERO } else { self.scan_interval };
+        // An earlier stop waits longer for the same scan, which is the sawtooth that `peak` needs.
+        let stopping = |earlier| self.stopping(range.saturating_sub(earlier), held_for, stop);
+        let earlier = peak(range, GRAIN, &mut |earlier| {
+            let watch = runner.run(&stopping(earlier), &|watch| watch.freed.is_some())?;
+            Ok(match (watch.stopped_at, watch.freed) {
+                (Some(stopped_at), Some(freed)) => freed.at.since(stopped_at).micros(),
+                _ => 0,
+            })
+        })?;
+        Ok(stopping(earlier))
+    }
+
+    /// Returns a range of start times that covers every phase of a waiting successor's attempts.
+    /// Attempts long before the lock is free do not need to be simulated.
+    fn successor_starts(&self, alone: &Watch) -> TimeRange {
         let acquired = alone.acquired_at.unwrap_or(self.acquired_at);
         let stopped = alone.stopped_at.unwrap_or(acquired);
         let period = self.retry_period();
         match alone.freed {
-            Some((freed, _)) => {
-                let nearest = self.successor.delays.iter().map(|(_, delay)| *delay).min();
-                let last = freed - nearest.unwrap_or_default() - GRAIN;
-                let first = (last - period).max(acquired);
-                (first, last.since(first))
+            Some(freed) => {
+                // The last attempt that arrives while the lock is still held.
+                let last = freed.at - self.successor.shortest_one_way() - GRAIN;
+                TimeRange::new((last - period).max(acquired), last)
             }
-            None if self.ttl.is_none() => (stopped, Duration::ZERO),
+            None if self.ttl.is_none() => TimeRange::new(stopped, stopped),
             None => {
                 // The last renewal may still be in flight when the holder stops.
                 let last = stopped + self.holder.one_way() - self.successor.one_way();
-                let granted = acquired - self.holder.one_way() - self.successor.one_way() + GRAIN;
-                ((last - period).max(granted), period.saturating_sub(GRAIN))
+                // An even earlier attempt would get the lock before the holder.
+                let earliest = acquired - self.holder.one_way() - self.successor.one_way() + GRAIN;
+                let first = (last - period).max(earliest);
+                TimeRange::new(first, first + period.saturating_sub(GRAIN))
             }
         }
     }
 
     /// Returns the longest time between two of the successor's requests.
     pub(super) fn retry_period(&self) -> Duration {
-        self.slowest_retry() + self.successor.one_way().times(2)
+        self.slowest_retry() + self.successor.round_trip()
     }
 
     /// Shortens the successor's intervals so that one attempt comes just too early.
@@ -240,37 +289,44 @@ impl Pair<'_> {
         &self,
         steady: Handover,
         starts: Instant,
-        run: &mut dyn FnMut(Instant, Vec<Action>) -> Result<Handover>,
+        run: &mut RunHandover,
     ) -> Result<Handover> {
-        let Some((stopped, time)) = steady.alone.stopped_at.zip(steady.time) else {
+        let (Some(stopped), Some(takeover_at)) = (steady.alone.stopped_at, steady.takeover_at())
+        else {
             return Ok(steady);
         };
         let slowest = self.slowest_retry();
         let period = self.retry_period();
-        let renewed = stopped + self.holder.one_way() - self.successor.one_way();
-        let before = renewed.since(starts).micros().div_ceil(period.micros());
-        let total = (stopped + time).since(starts).micros() / period.micros();
-        let needed = period.micros().div_ceil(self.jitter.micros()).min(MAX_ATTEMPTS);
-        let count = total.saturating_sub(before).min(needed);
-        if count == 0 {
+
+        // The intervals stay at their longest until an attempt can see the last renewal.
+        let sees_renewal = stopped + self.holder.one_way() - self.successor.one_way();
+        let unchanged = sees_renewal.since(starts).micros().div_ceil(period.micros());
+        let total = takeover_at.since(starts).micros() / period.micros();
+        // Jitter in this many intervals adds up to a whole period, so it can reach any phase.
+        let enough = period.micros().div_ceil(self.jitter.micros()).min(MAX_ATTEMPTS);
+        let shortened = total.saturating_sub(unchanged).min(enough);
+        if shortened == 0 {
             return Ok(steady);
         }
-        let range = self.jitter.min(period.divided_by(count));
-        let prelude = |longer| {
-            let attempt = Action::TryAcquire { on_failure: Some(Else::Continue) };
-            let parts = [(before, slowest), (count, slowest.saturating_sub(range) + longer)];
-            let parts = parts.into_iter().filter(|(times, _)| *times > 0);
-            parts
-                .map(|(times, wait)| repeat(times, vec![attempt.clone(), Action::Wait(wait)]))
-                .collect()
+
+        let range = self.jitter.min(period.divided_by(shortened));
+        let shortest = slowest.saturating_sub(range);
+        let prelude = |extra| {
+            let mut steps = Vec::new();
+            if unchanged > 0 {
+                steps.push(attempts(unchanged, slowest));
+            }
+            steps.push(attempts(shortened, shortest + extra));
+            steps
         };
-        let longer = peak(range, GRAIN.divided_by(count), &mut |longer| {
-            Ok(run(starts, prelude(longer))?.score())
+        let extra = peak(range, GRAIN.divided_by(shortened), &mut |extra| {
+            Ok(run(starts, prelude(extra))?.score())
         })?;
-        let jittered = run(starts, prelude(longer))?;
+        let jittered = run(starts, prelude(extra))?;
         Ok(if jittered.score() > steady.score() { jittered } else { steady })
     }
 
+    /// Runs `scenario` with a successor that begins with `prelude`. `alone` is the run without it.
     fn handover(
         &self,
         scenario: &Scenario,
@@ -279,18 +335,17 @@ impl Pair<'_> {
         mut prelude: Vec<Action>,
         runner: &mut Runner,
     ) -> Result<Handover> {
-        if self.successor.usage.polls && !self.has_client_side_expiry {
+        if self.successor.usage.makes_single_attempts && !self.has_client_side_expiry {
             // A blocking request might be granted as soon as the lock is free.
-            let attempt = Action::TryAcquire { on_failure: Some(Else::Continue) };
-            let round_trip = self.successor.one_way().times(2);
-            let wait = Action::Wait(self.slowest_retry().saturating_sub(round_trip).max(GRAIN));
-            prelude.extend([attempt, wait]);
+            let wait = self.slowest_retry().saturating_sub(self.successor.round_trip()).max(GRAIN);
+            prelude.extend([SINGLE_ATTEMPT, Action::Wait(wait)]);
         }
         if self.has_client_side_expiry && alone.freed.is_none() {
             prelude.extend(self.shortcut());
         }
+
         let scenario = self.with_successor(scenario, starts, prelude, self.slowest_retry());
-        let takeover = runner.run(&scenario, &|watch| watch.takeover_at.is_some())?.takeover_at;
+        let takeover = runner.takeover(&scenario)?;
         let time = takeover.map(|at| at.since(alone.stopped_at.unwrap_or(at)));
         Ok(Handover { scenario, alone: alone.clone(), time })
     }
@@ -300,86 +355,102 @@ impl Pair<'_> {
     fn shortcut(&self) -> Vec<Action> {
         /// The number of attempts after which a successor has seen the last renewal.
         const FIRST_ATTEMPTS: u64 = 3;
-        let attempts =
+        let attempts_per_ttl =
             self.awaited_ttl().unwrap_or_default().micros() / self.retry_period().micros();
         // The other steps of the successor may make as many attempts as a schedule can show.
-        let skipped = attempts.saturating_sub(MAX_ATTEMPTS + 2 * FIRST_ATTEMPTS);
+        let skipped = attempts_per_ttl.saturating_sub(MAX_ATTEMPTS + 2 * FIRST_ATTEMPTS);
         if skipped == 0 {
             return Vec::new();
         }
-        let attempt = Action::TryAcquire { on_failure: Some(Else::Continue) };
-        let first = repeat(FIRST_ATTEMPTS, vec![attempt, Action::Wait(self.slowest_retry())]);
+        let first = attempts(FIRST_ATTEMPTS, self.slowest_retry());
         vec![first, Action::Wait(self.retry_period().times(skipped))]
     }
 
+    /// Looks for a single fault after which the successor never gets the lock.
     pub(super) fn stuck_lock(&self, runner: &mut Runner) -> Result<Figure> {
-        let mut recovery = None;
+        let metric = AvailabilityMetric::StuckLock;
+        let mut first_recovery = None;
         for (mishap, scenario) in self.single_faults() {
-            let alone = runner.run(&scenario, &|_| false)?;
+            let alone = runner.run_to_end(&scenario)?;
             let earliest = self.acquired_at + self.margin();
-            let starts = self.successor_starts(&alone).0.max(earliest);
+            let starts = self.successor_starts(&alone).from.max(earliest);
             let handover = self.handover(&scenario, &alone, starts, Vec::new(), runner)?;
             if handover.time.is_none() && !handover.is_unnecessary() {
                 let wording = self.explain_stuck(mishap);
-                return Ok(Figure::new(
-                    AvailabilityMetric::StuckLock,
-                    FigureValue::Yes,
-                    wording,
-                    handover.scenario,
-                ));
+                return Ok(Figure::new(metric, FigureValue::Yes, wording, handover.scenario));
             }
-            recovery.get_or_insert(handover.scenario);
+            first_recovery.get_or_insert(handover.scenario);
         }
 
-        let schedule = open_ended(recovery.unwrap_or_default());
-        Ok(Figure::new(
-            AvailabilityMetric::StuckLock,
-            FigureValue::No,
-            self.explain_recovery(),
-            schedule,
-        ))
+        let schedule = open_ended(first_recovery.unwrap_or_default());
+        Ok(Figure::new(metric, FigureValue::No, self.explain_recovery(), schedule))
     }
 
     /// Returns an experiment for each fault that might orphan the lock.
     fn single_faults(&self) -> Vec<(Mishap, Scenario)> {
-        let crashed = self.stopping(Duration::ZERO, self.margin(), false);
+        let crashed = self.stopping(Duration::ZERO, self.margin(), Stop::Crash);
         let mut experiments =
             vec![(Mishap::Crash, crashed), (Mishap::DeadMachine, self.dying(self.margin()))];
+
         let has_transactions = self.base.service.features().has_transactions;
         if has_transactions {
-            let commit = Fault::Drop { message: format!("{HOLDER}.acquire#1.try2") };
-            let at = Instant::ZERO + self.holder.one_way().times(2) + GRAIN;
-            let cut = Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None };
-            let faults = vec![commit, cut, crash(at + GRAIN)];
-            let holding = self.holding(Duration::ZERO, self.margin(), false);
-            experiments.push((Mishap::OpenTransaction, Scenario { faults, ..holding }));
+            experiments.push((Mishap::OpenTransaction, self.dying_before_commit()));
         }
-        // A client that times the lease itself reads the lock record before it writes the record.
-        let has_two_steps = self.has_client_side_expiry || has_transactions;
-        let grant = if has_two_steps { "acquire#1.try2.reply" } else { "acquire#1.reply" };
-        let lost_grant = if self.holder.usage.gives_up || self.lease.retry.request_timeout.is_none()
-        {
-            Mishap::LostGrant
-        } else {
-            Mishap::RepeatedGrant
-        };
-        let losses = [(lost_grant, grant), (Mishap::LostRelease, "release#1")];
-        for (mishap, message) in losses.into_iter().filter(|_| self.holder.usage.releases) {
-            let mut scenario = self.holding(Duration::ZERO, self.margin(), true);
-            scenario.clients[0].steps[0].action = if self.holder.usage.gives_up {
-                Action::TryAcquire { on_failure: None }
-            } else {
-                // More frequent attempts would only make the run longer.
-                let interval = self.margin().max(self.ttl.unwrap_or_default().divided_by(5));
-                Action::Acquire { retry_every: Some(interval), give_up_after: None }
-            };
-            // The holder may have to wait for its own orphaned lease before it can work.
-            scenario.until = scenario.until.map(|until| until + self.horizon);
-            scenario.faults.push(Fault::Drop { message: format!("{HOLDER}.{message}") });
-            experiments.push((mishap, scenario));
+
+        if self.holder.usage.releases {
+            // A client that times the lease itself reads the lock record before it writes it.
+            let has_two_steps = self.has_client_side_expiry || has_transactions;
+            let grant = if has_two_steps { "acquire#1.try2.reply" } else { "acquire#1.reply" };
+            let asks_again =
+                !self.holder.usage.gives_up && self.lease.retry.request_timeout.is_some();
+            let mishap = if asks_again { Mishap::RepeatedGrant } else { Mishap::LostGrant };
+            experiments.push((mishap, self.losing(grant)));
+            experiments.push((Mishap::LostRelease, self.losing("release#1")));
         }
         experiments
     }
+
+    /// Returns an experiment in which the holder's machine dies just as it sends its commit.
+    fn dying_before_commit(&self) -> Scenario {
+        let at = Instant::ZERO + self.holder.round_trip() + GRAIN;
+        let faults = vec![
+            Fault::Drop { message: format!("{HOLDER}.acquire#1.try2") },
+            Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None },
+            crash(at + GRAIN),
+        ];
+        Scenario { faults, ..self.holding(Duration::ZERO, self.margin(), Finish::KeepLock) }
+    }
+
+    /// Returns an experiment in which the holder does its job, but one of its messages is lost.
+    fn losing(&self, message: &str) -> Scenario {
+        let acquire = if self.holder.usage.gives_up {
+            Action::TryAcquire { on_failure: None }
+        } else {
+            // More frequent attempts would only make the run longer.
+            let interval = self.margin().max(self.ttl.unwrap_or_default().divided_by(5));
+            Action::Acquire { retry_every: Some(interval), give_up_after: None }
+        };
+        let mut scenario = self.holding(Duration::ZERO, self.margin(), Finish::Release);
+        let holder = &mut scenario.clients[0];
+        holder.steps[0].action = acquire;
+        // The holder may have to wait for its own orphaned lease before it can work.
+        scenario.until = scenario.until.map(|until| until + self.horizon);
+        scenario.faults.push(Fault::Drop { message: format!("{HOLDER}.{message}") });
+        scenario
+    }
+}
+
+/// Returns the successor's start time within `candidates` that makes the handover slowest.
+fn worst_start(candidates: TimeRange, run: &mut RunHandover) -> Result<Instant> {
+    let later = peak(candidates.duration(), GRAIN, &mut |later| {
+        Ok(run(candidates.from + later, Vec::new())?.score())
+    })?;
+    Ok(candidates.from + later)
+}
+
+/// Returns a step that makes `count` single attempts, and waits after each of them.
+fn attempts(count: u64, wait: Duration) -> Action {
+    repeat(count, vec![SINGLE_ATTEMPT, Action::Wait(wait)])
 }
 
 fn crash(at: Instant) -> Fault {

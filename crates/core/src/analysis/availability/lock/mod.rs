@@ -15,7 +15,7 @@ use crate::scenario::{Client, Network, Scenario};
 use crate::sim::protocol::{LeaseSettings, Ttl};
 use crate::sim::time::{Duration, Instant};
 
-use contender::Contender;
+use contender::{Contender, SlowedHolder};
 use pair::Pair;
 
 /// A lock service and the distinct kinds of client that compete for its lock.
@@ -83,13 +83,13 @@ impl LockDesign {
         holder: &Contender,
         runner: &mut Runner,
     ) -> Result<Vec<Figure>> {
-        let slower = holder.with_fewer_retries(&self.base);
-        let holder = slower.as_ref().map_or(holder, |(holder, _)| holder);
+        let slowed = holder.with_fewer_retries(&self.base);
+        let holder = slowed.as_ref().map_or(holder, |slowed| &slowed.holder);
         let mut figures = Vec::new();
         for successor in &self.contenders {
-            let mut figure =
-                Pair::new(&self.base, holder, successor, runner)?.tolerance(metric, runner)?;
-            if let Some((_, interval)) = slower
+            let pair = Pair::new(&self.base, holder, successor, runner)?;
+            let mut figure = pair.tolerance(metric, runner)?;
+            if let Some(SlowedHolder { interval, .. }) = slowed
                 && metric == AvailabilityMetric::OutageTolerance
                 && figure.value.duration() > Some(interval)
             {
@@ -109,8 +109,8 @@ impl LockDesign {
         runner: &mut Runner,
     ) -> Result<bool> {
         for holder in &self.contenders {
-            let slower = holder.with_fewer_retries(&self.base);
-            let holder = slower.as_ref().map_or(holder, |(holder, _)| holder);
+            let slowed = holder.with_fewer_retries(&self.base);
+            let holder = slowed.as_ref().map_or(holder, |slowed| &slowed.holder);
             for successor in &self.contenders {
                 let pair = Pair::new(&self.base, holder, successor, runner)?;
                 if !pair.survives(metric, length, runner)? {
@@ -130,14 +130,17 @@ impl LockDesign {
         if metric == AvailabilityMetric::CleanFailover && self.contenders.iter().all(releases) {
             return None;
         }
-        let features = self.base.service.features();
-        let ttl = self
-            .leases()
-            .filter_map(|lease| self.base.service.granted_ttl(lease.ttl).duration())
-            .min();
-        let lifetime =
-            ttl.filter(|_| features.has_ttl)?.times(if features.doubles_ttl { 2 } else { 1 });
-        Some(lifetime + features.capped_setting.map_or(Duration::ZERO, |(_, delay)| delay))
+
+        let service = &self.base.service;
+        let features = service.features();
+        if !features.has_ttl {
+            return None;
+        }
+        let granted = self.leases().filter_map(|lease| service.granted_ttl(lease.ttl).duration());
+        let ttl = granted.min()?;
+        let lifetime = if features.doubles_ttl { ttl.times(2) } else { ttl };
+        let lock_delay = features.capped_setting.map_or(Duration::ZERO, |(_, delay)| delay);
+        Some(lifetime + lock_delay)
     }
 
     /// Returns the lease settings of each kind of client.
@@ -152,22 +155,16 @@ impl LockDesign {
 
     /// Returns the longest time that a holder works without polling.
     pub(super) fn unpolled_work(&self) -> Duration {
-        self.contenders
-            .iter()
-            .map(|contender| contender.usage.unpolled_for)
-            .max()
-            .unwrap_or_default()
+        let stretches = self.contenders.iter().map(|contender| contender.usage.unpolled_for);
+        stretches.max().unwrap_or_default()
     }
 
+    /// Returns the longest TTL that a client requests, or `None` if nothing expires.
     pub(super) fn ttl(&self) -> Option<Duration> {
-        let ttl = |contender: &Contender| {
-            lease_settings(&self.base, &contender.client.lease).ttl.duration()
-        };
-        self.contenders
-            .iter()
-            .filter_map(ttl)
-            .max()
-            .filter(|_| self.base.service.features().has_ttl)
+        if !self.base.service.features().has_ttl {
+            return None;
+        }
+        self.leases().filter_map(|lease| lease.ttl.duration()).max()
     }
 
     /// Scales every TTL so that the longest is `ttl`. Returns `None` if the result is invalid.
@@ -179,9 +176,11 @@ impl LockDesign {
             let old = lease_settings(&self.base, &client.lease);
             let Some(old_ttl) = old.ttl.duration() else { continue };
             let new_ttl = scaled(old_ttl, longest, ttl);
-            let from = granted(old_ttl)?;
-            let to = granted(new_ttl)?;
-            let scale = |duration| scaled(duration, from, to);
+            // The other durations follow the TTL that the service grants, which may be capped.
+            let old_granted = granted(old_ttl)?;
+            let new_granted = granted(new_ttl)?;
+            let scale = |duration| scaled(duration, old_granted, new_granted);
+
             let lease = &mut client.lease;
             lease.ttl = Some(Ttl::After(new_ttl));
             lease.renew_every = Some(old.renew_every.map(scale));
@@ -197,9 +196,12 @@ impl LockDesign {
             }
             // An explicit deadline would otherwise change the way the client detects a loss.
             lease.loss_detection = Some(old.loss.loss_detection);
+
             let clients = vec![Client { name: pair::HOLDER.into(), ..client.clone() }];
-            compile(&Scenario { clients, until: Some(Instant::ZERO + ttl), ..self.base.clone() })
-                .ok()?;
+            let until = Some(Instant::ZERO + ttl);
+            if compile(&Scenario { clients, until, ..self.base.clone() }).is_err() {
+                return None;
+            }
         }
         Some(design)
     }

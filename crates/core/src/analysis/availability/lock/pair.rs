@@ -1,11 +1,11 @@
 //! Builds experiments for one holder and one successor.
 
-use crate::analysis::availability::lock::Contender;
+use crate::analysis::availability::lock::contender::{Contender, NodeDelay};
 use crate::analysis::availability::search::{GRAIN, Result, Runner, Unknown};
 use crate::analysis::availability::watch::Watch;
 use crate::run::compile;
 use crate::scenario::defaults::lease_settings;
-use crate::scenario::{Action, Client, Link, MAX_STEPS, Scenario, Step};
+use crate::scenario::{Action, Client, Clock, Link, MAX_STEPS, Scenario, Step};
 use crate::sim::protocol::LeaseSettings;
 use crate::sim::time::{Duration, HORIZON, Instant};
 
@@ -15,8 +15,19 @@ const SUCCESSOR: &str = "successor";
 /// The number of attempts or renewals that a schedule can show without becoming hard to read.
 pub(super) const MAX_ATTEMPTS: u64 = 100;
 
+/// An upper bound on the number of consecutive messages in one handover.
+pub(super) const MAX_HANDOVER_MESSAGES: u64 = 8;
+
+/// What the holder's program does after its work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Finish {
+    Release,
+    KeepLock,
+}
+
 /// A holder, a successor, and the time scales of their experiments.
 pub(super) struct Pair<'a> {
+    /// The lock service and the network, without clients.
     pub(super) base: &'a Scenario,
     pub(super) holder: &'a Contender,
     pub(super) successor: &'a Contender,
@@ -49,47 +60,52 @@ impl<'a> Pair<'a> {
         successor: &'a Contender,
         runner: &mut Runner,
     ) -> Result<Self> {
-        let leases =
-            [holder, successor].map(|contender| lease_settings(base, &contender.client.lease));
+        let lease = lease_settings(base, &holder.client.lease);
+        let successor_lease = lease_settings(base, &successor.client.lease);
         let service = base.service.resolved();
         let features = base.service.features();
-        let granted = |lease: &LeaseSettings| {
-            base.service.granted_ttl(lease.ttl).duration().filter(|_| features.has_ttl)
+
+        let granted_ttls = [lease.ttl, successor_lease.ttl]
+            .into_iter()
+            .filter(|_| features.has_ttl)
+            .filter_map(|ttl| base.service.granted_ttl(ttl).duration());
+        let shortest_ttl = granted_ttls.clone().min();
+        let longest_ttl = granted_ttls.max();
+        // The time until the lock service has noticed that the longer lease is over.
+        let expiry = match longest_ttl {
+            Some(ttl) => (service.system.machine)().failover_time(&service, ttl),
+            None => Duration::ZERO,
         };
-        let ttls = || leases.iter().filter_map(granted);
-        let expiry =
-            ttls().max().map(|ttl| (service.system.machine)().failover_time(&service, ttl));
-        let timeouts = service
-            .timeouts()
-            .chain(expiry)
-            .chain(leases.iter().map(client_timeouts).max())
-            .chain([
-                successor.usage.retry_every.times(2),
-                holder.one_way().max(successor.one_way()).times(8),
-            ])
-            .chain(leases[0].renew_every.map(|_| holder.usage.busy_for));
-        let offsets =
-            [&holder.client.clock, &successor.client.clock, &base.service.clock].map(|clock| {
-                Duration::from_micros(clock.offset.unwrap_or_default().micros().unsigned_abs())
-            });
+
+        let clock_offsets = offset_size(&holder.client.clock)
+            + offset_size(&successor.client.clock)
+            + offset_size(&base.service.clock);
+        let uses_client_clocks = features.compares_client_clocks || features.stores_client_clocks;
+
+        let longest_step =
+            if lease.renew_every.is_some() { holder.usage.busy_for } else { Duration::ZERO };
+        let all_timeouts = sum(service.timeouts())
+            + expiry
+            + client_timeouts(&lease).max(client_timeouts(&successor_lease))
+            + successor.usage.retry_every.times(2)
+            + holder.one_way().max(successor.one_way()).times(MAX_HANDOVER_MESSAGES)
+            + longest_step
+            + clock_offsets;
+
         let mut pair = Self {
             base,
             holder,
             successor,
-            lease: leases[0],
-            successor_lease: leases[1],
-            jitter: leases[1].retry.retry_jitter,
-            ttl: ttls().min(),
+            lease,
+            successor_lease,
+            jitter: successor_lease.retry.retry_jitter,
+            ttl: shortest_ttl,
             has_client_side_expiry: features.has_client_side_expiry,
-            skew: match features.compares_client_clocks || features.stores_client_clocks {
-                true => offsets.into_iter().fold(Duration::ZERO, |sum, offset| sum + offset),
-                false => Duration::ZERO,
-            },
+            skew: if uses_client_clocks { clock_offsets } else { Duration::ZERO },
             // A clock may run at half speed.
-            horizon: timeouts.chain(offsets).fold(Duration::ZERO, |sum, time| sum + time).times(2),
-            scan_interval: expiry
-                .unwrap_or_default()
-                .saturating_sub(ttls().max().unwrap_or_default()),
+            horizon: all_timeouts.times(2),
+            scan_interval: expiry.saturating_sub(longest_ttl.unwrap_or_default()),
+            // The baseline is an experiment itself, so it needs the other fields first.
             baseline: Watch::default(),
             acquired_at: Instant::ZERO,
         };
@@ -106,14 +122,14 @@ impl<'a> Pair<'a> {
         if self.lease.renew_every.is_some() {
             return Scenario {
                 until: Some(Instant::ZERO + length),
-                ..self.holding(offset, length, false)
+                ..self.holding(offset, length, Finish::KeepLock)
             };
         }
-        self.holding(offset, self.holder.usage.busy_for.max(GRAIN.times(2)), true)
+        self.holding(offset, self.holder.usage.busy_for.max(GRAIN.times(2)), Finish::Release)
     }
 
     /// Returns an experiment in which the holder starts after `offset` and works for `length`.
-    pub(super) fn holding(&self, offset: Duration, length: Duration, releases: bool) -> Scenario {
+    pub(super) fn holding(&self, offset: Duration, length: Duration, finish: Finish) -> Scenario {
         let busy_for = self.holder.usage.busy_for;
         let work = if self.lease.renew_every.is_some() && busy_for > Duration::ZERO {
             // A worker that runs out of steps keeps renewing.
@@ -123,7 +139,10 @@ impl<'a> Pair<'a> {
             Action::Work(length)
         };
         let mut actions = vec![Action::Acquire { retry_every: None, give_up_after: None }, work];
-        actions.extend(releases.then_some(Action::Release));
+        if finish == Finish::Release {
+            actions.push(Action::Release);
+        }
+
         let starts = Instant::ZERO + offset;
         let mut scenario =
             Scenario { until: Some(starts + length + self.horizon), ..self.base.clone() };
@@ -143,11 +162,12 @@ impl<'a> Pair<'a> {
         let acquire = Action::Acquire { retry_every: Some(interval), give_up_after: None };
         prelude.extend([acquire, Action::Work(self.margin()), Action::Release]);
         add_client(&mut scenario, SUCCESSOR, self.successor, starts, prelude);
-        let client = &mut scenario.clients[1];
+
+        let successor = &mut scenario.clients[1];
         // Some systems keep a separate lock on each node.
-        client.connects_to.clone_from(&self.holder.client.connects_to);
+        successor.connects_to.clone_from(&self.holder.client.connects_to);
         if self.jitter > Duration::ZERO {
-            client.lease.retry_jitter = Some(Duration::ZERO);
+            successor.lease.retry_jitter = Some(Duration::ZERO);
         }
         scenario
     }
@@ -165,16 +185,16 @@ impl<'a> Pair<'a> {
         for index in 0..CALLERS {
             let name = format!("{SUCCESSOR}-{}", index + 1);
             let actions = vec![acquire.clone(), Action::Work(self.margin()), Action::Release];
-            add_client(
-                &mut scenario,
-                &name,
-                self.successor,
-                first + interval.times(index),
-                actions,
-            );
+            let starts = first + interval.times(index);
+            add_client(&mut scenario, &name, self.successor, starts, actions);
         }
         scenario.until = Some(first + interval.times(CALLERS));
         scenario
+    }
+
+    /// Returns whether the lock service has TTLs and the holder asks for a finite one.
+    pub(super) fn holder_lease_expires(&self) -> bool {
+        self.ttl.is_some() && self.lease.ttl.duration().is_some()
     }
 
     /// Returns the successor's longest interval between attempts.
@@ -184,10 +204,16 @@ impl<'a> Pair<'a> {
 
     /// Returns a duration that is short, but visible on the timeline of an experiment.
     pub(super) fn margin(&self) -> Duration {
-        let margin = self.ttl.map_or(Duration::from_seconds(1), |ttl| ttl.divided_by(5).max(GRAIN));
-        self.lease
-            .renew_every
-            .map_or(margin, |interval| margin.min(interval.times(MAX_ATTEMPTS / 5)))
+        const MARGINS_PER_TTL: u64 = 5;
+        let margin = match self.ttl {
+            Some(ttl) => ttl.divided_by(MARGINS_PER_TTL).max(GRAIN),
+            None => Duration::from_seconds(1),
+        };
+        // Frequent renewals would crowd the timeline.
+        match self.lease.renew_every {
+            Some(interval) => margin.min(interval.times(MAX_ATTEMPTS / MARGINS_PER_TTL)),
+            None => margin,
+        }
     }
 }
 
@@ -198,7 +224,16 @@ fn client_timeouts(lease: &LeaseSettings) -> Duration {
     let optional =
         [lease.renew_every, deadline.renew_deadline, deadline.grace_period, deadline.doubt_timeout];
     let fixed = retry.timeout_with_backoff() + retry.retry_jitter.times(2) + deadline.poll_interval;
-    optional.into_iter().flatten().fold(fixed, |sum, time| sum + time)
+    fixed + sum(optional.into_iter().flatten())
+}
+
+fn sum(durations: impl Iterator<Item = Duration>) -> Duration {
+    durations.fold(Duration::ZERO, |sum, duration| sum + duration)
+}
+
+/// Returns how far a clock is ahead or behind.
+fn offset_size(clock: &Clock) -> Duration {
+    Duration::from_micros(clock.offset.unwrap_or_default().micros().unsigned_abs())
 }
 
 fn add_client(
@@ -211,7 +246,7 @@ fn add_client(
     let starts = Some(starts);
     let steps = steps(actions);
     scenario.clients.push(Client { name: name.into(), starts, steps, ..contender.client.clone() });
-    for (node, one_way) in &contender.delays {
+    for NodeDelay { node, one_way } in &contender.delays {
         if *one_way != scenario.network.default_one_way() {
             let link = Link { between: [name.into(), node.clone()], one_way: *one_way };
             scenario.network.links.push(link);

@@ -43,14 +43,21 @@ impl Pair<'_> {
     /// setting and has given it `value`. `None` stands for "never".
     pub(super) fn setting(&self, key: &str, value: Option<Duration>) -> Option<String> {
         let service = &self.base.service;
-        let applies =
-            service.preset_value(key)? == value.map_or(SettingValue::Never, SettingValue::Duration);
-        Some(format!("`{}`", service.setting_name(key).filter(|_| applies)?))
+        let expected = value.map_or(SettingValue::Never, SettingValue::Duration);
+        if service.preset_value(key)? != expected {
+            return None;
+        }
+        service.setting_name(key).map(|name| format!("`{name}`"))
     }
 
     /// Returns the name of a setting as code: the library's name, or else the scenario's key.
     pub(super) fn setting_or_key(&self, key: &str, value: Duration) -> String {
         self.setting(key, Some(value)).unwrap_or_else(|| format!("`{key}`"))
+    }
+
+    /// Returns the name of a setting with its value: "`renew_every` (5 s)".
+    pub(super) fn setting_with_value(&self, key: &str, value: Duration) -> String {
+        format!("{} ({})", self.setting_or_key(key, value), amount(value))
     }
 
     /// Returns the name of the library's switch that would improve the general setting `key`.
@@ -72,25 +79,15 @@ impl Pair<'_> {
     pub(super) fn ttl_phrase(&self) -> String {
         let name = self.ttl_name();
         let article = if name.starts_with('`') { "" } else { "the " };
-        match self.base.service.granted_ttl(self.lease.ttl) {
-            granted if granted == self.lease.ttl => {
-                format!("{article}{name} ({})", amount(granted.duration().unwrap_or_default()))
-            }
-            granted => format!(
-                "{article}{name} ({} granted)",
-                amount(granted.duration().unwrap_or_default())
-            ),
-        }
+        let granted = self.base.service.granted_ttl(self.lease.ttl);
+        let remark = if granted == self.lease.ttl { "" } else { " granted" };
+        format!("{article}{name} ({}{remark})", amount(granted.duration().unwrap_or_default()))
     }
 
     /// Returns a noun phrase for the time that the lock service keeps a lease without renewals.
     pub(super) fn lifetime(&self) -> String {
         if let Some(timeout) = self.idle_timeout() {
-            return format!(
-                "{} ({})",
-                self.setting_or_key("idle_timeout", timeout),
-                amount(timeout)
-            );
+            return self.setting_with_value("idle_timeout", timeout);
         }
         match self.lease.ttl.duration().filter(|_| self.base.service.features().doubles_ttl) {
             Some(ttl) => format!("twice the {} of {}", amount(ttl), self.ttl_name()),

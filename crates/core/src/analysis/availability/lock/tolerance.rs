@@ -1,13 +1,16 @@
 //! Experiments in which the holder tries to keep its lease through an outage or a pause.
 
-use crate::analysis::availability::lock::pair::{HOLDER, MAX_ATTEMPTS, Pair, open_ended};
+use crate::analysis::availability::lock::pair::{
+    Finish, HOLDER, MAX_ATTEMPTS, MAX_HANDOVER_MESSAGES, Pair, open_ended,
+};
 use crate::analysis::availability::search::{GRAIN, Result, Runner, Threshold, around, peak};
-use crate::analysis::availability::watch::{Loss, Watch};
+use crate::analysis::availability::watch::{Loss, Lost, Watch};
 use crate::analysis::availability::{AvailabilityMetric, Figure, FigureValue};
 use crate::scenario::{Action, Cut, Fault, Pause, PauseStart, SERVICE, Scenario};
 use crate::sim::protocol::CountedFrom;
-use crate::sim::time::{Duration, Instant};
+use crate::sim::time::{Duration, Instant, TimeRange};
 
+/// A fault that the holder tries to survive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Disruption {
     None,
@@ -37,8 +40,15 @@ pub(super) struct Failure {
     pub(super) loss: Loss,
     /// Whether a renewal was denied after the disruption had ended.
     pub(super) was_denied: bool,
-    /// The start time and retry interval of a successor that takes advantage of the loss.
-    successor: (Instant, Duration),
+    /// The attempts of a successor that takes advantage of the loss.
+    successor: Attempts,
+}
+
+/// The timing of a successor's requests for the lock.
+#[derive(Clone, Copy, Debug)]
+struct Attempts {
+    first_at: Instant,
+    interval: Duration,
 }
 
 impl Disruption {
@@ -68,6 +78,8 @@ impl Pair<'_> {
             return Ok(figure);
         }
         let mut figure = self.renewal_tolerance(metric, runner)?;
+
+        // The experiments ignore the work limit, which the holder may reach first.
         let is_tighter = |slack: &Duration| match figure.value {
             FigureValue::Time(time) => *slack <= time,
             value => value == FigureValue::Unlimited,
@@ -89,10 +101,16 @@ impl Pair<'_> {
         length: Duration,
         runner: &mut Runner,
     ) -> Result<bool> {
-        let slack =
-            self.holder.usage.work_slack.filter(|_| metric == AvailabilityMetric::PauseTolerance);
-        if self.lease.renewal.work_limit.is_some()
-            || slack.is_some_and(|slack| slack.saturating_sub(GRAIN) < length)
+        // A contender keeps its work limit only if its program exceeds that limit.
+        let is_overworked = self.lease.renewal.work_limit.is_some();
+        let pause_exceeds_slack = metric == AvailabilityMetric::PauseTolerance
+            && self
+                .holder
+                .usage
+                .work_slack
+                .is_some_and(|slack| slack.saturating_sub(GRAIN) < length);
+        if is_overworked
+            || pause_exceeds_slack
             || self.failure(self.calm(), runner)?.is_some()
             || self.step_down_after_waiting(runner)?.is_some()
         {
@@ -101,11 +119,10 @@ impl Pair<'_> {
         if length == Duration::ZERO {
             return Ok(true);
         }
-        let disruptions = Disruption::of(metric);
+
         let duration = Threshold::shortest_beyond(length.min(self.horizon));
-        let endless = Trial { disruption: disruptions[0], duration: self.horizon, ..self.calm() };
-        for phase in self.phases(endless, runner)? {
-            for &disruption in disruptions {
+        for phase in self.phases(self.endless(metric), runner)? {
+            for &disruption in Disruption::of(metric) {
                 if self.failure(Trial { disruption, duration, ..phase }, runner)?.is_some() {
                     return Ok(false);
                 }
@@ -124,75 +141,57 @@ impl Pair<'_> {
         }
     }
 
+    /// Returns a trial whose pause or partition outlasts every timeout.
+    fn endless(&self, metric: AvailabilityMetric) -> Trial {
+        Trial { disruption: Disruption::of(metric)[0], duration: self.horizon, ..self.calm() }
+    }
+
     /// Returns the pause tolerance of a holder whose work leaves only `slack` of its work limit.
     fn overlong_pause(&self, slack: Duration) -> Figure {
         let metric = AvailabilityMetric::PauseTolerance;
         let work = self.margin();
         let time = slack.saturating_sub(GRAIN);
-        let mut schedule = self.holding(Duration::ZERO, work, true);
+
+        let mut schedule = self.holding(Duration::ZERO, work, Finish::Release);
         let holder = &mut schedule.clients[0];
         holder.lease.work_limit = Some(Some(slack + work));
         let start = PauseStart::At(self.acquired_at + GRAIN);
-        holder.pauses.push(Pause {
-            start,
-            duration: slack + work.divided_by(2),
-            ..Pause::default()
-        });
-        Figure::new(
-            metric,
-            FigureValue::Time(time),
-            self.explain_work_slack(slack, time),
-            open_ended(schedule),
-        )
+        let duration = slack + work.divided_by(2);
+        holder.pauses.push(Pause { start, duration, ..Pause::default() });
+
+        let wording = self.explain_work_slack(slack, time);
+        Figure::new(metric, FigureValue::Time(time), wording, open_ended(schedule))
     }
 
     /// Finds the longest disruption that the holder's lease survives.
     fn renewal_tolerance(&self, metric: AvailabilityMetric, runner: &mut Runner) -> Result<Figure> {
-        let disruptions = Disruption::of(metric);
-        let calm = self.calm();
-        if let Some(failure) = self.failure(calm, runner)? {
-            let schedule = self.schedule(calm, Some(failure));
-            return Ok(Figure::new(
-                metric,
-                FigureValue::Never,
-                self.explain_calm_loss(failure.loss),
-                schedule,
-            ));
+        if let Some(figure) = self.loss_without_fault(metric, runner)? {
+            return Ok(figure);
         }
-        if let Some(schedule) = self.step_down_after_waiting(runner)? {
-            return Ok(Figure::new(
-                metric,
-                FigureValue::Never,
-                self.explain_used_up_deadline(),
-                schedule,
-            ));
-        }
-        let endless = Trial { disruption: disruptions[0], duration: self.horizon, ..calm };
+
+        let endless = self.endless(metric);
         let phases = self.phases(endless, runner)?;
         let mut threshold = Threshold::new(self.horizon);
         let mut worst = endless;
         let mut without_restart = None;
-        for &disruption in disruptions {
-            without_restart =
-                (worst.duration == threshold.fatal()).then_some(threshold.tolerance());
+        for &disruption in Disruption::of(metric) {
+            // Restarts come last, so this ends up as the tolerance of partitions, if it is finite.
+            let has_failed = worst.duration == threshold.fatal();
+            without_restart = has_failed.then_some(threshold.tolerance());
             for &phase in &phases {
                 let trial = |duration| Trial { disruption, duration, ..phase };
-                if threshold
-                    .lower(&mut |duration| Ok(self.failure(trial(duration), runner)?.is_some()))?
-                {
+                let mut is_fatal = |duration| Ok(self.failure(trial(duration), runner)?.is_some());
+                if threshold.lower(&mut is_fatal)? {
                     worst = trial(threshold.fatal());
                 }
             }
         }
+
         let failure = self.failure(worst, runner)?;
         let schedule = self.schedule(worst, failure);
         let Some(failure) = failure else {
-            return Ok(Figure::new(
-                metric,
-                FigureValue::Unlimited,
-                self.explain_unlimited(metric),
-                schedule,
-            ));
+            let wording = self.explain_unlimited(metric);
+            return Ok(Figure::new(metric, FigureValue::Unlimited, wording, schedule));
         };
         let time = threshold.tolerance();
         let partition = without_restart.filter(|other| metric.round(*other) > metric.round(time));
@@ -200,30 +199,45 @@ impl Pair<'_> {
         Ok(Figure::new(metric, FigureValue::Time(time), wording, schedule))
     }
 
+    /// Returns the figure of a holder that loses its lease without any disruption.
+    fn loss_without_fault(
+        &self,
+        metric: AvailabilityMetric,
+        runner: &mut Runner,
+    ) -> Result<Option<Figure>> {
+        let never = |wording, schedule| Figure::new(metric, FigureValue::Never, wording, schedule);
+        if let Some(failure) = self.failure(self.calm(), runner)? {
+            let schedule = self.schedule(self.calm(), Some(failure));
+            return Ok(Some(never(self.explain_calm_loss(failure.loss), schedule)));
+        }
+        let schedule = self.step_down_after_waiting(runner)?;
+        Ok(schedule.map(|schedule| never(self.explain_used_up_deadline(), schedule)))
+    }
+
     /// Returns the figure of a holder whose program exceeds its work limit.
     fn overwork(&self, metric: AvailabilityMetric) -> Option<Figure> {
         let limit = self.lease.renewal.work_limit?;
-        let schedule = self.holding(Duration::ZERO, limit + self.margin(), false);
-        Some(Figure::new(
-            metric,
-            FigureValue::Never,
-            self.explain_overwork(limit),
-            open_ended(schedule),
-        ))
+        let schedule = self.holding(Duration::ZERO, limit + self.margin(), Finish::KeepLock);
+        let wording = self.explain_overwork(limit);
+        Some(Figure::new(metric, FigureValue::Never, wording, open_ended(schedule)))
     }
 
     /// Returns an experiment, if any, in which waiting for the lock uses up the holder's deadline.
     fn step_down_after_waiting(&self, runner: &mut Runner) -> Result<Option<Scenario>> {
-        let counts_wait = self.lease.deadline.counted_from == CountedFrom::FirstRequest;
-        let Some(ttl) = self.ttl.filter(|_| counts_wait && !self.holder.usage.polls) else {
-            return Ok(None);
-        };
-        // The rival goes first, and keeps the lock for a full TTL.
+        let counts_wait = self.lease.deadline.counted_from == CountedFrom::FirstRequest
+            && !self.holder.usage.makes_single_attempts;
+        let Some(ttl) = self.ttl.filter(|_| counts_wait) else { return Ok(None) };
+
+        // The successor goes first, and keeps the lock for a full TTL.
         let waiting = self.working(self.acquired_at.since(Instant::ZERO), self.horizon);
         let mut scenario = self.with_successor(&waiting, Instant::ZERO, Vec::new(), ttl);
-        scenario.clients[1].steps[1].action = Action::Work(ttl);
+        let successor = &mut scenario.clients[1];
+        let work = &mut successor.steps[1];
+        work.action = Action::Work(ttl);
+
         let watch = runner.run(&scenario, &|watch| watch.loss.is_some())?;
-        Ok(matches!(watch.loss, Some((_, Loss::StepDown(_)))).then_some(scenario))
+        let steps_down = matches!(watch.loss, Some(Lost { how: Loss::StepDown(_), .. }));
+        Ok(steps_down.then_some(scenario))
     }
 
     /// Returns the candidates for the worst start of a disruption. Between two messages, a later
@@ -237,30 +251,39 @@ impl Pair<'_> {
         if rounds.is_empty() {
             rounds.push(vec![endless.at]);
         }
+
         let mut phases = Vec::new();
         for starts in rounds {
-            // The worst offset is the offset at which an endless disruption is noticed soonest.
-            // The service's expiry scan and the holder's deadline check each have a worst offset.
-            let soonness = |at: Option<Instant>, offset| {
-                at.map_or(0, |at| Instant::MAX.since(at - offset).micros())
-            };
-            let first = Trial { at: starts[0], ..endless };
-            let for_scan = peak(self.scan_interval, GRAIN, &mut |offset| {
-                let (_, watch) = self.run_alone(Trial { offset, ..first }, runner)?;
-                Ok(soonness(watch.loss.map(|(at, _)| at), offset))
-            })?;
-            let for_deadline = peak(self.lease.deadline.poll_interval, GRAIN, &mut |offset| {
-                let trial = Trial { disruption: Disruption::Partition, offset, ..first };
-                let scenario = self.disrupted(trial, trial.end().since(Instant::ZERO));
-                let watch = runner.run(&scenario, &|watch| watch.loss_detected_at.is_some())?;
-                Ok(soonness(watch.loss_detected_at, offset))
-            })?;
-            let has_second = for_deadline != for_scan && for_deadline > Duration::ZERO;
-            for offset in [for_scan].into_iter().chain(has_second.then_some(for_deadline)) {
+            for offset in self.worst_offsets(Trial { at: starts[0], ..endless }, runner)? {
                 phases.extend(starts.iter().map(|&at| Trial { at, offset, ..endless }));
             }
         }
         Ok(phases)
+    }
+
+    /// Returns the offsets at which an endless disruption is noticed soonest: one for the service's
+    /// expiry scan, and possibly another for the holder's deadline check.
+    fn worst_offsets(&self, endless: Trial, runner: &mut Runner) -> Result<Vec<Duration>> {
+        // `peak` looks for the highest score, so an earlier time must score higher.
+        let score = |noticed_at: Option<Instant>, offset| {
+            noticed_at.map_or(0, |at| Instant::MAX.since(at - offset).micros())
+        };
+        let for_scan = peak(self.scan_interval, GRAIN, &mut |offset| {
+            let (_, watch) = self.run_alone(Trial { offset, ..endless }, runner)?;
+            Ok(score(watch.loss.map(|loss| loss.at), offset))
+        })?;
+        let for_deadline = peak(self.lease.deadline.poll_interval, GRAIN, &mut |offset| {
+            let trial = Trial { disruption: Disruption::Partition, offset, ..endless };
+            let scenario = self.disrupted(trial, trial.end().since(Instant::ZERO));
+            let watch = runner.run(&scenario, &|watch| watch.loss_detected_at.is_some())?;
+            Ok(score(watch.loss_detected_at, offset))
+        })?;
+
+        let mut offsets = vec![for_scan];
+        if for_deadline != for_scan && for_deadline > Duration::ZERO {
+            offsets.push(for_deadline);
+        }
+        Ok(offsets)
     }
 
     /// Returns the experiment for `trial`, in which a holder that renews works for `length`.
@@ -291,6 +314,7 @@ impl Pair<'_> {
         scenario
     }
 
+    /// Runs `trial` without a successor, and returns the experiment with its events.
     fn run_alone(&self, trial: Trial, runner: &mut Runner) -> Result<(Scenario, Watch)> {
         let scenario = self.disrupted(trial, trial.end().since(Instant::ZERO) + self.horizon);
         let watch = runner.run(&scenario, &|watch| watch.is_settled(trial.end()))?;
@@ -300,54 +324,70 @@ impl Pair<'_> {
     /// Runs `trial`, first without a successor and then with the best-timed successor.
     fn failure(&self, trial: Trial, runner: &mut Runner) -> Result<Option<Failure>> {
         let (scenario, alone) = self.run_alone(trial, runner)?;
-        let (since, silence) = alone.longest_silence().unwrap_or_default();
+        let silence =
+            alone.longest_silence().unwrap_or(TimeRange::new(Instant::ZERO, Instant::ZERO));
+        let failure_in = |watch: &Watch, successor| {
+            let Lost { at, how } = watch.loss?;
+            let was_denied = watch.was_denied_after(trial.end());
+            Some(Failure { at, loss: how, was_denied, successor })
+        };
 
-        if let Some((at, loss)) = alone.loss {
-            let was_denied = alone.was_denied_after(trial.end());
-            let starts = if self.has_client_side_expiry { since.min(at) } else { at };
-            // A successor that times the lease itself must watch it for a full TTL.
-            let watched = self.ttl.filter(|_| self.has_client_side_expiry).unwrap_or_default();
-            let interval = self.slowest_retry().max(watched.divided_by(MAX_ATTEMPTS));
-            return Ok(Some(Failure { at, loss, was_denied, successor: (starts, interval) }));
+        if let Some(loss) = alone.loss {
+            let mut successor = Attempts { first_at: loss.at, interval: self.slowest_retry() };
+            if self.has_client_side_expiry {
+                // A successor that times the lease itself must watch it for a full TTL.
+                let ttl = self.ttl.unwrap_or_default();
+                successor.first_at = successor.first_at.min(silence.from);
+                successor.interval = successor.interval.max(ttl.divided_by(MAX_ATTEMPTS));
+            }
+            return Ok(failure_in(&alone, successor));
         }
+
         // No clock is fast enough to mistake half a TTL for a full TTL.
-        if self.ttl.is_none_or(|ttl| silence + self.skew < ttl.divided_by(2)) {
+        if self.ttl.is_none_or(|ttl| silence.duration() + self.skew < ttl.divided_by(2)) {
             return Ok(None);
         }
-        let successor @ (starts, interval) = self.best_timed_successor(since, silence);
-        let mut contested = self.with_successor(&scenario, starts, Vec::new(), interval);
+
+        let successor = self.best_timed_successor(silence);
+        let mut contested =
+            self.with_successor(&scenario, successor.first_at, Vec::new(), successor.interval);
         // Once the holder has renewed, further attempts are denied.
-        let last = since + silence + self.retry_period() + self.holder.one_way().times(8);
-        contested.until = contested.until.min(Some(last));
+        let messages = self.holder.one_way().times(MAX_HANDOVER_MESSAGES);
+        contested.until = contested.until.min(Some(silence.to + self.retry_period() + messages));
         let watch = runner.run(&contested, &|watch| watch.is_settled(trial.end()))?;
-        let was_denied = watch.was_denied_after(trial.end());
-        Ok(watch.loss.map(|(at, loss)| Failure { at, loss, was_denied, successor }))
+        Ok(failure_in(&watch, successor))
     }
 
-    /// Returns the start time and retry interval with which the successor makes an attempt as late
-    /// as possible within a period in which the holder does not renew.
-    fn best_timed_successor(&self, since: Instant, silence: Duration) -> (Instant, Duration) {
+    /// Times the successor so that one attempt comes as late as possible within `silence`, in
+    /// which the holder does not renew.
+    fn best_timed_successor(&self, silence: TimeRange) -> Attempts {
         let one_way = self.successor.one_way();
+        let round_trip = self.successor.round_trip();
         let slowest = self.slowest_retry();
         if !self.has_client_side_expiry {
             // The successor's commit must arrive before the holder's release. A renewal would wait
             // for the commit.
             let commits_first =
                 self.base.service.features().has_transactions && self.lease.renew_every.is_none();
-            let lead = one_way.times(if commits_first { 3 } else { 1 });
-            return (since + silence - lead - GRAIN, slowest);
+            let lead = if commits_first { round_trip + one_way } else { one_way };
+            return Attempts { first_at: silence.to - lead - GRAIN, interval: slowest };
         }
+
         // The successor must see the last renewal first, and needs a round trip to take over.
-        let round_trip = one_way.times(2);
-        let span = silence.saturating_sub(round_trip + GRAIN.times(2));
-        let attempts = span.micros().div_ceil((slowest + round_trip).micros()).max(1);
-        let interval = span.divided_by(attempts).saturating_sub(round_trip);
-        let is_possible = interval >= self.successor.usage.retry_every;
-        let interval = if is_possible { interval } else { slowest };
+        let span = silence.duration().saturating_sub(round_trip + GRAIN.times(2));
+        let count = span.micros().div_ceil((slowest + round_trip).micros()).max(1);
+        // Jitter may be able to produce an interval that divides the span evenly.
+        let even_interval = span.divided_by(count).saturating_sub(round_trip);
+        let is_possible = even_interval >= self.successor.usage.retry_every;
+        let interval = if is_possible { even_interval } else { slowest };
+
         // Of many attempts, only the first and the last matter.
         let period = interval + round_trip;
-        let skipped = if attempts > MAX_ATTEMPTS { span.micros() / period.micros() - 1 } else { 0 };
-        (since + GRAIN - one_way, interval + period.times(skipped))
+        let skipped = if count > MAX_ATTEMPTS { span.micros() / period.micros() - 1 } else { 0 };
+        Attempts {
+            first_at: silence.from + GRAIN - one_way,
+            interval: interval + period.times(skipped),
+        }
     }
 
     /// Returns the experiment for display, in which the holder's work ends soon after the outcome.
@@ -358,8 +398,9 @@ impl Pair<'_> {
         let length = end.since(self.acquired_at + trial.offset + paused) + self.margin();
         let mut scenario = self.disrupted(trial, length);
         scenario.until = Some(end + self.margin());
-        if let Some(Failure { successor: (starts, interval), .. }) = failure {
-            scenario = self.with_successor(&scenario, starts, Vec::new(), interval);
+        if let Some(failure) = failure {
+            let Attempts { first_at, interval } = failure.successor;
+            scenario = self.with_successor(&scenario, first_at, Vec::new(), interval);
         }
         open_ended(scenario)
     }

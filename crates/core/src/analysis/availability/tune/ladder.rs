@@ -19,6 +19,7 @@ pub(super) enum Ladder {
 impl Ladder {
     /// Returns the durations from `shortest` to 30 days, in ascending order.
     pub(super) fn rungs(self, shortest: Duration) -> Vec<Duration> {
+        // The numbers of seconds, minutes and hours.
         let counts: Vec<u64> = match self {
             Self::Round => (1..=10)
                 .chain([12])
@@ -34,6 +35,7 @@ impl Ladder {
         let multiples = [SECOND, MINUTE, HOUR]
             .into_iter()
             .flat_map(|unit| counts.iter().map(move |count| unit.times(*count)));
+
         let mut rungs: Vec<_> = multiples.chain(millis).chain(days).collect();
         rungs.retain(|rung| (shortest..=HORIZON).contains(rung));
         rungs.sort_unstable();
@@ -61,6 +63,7 @@ pub(super) fn first_passing(
         } else {
             low = index + 1;
         }
+        // Stride away from the guess until both results have occurred, and then bisect.
         index = if high == count {
             (index + stride).min(count - 1)
         } else if low == 0 {

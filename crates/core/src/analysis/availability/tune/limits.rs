@@ -1,9 +1,10 @@
 //! The rules that changed settings must obey. None of them needs a simulation.
 
-use crate::analysis::availability::{Design, Kind};
+use crate::analysis::availability::lock::LockDesign;
+use crate::analysis::availability::{Design, Kind, with_explicit_end};
 use crate::scenario::{Scenario, Service};
 use crate::sim::protocol::{CountedFrom, LeaseSettings, Ttl};
-use crate::sim::time::{Duration, Instant};
+use crate::sim::time::Duration;
 use crate::trace::describe::short_duration;
 
 /// The number of renewals that must fit into a TTL, so that one of them may fail.
@@ -23,6 +24,7 @@ pub(super) enum Refusal {
 /// The design before any change, whose good properties a change must keep.
 pub(super) struct Limits {
     design: Design,
+    /// Whether the guarantee analysis finds a check for every read and write.
     is_covered: bool,
 }
 
@@ -40,42 +42,11 @@ impl Limits {
             let sentence = format!("The library requires `{}`{condition}.", rule.requires);
             return Err(Refusal::Mismatch(sentence));
         }
-        let name = service.setting_name("ttl").unwrap_or("ttl");
-        let server = server_subject(service);
+
         let design = Design::of(scenario).map_err(|_| Refusal::Invalid)?;
         if let (Kind::Lock(before), Kind::Lock(after)) = (&self.design.0, &design.0) {
-            if let Some(ttl) = after.ttl().filter(|ttl| Some(*ttl) != before.ttl()) {
-                let granted = service.granted_ttl(Ttl::After(ttl)).duration().unwrap_or(ttl);
-                if granted != ttl {
-                    let bound = if granted < ttl { "at most" } else { "at least" };
-                    return Err(Refusal::Limit(format!(
-                        "{server} grants a `{name}` of {bound} {}.",
-                        short_duration(granted)
-                    )));
-                }
-                let work = after.unrenewed_work();
-                if ttl <= work {
-                    return Err(Refusal::Limit(format!(
-                        "`{name}` must be longer than the job ({}).",
-                        short_duration(work)
-                    )));
-                }
-            }
-            if before.leases().all(steps_down_in_time) && !after.leases().all(steps_down_in_time) {
-                return Err(Refusal::Mismatch(
-                    "The holder must give up before its lease expires.".to_owned(),
-                ));
-            }
-            let has_own_interval = service.setting_name("renew_every").is_some();
-            let fewest =
-                before.leases().filter_map(renewals_per_ttl).fold(RENEWALS_PER_TTL, u64::min);
-            if has_own_interval
-                && after.leases().filter_map(renewals_per_ttl).any(|count| count < fewest.max(1))
-            {
-                return Err(Refusal::Mismatch(format!(
-                    "`{name}` must leave time for several renewals."
-                )));
-            }
+            check_ttl(service, before, after)?;
+            check_renewals(service, before, after)?;
         }
         Ok(design)
     }
@@ -86,6 +57,51 @@ impl Limits {
     }
 }
 
+/// Checks that the server grants a changed TTL as requested, and that the job fits into it.
+fn check_ttl(service: &Service, before: &LockDesign, after: &LockDesign) -> Result<(), Refusal> {
+    let Some(ttl) = after.ttl().filter(|ttl| Some(*ttl) != before.ttl()) else { return Ok(()) };
+    let name = service.setting_name("ttl").unwrap_or("ttl");
+
+    let granted = service.granted_ttl(Ttl::After(ttl)).duration().unwrap_or(ttl);
+    if granted != ttl {
+        let server = server_subject(service);
+        let bound = if granted < ttl { "at most" } else { "at least" };
+        let sentence =
+            format!("{server} grants a `{name}` of {bound} {}.", short_duration(granted));
+        return Err(Refusal::Limit(sentence));
+    }
+
+    let work = after.unrenewed_work();
+    if ttl <= work {
+        let sentence = format!("`{name}` must be longer than the job ({}).", short_duration(work));
+        return Err(Refusal::Limit(sentence));
+    }
+    Ok(())
+}
+
+/// Checks that renew deadlines and renewal intervals still fit into the TTL, as far as they did.
+fn check_renewals(
+    service: &Service,
+    before: &LockDesign,
+    after: &LockDesign,
+) -> Result<(), Refusal> {
+    if before.leases().all(steps_down_in_time) && !after.leases().all(steps_down_in_time) {
+        let sentence = "The holder must give up before its lease expires.".to_owned();
+        return Err(Refusal::Mismatch(sentence));
+    }
+
+    // A design that had fewer renewals per TTL than usual need not gain any.
+    let required = before.leases().filter_map(renewals_per_ttl).fold(RENEWALS_PER_TTL, u64::min);
+    let has_too_few =
+        after.leases().filter_map(renewals_per_ttl).any(|count| count < required.max(1));
+    let has_own_interval = service.setting_name("renew_every").is_some();
+    if has_own_interval && has_too_few {
+        let name = service.setting_name("ttl").unwrap_or("ttl");
+        return Err(Refusal::Mismatch(format!("`{name}` must leave time for several renewals.")));
+    }
+    Ok(())
+}
+
 /// Returns the name of the server for the start of a sentence.
 pub(super) fn server_subject(service: &Service) -> String {
     let name = service.system.server.unwrap_or("the lock service");
@@ -93,16 +109,19 @@ pub(super) fn server_subject(service: &Service) -> String {
 }
 
 fn is_covered(scenario: &Scenario) -> bool {
-    // Without an explicit end, compiling would simulate the scenario to find its end.
-    let until = scenario.until.or(Some(Instant::ZERO + Duration::from_seconds(1)));
-    Scenario { until, ..scenario.clone() }.guarantee().is_ok_and(|guarantee| guarantee.is_covered())
+    with_explicit_end(scenario).guarantee().is_ok_and(|guarantee| guarantee.is_covered())
 }
 
 /// Returns whether a holder's renew deadline, if it has one, passes before its lease expires.
 fn steps_down_in_time(lease: LeaseSettings) -> bool {
-    let delay = lease.renew_every.filter(|_| lease.deadline.counted_from == CountedFrom::Renewal);
-    let times = lease.deadline.renew_deadline.zip(lease.ttl.duration());
-    times.is_none_or(|(deadline, ttl)| delay.unwrap_or_default() + deadline < ttl)
+    let (Some(deadline), Some(ttl)) = (lease.deadline.renew_deadline, lease.ttl.duration()) else {
+        return true;
+    };
+    let starts_after = match lease.deadline.counted_from {
+        CountedFrom::Renewal => lease.renew_every.unwrap_or_default(),
+        _ => Duration::ZERO,
+    };
+    starts_after + deadline < ttl
 }
 
 fn renewals_per_ttl(lease: LeaseSettings) -> Option<u64> {

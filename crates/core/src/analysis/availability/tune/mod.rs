@@ -65,12 +65,12 @@ impl Scenario {
         // Tolerances come first, because testing them is cheaper.
         let need = |metric: AvailabilityMetric| Some(Need { metric, time: metric.need(needs)? });
         let needs: Vec<_> = AvailabilityMetric::ALL.into_iter().rev().filter_map(need).collect();
-        let mut tuner =
-            Tuner { original: self, figures, solver: Solver::new(self, design, &needs) };
+
+        let mut solver = Solver::new(self, design, &needs);
         for &need in &needs {
-            let is_met = need.is_met_by(figures);
-            tuner.solver.assume(need, is_met);
+            solver.assume(need, need.is_met_by(figures));
         }
+        let mut tuner = Tuner { original: self, figures, solver };
         Ok(tuner.answer(&needs))
     }
 }
@@ -92,10 +92,19 @@ impl Need {
     }
 }
 
+/// Turns the solver's results into proposals, or into the explanation of a conflict.
 struct Tuner<'a> {
     original: &'a Scenario,
+    /// The figures of the original scenario.
     figures: &'a Availability,
     solver: Solver<'a>,
+}
+
+/// The explanation for needs that no settings meet.
+struct Shortfall {
+    sentence: String,
+    /// The change that comes closest, if any is an improvement.
+    nearest: Option<Proposal>,
 }
 
 impl Tuner<'_> {
@@ -113,36 +122,41 @@ impl Tuner<'_> {
         if let Some(proposal) = self.propose(needs) {
             return Tuning::Found(proposal);
         }
+
+        // Tolerances and failover times pull the TTL in opposite directions. Try each side alone.
         let (tolerances, failovers): (Vec<Need>, Vec<Need>) =
             needs.iter().partition(|need| need.metric.is_tolerance());
         let mut closest = Vec::new();
-        let mut limit = None;
+        let mut obstacle = None;
         for side in [&failovers, &tolerances] {
             if side.iter().all(|need| need.is_met_by(self.figures)) {
                 continue;
             }
+            // A side that has all the needs has just been tried.
             let alone = if side.len() < needs.len() { self.propose(side) } else { None };
             if alone.is_some() {
                 closest.extend(alone);
             } else {
-                let (sentence, nearest) = self.approach(side);
-                limit.get_or_insert(sentence);
-                closest.extend(nearest);
+                let shortfall = self.approach(side);
+                obstacle.get_or_insert(shortfall.sentence);
+                closest.extend(shortfall.nearest);
             }
         }
+
         // Round values may be all that stands between the two sides.
         let is_near_miss =
             |figures: &Availability| needs.iter().all(|need| need.loosened().is_met_by(figures));
         let has_near_miss = is_near_miss(self.figures)
             || closest.iter().any(|proposal| is_near_miss(&proposal.figures));
-        if limit.is_none() && has_near_miss {
+        if obstacle.is_none() && has_near_miss {
             self.solver.ladder = Ladder::Fine;
             if let Some(proposal) = self.propose(needs) {
                 return Tuning::Found(proposal);
             }
         }
+
         let sentence =
-            limit.unwrap_or_else(|| wording::conflict(self.original, &failovers, &tolerances));
+            obstacle.unwrap_or_else(|| wording::conflict(self.original, &failovers, &tolerances));
         Tuning::Conflict { sentence, closest }
     }
 
@@ -150,7 +164,10 @@ impl Tuner<'_> {
     fn propose(&mut self, needs: &[Need]) -> Option<Proposal> {
         let scenario = self.solver.solve(needs)?;
         let mut figures = scenario.availability().ok()?;
-        figures.figures.iter_mut().for_each(|figure| figure.schedule = None);
+        for figure in &mut figures.figures {
+            figure.schedule = None;
+        }
+
         let breaks = |figure: &Figure| {
             matches!(figure.value, FigureValue::Never | FigureValue::Yes | FigureValue::NotKnown)
                 && figure.value != self.figures.value(figure.metric)
@@ -162,44 +179,48 @@ impl Tuner<'_> {
         {
             return None;
         }
+
         let effect = wording::effect(needs, self.figures, &figures);
-        let title = wording::title(&changes, scenario.clients != self.original.clients);
+        let scales_clients = scenario.clients != self.original.clients;
+        let title = wording::title(&changes, scales_clients);
         Some(Proposal { title, effect, scenario, figures })
     }
 
     /// Explains why no settings meet `needs`, which pull in one direction, and returns the change
     /// that comes closest.
-    fn approach(&mut self, needs: &[Need]) -> (String, Option<Proposal>) {
+    fn approach(&mut self, needs: &[Need]) -> Shortfall {
         let extreme = self.solver.extreme(needs);
-        let design = self
-            .solver
-            .limits
-            .check(&extreme.scenario)
-            .ok()
-            .filter(|_| extreme.scenario != *self.original);
+        let is_changed = extreme.scenario != *self.original;
+        let extreme_design =
+            self.solver.limits.check(&extreme.scenario).ok().filter(|_| is_changed);
+
+        // Lower each need to what the extreme settings achieve.
         let mut reachable = Vec::new();
         let mut sentence = None;
         for &need in needs.iter().rev() {
             let before = self.figures.figures.iter().find(|figure| figure.metric == need.metric);
             let Some(before) = before else { continue };
             if self.solver.could_not_test(need) {
-                return (wording::not_measurable(need), None);
+                return Shortfall { sentence: wording::not_measurable(need), nearest: None };
             }
-            let best =
-                design.as_ref().map_or_else(|| before.clone(), |design| design.figure(need.metric));
-            let improves = best.merit() > before.merit() && best.text() != before.text();
+            let best = match &extreme_design {
+                Some(design) => design.figure(need.metric),
+                None => before.clone(),
+            };
             if need.metric.is_met(best.value, need.time) {
                 reachable.push(need);
                 continue;
             }
-            if let Some(time) = best.value.duration().filter(|_| improves) {
+            if let Some(time) = best.value.duration()
+                && best.is_visibly_better_than(before)
+            {
                 reachable.push(Need { time: need.metric.round(time), ..need });
             }
-
             sentence.get_or_insert_with(|| wording::out_of_reach(need, &extreme, &best));
         }
+
         let is_progress = reachable.iter().any(|need| !need.is_met_by(self.figures));
         let nearest = if is_progress { self.propose(&reachable) } else { None };
-        (sentence.unwrap_or_else(|| wording::harmful(needs)), nearest)
+        Shortfall { sentence: sentence.unwrap_or_else(|| wording::harmful(needs)), nearest }
     }
 }

@@ -1,7 +1,7 @@
 //! The settings that the solver may change. A library's setting gets its role from the general
 //! setting that the preset maps it to.
 
-use crate::analysis::availability::{Design, scaled};
+use crate::analysis::availability::{Design, MICROS_PER_MILLI, scaled};
 use crate::scenario::defaults::{HEARTBEAT, lease_settings};
 use crate::scenario::{Library, PresetSetting, Scenario};
 use crate::sim::protocol::Ttl;
@@ -27,6 +27,7 @@ pub(super) enum Role {
     Wait,
 }
 
+/// The role of each general setting.
 const ROLES: [(&str, Role); 9] = [
     ("ttl", Role::Ttl),
     ("renew_deadline", Role::Limit),
@@ -55,12 +56,17 @@ impl Knob {
     pub(super) fn all(scenario: &Scenario, design: &Design) -> Vec<Self> {
         let service = &scenario.service;
         let Some(library) = &service.preset else {
-            let name = if scenario.group.is_some() { "election_timeout" } else { "ttl" };
+            // Without a preset, only the TTL or the election timeout can change.
             let can_expire = service.features().has_ttl && service.system.vocabulary.ttl.is_some();
+            let name = match scenario.group {
+                Some(_) => "election_timeout",
+                None if can_expire => "ttl",
+                None => return Vec::new(),
+            };
             let shortest = Duration::from_millis(100);
-            let knob = Self { name, role: Role::Ttl, original: design.ttl(), shortest };
-            return Vec::from_iter((can_expire || scenario.group.is_some()).then_some(knob));
+            return vec![Self { name, role: Role::Ttl, original: design.ttl(), shortest }];
         };
+
         let mut knobs: Vec<Self> = Vec::new();
         for (key, role) in ROLES {
             let Some(setting) = setting_for(library, key) else { continue };
@@ -83,7 +89,7 @@ impl Knob {
     }
 
     /// Returns `scenario` with another value for this knob. `original` is the scenario before any
-    /// change, and `None` restores its value.
+    /// change. A `value` of `None` restores the original value.
     pub(super) fn set(
         self,
         scenario: &Scenario,
@@ -105,21 +111,19 @@ impl Knob {
     fn rescale(self, original: &Scenario, ttl: Duration) -> Scenario {
         let scale = |duration: &mut Duration| {
             let micros = scaled(*duration, self.original.unwrap_or(ttl), ttl).micros();
-            *duration = Duration::from_millis(micros.div_ceil(1000));
+            *duration = Duration::from_millis(micros.div_ceil(MICROS_PER_MILLI));
         };
         let mut scenario = original.clone();
         if let Some(group) = &mut scenario.group {
             group.election_timeout = Some(ttl);
             scale(group.heartbeat.get_or_insert(HEARTBEAT));
-            group
-                .start
-                .followers
-                .iter_mut()
-                .flat_map(|follower| [&mut follower.first_timeout, &mut follower.since_heartbeat])
-                .flatten()
-                .for_each(scale);
+            for follower in &mut group.start.followers {
+                follower.first_timeout.iter_mut().for_each(scale);
+                follower.since_heartbeat.iter_mut().for_each(scale);
+            }
             return scenario;
         }
+
         scenario.service.ttl = Some(Ttl::After(ttl));
         for client in scenario.clients.iter_mut().filter(|client| client.acquires()) {
             let lease = &mut client.lease;
@@ -133,22 +137,24 @@ impl Knob {
                 lease.retry_jitter = Some(old.retry.retry_jitter);
                 lease.retry_every.iter_mut().chain(&mut lease.retry_jitter).for_each(scale);
             }
+
             match &mut lease.ttl {
                 Some(Ttl::After(own)) if self.original.is_some() => scale(own),
                 own => *own = None,
             }
-            let optional = [
+
+            // Only a setting that is explicit, and is not "never", has a duration to scale.
+            for setting in [
                 &mut lease.renew_every,
                 &mut lease.renew_deadline,
                 &mut lease.renewal_window,
                 &mut lease.doubt_timeout,
-            ];
-            optional
-                .into_iter()
-                .flatten()
-                .flatten()
-                .chain(&mut lease.safety_margin)
-                .for_each(scale);
+            ] {
+                if let Some(Some(duration)) = setting {
+                    scale(duration);
+                }
+            }
+            lease.safety_margin.iter_mut().for_each(scale);
         }
         scenario
     }
@@ -166,13 +172,11 @@ fn setting_for(library: &Library, key: &str) -> Option<&'static PresetSetting> {
 
 /// Returns whether the scenario sets the general setting `key`, so that its preset has no say.
 fn is_overridden(scenario: &Scenario, key: &str) -> bool {
-    scenario.service.settings.iter().any(|(other, _)| *other == key)
-        || key == "ttl" && scenario.service.ttl.is_some()
-        || scenario
-            .clients
-            .iter()
-            .filter(|client| client.acquires())
-            .all(|client| client.lease.get(key).is_some())
+    let service = &scenario.service;
+    let is_set_by_service = service.settings.iter().any(|(other, _)| *other == key)
+        || (key == "ttl" && service.ttl.is_some());
+    let mut contenders = scenario.clients.iter().filter(|client| client.acquires());
+    is_set_by_service || contenders.all(|client| client.lease.get(key).is_some())
 }
 
 /// Returns the library's name for a setting that the solver would change, but the scenario
@@ -201,21 +205,30 @@ pub(super) struct Change {
 
 /// Returns the settings that the solver has changed.
 pub(super) fn changes(before: &Scenario, after: &Scenario) -> Vec<Change> {
-    let Some((old, new)) = before.service.preset.as_ref().zip(after.service.preset.as_ref()) else {
-        let durations = match &after.group {
-            _ if before == after => Vec::new(),
-            Some(group) => {
-                vec![("election_timeout", group.election_timeout), ("heartbeat", group.heartbeat)]
-            }
-            None => vec![("ttl", after.service.effective_ttl().duration())],
-        };
-        let change = |(name, value): (_, Option<_>)| Change {
-            name,
-            text: value.map(Duration::with_one_unit),
-            is_on_server: false,
-        };
-        return durations.into_iter().map(change).collect();
+    match (&before.service.preset, &after.service.preset) {
+        (Some(old), Some(new)) => library_changes(old, new),
+        _ if before == after => Vec::new(),
+        _ => general_changes(after),
+    }
+}
+
+/// Returns the settings that the solver changes in a scenario without a preset.
+fn general_changes(scenario: &Scenario) -> Vec<Change> {
+    let change = |name, value: Option<Duration>| Change {
+        name,
+        text: value.map(Duration::with_one_unit),
+        is_on_server: false,
     };
+    match &scenario.group {
+        Some(group) => vec![
+            change("election_timeout", group.election_timeout),
+            change("heartbeat", group.heartbeat),
+        ],
+        None => vec![change("ttl", scenario.service.effective_ttl().duration())],
+    }
+}
+
+fn library_changes(old: &Library, new: &Library) -> Vec<Change> {
     let change = |setting: &'static PresetSetting| {
         let name = setting.name.as_str();
         let value =

@@ -4,6 +4,8 @@
 //! far as a need demands. Switches and other durations are *aids*, which improve that trade. The
 //! search tries ever larger sets of aids, and then moves each setting back as far as it can.
 
+use std::ops::Range;
+
 use crate::analysis::availability::search::Runner;
 use crate::analysis::availability::switch::Switch;
 use crate::analysis::availability::tune::ladder::{Ladder, first_passing};
@@ -15,14 +17,31 @@ use crate::sim::time::Duration;
 
 /// The longest limit to try, as a multiple of the need plus the job.
 const MAX_STRETCH: u64 = 8;
+/// The least duration that [`MAX_STRETCH`] multiplies.
+const MIN_SCALE: Duration = Duration::from_seconds(10);
 /// The shortest interval to try, as a fraction of the shortest need. Shorter ones gain little.
 const MAX_SQUEEZE: u64 = 20;
+
+/// The direction in which the search moves the TTL and the other limits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Direction {
+    /// Lengthen the limits, to tolerate more.
+    Longer,
+    /// Shorten the TTL, to fail over sooner.
+    Shorter,
+}
 
 /// A maximum failover time or a minimum tolerance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Need {
     pub(super) metric: AvailabilityMetric,
     pub(super) time: Duration,
+}
+
+impl Need {
+    fn direction(self) -> Direction {
+        if self.metric.is_tolerance() { Direction::Longer } else { Direction::Shorter }
+    }
 }
 
 /// A change that costs none of the figures much.
@@ -42,6 +61,7 @@ struct Candidate {
 }
 
 impl Candidate {
+    /// Returns the indexes of the knobs that have `role`.
     fn indexes(&self, role: Role) -> Vec<usize> {
         (0..self.knobs.len()).filter(|index| self.knobs[*index].role == role).collect()
     }
@@ -59,8 +79,7 @@ pub(super) struct Extreme {
     pub(super) scenario: Scenario,
     /// The reason that the settings go no further.
     pub(super) end: Option<Refusal>,
-    /// Whether the limits were lengthened, rather than the TTL shortened.
-    pub(super) is_longer: bool,
+    pub(super) direction: Direction,
 }
 
 /// The result of one test, kept because searches often return to a design.
@@ -71,6 +90,7 @@ struct Outcome {
     is_met: Option<bool>,
 }
 
+/// The state of the search for one scenario.
 pub(super) struct Solver<'a> {
     original: &'a Scenario,
     design: Design,
@@ -115,29 +135,33 @@ impl<'a> Solver<'a> {
                 return Some(switched.scenario);
             }
         }
+
+        // Each subset of the aids is a bit mask. Smaller subsets come first.
         let mut subsets: Vec<usize> = (0..1 << aids.len()).collect();
         subsets.sort_by_key(|subset| subset.count_ones());
         let mut best = None;
-        let mut fewest = usize::MAX;
+        let mut fewest_changes = usize::MAX;
         for subset in subsets {
             let bits = (0..aids.len()).filter(|bit| (subset >> bit) & 1 == 1);
             let chosen: Vec<_> = bits.map(|bit| aids[bit]).collect();
-            if chosen.len() >= fewest {
+            if chosen.len() >= fewest_changes {
                 break;
             }
+
             let start = self.start(&chosen);
             // Adjusting would change at least one more setting.
-            let found = if chosen.len() + 1 == fewest {
+            let found = if chosen.len() + 1 == fewest_changes {
                 self.meets(&start, needs).then_some(start)
             } else {
                 self.adjust(start, needs)
             };
             let Some(found) = found else { continue };
+
             let scenario = self.relax(found, needs).scenario;
             let count = changes(self.original, &scenario).len();
-            if count < fewest && self.limits.keeps_protection(&scenario) {
+            if count < fewest_changes && self.limits.keeps_protection(&scenario) {
                 best = Some(scenario);
-                fewest = count;
+                fewest_changes = count;
             }
         }
         best
@@ -145,47 +169,57 @@ impl<'a> Solver<'a> {
 
     /// Returns the settings that do the most for `needs`, which must pull in one direction.
     pub(super) fn extreme(&self, needs: &[Need]) -> Extreme {
-        let is_longer = needs.iter().any(|need| need.metric.is_tolerance());
+        let wants_tolerance = needs.iter().any(|need| need.metric.is_tolerance());
+        let direction = if wants_tolerance { Direction::Longer } else { Direction::Shorter };
         let mut aids = self.aids(needs);
         let mut start = self.start(&aids);
-        let mut path = self.path(&start, needs, is_longer);
-        // A switch can come with a minimum TTL of its own.
-        aids.retain(|aid| !matches!(aid, Aid::Switch(_)));
-        let unswitched = self.start(&aids);
-        let other = self.path(&unswitched, needs, is_longer);
-        if !is_longer
-            && path.steps.last().zip(other.steps.last()).is_some_and(|(own, other)| other < own)
-        {
-            start = unswitched;
-            path = other;
+        let mut path = self.path(&start, needs, direction);
+
+        // A switch can come with a minimum TTL of its own, so the TTL may go lower without it.
+        if direction == Direction::Shorter {
+            aids.retain(|aid| !matches!(aid, Aid::Switch(_)));
+            let unswitched = self.start(&aids);
+            let unswitched_path = self.path(&unswitched, needs, direction);
+            if let (Some(with), Some(without)) = (path.steps.last(), unswitched_path.steps.last())
+                && without < with
+            {
+                start = unswitched;
+                path = unswitched_path;
+            }
         }
-        let Path { steps, end } = path;
-        let moved = steps.last().and_then(|time| self.moved(&start, *time, is_longer).ok());
-        Extreme { scenario: moved.unwrap_or(start).scenario, end, is_longer }
+
+        let moved = path.steps.last().and_then(|time| self.moved(&start, *time, direction).ok());
+        Extreme { scenario: moved.unwrap_or(start).scenario, end: path.end, direction }
     }
 
+    /// Returns the switches and durations that may help with `needs`.
     fn aids(&self, needs: &[Need]) -> Vec<Aid> {
         let helps = |switch: &Switch| needs.iter().any(|need| switch.helps.contains(&need.metric));
         let switches = self.original.service.preset.iter().flat_map(Switch::all).filter(helps);
-
-        let wants_failover = needs.iter().any(|need| !need.metric.is_tolerance());
-        let outage = needs.iter().find(|need| need.metric == AvailabilityMetric::OutageTolerance);
-        let set = |knob: Knob| {
-            let at_least =
-                |time| Ladder::Round.rungs(knob.shortest).into_iter().find(|rung| *rung >= time);
-            let time = match knob.role {
-                Role::Wait if !wants_failover => return None,
-                Role::Renewal | Role::Wait => at_least(self.shortest_need.divided_by(MAX_SQUEEZE))
-                    .filter(|time| knob.original.is_none_or(|original| *time < original)),
-                // TCP's backoff can delay a request for twice the length of the outage.
-                Role::Timeout => at_least(outage?.time.times(3))
-                    .filter(|time| knob.original.is_some_and(|original| *time > original)),
-                Role::Ttl | Role::Limit | Role::Ceiling => None,
-            };
-            Some(Aid::Set(knob, time?))
-        };
-        let durations = Knob::all(self.original, &self.design).into_iter().filter_map(set);
+        let knobs = Knob::all(self.original, &self.design).into_iter();
+        let durations = knobs.filter_map(|knob| Some(Aid::Set(knob, self.aid_value(knob, needs)?)));
         switches.map(Aid::Switch).chain(durations).collect()
+    }
+
+    /// Returns a value for `knob` that helps with `needs` more than its original value does.
+    fn aid_value(&self, knob: Knob, needs: &[Need]) -> Option<Duration> {
+        let round_up =
+            |time| Ladder::Round.rungs(knob.shortest).into_iter().find(|rung| *rung >= time);
+        match knob.role {
+            Role::Wait if needs.iter().all(|need| need.metric.is_tolerance()) => None,
+            Role::Renewal | Role::Wait => {
+                let time = round_up(self.shortest_need.divided_by(MAX_SQUEEZE))?;
+                knob.original.is_none_or(|original| time < original).then_some(time)
+            }
+            Role::Timeout => {
+                let outage =
+                    needs.iter().find(|need| need.metric == AvailabilityMetric::OutageTolerance)?;
+                // TCP's backoff can delay a request for twice the length of the outage.
+                let time = round_up(outage.time.times(3))?;
+                knob.original.is_some_and(|original| time > original).then_some(time)
+            }
+            Role::Ttl | Role::Limit | Role::Ceiling => None,
+        }
     }
 
     /// Returns the original scenario with some aids.
@@ -210,6 +244,7 @@ impl<'a> Solver<'a> {
         candidate
     }
 
+    /// Returns `candidate` with another value for the knob at `index`.
     fn with(&self, candidate: &Candidate, index: usize, value: Option<Duration>) -> Candidate {
         let scenario = candidate.knobs[index].set(&candidate.scenario, value, self.original);
         let mut values = candidate.values.clone();
@@ -220,37 +255,45 @@ impl<'a> Solver<'a> {
     /// Lengthens the limits until the tolerances are met, then shortens the TTL until the failover
     /// times are met.
     fn adjust(&mut self, mut candidate: Candidate, needs: &[Need]) -> Option<Candidate> {
-        for is_longer in [true, false] {
-            let side: Vec<_> = needs
-                .iter()
-                .copied()
-                .filter(|need| need.metric.is_tolerance() == is_longer)
-                .collect();
+        for direction in [Direction::Longer, Direction::Shorter] {
+            let side: Vec<_> =
+                needs.iter().copied().filter(|need| need.direction() == direction).collect();
             if side.is_empty() || self.meets(&candidate, &side) {
                 continue;
             }
-            let steps = self.path(&candidate, &side, is_longer).steps;
-            let guess = if is_longer {
-                let longest = side.iter().map(|need| need.time).max()?;
-                let target = longest.times(4).divided_by(3) + self.work();
-                steps.partition_point(|step| *step < target)
-            } else {
-                steps.partition_point(|step| {
-                    let design = self
-                        .moved(&candidate, *step, false)
-                        .and_then(|moved| self.limits.check(&moved.scenario));
-                    design.is_ok_and(|design| {
-                        side.iter().any(|need| design.expiry_wait(need.metric) >= Some(need.time))
-                    })
-                })
+
+            let steps = self.path(&candidate, &side, direction).steps;
+            let guess = match direction {
+                Direction::Longer => self.guess_longer(&steps, &side),
+                Direction::Shorter => self.guess_shorter(&candidate, &steps, &side),
             };
             let index = first_passing(steps.len(), guess, &mut |index| {
-                self.moved(&candidate, steps[index], is_longer)
-                    .is_ok_and(|moved| self.meets(&moved, &side))
+                let moved = self.moved(&candidate, steps[index], direction);
+                moved.is_ok_and(|moved| self.meets(&moved, &side))
             })?;
-            candidate = self.moved(&candidate, steps[index], is_longer).ok()?;
+            candidate = self.moved(&candidate, steps[index], direction).ok()?;
         }
         self.meets(&candidate, needs).then_some(candidate)
+    }
+
+    /// Guesses the index of the first of `steps` that meets some tolerances: it covers the work
+    /// and the longest fault, with a third of that fault to spare.
+    fn guess_longer(&self, steps: &[Duration], needs: &[Need]) -> usize {
+        let longest_fault = needs.iter().map(|need| need.time).max().unwrap_or_default();
+        let target = longest_fault.times(4).divided_by(3) + self.work();
+        steps.partition_point(|step| *step < target)
+    }
+
+    /// Guesses the index of the first of `steps` that meets some failover times: its lease expires
+    /// within all of them.
+    fn guess_shorter(&self, candidate: &Candidate, steps: &[Duration], needs: &[Need]) -> usize {
+        let expires_too_late = |design: Design| {
+            needs.iter().any(|need| design.expiry_wait(need.metric) >= Some(need.time))
+        };
+        steps.partition_point(|step| {
+            let moved = self.moved(candidate, *step, Direction::Shorter);
+            moved.and_then(|moved| self.limits.check(&moved.scenario)).is_ok_and(expires_too_late)
+        })
     }
 
     /// Returns the longest work that counts against a limit.
@@ -267,7 +310,7 @@ impl<'a> Solver<'a> {
     }
 
     /// Returns the times to which the limits may be lengthened, or the TTL shortened.
-    fn path(&self, candidate: &Candidate, needs: &[Need], is_longer: bool) -> Path {
+    fn path(&self, candidate: &Candidate, needs: &[Need], direction: Direction) -> Path {
         // The TTL plays no part in a handover after a release.
         let is_released = |design: Design| {
             needs.iter().all(|need| need.metric == AvailabilityMetric::CleanFailover)
@@ -277,29 +320,10 @@ impl<'a> Solver<'a> {
         if Design::of(&candidate.scenario).is_ok_and(is_released) {
             return Path::default();
         }
-        let mut indexes = candidate.indexes(Role::Ttl);
-        if is_longer {
-            indexes.extend(candidate.indexes(Role::Limit));
-        }
-        let Some(shortest) = indexes.iter().map(|index| candidate.knobs[*index].shortest).max()
-        else {
-            return Path::default();
-        };
-        let current = indexes.iter().filter_map(|index| candidate.values[*index]).min();
-        let longest_need = needs.iter().map(|need| need.time).max().unwrap_or_default();
-        let reach = (longest_need + self.work() + current.unwrap_or_default())
-            .max(Duration::from_seconds(10))
-            .times(MAX_STRETCH);
-        let mut steps = self.ladder.rungs(shortest);
-        steps.retain(|step| *step <= reach);
-        if is_longer {
-            steps.retain(|step| current.is_some_and(|current| *step > current));
-        } else {
-            steps.retain(|step| current.is_none_or(|current| *step < current));
-            steps.reverse();
-        }
+
+        let mut steps = self.steps(candidate, needs, direction);
         // The allowed steps are contiguous, but the nearest steps need not be among them.
-        let refusal = |step: &Duration| self.moved(candidate, *step, is_longer).err();
+        let refusal = |step: &Duration| self.moved(candidate, *step, direction).err();
         let Some(first) = steps.iter().position(|step| refusal(step).is_none()) else {
             return Path { steps: Vec::new(), end: steps.first().and_then(refusal) };
         };
@@ -310,52 +334,79 @@ impl<'a> Solver<'a> {
         Path { steps, end }
     }
 
+    /// Returns the round times beyond the candidate's limits, nearest first, allowed or not.
+    fn steps(&self, candidate: &Candidate, needs: &[Need], direction: Direction) -> Vec<Duration> {
+        let mut movable = candidate.indexes(Role::Ttl);
+        if direction == Direction::Longer {
+            movable.extend(candidate.indexes(Role::Limit));
+        }
+        let lower_bounds = movable.iter().map(|index| candidate.knobs[*index].shortest);
+        let Some(shortest) = lower_bounds.max() else { return Vec::new() };
+        let current = movable.iter().filter_map(|index| candidate.values[*index]).min();
+
+        let longest_need = needs.iter().map(|need| need.time).max().unwrap_or_default();
+        let scale = longest_need + self.work() + current.unwrap_or_default();
+        let longest = scale.max(MIN_SCALE).times(MAX_STRETCH);
+
+        let mut steps = self.ladder.rungs(shortest);
+        steps.retain(|step| *step <= longest);
+        match direction {
+            Direction::Longer => {
+                steps.retain(|step| current.is_some_and(|current| *step > current));
+            }
+            Direction::Shorter => {
+                steps.retain(|step| current.is_none_or(|current| *step < current));
+                steps.reverse();
+            }
+        }
+        steps
+    }
+
     /// Lengthens all shorter limits to `time`, or shortens the TTL to `time`. Other settings follow
     /// as far as the rules demand.
     fn moved(
         &self,
         candidate: &Candidate,
         time: Duration,
-        is_longer: bool,
+        direction: Direction,
     ) -> Result<Candidate, Refusal> {
         let mut moved = candidate.clone();
         for (index, knob) in candidate.knobs.iter().enumerate() {
-            let is_shorter = candidate.values[index].is_some_and(|value| value < time);
-            let moves = match knob.role {
-                Role::Ttl => !is_longer || is_shorter,
-                Role::Limit => is_longer && is_shorter,
-                Role::Renewal | Role::Wait | Role::Ceiling | Role::Timeout => false,
+            let is_below_time = candidate.values[index].is_some_and(|value| value < time);
+            let moves = match direction {
+                Direction::Longer => matches!(knob.role, Role::Ttl | Role::Limit) && is_below_time,
+                Direction::Shorter => knob.role == Role::Ttl,
             };
             if moves {
                 moved = self.with(&moved, index, Some(time));
             }
         }
-        let refusal = match self.limits.check(&moved.scenario) {
-            Ok(_) => return Ok(moved),
-            Err(refusal @ Refusal::Limit(_)) if is_longer => {
-                return self
-                    .repair(&moved, Role::Ceiling, time.divided_by(40)..time.divided_by(10))
-                    .ok_or(refusal);
+
+        let Err(refusal) = self.limits.check(&moved.scenario) else { return Ok(moved) };
+        let repaired = match (direction, &refusal) {
+            // The server caps the TTL at a multiple of its own setting: ZooKeeper at 20 ticks.
+            (Direction::Longer, Refusal::Limit(_)) => {
+                self.repair(&moved, Role::Ceiling, time.divided_by(40)..time.divided_by(10))
             }
-            Err(refusal @ Refusal::Limit(_)) => return Err(refusal),
-            Err(refusal) => refusal,
-        };
-        let repaired = if is_longer {
-            let has_limit = !moved.indexes(Role::Limit).is_empty();
-            self.repair(&moved, Role::Ttl, time..time.times(4)).filter(|_| has_limit)
-        } else {
-            self.repair_shorter(moved, time)
+            // The TTL may have to be longer than the limit that was just raised.
+            (Direction::Longer, _) if !moved.indexes(Role::Limit).is_empty() => {
+                self.repair(&moved, Role::Ttl, time..time.times(4))
+            }
+            (Direction::Longer, _) | (Direction::Shorter, Refusal::Limit(_)) => None,
+            (Direction::Shorter, _) => self.repair_shorter(moved, time),
         };
         repaired.ok_or(refusal)
     }
 
     /// Makes a deadline and a renewal interval fit into the shortened TTL.
     fn repair_shorter(&self, mut candidate: Candidate, ttl: Duration) -> Option<Candidate> {
-        let range = ttl.divided_by(8)..ttl;
-        let repaired = self.repair(&candidate, Role::Limit, range.clone());
+        let deadlines = ttl.divided_by(8)..ttl;
+        let repaired = self.repair(&candidate, Role::Limit, deadlines.clone());
         if repaired.is_some() {
             return repaired;
         }
+
+        // A shorter deadline was not enough, so renew more often as well.
         let index = candidate.indexes(Role::Renewal).pop()?;
         let rungs = self.ladder.rungs(candidate.knobs[index].shortest);
         let interval = rungs.into_iter().rfind(|rung| rung.times(RENEWALS_PER_TTL) <= ttl)?;
@@ -363,7 +414,7 @@ impl<'a> Solver<'a> {
         if self.limits.check(&candidate.scenario).is_ok() {
             return Some(candidate);
         }
-        self.repair(&candidate, Role::Limit, range)
+        self.repair(&candidate, Role::Limit, deadlines)
     }
 
     /// Gives a knob with `role` the nearest value within `range` that the rules allow.
@@ -371,7 +422,7 @@ impl<'a> Solver<'a> {
         &self,
         candidate: &Candidate,
         role: Role,
-        range: std::ops::Range<Duration>,
+        range: Range<Duration>,
     ) -> Option<Candidate> {
         let index = candidate.indexes(role).pop()?;
         let current = candidate.values[index]?;
@@ -386,19 +437,21 @@ impl<'a> Solver<'a> {
     fn relax(&mut self, mut candidate: Candidate, needs: &[Need]) -> Candidate {
         for index in 0..candidate.knobs.len() {
             let knob = candidate.knobs[index];
-            let Some(value) = candidate.values[index].filter(|value| Some(*value) != knob.original)
-            else {
-                continue;
-            };
+            let changed_value =
+                candidate.values[index].filter(|value| Some(*value) != knob.original);
+            let Some(value) = changed_value else { continue };
+            // A setting that was "never" moves toward the TTL instead.
             let ttl = candidate.indexes(Role::Ttl).pop().and_then(|ttl| candidate.values[ttl]);
-            let Some(original) = knob.original.or(ttl) else { continue };
-            let mut steps = self.ladder.rungs(knob.shortest);
-            steps.retain(|step| original.min(value) < *step && *step < original.max(value));
-            if value < original {
-                steps.reverse();
+            let Some(target) = knob.original.or(ttl) else { continue };
+
+            // The options lead from the original value to the current one.
+            let mut between = self.ladder.rungs(knob.shortest);
+            between.retain(|step| target.min(value) < *step && *step < target.max(value));
+            if value < target {
+                between.reverse();
             }
-            let mut options: Vec<_> = knob.original.into_iter().chain(steps).collect();
-            options.push(value);
+            let options: Vec<_> = knob.original.into_iter().chain(between).chain([value]).collect();
+
             let mut passes = |option: usize| {
                 let relaxed = self.with(&candidate, index, Some(options[option]));
                 self.meets(&relaxed, needs)
@@ -409,8 +462,8 @@ impl<'a> Solver<'a> {
             } else {
                 first_passing(options.len(), options.len(), &mut passes)
             };
-            candidate =
-                self.with(&candidate, index, Some(nearest.map_or(value, |option| options[option])));
+            let relaxed_value = nearest.map_or(value, |option| options[option]);
+            candidate = self.with(&candidate, index, Some(relaxed_value));
         }
         candidate
     }
@@ -418,20 +471,27 @@ impl<'a> Solver<'a> {
     /// Returns whether the candidate is allowed and meets all `needs`.
     fn meets(&mut self, candidate: &Candidate, needs: &[Need]) -> bool {
         let Ok(design) = self.limits.check(&candidate.scenario) else { return false };
-        let known = |outcomes: &[Outcome], need: Need| {
-            let outcome =
-                outcomes.iter().find(|outcome| outcome.need == need && outcome.design == design);
-            outcome.map(|outcome| outcome.is_met == Some(true))
-        };
-        if needs.iter().any(|need| known(&self.outcomes, *need) == Some(false)) {
+        // A known failure saves the tests of the other needs.
+        if needs.iter().any(|need| self.known_result(&design, *need) == Some(false)) {
             return false;
         }
-        needs.iter().all(|&need| {
-            known(&self.outcomes, need).unwrap_or_else(|| {
-                let is_met = design.meets(need.metric, need.time, &mut self.runner).ok();
-                self.outcomes.push(Outcome { design: design.clone(), need, is_met });
-                is_met == Some(true)
-            })
-        })
+        needs.iter().all(|need| self.test(&design, *need))
+    }
+
+    /// Returns whether `design` meets `need`. A test that ends without a result counts as failed.
+    fn test(&mut self, design: &Design, need: Need) -> bool {
+        if let Some(is_met) = self.known_result(design, need) {
+            return is_met;
+        }
+        let is_met = design.meets(need.metric, need.time, &mut self.runner).ok();
+        self.outcomes.push(Outcome { design: design.clone(), need, is_met });
+        is_met == Some(true)
+    }
+
+    /// Returns the result of an earlier [`Self::test`], if there was one.
+    fn known_result(&self, design: &Design, need: Need) -> Option<bool> {
+        let mut outcomes = self.outcomes.iter();
+        let outcome = outcomes.find(|outcome| outcome.need == need && outcome.design == *design)?;
+        Some(outcome.is_met == Some(true))
     }
 }

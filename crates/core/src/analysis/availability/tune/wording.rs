@@ -2,7 +2,7 @@
 
 use crate::analysis::availability::tune::limits::{Refusal, server_subject};
 use crate::analysis::availability::tune::settings::{Change, overridden};
-use crate::analysis::availability::tune::solver::{Extreme, Need};
+use crate::analysis::availability::tune::solver::{Direction, Extreme, Need};
 use crate::analysis::availability::{Availability, AvailabilityMetric, Figure, FigureValue};
 use crate::scenario::Scenario;
 use crate::sim::time::Duration;
@@ -31,17 +31,20 @@ pub(super) fn title(changes: &[Change], scales_clients: bool) -> String {
 pub(super) fn effect(needs: &[Need], before: &Availability, after: &Availability) -> String {
     let is_needed = |figure: &Figure| needs.iter().any(|need| need.metric == figure.metric);
     let needed: Vec<_> = after.figures.iter().filter(|figure| is_needed(figure)).collect();
-    let pairs = after.figures.iter().zip(&before.figures);
-    let worse = pairs.filter(|(new, old)| {
-        !is_needed(new) && new.merit() < old.merit() && new.text() != old.text()
-    });
-    // Without a release, the two failover times are one and the same.
-    let repeats = |figure: &&Figure| {
+
+    // Without a release, the two failover times are the same, so one mention is enough.
+    let repeats_failover = |figure: &Figure| {
         figure.metric == AvailabilityMetric::CleanFailover
             && figure.value == after.value(AvailabilityMetric::Failover)
             && needed.iter().any(|other| other.metric == AvailabilityMetric::Failover)
     };
-    let worse: Vec<_> = worse.map(|(new, _)| new).filter(|figure| !repeats(figure)).collect();
+    let mut worse = Vec::new();
+    for (new, old) in after.figures.iter().zip(&before.figures) {
+        if old.is_visibly_better_than(new) && !is_needed(new) && !repeats_failover(new) {
+            worse.push(new);
+        }
+    }
+
     let sentences = [
         failovers(&needed, "takes"),
         tolerances(&needed).map(|faults| format!("Survives {faults}.")),
@@ -58,6 +61,7 @@ impl Availability {
     }
 }
 
+/// Returns a sentence about the failover times among `figures`, if there are any.
 fn failovers(figures: &[&Figure], verb: &str) -> Option<String> {
     let text =
         |metric| figures.iter().find(|figure| figure.metric == metric).map(|figure| figure.text());
@@ -70,6 +74,7 @@ fn failovers(figures: &[&Figure], verb: &str) -> Option<String> {
     })
 }
 
+/// Lists the tolerances among `figures`, such as "an outage of 5 s and a pause of 9 s".
 fn tolerances(figures: &[&Figure]) -> Option<String> {
     let tolerances = figures.iter().filter(|figure| figure.metric.is_tolerance());
     let faults: Vec<_> =
@@ -128,7 +133,7 @@ pub(super) fn out_of_reach(need: Need, extreme: &Extreme, best: &Figure) -> Stri
             "{} accepts no `{}` {} than {}.",
             server_subject(service),
             name.unwrap_or("ttl"),
-            if extreme.is_longer { "longer" } else { "shorter" },
+            if extreme.direction == Direction::Longer { "longer" } else { "shorter" },
             short_duration(service.effective_ttl().duration().unwrap_or_default())
         ),
         _ if best.value.duration().is_some() => {

@@ -2,16 +2,19 @@
 
 use crate::analysis::availability::figure::Wording;
 use crate::analysis::availability::lock::failover::Mishap;
-use crate::analysis::availability::lock::pair::Pair;
+use crate::analysis::availability::lock::pair::{MAX_HANDOVER_MESSAGES, Pair};
 use crate::analysis::availability::lock::terms::{amount, aside, is_exact};
 use crate::analysis::availability::watch::Watch;
 use crate::analysis::availability::{AvailabilityMetric, FigureValue};
 use crate::sim::protocol::GrantEnd;
-use crate::sim::setting;
+use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
 use crate::trace::describe::capitalized;
 
 const UNTIL_AN_OPERATOR: &str = "nobody gets the lock until an operator steps in";
+
+/// The precision of a measured time.
+const MEASUREMENT_ERROR: Duration = Duration::from_millis(2);
 
 impl Pair<'_> {
     /// Explains a failover time. `alone` is the worst experiment without its successor.
@@ -66,14 +69,15 @@ impl Pair<'_> {
     }
 
     /// Returns an upper bound on the time that the messages of one handover take.
-    fn trips(&self) -> Duration {
-        self.holder.one_way().max(self.successor.one_way()).times(8) + Duration::from_millis(2)
+    fn message_time(&self) -> Duration {
+        let one_way = self.holder.one_way().max(self.successor.one_way());
+        one_way.times(MAX_HANDOVER_MESSAGES) + MEASUREMENT_ERROR
     }
 
     /// Returns whether a successor that takes `time` to get a free lock has only waited for
     /// messages.
     fn is_prompt(&self, time: Duration) -> bool {
-        time <= self.trips().min(self.slowest_retry().divided_by(2))
+        time <= self.message_time().min(self.slowest_retry().divided_by(2))
     }
 
     /// Returns the library's name for the interval between the successor's requests.
@@ -102,26 +106,26 @@ impl Pair<'_> {
         let features = self.base.service.features();
         let ttl = self.awaited_ttl().unwrap_or_default();
         let lifetime = if features.doubles_ttl { ttl.times(2) } else { ttl };
-        let delay = features.capped_setting.filter(|(_, delay)| *delay > Duration::ZERO);
-        let fixed = lifetime + delay.map_or(Duration::ZERO, |(_, delay)| delay);
+        let delay = features.capped_setting.map_or(Duration::ZERO, |(_, delay)| delay);
+        let delay_name = self.lock_delay_name();
+        let fixed = lifetime + delay;
         let rest = total.saturating_sub(fixed);
-        let delay_name = |key: &str| {
-            self.base
-                .service
-                .setting_name(key)
-                .map_or_else(|| key.replace('_', " "), |name| format!("`{name}`"))
-        };
-        let parts = [ttl, rest].into_iter().chain(delay.map(|(_, delay)| delay));
-        if fixed > total || !self.has_true_clocks() || !parts.into_iter().all(is_exact) {
-            let delay = delay.map(|(key, _)| format!(", and then for the {}", delay_name(key)));
+
+        // Show a sum only if the displayed parts add up to the displayed total.
+        let adds_up = fixed <= total
+            && self.has_true_clocks()
+            && [ttl, delay, rest].into_iter().all(is_exact);
+        if !adds_up {
+            let then = delay_name.map(|name| format!(", and then for the {name}"));
             let clocks = if self.has_true_clocks() { "" } else { ", on clocks that disagree" };
             return format!(
                 "A {} waits for {}{}{clocks}.",
                 self.successor_noun(),
                 self.lifetime(),
-                delay.unwrap_or_default()
+                then.unwrap_or_default()
             );
         }
+
         let is_adjusted = self.base.service.granted_ttl(self.lease.ttl) != self.lease.ttl;
         let mut text = format!(
             "{}{} of {}{}",
@@ -130,18 +134,30 @@ impl Pair<'_> {
             self.ttl_name(),
             if is_adjusted { " as granted" } else { "" }
         );
-        if let Some((key, delay)) = delay {
-            text += &format!(", plus {} of {}", amount(delay), delay_name(key));
+        if let Some(name) = delay_name {
+            text += &format!(", plus {} of {name}", amount(delay));
         }
         if rest > Duration::ZERO {
-            let expiry =
-                alone.freed.filter(|(_, end)| *end == GrantEnd::Expiry).zip(alone.stopped_at);
-            let scan = expiry
-                .map_or(Duration::ZERO, |((at, _), stop)| at.since(stop).saturating_sub(lifetime));
+            let scan = match (alone.stopped_at, alone.freed) {
+                (Some(stopped_at), Some(freed)) if freed.by == GrantEnd::Expiry => {
+                    freed.at.since(stopped_at).saturating_sub(lifetime)
+                }
+                _ => Duration::ZERO,
+            };
             let poll = time.saturating_sub(fixed + scan);
             text += &format!(", plus up to {} {}", amount(rest), self.remainder(scan, poll));
         }
         text + "."
+    }
+
+    /// Returns the name of the setting that keeps an expired lock unavailable, unless it is zero.
+    fn lock_delay_name(&self) -> Option<String> {
+        let service = &self.base.service;
+        let (key, delay) = service.features().capped_setting?;
+        (delay > Duration::ZERO).then(|| match service.setting_name(key) {
+            Some(name) => format!("`{name}`"),
+            None => key.replace('_', " "),
+        })
     }
 
     /// Names the end of a failover, in which the server takes `scan` to notice the expiry and the
@@ -149,7 +165,9 @@ impl Pair<'_> {
     fn remainder(&self, scan: Duration, poll: Duration) -> String {
         let server = self.server();
         let successor = self.successor_noun();
-        match (scan > self.trips(), !self.is_prompt(poll)) {
+        let server_is_slow = scan > self.message_time();
+        let successor_is_slow = !self.is_prompt(poll);
+        match (server_is_slow, successor_is_slow) {
             (true, true) => format!("until {server} and a {successor} notice"),
             (true, false) => {
                 format!("until {server} notices{}", aside(self.setting("tick", Some(self.tick()))))
@@ -164,7 +182,7 @@ impl Pair<'_> {
     /// Returns the interval of the server's expiry scan, if a setting determines it.
     fn tick(&self) -> Duration {
         match self.base.service.configured("tick") {
-            Some(setting::SettingValue::Duration(tick)) => tick,
+            Some(SettingValue::Duration(tick)) => tick,
             _ => Duration::ZERO,
         }
     }
@@ -181,7 +199,7 @@ impl Pair<'_> {
     fn assumption(&self) -> String {
         let usage = &self.successor.usage;
         match usage.patience {
-            _ if usage.polls => {
+            _ if usage.makes_single_attempts => {
                 format!(" Assumes an attempt every {}.", amount(self.slowest_retry()))
             }
             Some(_) => " Assumes that it keeps trying.".to_owned(),
@@ -190,10 +208,10 @@ impl Pair<'_> {
     }
 
     fn explain_no_expiry(&self) -> String {
+        if self.holder_lease_expires() {
+            return "The lock is not freed when its lease ends.".to_owned();
+        }
         match self.setting("ttl", None) {
-            _ if self.ttl.is_some() && self.lease.ttl.duration().is_some() => {
-                "The lock is not freed when its lease ends.".to_owned()
-            }
             Some(name) => format!("The lock never expires, because {name} sets no limit."),
             None => "The lock never expires.".to_owned(),
         }
@@ -251,6 +269,7 @@ impl Pair<'_> {
             }
             Mishap::LostRelease => "a release is lost".to_owned(),
         };
+
         let sentence = match mishap {
             Mishap::DeadMachine => {
                 let reason = self
@@ -264,7 +283,7 @@ impl Pair<'_> {
             }
             Mishap::OpenTransaction => format!(
                 "A machine that dies before its COMMIT keeps the row locked, even after {}.",
-                self.ttl.map_or_else(|| "a long time".to_owned(), |_| self.ttl_phrase())
+                if self.ttl.is_some() { self.ttl_phrase() } else { "a long time".to_owned() }
             ),
             Mishap::LostGrant if renews && self.lease.retry.request_timeout.is_none() => {
                 "Lock requests have no timeout. If a response is lost on an open connection, the \

@@ -21,10 +21,11 @@ impl Pair<'_> {
         let Failure { loss, was_denied, .. } = failure;
         let holder = self.holder_noun();
         let server = self.server();
-        let format = |time| AvailabilityMetric::OutageTolerance.format(time);
+        let rounded = |time| AvailabilityMetric::OutageTolerance.format(time);
+
         let length = match time {
             Duration::ZERO => "even briefly".to_owned(),
-            _ => format!("for more than {}", format(time)),
+            _ => format!("for more than {}", rounded(time)),
         };
         let condition = match disruption {
             Disruption::Restart if time == Duration::ZERO => {
@@ -34,17 +35,18 @@ impl Pair<'_> {
             Disruption::Partition => format!("{server} is unreachable {length}"),
             Disruption::Pause | Disruption::None => format!("it pauses {length}"),
         };
-        let is_restart = disruption == Disruption::Restart && time == Duration::ZERO;
+
+        let fails_at_any_restart = disruption == Disruption::Restart && time == Duration::ZERO;
         let mut sentence = match loss {
             Loss::StepDown(
                 LossSignal::Silence | LossSignal::WatchFailed | LossSignal::Disconnected,
-            ) if is_restart => {
+            ) if fails_at_any_restart => {
                 format!(
                     "The {holder} gives up when its connection closes{}.",
                     aside(self.switch("on_doubt"))
                 )
             }
-            Loss::Ended(GrantEnd::Disconnected | GrantEnd::StateLost) if is_restart => {
+            Loss::Ended(GrantEnd::Disconnected | GrantEnd::StateLost) if fails_at_any_restart => {
                 format!("A restart of {server} releases the lock.")
             }
             Loss::StepDown(LossSignal::RenewalDenied) | Loss::Takeover
@@ -56,14 +58,15 @@ impl Pair<'_> {
                     aside(self.setting("request_timeout", self.lease.retry.request_timeout));
                 format!("If a renewal takes effect but times out{timeout}, the next one is denied.")
             }
-            Loss::Ended(_) | Loss::Takeover if is_restart => {
+            Loss::Ended(_) | Loss::Takeover if fails_at_any_restart => {
                 format!("A refused renewal is retried too late for {}.", self.lifetime())
             }
             _ => self.explain_loss(disruption, loss),
         };
-        if let Some(partition) = partition.filter(|_| is_restart) {
-            sentence += &format!(" If the server stays up, the limit is {}.", format(partition));
+        if let Some(partition) = partition.filter(|_| fails_at_any_restart) {
+            sentence += &format!(" If the server stays up, the limit is {}.", rounded(partition));
         }
+
         let verb =
             if matches!(loss, Loss::StepDown(_)) { "steps down" } else { "can lose the lock" };
         Wording { sentence, consequence: format!("The {holder} {verb} if {condition}.") }
@@ -73,42 +76,37 @@ impl Pair<'_> {
     fn explain_loss(&self, disruption: Disruption, loss: Loss) -> String {
         let holder = self.holder_noun();
         let deadline = &self.lease.deadline;
+        let missed_own_deadline = loss == Loss::StepDown(LossSignal::Deadline);
+
+        if missed_own_deadline
+            && let Some(limit) = deadline.renew_deadline
+            && self.ttl.is_none_or(|ttl| limit < ttl)
+        {
+            let name = self.setting_or_key("renew_deadline", limit);
+            if disruption == Disruption::Pause && deadline.counted_from == CountedFrom::Renewal {
+                return format!("A pause in the middle of a renewal uses up {name}.");
+            }
+            return format!("The {holder} gives up when no renewal succeeds within {name}.");
+        }
+        if loss == Loss::StepDown(LossSignal::Silence)
+            && let Some(timeout) = deadline.doubt_timeout
+        {
+            return format!(
+                "The {holder} gives up after {} without a response{}.",
+                amount(timeout),
+                aside(self.switch("on_doubt"))
+            );
+        }
+        if self.ttl.is_none() && self.idle_timeout().is_none() {
+            return format!("The {holder}'s connection fails, which ends the lock.");
+        }
+
+        // A holder's own deadline does not follow a server that waits for longer than the TTL.
+        let lifetime = if missed_own_deadline { self.ttl_phrase() } else { self.lifetime() };
+        let has_margin = missed_own_deadline && deadline.safety_margin > Duration::ZERO;
+        let margin = if has_margin { ", less `safety_margin`" } else { "" };
         let work = self.holder.usage.busy_for;
         let fault = if disruption == Disruption::Pause { "pause" } else { "outage" };
-        let limit = deadline.renew_deadline.filter(|limit| self.ttl.is_none_or(|ttl| *limit < ttl));
-        let margin = match loss {
-            Loss::StepDown(LossSignal::Deadline) if deadline.safety_margin > Duration::ZERO => {
-                ", less `safety_margin`"
-            }
-            _ => "",
-        };
-        match (loss, limit, deadline.doubt_timeout) {
-            (Loss::StepDown(LossSignal::Deadline), Some(limit), _) => {
-                let name = self.setting_or_key("renew_deadline", limit);
-                if disruption == Disruption::Pause && deadline.counted_from == CountedFrom::Renewal
-                {
-                    return format!("A pause in the middle of a renewal uses up {name}.");
-                }
-                return format!("The {holder} gives up when no renewal succeeds within {name}.");
-            }
-            (Loss::StepDown(LossSignal::Silence), _, Some(timeout)) => {
-                return format!(
-                    "The {holder} gives up after {} without a response{}.",
-                    amount(timeout),
-                    aside(self.switch("on_doubt"))
-                );
-            }
-            _ if self.ttl.is_none() && self.idle_timeout().is_none() => {
-                return format!("The {holder}'s connection fails, which ends the lock.");
-            }
-            _ => {}
-        }
-        // A holder's own deadline does not follow a server that waits for longer than the TTL.
-        let lifetime = if matches!(loss, Loss::StepDown(LossSignal::Deadline)) {
-            self.ttl_phrase()
-        } else {
-            self.lifetime()
-        };
         let Some(interval) = self.lease.renew_every else {
             return format!(
                 "Nothing renews the lock, so the job ({}) and the {fault} \
@@ -116,6 +114,8 @@ impl Pair<'_> {
                 amount(work)
             );
         };
+
+        // The time since the last renewal when the disruption starts.
         let age = match self.setting("renew_every", Some(interval)) {
             _ if work > interval => format!("one step ({})", amount(work)),
             Some(name) => format!("{name} ({})", amount(interval)),
@@ -132,7 +132,8 @@ impl Pair<'_> {
         let work = self.holder.usage.busy_for;
         let lifetime = self.idle_timeout().or(self.ttl);
         let exceeds = |time: Duration| {
-            lifetime.is_some_and(|lifetime| time + self.holder.one_way().times(4) >= lifetime)
+            let messages = self.holder.round_trip().times(2);
+            lifetime.is_some_and(|lifetime| time + messages >= lifetime)
         };
         let sentence = match self.lease.renew_every {
             None if exceeds(work) => format!("The job takes longer than {}.", self.lifetime()),
@@ -140,12 +141,8 @@ impl Pair<'_> {
                 format!("One step of the job takes longer than {}.", self.lifetime())
             }
             Some(interval) if exceeds(interval) => {
-                format!(
-                    "{} ({}) is too long for {}.",
-                    self.setting_or_key("renew_every", interval),
-                    amount(interval),
-                    self.lifetime()
-                )
+                let setting = self.setting_with_value("renew_every", interval);
+                format!("{setting} is too long for {}.", self.lifetime())
             }
             _ if self.skew > Duration::ZERO && !matches!(loss, Loss::StepDown(_)) => {
                 format!("The clocks disagree, so {} seems to pass too soon.", self.ttl_phrase())
@@ -180,7 +177,7 @@ impl Pair<'_> {
     }
 
     fn work_limit(&self, limit: Duration) -> String {
-        format!("{} ({})", self.setting_or_key("work_limit", limit), amount(limit))
+        self.setting_with_value("work_limit", limit)
     }
 
     /// Explains a pause tolerance of `time`, which is what the job leaves of the work limit.
@@ -227,7 +224,7 @@ impl Pair<'_> {
                 "The lock lasts as long as its connection.".to_owned()
             }
             None if is_pause => format!("The lock does not expire while the {holder} is paused."),
-            None if self.ttl.and(self.lease.ttl.duration()).is_none() => format!(
+            None if !self.holder_lease_expires() => format!(
                 "The lock never expires, so the {holder} does not need {server} while it works."
             ),
             None if self.lease.renew_every.is_none() => {
