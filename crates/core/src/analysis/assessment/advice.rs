@@ -44,10 +44,17 @@ struct Attempt {
     trial: Trial,
 }
 
+/// A change that reaches its goal.
+struct Helpful {
+    goal: Goal,
+    fix: Fix,
+}
+
 /// The search for fixes to one design.
 #[derive(Debug)]
 pub(super) struct Adviser {
     scenario: Scenario,
+    /// The answers that describe the design, if the three questions can.
     answers: Option<Questionnaire>,
     rating: Rating,
     /// Whether some client never gets the lock, although nobody crashes.
@@ -85,6 +92,7 @@ impl Adviser {
     pub(super) fn plan(&mut self, explorer: &Explorer, options: Options, detail: Detail) {
         let scenario = self.scenario.clone();
         let planner = explorer.planner(&scenario);
+
         let repairs: &[Role] = match self.rating {
             // Other timing would only hide that a check locks some client out.
             Rating::Broken if self.drops_writes => &[Role::Support],
@@ -93,6 +101,7 @@ impl Adviser {
             _ => &[],
         };
         self.try_all(Goal::Repair, planner.single_changes(repairs), options);
+
         if let Some(outage) = self.entered_outage() {
             let mut proposals = self.tuned_for_entered_faults();
             proposals.retain(|proposal| outage.improvement(&proposal.scenario).is_some());
@@ -101,14 +110,13 @@ impl Adviser {
             }
             self.try_all(Goal::Recover, proposals, options);
         }
+
         if !self.rating.is_safe() {
-            self.try_all(
-                Goal::Protect,
-                planner.combinations(&[Role::Guard, Role::Support]),
-                options,
-            );
+            let guards = planner.combinations(&[Role::Guard, Role::Support]);
+            self.try_all(Goal::Protect, guards, options);
             self.try_all(Goal::Protect, planner.single_changes(&[Role::Mitigation]), options);
         }
+
         if self.can_stick() {
             // A lock that starts to expire must not cost a protected design its protection.
             let proposals = match self.rating {
@@ -117,14 +125,16 @@ impl Adviser {
             };
             self.try_all(Goal::Unstick, proposals, options);
         }
-        if self.availability.value(AvailabilityMetric::OutageTolerance)
-            == FigureValue::Time(Duration::ZERO)
-        {
+
+        let outage_tolerance = self.availability.value(AvailabilityMetric::OutageTolerance);
+        if outage_tolerance == FigureValue::Time(Duration::ZERO) {
             self.try_all(Goal::Endure, planner.single_changes(&[Role::Tolerance]), options);
         }
+
         if self.shutdown_is_slow() {
             self.try_all(Goal::HandOver, planner.single_changes(&[Role::Handover]), options);
         }
+
         if self.rating == Rating::Protected && detail == Detail::Full {
             self.try_all(Goal::Weaken, weakenings(&scenario), options);
         }
@@ -147,27 +157,29 @@ impl Adviser {
             } else if let Some(effect) = self.benefit(attempt, &safety) {
                 let fix =
                     Fix { cost: self.lost_work(attempt), ..self.fix(attempt, &safety, effect) };
-                helpful.push((attempt.goal, fix));
+                helpful.push(Helpful { goal: attempt.goal, fix });
             } else if matches!(attempt.goal, Goal::Repair | Goal::Protect) && !self.rating.is_safe()
             {
                 let effect = self.shortcoming(attempt, &safety);
                 advice.insufficient.push(self.fix(attempt, &safety, effect));
             }
         }
-        let mut solved: Vec<_> = helpful.iter().map(|(goal, _)| *goal).collect();
+
+        let mut solved: Vec<_> = helpful.iter().map(|change| change.goal).collect();
         // A change is tried only once, so one that ends an outage may also free the lock.
-        let mut recoveries = helpful.iter().filter(|(goal, _)| *goal == Goal::Recover);
-        if self.can_stick() && recoveries.any(|(_, fix)| cannot_stick(&fix.scenario)) {
+        let mut recoveries = helpful.iter().filter(|change| change.goal == Goal::Recover);
+        if self.can_stick() && recoveries.any(|change| cannot_stick(&change.fix.scenario)) {
             solved.push(Goal::Unstick);
         }
         advice.limits = self.limits(&solved, &advice.insufficient);
-        // The figure's row mentions a quicker handover, so it must not displace a real fix.
         advice.is_optional = self.rating.is_safe()
             && advice.limits.is_empty()
             && solved.iter().all(|goal| *goal == Goal::HandOver);
-        helpful.retain(|(goal, _)| *goal != Goal::HandOver || self.rating.is_safe());
+
+        // The figure's row mentions a quicker handover, so it must not displace a real fix.
+        helpful.retain(|change| change.goal != Goal::HandOver || self.rating.is_safe());
         let offered = choose(&helpful);
-        for (index, (_, mut fix)) in helpful.into_iter().enumerate() {
+        for (index, Helpful { mut fix, .. }) in helpful.into_iter().enumerate() {
             if offered.contains(&index) {
                 self.add_costs(&mut fix);
                 advice.fixes.push(fix);
@@ -230,16 +242,17 @@ impl Adviser {
         }
         let is_client =
             |name: &ProcessName| self.scenario.clients.iter().any(|client| client.name == *name);
+
         let mut needs = AvailabilityLimits::default();
-        let mut stop = None;
+        let mut failover_metric = None;
         for fault in &self.scenario.faults {
             let outage = match fault {
                 Fault::Crash { process, .. } if is_client(process) => {
-                    stop = Some(AvailabilityMetric::Failover);
+                    failover_metric = Some(AvailabilityMetric::Failover);
                     None
                 }
                 Fault::Shutdown { .. } => {
-                    stop = Some(AvailabilityMetric::CleanFailover);
+                    failover_metric = Some(AvailabilityMetric::CleanFailover);
                     None
                 }
                 Fault::Crash { restart_after: duration, .. }
@@ -249,19 +262,19 @@ impl Adviser {
             };
             needs.outage_tolerance = needs.outage_tolerance.max(outage);
         }
-        if let Some(metric) = stop.filter(|_| needs.is_empty()) {
+        if let Some(metric) = failover_metric
+            && needs.is_empty()
+        {
             let time = self.availability.value(metric).duration();
             metric.set_need(&mut needs, time.map(|time| time.divided_by(2)));
         }
-        let options = match self.scenario.tune(&needs, &self.availability) {
-            Ok(Tuning::Found(option)) => vec![option],
-            Ok(Tuning::Conflict { closest, .. }) => closest,
-            Ok(Tuning::Met) | Err(_) => Vec::new(),
+
+        let best = match self.scenario.tune(&needs, &self.availability) {
+            Ok(Tuning::Found(option)) => Some(option),
+            Ok(Tuning::Conflict { closest, .. }) => closest.into_iter().next(),
+            Ok(Tuning::Met) | Err(_) => None,
         };
-        let proposal = |option: crate::analysis::availability::Proposal| {
-            Proposal::new("settings", option.title, option.scenario)
-        };
-        options.into_iter().take(1).map(proposal).collect()
+        Vec::from_iter(best.map(|best| Proposal::new("settings", best.title, best.scenario)))
     }
 
     fn try_all(&mut self, goal: Goal, proposals: Vec<Proposal>, options: Options) {
@@ -282,44 +295,49 @@ impl Adviser {
         if *changed == self.scenario || tried.any(|other| other == changed) {
             return None;
         }
+
         let gain = match goal {
             Goal::Repair if self.overruns() => {
                 keeps_lease(changed).then(|| "The lease then lasts for the whole job.".to_owned())
             }
             Goal::Repair if self.drops_writes => Some("Every client can then write.".to_owned()),
             Goal::Repair => Some("A run without faults then does no harm.".to_owned()),
+            // A change for one of these goals is pointless without its gain.
             Goal::Recover => Some(Outage::of(&self.scenario)?.improvement(changed)?),
-            Goal::Unstick => {
-                let is_fixed = cannot_stick(changed) && (self.overruns() || keeps_lease(changed));
-                if !is_fixed {
-                    return None;
-                }
-                Some(match self.availability.value(AvailabilityMetric::Failover) {
-                    FigureValue::Never => {
-                        let failover = measure(changed, AvailabilityMetric::Failover)?.text();
-                        format!("The lock cannot get stuck, and failover takes {failover}.")
-                    }
-                    _ => "The lock cannot get stuck.".to_owned(),
-                })
-            }
-            Goal::Endure => {
-                let figure = measure(changed, AvailabilityMetric::OutageTolerance)
-                    .filter(|new| !new.is_bad())?;
-                figure.value.duration()?;
-                Some(format!("The holder then survives an outage of {}.", figure.text()))
-            }
-            Goal::HandOver => {
-                let old = self.availability.value(AvailabilityMetric::CleanFailover).duration()?;
-                let figure = measure(changed, AvailabilityMetric::CleanFailover)?;
-                figure.value.duration().filter(|new| new.times(2) <= old)?;
-                Some(format!("Failover after a shutdown then takes {}.", figure.text()))
-            }
+            Goal::Unstick => Some(self.unstick_gain(changed)?),
+            Goal::Endure => Some(endurance_gain(changed)?),
+            Goal::HandOver => Some(self.handover_gain(changed)?),
             Goal::Protect | Goal::Weaken => None,
         };
         let trial = Trial::new(changed, options)?;
         Some(Attempt { goal, proposal, gain, trial })
     }
 
+    /// Describes a change that keeps the lock from getting stuck, without newly costing the holder
+    /// its lease.
+    fn unstick_gain(&self, changed: &Scenario) -> Option<String> {
+        let is_fixed = cannot_stick(changed) && (self.overruns() || keeps_lease(changed));
+        if !is_fixed {
+            return None;
+        }
+        if self.availability.value(AvailabilityMetric::Failover) != FigureValue::Never {
+            return Some("The lock cannot get stuck.".to_owned());
+        }
+        let failover = measure(changed, AvailabilityMetric::Failover)?.text();
+        Some(format!("The lock cannot get stuck, and failover takes {failover}."))
+    }
+
+    /// Describes a change that at least halves the failover time after a shutdown.
+    fn handover_gain(&self, changed: &Scenario) -> Option<String> {
+        let old = self.availability.value(AvailabilityMetric::CleanFailover).duration()?;
+        let figure = measure(changed, AvailabilityMetric::CleanFailover)?;
+        let new = figure.value.duration()?;
+        (new.times(2) <= old)
+            .then(|| format!("Failover after a shutdown then takes {}.", figure.text()))
+    }
+
+    /// Returns the fate of the changed design's writes, without blaming the change for writes that
+    /// the original never makes either.
     fn writes(&self, attempt: &Attempt) -> Writes {
         match attempt.trial.writes() {
             Writes::AllFail if self.never_writes && !self.overruns() => Writes::Succeed,
@@ -330,12 +348,14 @@ impl Adviser {
     /// Describes what a change achieves, or returns `None` if it is not a fix.
     fn benefit(&self, attempt: &Attempt, safety: &Safety) -> Option<String> {
         let writes = self.writes(attempt);
-        let is_worse = self.rating.is_safe() && !safety.rating.is_safe()
-            || safety.rating == Rating::Broken && self.rating != Rating::Broken
-            || attempt.trial.starves() && (!self.starves || attempt.goal == Goal::Unstick);
-        if is_worse || writes == Writes::AllFail {
+        let loses_safety = self.rating.is_safe() && !safety.rating.is_safe();
+        let breaks = safety.rating == Rating::Broken && self.rating != Rating::Broken;
+        // Starvation is tolerated only if it is not new, and the change is not meant to end it.
+        let starves = attempt.trial.starves() && (!self.starves || attempt.goal == Goal::Unstick);
+        if loses_safety || breaks || starves || writes == Writes::AllFail {
             return None;
         }
+
         let protects = safety.rating == Rating::Protected && self.rating != Rating::Protected;
         if attempt.goal == Goal::Protect {
             return protects.then(|| "Protects the data.".to_owned());
@@ -349,6 +369,7 @@ impl Adviser {
                 return Some("Protects the data.".to_owned());
             }
         }
+
         let data = match safety.rating {
             Rating::Protected if protects => Some("It also protects the data.".to_owned()),
             Rating::Protected | Rating::NoData => None,
@@ -405,14 +426,10 @@ impl Adviser {
 
     fn fix(&self, attempt: &Attempt, safety: &Safety, effect: String) -> Fix {
         let Proposal { id, title, label, note, snippets, scenario } = attempt.proposal.clone();
-        let mut resources = self.scenario.resources.iter().zip(&scenario.resources);
-        let new_checks = resources.find(|(old, new)| old.check != new.check);
-        let settings = new_checks.filter(|_| snippets.is_empty()).and_then(|(_, resource)| {
-            let checks = resource.check.as_ref()?.as_slice().iter();
-            let keywords: Vec<_> = checks.map(|check| check.keyword()).collect();
-            Some(format!("`check: {}`", keywords.join(", ")))
-        });
+        let settings = if snippets.is_empty() { self.new_checks(&scenario) } else { None };
+        let note = sentences([note, attempt.trial.store_caveat()]);
         let assumes = safety.assumes.iter().filter(|_| self.rating != Rating::Protected);
+
         Fix {
             id: id.to_owned(),
             title,
@@ -421,8 +438,7 @@ impl Adviser {
             effect,
             cost: None,
             figures: Vec::new(),
-            note: Some(sentences([note, attempt.trial.store_caveat()]))
-                .filter(|note| !note.is_empty()),
+            note: (!note.is_empty()).then_some(note),
             assumes: assumes.map(|assumed| assumed.sentence.clone()).collect(),
             snippets: snippets.into_iter().map(str::to_owned).collect(),
             settings,
@@ -430,14 +446,26 @@ impl Adviser {
         }
     }
 
+    /// Returns the `check` setting of the first resource whose checks differ in `changed`.
+    fn new_checks(&self, changed: &Scenario) -> Option<String> {
+        let mut resources = self.scenario.resources.iter().zip(&changed.resources);
+        let (_, resource) = resources.find(|(old, new)| old.check != new.check)?;
+        let checks = resource.check.as_ref()?.as_slice();
+        let keywords: Vec<_> = checks.iter().map(|check| check.keyword()).collect();
+        Some(format!("`check: {}`", keywords.join(", ")))
+    }
+
     /// Measures a fix that is going to be offered, and describes what it makes worse.
     fn add_costs(&self, fix: &mut Fix) {
+        // A fix that only changes a resource has the same design, and thus the same figures.
         let old = Design::of(&self.scenario).ok();
         let design = Design::of(&fix.scenario).ok().filter(|new| Some(new) != old.as_ref());
         let availability = design.map(|design| design.measure());
+
         let slower = availability.as_ref().and_then(|new| new.cost_since(&self.availability));
         let costs = sentences([fix.cost.take(), slower, new_risk(&self.scenario, &fix.scenario)]);
         fix.cost = Some(costs).filter(|costs| !costs.is_empty());
+
         let figures = availability.into_iter().flat_map(|availability| availability.figures);
         fix.figures = figures.map(|figure| Figure { schedule: None, ..figure }).collect();
     }
@@ -451,14 +479,16 @@ impl Adviser {
 
     /// Explains each problem for which no change has reached its goal.
     fn limits(&self, solved: &[Goal], insufficient: &[Fix]) -> Vec<String> {
-        let declared = |role| {
+        // The preset may say why its library cannot help.
+        let preset_limit = |role| {
             let entries = self.preset().into_iter().flat_map(|preset| &preset.remedies);
             entries.filter(|entry| has_role(&entry.id, role)).find_map(|entry| entry.limit.clone())
         };
         let mut limits = Vec::new();
         let mut explain = |role, general: &str| {
-            limits.push(sentences([Some(general.to_owned()), declared(role)]));
+            limits.push(sentences([Some(general.to_owned()), preset_limit(role)]));
         };
+
         if self.overruns() && !solved.contains(&Goal::Repair) {
             let general = "No setting lets the holder keep its lease for the whole job.";
             explain(Role::Mitigation, &sentences([Some(general.to_owned()), self.ttl_cap()]));
@@ -475,18 +505,26 @@ impl Adviser {
     }
 }
 
-/// Returns the indexes of the fixes to offer: the best for each goal, then the runners-up. A problem
-/// that the user already has gets two fixes, because they usually involve a trade-off.
-fn choose(helpful: &[(Goal, Fix)]) -> Vec<usize> {
+/// Returns the indexes of the fixes to offer: the best for each goal, then the runners-up. A
+/// problem that the user already has gets two fixes, because they usually involve a trade-off.
+fn choose(helpful: &[Helpful]) -> Vec<usize> {
     let place_within_goal = |index: &usize| {
-        let (goal, _) = helpful[*index];
-        let place = helpful[..*index].iter().filter(|(other, _)| *other == goal).count();
-        if goal <= Goal::Recover { place.saturating_sub(1) } else { place }
+        let goal = helpful[*index].goal;
+        let place = helpful[..*index].iter().filter(|other| other.goal == goal).count();
+        let is_current_problem = matches!(goal, Goal::Repair | Goal::Recover);
+        if is_current_problem { place.saturating_sub(1) } else { place }
     };
     let mut indexes: Vec<_> = (0..helpful.len()).collect();
     indexes.sort_by_key(place_within_goal);
     indexes.truncate(MAX_FIXES);
     indexes
+}
+
+/// Describes a change that gives the holder a finite outage tolerance above zero.
+fn endurance_gain(changed: &Scenario) -> Option<String> {
+    let figure = measure(changed, AvailabilityMetric::OutageTolerance)?;
+    (figure.value.duration()? > Duration::ZERO)
+        .then(|| format!("The holder then survives an outage of {}.", figure.text()))
 }
 
 fn measure(scenario: &Scenario, metric: AvailabilityMetric) -> Option<Figure> {

@@ -4,12 +4,14 @@ use crate::analysis::assessment::advice::Adviser;
 use crate::analysis::assessment::fix::{new_risk, sentences};
 use crate::analysis::assessment::{Advice, DesignReport, Fact, design_facts};
 use crate::analysis::availability::{Availability, AvailabilityMetric, Design, Tuning};
-
 use crate::analysis::explore::{Explorer, Options, Phase, SearchTask};
 use crate::analysis::questionnaire::Questionnaire;
 use crate::report::AvailabilityLimits;
 use crate::run::compile;
 use crate::scenario::{Errors, Scenario};
+
+/// The size of a slice of work when nobody waits for partial results, in simulated records.
+const RECORDS_PER_STEP: u64 = 1_000_000;
 
 impl Scenario {
     /// Judges the scenario's design, and looks for fixes and for settings that meet its needs.
@@ -38,7 +40,7 @@ impl Scenario {
     /// ```
     pub fn assess(&self, options: Options, detail: Detail) -> Result<DesignReport, Errors> {
         let mut assessor = Assessor::new(self, options, detail)?;
-        while assessor.step(1_000_000) {}
+        while assessor.step(RECORDS_PER_STEP) {}
         Ok(assessor.report())
     }
 }
@@ -83,7 +85,9 @@ pub struct Assessor {
     stage: Stage,
     explorer: Explorer,
     design: Design,
+    /// The figures that have been measured so far.
     availability: Availability,
+    /// The search for fixes, which exists only during [`Stage::Fixes`].
     adviser: Option<Adviser>,
     advice: Option<Advice>,
     tuning: Option<Tuning>,
@@ -197,9 +201,11 @@ impl Assessor {
         advice
     }
 
+    /// Measures the next figure, and returns the stage that follows.
     fn measure(&mut self) -> Stage {
         let figures = &mut self.availability.figures;
-        figures.push(self.design.figure(AvailabilityMetric::ALL[figures.len()]));
+        let next_metric = AvailabilityMetric::ALL[figures.len()];
+        figures.push(self.design.figure(next_metric));
         if figures.len() < AvailabilityMetric::ALL.len() {
             Stage::Figures
         } else {
@@ -207,6 +213,7 @@ impl Assessor {
         }
     }
 
+    /// Starts, advances or finishes the search for fixes, and returns the stage that follows.
     fn advise(&mut self, execute: impl FnOnce(&mut [&mut dyn SearchTask])) -> Stage {
         let Some(adviser) = &mut self.adviser else {
             let mut adviser = Adviser::new(
@@ -219,11 +226,13 @@ impl Assessor {
             self.adviser = Some(adviser);
             return Stage::Fixes;
         };
+
         let mut trials = adviser.unfinished_trials();
         if !trials.is_empty() {
             execute(&mut trials);
             return Stage::Fixes;
         }
+
         self.advice = Some(adviser.advice());
         // The row of a figure mentions a switch that would improve it.
         let mut figures = self.availability.figures.iter_mut();
@@ -237,6 +246,7 @@ impl Assessor {
         if self.needs.is_empty() { Stage::Done } else { Stage::Needs }
     }
 
+    /// Searches for settings that meet the needs, if there are any needs.
     fn tune(&self) -> Option<Tuning> {
         if self.needs.is_empty() {
             return None;

@@ -26,14 +26,16 @@ pub fn design_facts(scenario: &Scenario, plan: &Plan) -> Vec<Fact> {
         facts.push(fact("Reads", group.reads.unwrap_or_default().keyword().to_owned()));
     } else if let Some(library) = &scenario.service.preset {
         let settings = library.preset.settings.iter();
-        let settings = settings.filter_map(|setting| library.assignment(&setting.name));
+        let assignments: Vec<_> =
+            settings.filter_map(|setting| library.assignment(&setting.name)).collect();
         facts.push(fact("Lock", library.preset.title.clone()));
-        facts.push(fact("Settings", settings.collect::<Vec<_>>().join(", ")));
+        facts.push(fact("Settings", assignments.join(", ")));
     } else {
         let expiry = plan.ttl.map(|ttl| format!("after {}", describe::short_duration(ttl)));
         facts.push(fact("Lock", scenario.service.system.name.to_owned()));
         facts.push(fact("Expires", expiry.unwrap_or_else(|| "never".to_owned())));
     }
+
     let names: Vec<_> = scenario.clients.iter().map(|client| client.name.as_str()).collect();
     facts.push(fact("Clients", describe::list(&names)));
     let job = scenario.longest_job();

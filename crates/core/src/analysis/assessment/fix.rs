@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::analysis::availability::Figure;
 use crate::analysis::explore::Rating;
-
 use crate::scenario::{Library, PresetRemedy, Scenario};
 use crate::trace::describe;
 
@@ -37,19 +36,17 @@ impl Advice {
 
     /// Sums up the changes that are not offered in one line, if there are any.
     pub fn others_line(&self) -> Option<String> {
-        let groups = [("Also helps", &self.alternatives), ("Not enough", &self.insufficient)];
-        let parts: Vec<_> = groups
-            .into_iter()
-            .filter(|(_, changes)| !changes.is_empty())
-            .map(|(heading, changes)| {
-                let mut labels: Vec<_> =
-                    changes.iter().map(|change| change.label.as_str()).collect();
-                labels.dedup();
-                format!("{heading}: {}.", labels.join(", "))
-            })
-            .collect();
-        (!parts.is_empty()).then(|| parts.join(" "))
+        let alternatives = labels_sentence("Also helps", &self.alternatives);
+        let insufficient = labels_sentence("Not enough", &self.insufficient);
+        Some(sentences([alternatives, insufficient])).filter(|line| !line.is_empty())
     }
+}
+
+/// Lists the labels of `changes` after a heading, if there are any.
+fn labels_sentence(heading: &str, changes: &[Fix]) -> Option<String> {
+    let mut labels: Vec<_> = changes.iter().map(|change| change.label.as_str()).collect();
+    labels.dedup();
+    (!labels.is_empty()).then(|| format!("{heading}: {}.", labels.join(", ")))
 }
 
 /// A design change and its simulated effect. Its texts are in Markdown.

@@ -13,8 +13,9 @@ impl DesignReport {
             let answer = format!("**{} {}.**", card.question.text(), card.title);
             blocks.push(format!("{answer} {}", escaped(&card.sentence)));
         }
-        blocks
-            .push(bullets(self.facts.iter().map(|fact| format!("{}: {}", fact.topic, fact.text))));
+        let facts = self.facts.iter().map(|fact| format!("{}: {}", fact.topic, fact.text));
+        blocks.push(bullets(facts));
+
         if let Some(timing) = &self.safety.timing {
             blocks.extend(["### How it breaks".to_owned(), escaped(timing)]);
         }
@@ -22,15 +23,19 @@ impl DesignReport {
             let clauses = self.safety.assumes.iter().map(|assumed| assumed.sentence.clone());
             blocks.extend(["### It assumes that".to_owned(), bullets(clauses)]);
         }
+
         let advice = self.relevant_advice().map(advice_blocks).unwrap_or_default();
         if !advice.is_empty() {
             blocks.push(format!("### {}", self.fixes_heading()));
             blocks.extend(advice);
         }
+
         blocks.extend(["### Does work continue?".to_owned(), self.figure_table()]);
         blocks.extend(self.tuning.iter().flat_map(tuning_blocks));
-        blocks
-            .extend(self.not_modeled.iter().map(|text| format!("Not modeled: {}", escaped(text))));
+
+        if let Some(text) = &self.not_modeled {
+            blocks.push(format!("Not modeled: {}", escaped(text)));
+        }
         blocks.push(match link {
             Some(link) => format!("Simulated with Leaseline. [Open the report](<{link}>)"),
             None => "Simulated with Leaseline.".to_owned(),
@@ -99,6 +104,7 @@ fn escaped(text: &str) -> String {
     for character in text.chars() {
         match character {
             '`' if has_spans => is_code = !is_code,
+            // A pipe ends a table cell even inside a code span.
             '|' => result.push('\\'),
             '`' | '\\' | '*' | '_' | '[' | ']' | '<' | '>' | '&' | '~' | '@' | '#' if !is_code => {
                 result.push('\\');

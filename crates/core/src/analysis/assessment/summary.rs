@@ -67,14 +67,16 @@ impl DesignReport {
         if pause.value == FigureValue::Never {
             return Some(card("The lease is lost without any fault", &pause.sentence));
         }
-        let mut unmet =
-            self.figures.iter().filter(|figure| figure.meets(&self.needs) == Some(false));
-        if let Some((figure, need)) =
-            unmet.find_map(|figure| Some((figure, figure.metric.need(&self.needs)?)))
-        {
-            let sentence =
-                format!("{} You need {}.", figure.sentence, describe::short_duration(need));
-            return Some(card(&headline(figure), &sentence));
+        for figure in &self.figures {
+            if let Some(need) = figure.metric.need(&self.needs)
+                && figure.meets(&self.needs) == Some(false)
+            {
+                let need = describe::short_duration(need);
+                return Some(card(
+                    &headline(figure),
+                    &format!("{} You need {need}.", figure.sentence),
+                ));
+            }
         }
         let stuck = self.figure(AvailabilityMetric::StuckLock).filter(|figure| figure.is_bad())?;
         Some(card("The lock can get stuck", &stuck.consequence))

@@ -1,10 +1,11 @@
 //! Renders a report as plain text for a terminal.
 
-use std::fmt::Write as _;
-
 use crate::analysis::assessment::{Advice, DesignReport, Detail, Fix, Question};
 use crate::analysis::availability::{Figure, Tuning};
 use crate::trace::describe;
+
+/// The length of the longest label of a figure.
+const LABEL_WIDTH: usize = 25;
 
 impl DesignReport {
     /// Renders the two answers as plain text.
@@ -12,8 +13,8 @@ impl DesignReport {
         let width = Question::Availability.text().len();
         let mut text = String::new();
         for card in self.cards() {
-            let _ = writeln!(text, "{:width$}  {}", card.question.text(), card.title);
-            let _ = writeln!(text, "  {}", card.sentence);
+            text += &format!("{:width$}  {}\n", card.question.text(), card.title);
+            text += &format!("  {}\n", card.sentence);
         }
         unmarked(&text)
     }
@@ -30,7 +31,7 @@ impl DesignReport {
         let width = values.iter().map(|value| value.chars().count()).max().unwrap_or(0);
         for (figure, value) in self.figures.iter().zip(values) {
             let label = figure.metric.label();
-            lines.push(format!("{label:25}  {value:width$}  {}", figure.sentence));
+            lines.push(format!("{label:LABEL_WIDTH$}  {value:width$}  {}", figure.sentence));
         }
         if detail == Detail::Full {
             lines.extend(self.evidence_lines());
@@ -49,9 +50,9 @@ impl DesignReport {
             }
             Tuning::Conflict { sentence, closest } => {
                 lines.push(sentence.clone());
-                let options = closest.iter();
-                lines
-                    .extend(options.map(|option| format!("  {}. {}", option.title, option.effect)));
+                for option in closest {
+                    lines.push(format!("  {}. {}", option.title, option.effect));
+                }
             }
         }
         lines
@@ -72,6 +73,7 @@ impl DesignReport {
         if detail == Detail::Brief {
             lines.extend(advice.others_line().map(|line| format!("  {line}")));
         }
+
         let mut lines = section(self.fixes_heading(), lines);
         if detail == Detail::Full {
             let entries = |changes: &[Fix]| {

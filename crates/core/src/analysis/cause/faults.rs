@@ -9,7 +9,7 @@ use crate::sim::id::ProcessId;
 use crate::sim::kernel::Thread;
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, Offset};
-use crate::trace::describe::{self, short_duration as duration};
+use crate::trace::describe::{self, short_duration};
 use crate::trace::history::Message;
 
 /// Returns the faults that took effect. The items of each list in the scenario keep their order.
@@ -41,8 +41,11 @@ pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
             &mut scenario.resources[index].clock
         }));
     }
+
     for (index, fault) in scenario.faults.iter().enumerate() {
-        let Some((at, subject, predicate)) = describe_fault(scenario, run, fault) else { continue };
+        let Some(Event { at, subject, predicate }) = describe_fault(scenario, run, fault) else {
+            continue;
+        };
         let path = format!("faults[{index}]");
         let cause = Cause::new(CauseKind::Fault, topic(fault), path, subject, predicate);
         suspects.push(Suspect::new(cause, at, move |scenario| {
@@ -52,13 +55,8 @@ pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
     for (index, transfer) in scenario.group.iter().flat_map(|group| &group.transfers).enumerate() {
         let path = format!("group.transfers[{index}]");
         let predicate = format!("transferred leadership to {}", transfer.to);
-        let cause = Cause::new(
-            CauseKind::Fault,
-            Topic::Surprise,
-            path,
-            transfer.from.to_string(),
-            predicate,
-        );
+        let subject = transfer.from.to_string();
+        let cause = Cause::new(CauseKind::Fault, Topic::Surprise, path, subject, predicate);
         suspects.push(Suspect::new(cause, transfer.at, move |scenario| {
             if let Some(group) = &mut scenario.group {
                 group.transfers.remove(index);
@@ -83,6 +81,7 @@ const fn topic(fault: &Fault) -> Topic {
     }
 }
 
+/// Returns a suspect for each pause of a process that began during the run.
 fn pause_suspects(run: &Run, process: usize, path: &str) -> Vec<Suspect> {
     let run_info = &run.plan.run_info;
     let id = ProcessId(process as u8);
@@ -90,14 +89,16 @@ fn pause_suspects(run: &Run, process: usize, path: &str) -> Vec<Suspect> {
     let mut pauses: Vec<_> = spans
         .filter_map(|span| Some((run_info.pauses.get(usize::from(span.pause))?, span)))
         .collect();
+    // A pause can have several spans, of which the first stands for the pause.
     pauses.sort_compact_by_key(|(info, _)| info.index);
     pauses.dedup_by_key(|(info, _)| info.index);
+
     let suspects = pauses.into_iter().map(|(info, span)| {
         let index = info.index;
         let at = span.range.from;
         let verb = if info.slices.is_some() { "throttled" } else { "paused" };
         let clock = if info.stops_clock { " with its clock stopped" } else { "" };
-        let predicate = format!("was {verb} for {}{clock}", duration(span.ends_at.since(at)));
+        let predicate = format!("was {verb} for {}{clock}", short_duration(span.ends_at.since(at)));
         let subject = describe::pause_subject(info, describe::process(run_info, id));
         let path = format!("{path}.pauses[{index}]");
         let is_ordinary = !info.stops_clock && info.scope != Thread::Renewer;
@@ -128,17 +129,15 @@ fn clock_suspects(
     let mut suspects = Vec::new();
     if let Some(rate) = clock.rate_ppm.filter(|rate| *rate != 0) {
         let direction = if rate > 0 { "fast" } else { "slow" };
-        // Beyond 1%, a tenth of a percent is precise enough.
-        let ppm = rate.unsigned_abs();
-        let ppm = if ppm > 10_000 { (ppm + 500) / 1000 * 1000 } else { ppm };
-        let predicate = format!("ran {}% {direction}", describe::percent(ppm));
+        let percent = describe::percent(rounded_ppm(rate.unsigned_abs()));
+        let predicate = format!("ran {percent}% {direction}");
         suspects.push(Suspect::new(cause("rate_ppm", predicate), Instant::ZERO, move |scenario| {
             clock_mut(scenario).rate_ppm = Some(0);
         }));
     }
     if let Some(offset) = clock.offset.map(Offset::micros).filter(|offset| *offset != 0) {
         let direction = if offset > 0 { "ahead" } else { "behind" };
-        let size = duration(Duration::from_micros(offset.unsigned_abs()));
+        let size = short_duration(Duration::from_micros(offset.unsigned_abs()));
         let cause = cause("offset", format!("was {size} {direction}"));
         suspects.push(Suspect::new(cause, Instant::ZERO, move |scenario| {
             clock_mut(scenario).offset = Some(Offset::default());
@@ -153,6 +152,13 @@ fn clock_suspects(
     suspects
 }
 
+/// Rounds a clock's drift for a sentence. Beyond 1%, a tenth of a percent is precise enough.
+const fn rounded_ppm(ppm: u32) -> u32 {
+    const PERCENT: u32 = 10_000;
+    const TENTH: u32 = PERCENT / 10;
+    if ppm > PERCENT { (ppm + TENTH / 2) / TENTH * TENTH } else { ppm }
+}
+
 fn clock_step_predicate(by: Offset) -> String {
     format!("was set {}", describe::clock_step(by))
 }
@@ -163,69 +169,71 @@ pub(super) fn process_name(run: &Run, name: &str) -> String {
     name.to_owned()
 }
 
-/// Returns a fault's start, subject and predicate, or `None` if its message was never sent.
-fn describe_fault(
-    scenario: &Scenario,
-    run: &Run,
-    fault: &Fault,
-) -> Option<(Instant, String, String)> {
+/// A fault in words, such as "A" and "crashed", with its start.
+struct Event {
+    at: Instant,
+    subject: String,
+    predicate: String,
+}
+
+/// Describes a fault. Returns `None` if its message was never sent.
+fn describe_fault(scenario: &Scenario, run: &Run, fault: &Fault) -> Option<Event> {
     let name = |name: &str| process_name(run, name);
-    let duration_suffix = |span: &Option<Duration>| {
-        span.map_or(String::new(), |span| format!(" for {}", duration(span)))
+    let event = |at: &Instant, subject, predicate| Some(Event { at: *at, subject, predicate });
+    let lasting = |predicate: &str, duration: &Option<Duration>| match duration {
+        Some(duration) => format!("{predicate} for {}", short_duration(*duration)),
+        None => predicate.to_owned(),
     };
-    let message_fault = |text: &str, predicate: String| {
+    let message_event = |text: &str, predicate: String| {
         let name = Names::new(scenario).message(text).ok()?;
         let message = run.report.history.messages.iter().find(|message| message.name == name)?;
-        Some((message.sent_at, describe_message(run, message), predicate))
+        event(&message.sent_at, describe_message(run, message), predicate)
     };
-    Some(match fault {
+
+    match fault {
         Fault::Delay { message, by } => {
-            message_fault(message, format!("was delayed by {}", duration(*by)))?
+            message_event(message, format!("was delayed by {}", short_duration(*by)))
         }
-        Fault::Drop { message } => message_fault(message, "was lost".to_owned())?,
+        Fault::Drop { message } => message_event(message, "was lost".to_owned()),
         Fault::Duplicate { message, .. } => {
-            message_fault(message, "was delivered twice".to_owned())?
+            message_event(message, "was delivered twice".to_owned())
         }
         Fault::Partition { cut: Cut::All(process), at, duration } => {
-            (*at, name(process), format!("was cut off by a partition{}", duration_suffix(duration)))
+            event(at, name(process), lasting("was cut off by a partition", duration))
         }
         Fault::Partition {
             cut: Cut::Between([from, to]) | Cut::OneWay { from, to },
             at,
             duration,
-        } => {
-            (*at, name(from), format!("was cut off from {}{}", name(to), duration_suffix(duration)))
-        }
-        Fault::Slow { between: [a, b], one_way, at, .. } => {
-            let subject = format!("messages between {} and {}", name(a), name(b));
-            (*at, subject, format!("took {}", duration(*one_way)))
+        } => event(at, name(from), lasting(&format!("was cut off from {}", name(to)), duration)),
+        Fault::Slow { between: [one, other], one_way, at, .. } => {
+            let subject = format!("messages between {} and {}", name(one), name(other));
+            event(at, subject, format!("took {}", short_duration(*one_way)))
         }
         Fault::Crash { process, restart_after: None, at } => {
-            (*at, name(process), "crashed".to_owned())
+            event(at, name(process), "crashed".to_owned())
         }
         Fault::Crash { process, restart_after, at } => {
-            (*at, name(process), format!("was down{}", duration_suffix(restart_after)))
+            event(at, name(process), lasting("was down", restart_after))
         }
-        Fault::Shutdown { process, at, .. } => (*at, name(process), "was shut down".to_owned()),
+        Fault::Shutdown { process, at, .. } => event(at, name(process), "was shut down".to_owned()),
         Fault::ForgetFence { resource, at } => {
-            (*at, name(resource), "forgot its fence in a restart".to_owned())
+            event(at, name(resource), "forgot its fence in a restart".to_owned())
         }
         Fault::Service { fault, node, at, duration, by } => {
             let fault = scenario.service.system.fault(fault)?;
             let node = name(node.as_deref().unwrap_or(SERVICE));
             match fault.effect {
                 FaultEffect::StepClock => {
-                    (*at, format!("{node}'s clock"), clock_step_predicate((*by)?))
+                    event(at, format!("{node}'s clock"), clock_step_predicate((*by)?))
                 }
-                FaultEffect::Stall => {
-                    (*at, node, format!("{}{}", fault.predicate, duration_suffix(duration)))
-                }
+                FaultEffect::Stall => event(at, node, lasting(fault.predicate, duration)),
                 FaultEffect::Restart | FaultEffect::Notify => {
-                    (*at, node, fault.predicate.to_owned())
+                    event(at, node, fault.predicate.to_owned())
                 }
             }
         }
-    })
+    }
 }
 
 /// Names a message: "A's renewal", "the response to A's write".

@@ -56,11 +56,13 @@ impl Run {
         // events.
         let has_timed_faults = faults.iter().any(|fault| fault.at > Instant::ZERO);
         let is_overlap = problem.finding.id == FindingId::Overlap;
+
         let mut is_fault_free = false;
         let causes = if is_overlap {
             reruns.blame_clocks(scenario, faults)
         } else {
-            let (reduced, mut causes) = reruns.reduce_faults(scenario, faults);
+            let Reduction { scenario: reduced, mut causes } =
+                reruns.reduce_faults(scenario, faults);
             is_fault_free = causes.is_empty() && !reruns.has_untested_suspects;
             let suspects = settings::suspects(&reduced, &self, &problem.finding, is_fault_free);
             causes.extend(reruns.try_settings(&reduced, suspects));
@@ -68,20 +70,25 @@ impl Run {
             causes
         };
 
+        // The main cause replaces the headline's reason only if it is more telling, and fits.
         let report = &mut self.report;
-        let main_cause =
-            main_cause(&causes).filter(|cause| Some(cause.topic) > problem.reason_topic);
-        let refined = main_cause.map(|cause| Headline {
-            outcome: report.headline.outcome.clone(),
-            reason: Some(describe::sentence(&self.plan.run_info, &cause.to_string())),
-        });
-        let refined = refined.filter(|headline| headline.word_count() <= Headline::MAX_WORDS);
-        let headline_says_all = refined.is_some() && necessary(&causes).count() == 1;
-        if let Some(headline) = refined {
-            report.headline = headline;
+        let mut headline_says_all = false;
+        if let Some(cause) = main_cause(&causes)
+            && Some(cause.topic) > problem.reason_topic
+        {
+            let reason = describe::sentence(&self.plan.run_info, &cause.to_string());
+            let headline =
+                Headline { outcome: report.headline.outcome.clone(), reason: Some(reason) };
+            if headline.word_count() <= Headline::MAX_WORDS {
+                report.headline = headline;
+                headline_says_all = necessary(&causes).count() == 1;
+            }
         }
+
         report.cause_clause = join_causes(&causes);
-        if let Some(clause) = report.cause_clause.as_ref().filter(|_| !headline_says_all) {
+        if let Some(clause) = &report.cause_clause
+            && !headline_says_all
+        {
             let subject = if is_overlap { "The overlap" } else { "This" };
             report.notes.push(format!("{subject} happened because {clause}."));
         }
@@ -110,6 +117,13 @@ impl Suspect {
     }
 }
 
+/// A scenario without its irrelevant faults.
+struct Reduction {
+    scenario: Scenario,
+    /// The faults that the problem depends on, in time order.
+    causes: Vec<Cause>,
+}
+
 /// Reruns variations of a scenario within a budget, and measures the problem in each.
 struct Reruns {
     finding: RawFinding,
@@ -118,7 +132,9 @@ struct Reruns {
     size: u64,
     simulator: Simulator,
     monitors: Monitors,
+    /// The number of reruns so far.
     count: usize,
+    /// The work so far, in the units of [`MAX_WORK`].
     work: usize,
     /// Whether a suspect went untested because a limit was reached.
     has_untested_suspects: bool,
@@ -149,12 +165,14 @@ impl Reruns {
             self.has_untested_suspects = true;
             return None;
         }
+
         self.count += 1;
         let plan = compile(scenario).ok()?.plan;
         self.monitors.reset(&plan.run_info, &plan.config());
         self.work += self.simulator.run(&plan, &mut self.monitors) as usize;
         self.work += plan.clients.iter().map(|client| client.program.len()).sum::<usize>();
         self.monitors.finish();
+
         if self.monitors.findings().iter().any(|other| other.id == FindingId::RunTruncated) {
             self.has_untested_suspects = true;
             return None;
@@ -170,38 +188,39 @@ impl Reruns {
     /// Returns whether a rerun's `size` means that the problem is gone. A wait counts as gone if it
     /// is at least a quarter shorter, because the headline explains the length of the wait.
     fn is_resolved(&self, size: u64) -> bool {
-        size == 0 || self.is_wait() && size <= self.size / 4 * 3
+        size == 0 || (self.is_wait() && size <= self.size / 4 * 3)
     }
 
     fn is_wait(&self) -> bool {
         self.finding.duration.is_some()
     }
 
-    /// Returns the scenario without its irrelevant faults, and the remaining faults in time order.
-    fn reduce_faults(
-        &mut self,
-        scenario: &Scenario,
-        faults: Vec<Suspect>,
-    ) -> (Scenario, Vec<Cause>) {
-        let mut order: Vec<usize> = (0..faults.len()).collect();
-        order.sort_compact_by_key(|index| Reverse((faults[*index].at, *index)));
+    /// Removes each fault that the problem does not depend on, latest first.
+    fn reduce_faults(&mut self, scenario: &Scenario, faults: Vec<Suspect>) -> Reduction {
+        let mut latest_first: Vec<usize> = (0..faults.len()).collect();
+        latest_first.sort_compact_by_key(|index| Reverse((faults[*index].at, *index)));
+
         let mut is_removed = vec![false; faults.len()];
-        let mut reduced = scenario.clone();
-        let mut causes = Vec::new();
-        for index in order {
+        let mut reduction = Reduction { scenario: scenario.clone(), causes: Vec::new() };
+        for tested in latest_first {
             let mut trial = scenario.clone();
             // Remove from the back, so that the indexes of the other faults stay valid.
-            let removed = (0..faults.len()).rev().filter(|n| *n == index || is_removed[*n]);
-            removed.for_each(|n| (faults[n].remove)(&mut trial));
-            match self.measure(&trial) {
-                Some(size) if self.is_resolved(size) => {
-                    causes.insert(0, faults[index].cause.clone())
+            for (index, fault) in faults.iter().enumerate().rev() {
+                if index == tested || is_removed[index] {
+                    (fault.remove)(&mut trial);
                 }
-                Some(size) => (is_removed[index], reduced, self.size) = (true, trial, size),
-                None => {}
+            }
+
+            let Some(size) = self.measure(&trial) else { continue };
+            if self.is_resolved(size) {
+                reduction.causes.insert(0, faults[tested].cause.clone());
+            } else {
+                is_removed[tested] = true;
+                reduction.scenario = trial;
+                self.size = size;
             }
         }
-        (reduced, causes)
+        reduction
     }
 
     /// Returns the clock errors among `faults` that the problem depends on. There are none unless
@@ -214,7 +233,7 @@ impl Reruns {
         let mut trial = scenario.clone();
         faults.iter().rev().for_each(|fault| (fault.remove)(&mut trial));
         match self.measure(&trial) {
-            Some(size) if size <= self.size / 2 => self.reduce_faults(scenario, faults).1,
+            Some(size) if size <= self.size / 2 => self.reduce_faults(scenario, faults).causes,
             _ => Vec::new(),
         }
     }
@@ -266,32 +285,38 @@ fn main_cause(causes: &[Cause]) -> Option<&Cause> {
 
 /// Joins the causes into one clause that is short enough for a sentence.
 fn join_causes(causes: &[Cause]) -> Option<String> {
-    let is_partition = |cause: &&Cause| cause.topic == Topic::Partition;
-    let has_many_partitions = causes.iter().filter(is_partition).count() > 1;
-    let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
+    /// The causes that share a subject, so that the subject is named once.
+    struct Group<'a> {
+        subject: &'a str,
+        predicates: Vec<&'a str>,
+    }
+
+    let partitions = causes.iter().filter(|cause| cause.topic == Topic::Partition).count();
+    let mut groups: Vec<Group> = Vec::new();
     let mut length = 0;
     let mut suffix = "";
     for cause in necessary(causes) {
-        let (subject, predicate) = match has_many_partitions && is_partition(&cause) {
-            true => ("the network", "was partitioned"),
-            false => (cause.subject.as_str(), cause.predicate.as_str()),
+        let (subject, predicate) = match cause.topic {
+            Topic::Partition if partitions > 1 => ("the network", "was partitioned"),
+            _ => (cause.subject.as_str(), cause.predicate.as_str()),
         };
-        let group = groups.iter().position(|(other, _)| *other == subject);
-        if group.is_some_and(|index| groups[index].1.contains(&predicate)) {
+        let position = groups.iter().position(|group| group.subject == subject);
+        if position.is_some_and(|index| groups[index].predicates.contains(&predicate)) {
             continue;
         }
+
         length += subject.len() + predicate.len();
-        match group {
-            _ if length > MAX_CLAUSE_LENGTH && !groups.is_empty() => {
-                suffix = " (among other causes)"
-            }
-            Some(index) => groups[index].1.push(predicate),
-            None => groups.push((subject, vec![predicate])),
+        if length > MAX_CLAUSE_LENGTH && !groups.is_empty() {
+            suffix = " (among other causes)";
+        } else if let Some(index) = position {
+            groups[index].predicates.push(predicate);
+        } else {
+            groups.push(Group { subject, predicates: vec![predicate] });
         }
     }
-    let clauses: Vec<String> = (groups.iter())
-        .map(|(subject, predicates)| format!("{subject} {}", describe::list(predicates)))
-        .collect();
+
+    let clause = |group: &Group| format!("{} {}", group.subject, describe::list(&group.predicates));
+    let clauses: Vec<String> = groups.iter().map(clause).collect();
     let (last, others) = clauses.split_last()?;
     Some(match others {
         [] => format!("{last}{suffix}"),

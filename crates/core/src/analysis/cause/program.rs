@@ -23,14 +23,17 @@ pub(super) fn flaw(
     {
         return None;
     }
-    let [earlier, write] = finding.records.map(|record| history.operation(record?));
-    let write = write?;
+
+    let write = history.operation(finding.offending_record()?)?;
+    // The operation that the write conflicts with, if another client made it.
+    let earlier = finding.earlier_record().and_then(|record| history.operation(record));
     let rival = earlier.filter(|earlier| earlier.client != write.client);
     let cause = |operation: &Operation, predicate: &str| {
         let path = format!("clients[{}].steps", operation.client.index());
         let name = run_info.name(operation.client);
         Some(Cause::new(CauseKind::Program, Topic::Flaw, path, name, predicate))
     };
+
     let Some(grant) = write.grant else {
         return cause(write, &format!("raced {} without a lock", run_info.name(rival?.client)));
     };
@@ -42,30 +45,29 @@ pub(super) fn flaw(
     if notes.any(|entry| entry.note == release && Some(entry.record) < write.sent_record) {
         return cause(write, "released the lock before it wrote");
     }
+
     let last_read = history.reads.iter().rfind(|read| {
-        (read.client, read.resource) == (write.client, write.resource)
+        read.client == write.client
+            && read.resource == write.resource
             && Some(read.record) < write.sent_record
     });
     let missed_lease_loss = write.late
         && history.pauses_of(write.client).next().is_none()
         && plan.clients[write.client.index()].lease.loss.loss_detection == LossDetection::Never;
+    let is_unexplained = confirmed_causes.iter().all(|cause| cause.kind == CauseKind::Aggravating);
+    let blames_loss_detection =
+        confirmed_causes.iter().any(|cause| cause.predicate == NEVER_NOTICED);
     match finding.id {
         LostUpdate if last_read?.record < history.grant(grant)?.record => {
             cause(write, "did not reread after acquiring the lock")
         }
-        DuplicateEffect
-            if confirmed_causes.iter().all(|cause| cause.kind == CauseKind::Aggravating) =>
-        {
+        DuplicateEffect if is_unexplained => {
             let rival = rival?;
             let (first, second) =
                 if rival.grant < write.grant { (rival, write) } else { (write, rival) };
-            let first = run_info.name(first.client);
-            cause(second, &format!("did the same work as {first}"))
+            cause(second, &format!("did the same work as {}", run_info.name(first.client)))
         }
-        StaleWriteAccepted
-            if missed_lease_loss
-                && confirmed_causes.iter().all(|cause| cause.predicate != NEVER_NOTICED) =>
-        {
+        StaleWriteAccepted if missed_lease_loss && !blames_loss_detection => {
             cause(write, NEVER_NOTICED).map(|cause| Cause { topic: Topic::LeaseSetting, ..cause })
         }
         _ => None,

@@ -18,7 +18,7 @@ use crate::sim::protocol::{
 };
 use crate::sim::setting::SettingType;
 use crate::sim::time::{Duration, Instant};
-use crate::trace::describe::{self, short_duration as duration};
+use crate::trace::describe::{self, short_duration};
 use crate::trace::history::ClientStatus;
 
 /// The predicate for a client that has no way to detect a lost lease.
@@ -33,29 +33,13 @@ pub(super) fn suspects(
     is_fault_free: bool,
 ) -> Vec<Suspect> {
     let mut suspects = Suspects { scenario, run, topic: Topic::Flaw, list: Vec::new() };
-    let has_held_lock =
-        |client: &ProcessId| run.report.history.grants.iter().any(|grant| grant.client == *client);
-    let held_lock_by_then = |client: ProcessId| {
-        let mut grants = run.report.history.grants.iter();
-        grants.any(|grant| grant.client == client && finding.grant.is_none_or(|id| grant.id <= id))
-    };
     for client in run.plan.run_info.clients() {
         suspects.topic = if finding.duration.is_some() { Topic::Flaw } else { Topic::LeaseSetting };
-        match finding.duration {
-            _ if !has_held_lock(&client) => {}
-            _ if matches!(finding.id, FindingId::NeedlessStepDown | FindingId::WorkStopped) => {
-                if finding.clients.contains(client) {
-                    suspects.add_step_down_settings(client);
-                }
-            }
-            Some(wait) => suspects.add_blocking_settings(client, finding, wait),
-            // Stopping a later holder would also hide a stale write.
-            None if finding.id == FindingId::StaleWriteAccepted && !held_lock_by_then(client) => {}
-            None => suspects.add_lease_loss_settings(client, is_fault_free),
-        }
+        suspects.add_holder_settings(client, finding, is_fault_free);
         suspects.topic = Topic::Flaw;
         suspects.add_ownership_settings(client);
     }
+
     suspects.topic = Topic::ServiceSetting;
     suspects.add_service_settings();
     suspects.topic = Topic::Flaw;
@@ -114,6 +98,36 @@ impl Suspects<'_> {
         });
     }
 
+    /// Returns a client's lease settings, with the defaults filled in.
+    fn lease(&self, client: ProcessId) -> LeaseSettings {
+        self.run.plan.clients[client.index()].lease
+    }
+
+    /// Adds the lease settings that bear on `finding`, if the client ever held the lock.
+    fn add_holder_settings(
+        &mut self,
+        client: ProcessId,
+        finding: &RawFinding,
+        is_fault_free: bool,
+    ) {
+        let grants = &self.run.report.history.grants;
+        let Some(first_grant) = grants.iter().find(|grant| grant.client == client) else { return };
+        let is_later_holder = finding.grant.is_some_and(|id| first_grant.id > id);
+
+        if matches!(finding.id, FindingId::NeedlessStepDown | FindingId::WorkStopped) {
+            if finding.clients.contains(client) {
+                self.add_step_down_settings(client);
+            }
+            return;
+        }
+        match finding.duration {
+            Some(wait) => self.add_blocking_settings(client, finding, wait),
+            // Stopping a later holder would also hide a stale write.
+            None if finding.id == FindingId::StaleWriteAccepted && is_later_holder => {}
+            None => self.add_lease_loss_settings(client, is_fault_free),
+        }
+    }
+
     /// Adds the settings that let a client lose its lease, or keep working after the loss.
     fn add_lease_loss_settings(&mut self, client: ProcessId, is_fault_free: bool) {
         let history = &self.run.report.history;
@@ -122,6 +136,7 @@ impl Suspects<'_> {
         if ends.is_empty() {
             return;
         }
+
         // Renewals matter only if the lease ran out while the client was running its program.
         let expired_while_running = ends.iter().any(|(at, cause)| {
             let activity = history.activity_at(client, *at);
@@ -132,15 +147,16 @@ impl Suspects<'_> {
                     ClientStatus::Step(_) | ClientStatus::AwaitingResponse(_)
                 )
         });
-        let lease = self.run.plan.clients[client.index()].lease;
-        let deadline = lease.deadline;
-        let loss = lease.loss;
+        let lease = self.lease(client);
+        let LeaseSettings { deadline, loss, .. } = lease;
         let notes = || history.clients[client.index()].notes.iter().map(|entry| entry.note);
+
         if expired_while_running {
             self.add_renewal_interval(client, is_fault_free);
         }
         self.add_worker_renewal(client);
         self.add_work_limit(client);
+
         if loss.loss_detection == LossDetection::Never {
             let default_detection =
                 self.scenario.service.default_client(lease.ttl).loss.loss_detection;
@@ -157,25 +173,18 @@ impl Suspects<'_> {
             self.add_stopping_settings(client);
         }
         if loss.after_restart == AfterRestart::Believe {
-            self.add_lease_setting(
-                client,
-                "after_restart",
-                AfterRestart::Forget,
-                "restored its old lease",
-            );
+            let predicate = "restored its old lease";
+            self.add_lease_setting(client, "after_restart", AfterRestart::Forget, predicate);
         }
+
         if loss.loss_detection >= LossDetection::Deadline {
             self.add_deadline_settings(client);
         } else if loss.loss_detection == LossDetection::Reply
             && expired_while_running
             && !is_fault_free
         {
-            self.add_lease_setting(
-                client,
-                "loss_detection",
-                LossDetection::Deadline,
-                "had no deadline of its own",
-            );
+            let predicate = "had no deadline of its own";
+            self.add_lease_setting(client, "loss_detection", LossDetection::Deadline, predicate);
         }
         if !deadline.local_check.reads_clock()
             && notes().any(|note| matches!(note, Note::Checked { at_service: false, holds: true }))
@@ -186,18 +195,14 @@ impl Suspects<'_> {
         if deadline.on_doubt == OnDoubt::Ignore
             && notes().any(|note| matches!(note, Note::InDoubt { .. }))
         {
-            self.add_lease_setting(
-                client,
-                "on_doubt",
-                OnDoubt::Loss,
-                "kept working while in doubt",
-            );
+            let predicate = "kept working while in doubt";
+            self.add_lease_setting(client, "on_doubt", OnDoubt::Loss, predicate);
         }
     }
 
     /// Adds the renewal interval, if the client renews too rarely or not at all.
     fn add_renewal_interval(&mut self, client: ProcessId, is_fault_free: bool) {
-        let lease = self.run.plan.clients[client.index()].lease;
+        let lease = self.lease(client);
         let idle_timeout = self.run.plan.coordinator.lock().and_then(|lock| lock.idle_timeout());
         let Some(ttl) = idle_timeout.or(lease.ttl.duration()) else { return };
         let third_of_ttl = ttl.divided_by(3);
@@ -211,7 +216,7 @@ impl Suspects<'_> {
                 self.add_long_job(client, &limit, is_alike, "renew_every", third_of_ttl);
             }
             Some(interval) if interval.times(2) > ttl => {
-                let predicate = format!("renewed only every {}", duration(interval));
+                let predicate = format!("renewed only every {}", short_duration(interval));
                 self.add_lease_setting(client, "renew_every", third_of_ttl, &predicate);
             }
             _ => {}
@@ -230,7 +235,7 @@ impl Suspects<'_> {
     /// Adds the work limit, if the client exceeded it.
     fn add_work_limit(&mut self, client: ProcessId) {
         let mut notes = self.run.report.history.clients[client.index()].notes.iter();
-        if let Some(value) = self.run.plan.clients[client.index()].lease.renewal.work_limit
+        if let Some(value) = self.lease(client).renewal.work_limit
             && notes.any(|entry| matches!(entry.note, Note::WorkLimitExceeded { .. }))
         {
             let limit = Limit { key: "work_limit", value, noun: "the work limit".to_owned() };
@@ -250,7 +255,7 @@ impl Suspects<'_> {
         safer_value: impl SettingType,
     ) {
         let name = self.scenario.service.setting_name(limit.key).unwrap_or(&limit.noun);
-        let predicate = format!("took longer than {name} ({})", duration(limit.value));
+        let predicate = format!("took longer than {name} ({})", short_duration(limit.value));
         if self.list.iter().any(|suspect| suspect.cause.predicate == predicate) {
             return;
         }
@@ -269,7 +274,7 @@ impl Suspects<'_> {
     fn path_of(&self, client: ProcessId, key: &str) -> String {
         let service = &self.scenario.service;
         let client_path = format!("clients[{}].lease.{key}", client.index());
-        let is_set_by_service = key == "ttl" && service.ttl.is_some()
+        let is_set_by_service = (key == "ttl" && service.ttl.is_some())
             || service.settings.iter().any(|(other, _)| *other == key);
         match service.setting_name(key) {
             _ if self.scenario.clients[client.index()].lease.get(key).is_some() => client_path,
@@ -281,37 +286,30 @@ impl Suspects<'_> {
 
     /// Adds the setting that keeps a client working after it has detected the loss of its lease.
     fn add_stopping_settings(&mut self, client: ProcessId) {
-        let loss = self.run.plan.clients[client.index()].lease.loss;
+        let loss = self.lease(client).loss;
         if loss.on_loss == OnLoss::Ignore {
-            self.add_lease_setting(
-                client,
-                "on_loss",
-                OnLoss::Stop,
-                "ignored the loss of its lease",
-            );
+            let predicate = "ignored the loss of its lease";
+            self.add_lease_setting(client, "on_loss", OnLoss::Stop, predicate);
         } else if loss.stop_delay > Duration::ZERO {
-            let predicate = format!("took {} to stop", duration(loss.stop_delay));
+            let predicate = format!("took {} to stop", short_duration(loss.stop_delay));
             self.add_lease_setting(client, "stop_delay", Duration::ZERO, &predicate);
         } else if loss.in_flight == InFlight::Finish {
-            self.add_lease_setting(
-                client,
-                "in_flight",
-                InFlight::Cancel,
-                "did not cancel its work in progress",
-            );
+            let predicate = "did not cancel its work in progress";
+            self.add_lease_setting(client, "in_flight", InFlight::Cancel, predicate);
         }
     }
 
     /// Adds the settings that make a client's own deadline too late.
     fn add_deadline_settings(&mut self, client: ProcessId) {
-        let lease = self.run.plan.clients[client.index()].lease;
+        let lease = self.lease(client);
         let deadline = lease.deadline;
         if lease.ownership.auto_release == AutoRelease::OnStop {
             let predicate = "kept working while it tried to release its lease";
             self.add_lease_setting(client, "auto_release", AutoRelease::Off, predicate);
         }
         if deadline.grace_period != Some(Duration::ZERO) {
-            let extra = deadline.grace_period.map_or(String::new(), |extra| duration(extra) + " ");
+            let extra =
+                deadline.grace_period.map_or(String::new(), |extra| short_duration(extra) + " ");
             let predicate = format!("trusted its lease {extra}past the TTL");
             self.add_lease_setting(client, "grace_period", Duration::ZERO, &predicate);
         }
@@ -333,50 +331,51 @@ impl Suspects<'_> {
             self.add_lease_setting(client, "counted_from", CountedFrom::Request, &predicate);
         }
         if deadline.deadline_clock == ClockKind::Wall {
-            self.add_lease_setting(
-                client,
-                "deadline_clock",
-                ClockKind::Monotonic,
-                "relied on its wall clock",
-            );
+            let predicate = "relied on its wall clock";
+            self.add_lease_setting(client, "deadline_clock", ClockKind::Monotonic, predicate);
         }
         if deadline.poll_interval > Duration::ZERO {
-            let predicate =
-                format!("checked its deadline only every {}", duration(deadline.poll_interval));
+            let predicate = format!(
+                "checked its deadline only every {}",
+                short_duration(deadline.poll_interval)
+            );
             self.add_lease_setting(client, "poll_interval", Duration::ZERO, &predicate);
         }
     }
 
     /// Adds the settings that leave a running holder too little time to renew its lease.
     fn add_step_down_settings(&mut self, client: ProcessId) {
-        let lease = self.run.plan.clients[client.index()].lease;
+        let lease = self.lease(client);
+        // An interval or a timeout beyond half of the limit leaves no time for a second attempt.
         if let Some(limit) = lease.deadline.renew_deadline.or(lease.ttl.duration()) {
             if let Some(every) = lease.renew_every.filter(|every| every.times(2) > limit) {
-                let predicate = format!("renewed only every {}", duration(every));
+                let predicate = format!("renewed only every {}", short_duration(every));
                 self.add_lease_setting(client, "renew_every", limit.divided_by(3), &predicate);
             }
             if lease.retry.request_timeout.is_none_or(|timeout| timeout.times(2) > limit) {
                 let predicate = match lease.retry.request_timeout {
-                    Some(timeout) => format!("had a request timeout of {}", duration(timeout)),
+                    Some(timeout) => {
+                        format!("had a request timeout of {}", short_duration(timeout))
+                    }
                     None => "had no request timeout".to_owned(),
                 };
                 self.add_lease_setting(client, "request_timeout", limit.divided_by(3), &predicate);
             }
         }
-        if let Some((limit, ttl)) = lease.deadline.renew_deadline.zip(lease.ttl.duration())
+
+        // A deadline below two thirds of the TTL gives up much of the lease.
+        if let Some(limit) = lease.deadline.renew_deadline
+            && let Some(ttl) = lease.ttl.duration()
             && limit.times(3) < ttl.times(2)
         {
             let predicate = match self.scenario.service.setting_name("renew_deadline") {
-                Some(name) => format!("could not renew within {name} ({})", duration(limit)),
-                None => format!("had a renewal deadline of only {}", duration(limit)),
+                Some(name) => format!("could not renew within {name} ({})", short_duration(limit)),
+                None => format!("had a renewal deadline of only {}", short_duration(limit)),
             };
-            self.add_lease_setting(
-                client,
-                "renew_deadline",
-                ttl.times(9).divided_by(10),
-                &predicate,
-            );
+            let most_of_ttl = ttl.times(9).divided_by(10);
+            self.add_lease_setting(client, "renew_deadline", most_of_ttl, &predicate);
         }
+
         if lease.deadline.on_doubt == OnDoubt::Loss {
             let predicate = "treated a suspended session as lost";
             self.add_lease_setting(client, "on_doubt", OnDoubt::Ignore, predicate);
@@ -386,7 +385,7 @@ impl Suspects<'_> {
     }
 
     fn add_worker_renewal(&mut self, client: ProcessId) {
-        if self.run.plan.clients[client.index()].lease.renewal.renewed_by == RenewedBy::Worker {
+        if self.lease(client).renewal.renewed_by == RenewedBy::Worker {
             let predicate = "renewed only between steps";
             self.add_lease_setting(client, "renewed_by", RenewedBy::Thread, predicate);
         }
@@ -394,18 +393,15 @@ impl Suspects<'_> {
 
     /// Adds the settings that keep an unused lease alive.
     fn add_blocking_settings(&mut self, client: ProcessId, finding: &RawFinding, wait: Duration) {
-        let lease = self.run.plan.clients[client.index()].lease;
+        let lease = self.lease(client);
         if lease.ttl == Ttl::Never {
-            let ttl = Duration::from_micros(wait.micros() / 2);
+            // The TTL must be short enough to make the wait count as resolved.
+            let ttl = wait.divided_by(2);
             self.add_lease_setting(client, "ttl", ttl, "held a lock with no TTL");
         }
         if lease.renewal.renews_until == RenewsUntil::Forever {
-            self.add_lease_setting(
-                client,
-                "renews_until",
-                RenewsUntil::Exit,
-                "never stopped renewing",
-            );
+            let predicate = "never stopped renewing";
+            self.add_lease_setting(client, "renews_until", RenewsUntil::Exit, predicate);
         }
         // A pause of the whole process stops the thread too, so its renewals explain nothing.
         let grants = self.run.report.history.grants.iter().filter(|grant| grant.client == client);
@@ -414,18 +410,14 @@ impl Suspects<'_> {
             && lease.renewal.renewed_by == RenewedBy::Thread
             && renewals.any(|(at, _)| finding.range().contains(*at))
         {
-            self.add_lease_setting(
-                client,
-                "renewed_by",
-                RenewedBy::Worker,
-                "kept renewing on another thread",
-            );
+            let predicate = "kept renewing on another thread";
+            self.add_lease_setting(client, "renewed_by", RenewedBy::Worker, predicate);
         }
         self.add_early_deadline(client);
     }
 
     fn add_early_deadline(&mut self, client: ProcessId) {
-        let lease = self.run.plan.clients[client.index()].lease;
+        let lease = self.lease(client);
         if lease.deadline.counted_from == CountedFrom::FirstRequest {
             let predicate = "counted its deadline from its first attempt";
             self.add_lease_setting(client, "counted_from", CountedFrom::Request, predicate);
@@ -438,6 +430,7 @@ impl Suspects<'_> {
         let index = client.index();
         let lease = plan.clients[index].lease;
         let name = plan.run_info.name(client);
+
         let victim = report.history.grants.iter().find(|grant| {
             grant.foreign_release(trace).is_some_and(|release| release.process == client)
         });
@@ -447,17 +440,14 @@ impl Suspects<'_> {
             self.add_lease_setting(client, "release_checks", ReleaseChecks::Grant, &predicate);
         }
         if lease.renewal.renewal_mode == RenewalMode::Overwrite {
-            self.add_lease_setting(
-                client,
-                "renewal_mode",
-                RenewalMode::Grant,
-                "overwrote the lock when it renewed",
-            );
+            let predicate = "overwrote the lock when it renewed";
+            self.add_lease_setting(client, "renewal_mode", RenewalMode::Grant, predicate);
         }
         if lease.ownership.takeover_ttl == TakeoverTtl::Own {
             let predicate = "judged the holder's lease by its own TTL";
             self.add_lease_setting(client, "takeover_ttl", TakeoverTtl::Record, predicate);
         }
+
         let settings = &plan.clients[index];
         if let Some(twin) =
             plan.clients[..index].iter().position(|other| other.identity == settings.identity)
@@ -482,9 +472,9 @@ impl Suspects<'_> {
         let service = &self.scenario.service;
         for (index, (key, value)) in service.settings.iter().enumerate() {
             let mut defaults = service.system.settings.iter();
-            if !defaults.any(|(setting, default)| setting.key == *key && default == value)
-                && !self.enables_tokens(index)
-            {
+            let is_default =
+                defaults.any(|(setting, default)| setting.key == *key && default == value);
+            if !is_default && !self.enables_tokens(index) {
                 let name = describe::service(&self.run.plan.run_info);
                 let predicate = format!("ran with “{key}: {value}”");
                 self.add(format!("service.{key}"), name, &predicate, move |scenario| {
@@ -506,10 +496,12 @@ impl Suspects<'_> {
     }
 
     fn add_group_settings(&mut self, finding: &RawFinding) {
-        let Some(group) = self.scenario.group.as_ref().filter(|_| finding.duration.is_none())
-        else {
+        let Some(group) = &self.scenario.group else { return };
+        // These settings bear on harm, not on the length of a wait.
+        if finding.duration.is_some() {
             return;
-        };
+        }
+
         for (index, rule) in group.disabled_rules.iter().enumerate() {
             let (subject, predicate) = match rule {
                 SafetyRule::VoteRefusal => ("followers", "voted during the leader's lease"),
@@ -540,7 +532,8 @@ impl Suspects<'_> {
             let index = run_info.resource_index(id);
             if let Some(retention) = resource.retention {
                 let path = format!("resources[{index}].retention");
-                let predicate = format!("forgot idempotency keys after {}", duration(retention));
+                let predicate =
+                    format!("forgot idempotency keys after {}", short_duration(retention));
                 self.add(path, &resource.name, &predicate, move |scenario| {
                     scenario.resources[index].retention = None;
                 });
@@ -559,9 +552,9 @@ impl Suspects<'_> {
         let network = &self.scenario.network;
         let links = network.links.iter().enumerate();
         for (index, link) in links.filter(|(_, link)| Some(link.one_way) > network.one_way) {
-            let [a, b] = link.between.each_ref().map(|name| process_name(self.run, name));
-            let subject = format!("messages between {a} and {b}");
-            let predicate = format!("took {}", duration(link.one_way));
+            let [one, other] = link.between.each_ref().map(|name| process_name(self.run, name));
+            let subject = format!("messages between {one} and {other}");
+            let predicate = format!("took {}", short_duration(link.one_way));
             self.add(format!("network.links[{index}]"), &subject, &predicate, move |scenario| {
                 scenario.network.links.remove(index);
             });
