@@ -34,7 +34,9 @@ macro_rules! course {
         const COURSE: &[Entry] = &[$(Entry {
             name: concat!("course/", $name),
             group: "Lessons",
-            json: include_str!(concat!("../../", env!("SCENARIO_DIR"), "/course/", $number, "-", $name, ".json")),
+            json: include_str!(concat!(
+                "../../", env!("SCENARIO_DIR"), "/course/", $number, "-", $name, ".json"
+            )),
         }),*];
     };
 }
@@ -57,8 +59,8 @@ pub const fn course() -> &'static [Entry] {
     COURSE
 }
 
-/// Looks up a built-in lesson by its name in [`LESSONS`]. A gallery scenario of the same name covers
-/// the same topic, but is a different file.
+/// Looks up a built-in lesson by its name in [`LESSONS`]. A gallery scenario of the same name
+/// covers the same topic, but is a different file.
 pub fn course_lesson(name: &str) -> Option<&'static Entry> {
     LESSONS.iter().position(|lesson| *lesson == name).map(|index| &COURSE[index])
 }
@@ -98,6 +100,7 @@ mod tests {
         assert_lists("course/", course());
     }
 
+    /// Asserts that `entries` name exactly the JSON files in the directory `prefix`.
     fn assert_lists(prefix: &str, entries: &[Entry]) {
         let is_in_number = |c: char| c.is_ascii_digit() || c == '-';
         let directory =
@@ -109,7 +112,7 @@ mod tests {
             .map(|path| path.file_stem().unwrap_or_default().display().to_string())
             .map(|stem| format!("{prefix}{}", stem.trim_start_matches(is_in_number)))
             .collect();
-        let listed: BTreeSet<String> = entries.iter().map(|e| e.name.to_owned()).collect();
+        let listed: BTreeSet<String> = entries.iter().map(|entry| entry.name.to_owned()).collect();
         assert_eq!(files, listed);
         assert_eq!(entries.len(), listed.len(), "a name is listed twice");
     }

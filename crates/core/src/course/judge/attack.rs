@@ -53,7 +53,7 @@ impl SearchResult {
     ///
     /// Returns the validation errors of an invalid scenario.
     pub fn find(scenario: &Scenario) -> Result<Self, Errors> {
-        scenario.explore(Options { ..Options::default() }).map(Self::from)
+        scenario.explore(Options::default()).map(Self::from)
     }
 }
 
@@ -65,6 +65,22 @@ impl From<Conclusion> for SearchResult {
             counterexample: assumed.counterexample,
         });
         Self { answer, sentence, counterexample, assumes: assumes.collect() }
+    }
+}
+
+/// Finished searches, by the scenario that was searched.
+#[derive(Debug, Default)]
+pub(super) struct SearchCache {
+    entries: Vec<(Scenario, SearchResult)>,
+}
+
+impl SearchCache {
+    pub(super) fn get(&self, scenario: &Scenario) -> Option<&SearchResult> {
+        self.entries.iter().find(|(searched, _)| searched == scenario).map(|(_, result)| result)
+    }
+
+    pub(super) fn insert(&mut self, scenario: &Scenario, result: SearchResult) {
+        self.entries.push((scenario.clone(), result));
     }
 }
 
@@ -85,6 +101,8 @@ pub(super) fn attack_with_budget(
 ) -> Option<Attack> {
     let failure =
         |feedback| Attack { passed: false, feedback, replay: None, next: attempt.clone() };
+
+    // Try the task's schedules, and then the attempt's own.
     let task_schedules = task.attack.iter().flatten().map(|schedule| schedule.apply(attempt));
     let mut first_errors = None;
     for schedule in task_schedules.chain([Ok(attempt.clone())]) {
@@ -102,32 +120,49 @@ pub(super) fn attack_with_budget(
         };
         if let Some(feedback) = describe_harm(&run) {
             let passed = !task.wants_protection();
-            let next = if passed { &schedule } else { attempt }.clone();
+            let next = if passed { schedule.clone() } else { attempt.clone() };
             return Some(Attack { passed, feedback, replay: Some(schedule), next });
         }
     }
-    if let Some(errors) = first_errors.filter(|_| task.wants_protection()) {
+    if let Some(errors) = first_errors
+        && task.wants_protection()
+    {
         let feedback = format!("One of the attacks cannot run against this design: {errors}");
         return Some(failure(feedback));
     }
-    let SearchResult { answer, sentence, counterexample, assumes } = search?;
-    let allowed = task.expect.protected.as_ref().and_then(|protection| protection.assumes.as_ref());
-    let disallowed: Vec<_> = assumes
-        .iter()
-        .filter(|assumed| allowed.is_some_and(|ids| !ids.contains(&assumed.id)))
-        .collect();
-    let disallowed =
-        disallowed.iter().find(|assumed| assumed.counterexample.is_some()).or(disallowed.first());
-    let (passed, feedback, replay) = match disallowed {
-        Some(StatedAssumption { sentence, counterexample, .. }) => {
-            (false, format!("This design is safe only if {sentence}."), counterexample)
-        }
-        None if task.wants_protection() => {
-            (*answer == Answer::Protected, sentence.clone(), counterexample)
-        }
-        None => (answer.is_harmful(), sentence.clone(), counterexample),
+
+    search.map(|search| judge_search(task, attempt, search))
+}
+
+/// Decides an attack in which none of the fixed schedules did harm.
+fn judge_search(task: &Task, attempt: &Scenario, search: &SearchResult) -> Attack {
+    let next = attempt.clone();
+    if let Some(assumed) = disallowed_assumption(task, search) {
+        let feedback = format!("This design is safe only if {}.", assumed.sentence);
+        return Attack { passed: false, feedback, replay: assumed.counterexample.clone(), next };
+    }
+    let passed = if task.wants_protection() {
+        search.answer == Answer::Protected
+    } else {
+        search.answer.is_harmful()
     };
-    Some(Attack { passed, feedback, replay: replay.clone(), next: attempt.clone() })
+    Attack {
+        passed,
+        feedback: search.sentence.clone(),
+        replay: search.counterexample.clone(),
+        next,
+    }
+}
+
+/// Returns an assumption that the task does not allow, preferably one with a counterexample.
+fn disallowed_assumption<'a>(
+    task: &Task,
+    search: &'a SearchResult,
+) -> Option<&'a StatedAssumption> {
+    let allowed = task.expect.protected.as_ref()?.assumes.as_ref()?;
+    let mut disallowed = search.assumes.iter().filter(|assumed| !allowed.contains(&assumed.id));
+    let with_example = disallowed.clone().find(|assumed| assumed.counterexample.is_some());
+    with_example.or_else(|| disallowed.next())
 }
 
 /// Describes the harm that a run does, if any.
@@ -136,7 +171,10 @@ fn describe_harm(run: &Run) -> Option<String> {
         return None;
     }
     let Some(repeat) = describe_repeat(run) else { return Some(run.report.headline.to_string()) };
-    Some(describe_loss(run).map_or_else(|| repeat.clone(), |loss| format!("{loss} {repeat}")))
+    Some(match describe_loss(run) {
+        Some(loss) => format!("{loss} {repeat}"),
+        None => repeat,
+    })
 }
 
 /// Describes the first balance that ends lower than it should.
@@ -162,6 +200,7 @@ fn describe_repeat(run: &Run) -> Option<String> {
     let effect = quoted(&write.effect);
     let client = run.plan.run_info.name(write.client);
     let repeat = format!("{effect} had already gone through, and {client} sent it again.");
+
     let had_seen_key = history.writes.iter().any(|earlier| {
         earlier.resource == write.resource
             && earlier.record < write.record

@@ -22,17 +22,20 @@ pub fn suggest_direction(
     let mut budget = WorkBudget::task();
     let end = budget.run(attempt).ok()?.plan.until().since(Instant::ZERO);
     let json = print(attempt);
-    task.controls.iter().filter(|control| !control.is_switch()).find_map(|control| {
+    let mut handles = task.controls.iter().filter(|control| !control.is_switch());
+    handles.find_map(|control| {
         let path = control.path.as_deref()?;
         let current = duration(json.pointer(path)?)?;
-        let solution = candidates(control, current, end).into_iter().find(|value| {
+        let solves = |value: &Duration| {
+            if budget.spend_on(attempt).is_err() {
+                return false;
+            }
             let change = Changes::single(path, value.to_string().into());
-            budget.spend_on(attempt).is_ok()
-                && change.apply(attempt).is_ok_and(|trial| {
-                    check_limits(task, attempt, &trial).is_ok()
-                        && judge_with_budget(task, &trial, playhead, &mut budget).is_ok()
-                })
-        })?;
+            let Ok(trial) = change.apply(attempt) else { return false };
+            check_limits(task, attempt, &trial).is_ok()
+                && judge_with_budget(task, &trial, playhead, &mut budget).is_ok()
+        };
+        let solution = candidates(control, current, end).into_iter().find(solves)?;
         Some(advice(control, path, solution > current))
     })
 }

@@ -10,27 +10,35 @@ use crate::scenario::Goal;
 use crate::sim::protocol::Outcome;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::describe::{TimeFormat, count, duration, list};
-use crate::trace::history::{GroupHistory, Operation, RegisterOperation};
+use crate::trace::history::GroupHistory;
 
 /// The maximum number of events that feedback lists.
 const MAX_EVENTS: usize = 3;
 /// The maximum number of a resource's values that feedback lists.
 const MAX_VALUES: usize = 12;
 
+/// One part of an expectation that can be checked by itself.
+struct Requirement {
+    /// The requirement as a clause, such as "nothing goes wrong".
+    text: String,
+    expect: Expectation,
+}
+
 /// States the first requirement of a goal that a run misses, and what happened instead.
 pub(super) fn explain(goal: &Goal, run: &Run) -> Option<String> {
     let run_info = &run.plan.run_info;
-    let mut requirements = requirements(&goal.expect, run_info.time).into_iter();
-    let (text, part) =
-        requirements.find(|(_, part)| !compare(part, &run.report, run_info).is_empty())?;
+    let is_missed = |part: &Requirement| !compare(&part.expect, &run.report, run_info).is_empty();
+    let missed = requirements(&goal.expect, run_info.time).into_iter().find(is_missed)?;
     let context = match goal {
         Goal { sweep: Some(_), .. } => "In one case",
         Goal { without_faults: true, .. } => "When nothing goes wrong",
         _ => "Right now",
     };
-    let actual = describe_actual(&part, run)
-        .map_or_else(|| run.report.headline.to_string(), |clause| format!("{context}, {clause}."));
-    Some(format!("{actual} The goal: {text}."))
+    let actual = match describe_actual(&missed.expect, run) {
+        Some(clause) => format!("{context}, {clause}."),
+        None => run.report.headline.to_string(),
+    };
+    Some(format!("{actual} The goal: {}.", missed.text))
 }
 
 /// Returns the number of comparisons that [`explain`] makes at most.
@@ -39,7 +47,7 @@ pub(super) fn requirement_count(goal: &Goal, run: &Run) -> usize {
 }
 
 /// Splits an expectation into single requirements, each with a clause that describes it.
-fn requirements(expect: &Expectation, time: TimeFormat) -> Vec<(String, Expectation)> {
+fn requirements(expect: &Expectation, time: TimeFormat) -> Vec<Requirement> {
     let Expectation {
         verdict,
         grants,
@@ -54,60 +62,59 @@ fn requirements(expect: &Expectation, time: TimeFormat) -> Vec<(String, Expectat
         protected: _,
         availability: _,
     } = expect.clone();
+
     let mut parts = Vec::new();
+    let mut require = |text, expect| parts.push(Requirement { text, expect });
     let empty = Expectation::default;
+
     if let Some(expected) = verdict {
         let text = match expected {
             Verdict::Safe => "nothing goes wrong",
             Verdict::Degraded => "a client is kept from working",
             Verdict::Violated => "the run does damage",
         };
-        parts.push((text.to_owned(), Expectation { verdict, ..empty() }));
+        require(text.to_owned(), Expectation { verdict, ..empty() });
     }
     if let Some(expected) = &grants {
-        parts.push((grants_text(expected, time), Expectation { grants, ..empty() }));
+        require(grants_text(expected, time), Expectation { grants, ..empty() });
     }
     if let Some(expected) = &leaders {
-        parts.push((leaders_text(expected, time), Expectation { leaders, ..empty() }));
+        require(leaders_text(expected, time), Expectation { leaders, ..empty() });
     }
     if let Some(expected) = &reads {
-        parts.push((reads_text(expected, time), Expectation { reads, ..empty() }));
+        require(reads_text(expected, time), Expectation { reads, ..empty() });
     }
     if let Some(expected) = &writes {
-        parts.push((writes_text(expected, time), Expectation { writes, ..empty() }));
+        require(writes_text(expected, time), Expectation { writes, ..empty() });
     }
     for (name, values) in data {
-        parts.push((
-            data_text(&name, &values),
-            Expectation { data: vec![(name, values)], ..empty() },
-        ));
+        let text = data_text(&name, &values);
+        require(text, Expectation { data: vec![(name, values)], ..empty() });
     }
     for (name, effects) in tallies {
         for (effect, times) in effects {
             let text = tally_text(&effect, times);
             let tallies = [(name.clone(), [(effect, times)].into())].into();
-            parts.push((text, Expectation { tallies, ..empty() }));
+            require(text, Expectation { tallies, ..empty() });
         }
     }
     for (metric, bounds) in metrics {
-        parts.push((
-            metric_text(metric, bounds),
-            Expectation { metrics: vec![(metric, bounds)], ..empty() },
-        ));
+        let text = metric_text(metric, bounds);
+        require(text, Expectation { metrics: vec![(metric, bounds)], ..empty() });
     }
     for id in findings.has {
         let text = format!("the run shows \"{}\"", id.keyword().replace('-', " "));
         let findings = ExpectedFindings { has: vec![id], lacks: Vec::new() };
-        parts.push((text, Expectation { findings, ..empty() }));
+        require(text, Expectation { findings, ..empty() });
     }
     for id in findings.lacks {
         let text = format!("the run does not show \"{}\"", id.keyword().replace('-', " "));
         let findings = ExpectedFindings { has: Vec::new(), lacks: vec![id] };
-        parts.push((text, Expectation { findings, ..empty() }));
+        require(text, Expectation { findings, ..empty() });
     }
     for (at, holder) in holder_at {
         let text = holder_text(holder.as_deref(), at, time);
-        parts.push((text, Expectation { holder_at: vec![(at, holder)], ..empty() }));
+        require(text, Expectation { holder_at: vec![(at, holder)], ..empty() });
     }
     parts
 }
@@ -118,59 +125,54 @@ fn describe_actual(part: &Expectation, run: &Run) -> Option<String> {
     let history = &run.report.history;
     let run_info = &run.plan.run_info;
     let resource = |name: &str| run_info.resources().find(|id| run_info.name(*id) == name);
-    let event = |process, action: &str, at| {
-        format!("{}{action} at {}", run_info.name(process), run_info.time.instant(at))
-    };
-    Some(if part.grants.is_some() {
-        let grants = history.grants.iter();
-        join_first_events(
-            grants.map(|grant| event(grant.client, " gets the lock", grant.at)),
-            "nobody gets the lock",
-        )
-    } else if part.leaders.is_some() {
-        let leaders = history.group.iter().flat_map(GroupHistory::leaders);
-        join_first_events(
-            leaders.map(|role| format!("{} leads term {}", run_info.name(role.replica), role.term)),
-            "nobody leads",
-        )
-    } else if part.reads.is_some() {
-        let describe = |read: &RegisterOperation| match (run_info.name(read.client), read.latency())
-        {
-            (name, Some(latency)) => {
-                format!("{name} reads {} in {}", read.value, duration(latency))
+    let time = run_info.time;
+
+    if part.grants.is_some() {
+        let grants = history.grants.iter().map(|grant| {
+            format!("{} gets the lock at {}", run_info.name(grant.client), time.instant(grant.at))
+        });
+        return Some(join_first_events(grants, "nobody gets the lock"));
+    }
+    if part.leaders.is_some() {
+        let roles = history.group.iter().flat_map(GroupHistory::leaders);
+        let leaders =
+            roles.map(|role| format!("{} leads term {}", run_info.name(role.replica), role.term));
+        return Some(join_first_events(leaders, "nobody leads"));
+    }
+    if part.reads.is_some() {
+        let reads = history.group.iter().flat_map(GroupHistory::reads).map(|read| {
+            let name = run_info.name(read.client);
+            match read.latency() {
+                Some(latency) => format!("{name} reads {} in {}", read.value, duration(latency)),
+                None => format!("{name} gets no answer"),
             }
-            (name, None) => format!("{name} gets no answer"),
-        };
-        join_first_events(
-            history.group.iter().flat_map(GroupHistory::reads).map(describe),
-            "nobody reads",
-        )
-    } else if part.writes.as_ref().is_some_and(|writes| is_only_a_count(writes)) {
-        write_count_text(history.writes.len())
-    } else if part.writes.is_some() {
-        let describe = |write: &Operation| {
-            event(
-                write.client,
-                &format!("'s write is {}", write.outcome.keyword()),
-                write.decided_at,
-            )
-        };
-        join_first_events(history.writes.iter().map(describe), "nobody writes")
-    } else if let Some((name, _)) = part.data.first() {
-        data_text(name, &history.data_at(resource(name)?, Instant::MAX))
-    } else if let Some((name, effects)) = part.tallies.first_key_value() {
+        });
+        return Some(join_first_events(reads, "nobody reads"));
+    }
+    if let Some(expected) = &part.writes {
+        if is_only_a_count(expected) {
+            return Some(write_count_text(history.writes.len()));
+        }
+        let writes = history.writes.iter().map(|write| {
+            let name = run_info.name(write.client);
+            let outcome = write.outcome.keyword();
+            format!("{name}'s write is {outcome} at {}", time.instant(write.decided_at))
+        });
+        return Some(join_first_events(writes, "nobody writes"));
+    }
+    if let Some((name, _)) = part.data.first() {
+        return Some(data_text(name, &history.data_at(resource(name)?, Instant::MAX)));
+    }
+    if let Some((name, effects)) = part.tallies.first_key_value() {
         let effect = effects.keys().next()?;
-        tally_text(effect, Bounds::exactly(history.tally(resource(name)?, effect)))
-    } else if let Some((at, _)) = part.holder_at.first() {
-        holder_text(
-            history.holder_at(*at).map(|grant| run_info.name(grant.client)),
-            *at,
-            run_info.time,
-        )
-    } else {
-        let (metric, _) = *part.metrics.first()?;
-        metric_text(metric, Bounds::exactly(run.report.metrics.get(metric)))
-    })
+        return Some(tally_text(effect, Bounds::exactly(history.tally(resource(name)?, effect))));
+    }
+    if let Some(&(at, _)) = part.holder_at.first() {
+        let holder = history.holder_at(at).map(|grant| run_info.name(grant.client));
+        return Some(holder_text(holder, at, time));
+    }
+    let (metric, _) = *part.metrics.first()?;
+    Some(metric_text(metric, Bounds::exactly(run.report.metrics.get(metric))))
 }
 
 fn join_first_events(mut clauses: impl Iterator<Item = String>, fallback: &str) -> String {
@@ -229,6 +231,7 @@ fn reads_text(reads: &[ExpectedRead], time: TimeFormat) -> String {
     join_with_then(clauses, "nobody reads")
 }
 
+/// Returns whether the expectation says nothing about the writes but their number.
 fn is_only_a_count(writes: &[ExpectedWrite]) -> bool {
     writes.iter().all(|write| *write == ExpectedWrite::default())
 }
@@ -263,14 +266,16 @@ fn writes_text(writes: &[ExpectedWrite], time: TimeFormat) -> String {
     join_with_then(clauses, "nobody writes")
 }
 
+/// Returns a phrase such as " after 5 s", with its leading space, or else nothing.
 fn time_phrase(at: Option<Bounds<Instant>>, time: TimeFormat) -> String {
+    let Some(at) = at else { return String::new() };
     let time = |at| time.instant(at);
-    match at.map(|at| (at.min, at.max)) {
-        Some((Some(min), Some(max))) if min == max => format!(" at {}", time(min)),
-        Some((Some(min), Some(max))) => format!(" between {} and {}", time(min), time(max)),
-        Some((Some(min), None)) => format!(" after {}", time(min)),
-        Some((None, Some(max))) => format!(" before {}", time(max)),
-        Some((None, None)) | None => String::new(),
+    match (at.min, at.max) {
+        (Some(min), Some(max)) if min == max => format!(" at {}", time(min)),
+        (Some(min), Some(max)) => format!(" between {} and {}", time(min), time(max)),
+        (Some(min), None) => format!(" after {}", time(min)),
+        (None, Some(max)) => format!(" before {}", time(max)),
+        (None, None) => String::new(),
     }
 }
 

@@ -31,6 +31,9 @@ use crate::check::FindingId;
 use crate::scenario::{Errors, Goal, Scenario, Task};
 use crate::sim::time::Instant;
 
+/// The number of records that can be scanned in the time that one takes to simulate, roughly.
+const SCAN_SPEEDUP: usize = 256;
+
 /// The first goal that an attempt misses.
 #[derive(Clone, Debug, PartialEq)]
 pub struct UnmetGoal {
@@ -74,19 +77,28 @@ pub fn judge_with_budget(
     playhead: Option<Instant>,
     budget: &mut WorkBudget,
 ) -> Result<(), UnmetGoal> {
-    let expect = task.expect.clone();
-    let feedback = task.feedback.clone();
-    judge_goal(&Goal { expect, feedback, ..Goal::default() }, attempt, budget)?;
-    task.goals.iter().try_for_each(|goal| judge_goal(goal, attempt, budget))?;
-    if let Some(target) = task.playhead {
-        let is_early = playhead.is_none() || playhead < target.min;
-        if is_early || target.max.is_some_and(|max| playhead > Some(max)) {
-            let direction =
-                if is_early { "Look later in the run." } else { "Look earlier in the run." };
-            return Err(UnmetGoal::new(task.feedback.as_deref().unwrap_or(direction)));
-        }
+    // A task's own `expect` is its first goal.
+    let own_goal =
+        Goal { expect: task.expect.clone(), feedback: task.feedback.clone(), ..Goal::default() };
+    judge_goal(&own_goal, attempt, budget)?;
+    for goal in &task.goals {
+        judge_goal(goal, attempt, budget)?;
     }
+    judge_playhead(task, playhead)?;
     if requires_progress(task, budget) { progress::check(attempt, budget) } else { Ok(()) }
+}
+
+/// Checks the position of the playhead, if the task asks for one.
+fn judge_playhead(task: &Task, playhead: Option<Instant>) -> Result<(), UnmetGoal> {
+    const LOOK_LATER: &str = "Look later in the run.";
+    let Some(target) = task.playhead else { return Ok(()) };
+    let hint = match playhead {
+        None => LOOK_LATER,
+        Some(at) if target.min.is_some_and(|min| at < min) => LOOK_LATER,
+        Some(at) if target.max.is_some_and(|max| at > max) => "Look earlier in the run.",
+        Some(_) => return Ok(()),
+    };
+    Err(UnmetGoal::new(task.feedback.as_deref().unwrap_or(hint)))
 }
 
 /// Checks the values that an attempt has changed since `start` against the limits of their handles.
@@ -129,8 +141,9 @@ fn judge_run(
 ) -> Result<(), UnmetGoal> {
     let run = budget.run(&scenario)?;
     // Each requirement scans the run, which takes a fraction of the time of simulating it.
-    let scan = 1 + run.trace.records.len() / 256;
-    budget.spend((feedback::requirement_count(goal, &run) * scan) as u64)?;
+    let scan_cost = 1 + run.trace.records.len() / SCAN_SPEEDUP;
+    budget.spend((feedback::requirement_count(goal, &run) * scan_cost) as u64)?;
+
     let feedback = match feedback::explain(goal, &run) {
         Some(explanation) => goal.feedback.clone().unwrap_or(explanation),
         // The rest of such a run is unknown, so it meets a goal only if the goal asks for it.

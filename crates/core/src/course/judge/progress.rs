@@ -4,7 +4,7 @@ use crate::analysis::explore::without_faults;
 use crate::check::FindingId;
 use crate::course::judge::{UnmetGoal, WorkBudget};
 use crate::run::Run;
-use crate::scenario::{Changes, Scenario, Task};
+use crate::scenario::{Scenario, Task};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{ExitCause, Note, Outcome};
 
@@ -12,29 +12,36 @@ use crate::sim::protocol::{ExitCause, Note, Outcome};
 /// default, it does if the task asks for protection or if its own answer makes progress. It also
 /// does if `budget` runs out, so that doing no work never solves a task by accident.
 pub fn requires_progress(task: &Task, budget: &mut WorkBudget) -> bool {
-    task.progress.unwrap_or_else(|| {
-        // The answer of a later task may not apply until the earlier tasks are solved.
-        let makes_progress = |answer: &Changes| {
-            if budget.is_exhausted() {
-                return true;
-            }
-            let solution = answer.apply(&task.original);
-            check(solution.as_ref().unwrap_or(&task.original), budget).is_ok()
-                || budget.is_exhausted()
-        };
-        task.wants_protection() || task.answer.as_ref().is_some_and(makes_progress)
-    })
+    if let Some(is_required) = task.progress {
+        return is_required;
+    }
+    if task.wants_protection() {
+        return true;
+    }
+    let Some(answer) = &task.answer else { return false };
+    if budget.is_exhausted() {
+        return true;
+    }
+    // The answer of a later task may not apply until the earlier tasks are solved.
+    let solution = answer.apply(&task.original);
+    let makes_progress = check(solution.as_ref().unwrap_or(&task.original), budget).is_ok();
+    makes_progress || budget.is_exhausted()
 }
 
 /// Returns a scenario without its pauses, faults and clock steps.
 pub(super) fn without_faults_or_clock_steps(scenario: &Scenario) -> Scenario {
     let mut scenario = without_faults(scenario);
     let replicas = scenario.group.iter_mut().flat_map(|group| &mut group.replicas);
-    (scenario.service.nodes.iter_mut().chain(replicas).map(|node| &mut node.clock))
-        .chain(scenario.clients.iter_mut().map(|client| &mut client.clock))
-        .chain(scenario.resources.iter_mut().map(|resource| &mut resource.clock))
-        .chain([&mut scenario.service.clock])
-        .for_each(|clock| clock.steps.clear());
+    for node in scenario.service.nodes.iter_mut().chain(replicas) {
+        node.clock.steps.clear();
+    }
+    for client in &mut scenario.clients {
+        client.clock.steps.clear();
+    }
+    for resource in &mut scenario.resources {
+        resource.clock.steps.clear();
+    }
+    scenario.service.clock.steps.clear();
     scenario
 }
 
@@ -46,9 +53,8 @@ pub(super) fn check(attempt: &Scenario, budget: &mut WorkBudget) -> Result<(), U
     for (index, client) in attempt.clients.iter().enumerate() {
         let mut solo_scenario = idle.clone();
         solo_scenario.clients[index].steps.clone_from(&client.steps);
-        if let Some(unfinished_work) =
-            unfinished_work(&budget.run(&solo_scenario)?, ProcessId(index as u8))
-        {
+        let run = budget.run(&solo_scenario)?;
+        if let Some(unfinished_work) = unfinished_work(&run, ProcessId(index as u8)) {
             let feedback = format!(
                 "The work still has to get done. Even when nothing goes wrong, {unfinished_work}."
             );
@@ -63,6 +69,7 @@ fn unfinished_work(run: &Run, client: ProcessId) -> Option<String> {
     let history = &run.report.history;
     let name = run.plan.run_info.name(client);
     let mut notes = history.clients[client.index()].notes.iter().map(|entry| entry.note);
+    // A client that skips a write or fails a check before its end has not done its work.
     let finishes = notes.find_map(|note| match note {
         Note::ProgramEnded | Note::Exited { reason: ExitCause::Step } => Some(true),
         Note::WriteSkipped | Note::Checked { holds: false, .. } => Some(false),

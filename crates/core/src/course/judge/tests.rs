@@ -4,21 +4,26 @@ use super::*;
 use crate::analysis::explore::{Answer, Budget};
 use crate::scenario::{Changes, Document, LessonStep, Span};
 
+/// The JSON Pointer to the length of A's pause.
 const PAUSE: &str = "/clients/0/pauses/0/for";
+/// The JSON Pointer to the storage's check.
 const CHECK: &str = "/resources/0/check";
+const NO_PROBLEMS: [&str; 0] = [];
 
 /// Returns a lesson about a paused holder whose stale write is accepted.
 fn lesson(steps: impl std::fmt::Display) -> Result<Document, Errors> {
     Document::parse(&format!(
         r#"{{ "leaseline": 1, "until": "30s", "resources": [ {{ "name": "storage" }} ],
             "clients": [
-              {{ "name": "A", "steps": [ {{ "acquire": {{}} }}, {{ "work": "2s" }}, {{ "write": "a" }} ],
-                 "pauses": [ {{ "at": "1s", "for": "15s" }} ] }},
-              {{ "name": "B", "starts": "2s", "steps": [ {{ "acquire": {{}} }}, {{ "write": "b" }} ] }} ],
+              {{ "name": "A", "pauses": [ {{ "at": "1s", "for": "15s" }} ],
+                 "steps": [ {{ "acquire": {{}} }}, {{ "work": "2s" }}, {{ "write": "a" }} ] }},
+              {{ "name": "B", "starts": "2s",
+                 "steps": [ {{ "acquire": {{}} }}, {{ "write": "b" }} ] }} ],
             "lesson": {{ "steps": [ {steps} ] }} }}"#
     ))
 }
 
+/// Returns the errors from parsing or verifying a lesson with the given steps.
 fn problems(steps: impl std::fmt::Display) -> Vec<String> {
     let errors = match lesson(steps) {
         Ok(document) => verify_lesson_with_budget(&document, Budget::QUICK.divided_by(50)),
@@ -27,34 +32,55 @@ fn problems(steps: impl std::fmt::Display) -> Vec<String> {
     errors.iter().map(ToString::to_string).collect()
 }
 
+/// Parses a step, which gets an empty text.
 fn step(mut keys: Value) -> LessonStep {
     keys["say"] = "".into();
     lesson(keys).unwrap().lesson.unwrap().steps.remove(0)
 }
 
+/// Parses a task in which the student may change the pause.
 fn task(mut keys: Value) -> Task {
     keys["change"] = json!([PAUSE]);
     step(json!({ "task": keys })).task.unwrap()
 }
 
+/// Returns the lesson's scenario with `changes`, a map from JSON Pointers to values.
 fn attempt(changes: Value) -> Scenario {
     serde_json::from_value::<Changes>(changes).unwrap().apply(&step(json!({})).scenario).unwrap()
 }
 
+/// Returns the feedback for an attempt that must fail.
 fn feedback(task: &Task, changes: Value) -> String {
     let unmet = judge(task, &attempt(changes), None).unwrap_err();
     crate::trace::describe::plain(&unmet.feedback)
 }
 
-const TASK: &str = r#""task": { "expect": { "stale_writes_accepted": 0 }, "answer":
-    [ { "op": "replace", "path": "/clients/0/pauses/0/for", "value": "VALUE" } ] }"#;
+/// Returns a step whose task asks for `stale_writes`, and whose answer is a pause of `pause`.
+fn shortening_step(stale_writes: u64, pause: &str) -> Value {
+    let answer = json!([{ "op": "replace", "path": PAUSE, "value": pause }]);
+    let task = json!({ "expect": { "stale_writes_accepted": stale_writes }, "answer": answer });
+    json!({ "say": "Shorten it.", "task": task })
+}
+
+/// Returns a task that the student solves by shortening the pause, with the given controls.
+fn task_with_controls(controls: Value) -> Value {
+    json!({
+        "expect": { "stale_writes_accepted": 0 },
+        "answer": { PAUSE: "3s" },
+        "controls": controls,
+    })
+}
+
+/// Returns the result of a search that found no counterexample and no assumptions.
+fn search_result(answer: Answer) -> SearchResult {
+    SearchResult { answer, sentence: String::new(), counterexample: None, assumes: Vec::new() }
+}
 
 #[test]
 fn valid_lesson_has_no_problems() {
     let say = r#"{ "say": "[A freezes](A.pause#1), a *pause*.", "until": "5s" }"#;
-    assert_eq!(problems(say), [""; 0]);
-    let task = TASK.replace("VALUE", "3s");
-    assert_eq!(problems(format!(r#"{{ "say": "Shorten it.", {task} }}"#)), [""; 0]);
+    assert_eq!(problems(say), NO_PROBLEMS);
+    assert_eq!(problems(shortening_step(0, "3s")), NO_PROBLEMS);
 }
 
 #[test]
@@ -65,11 +91,10 @@ fn the_number_of_steps_is_limited() {
 
 #[test]
 fn task_must_start_unsolved_and_be_solved_by_its_answer() {
-    let task = TASK.replace("VALUE", "14s");
-    let errors = problems(format!(r#"{{ "say": "Shorten it.", {task} }}"#));
+    let errors = problems(shortening_step(0, "14s"));
     assert!(errors[0].starts_with("lesson.steps[0].task.answer: does not solve the task"));
-    let solved = TASK.replace("VALUE", "3s").replace("accepted\": 0", "accepted\": 1");
-    let errors = problems(format!(r#"{{ "say": "Shorten it.", {solved} }}"#));
+
+    let errors = problems(shortening_step(1, "3s"));
     assert_eq!(errors[0], "lesson.steps[0].task: is already solved");
 }
 
@@ -157,7 +182,10 @@ fn an_attack_replays_the_first_harmful_schedule_against_the_attempt() {
     let task = task(json!({ "attack": [{ PAUSE: "16s" }, { PAUSE: "24s" }, { PAUSE: "26s" }] }));
     let result = attack(&task, &attempt(json!({ "/service/ttl": "20s" })), None).unwrap();
     assert_eq!(result.next, attempt(json!({ "/service/ttl": "20s", PAUSE: "24s" })));
-    assert_eq!((result.passed, result.replay), (true, Some(result.next)));
+    assert!(result.passed);
+    assert_eq!(result.replay, Some(result.next));
+
+    // No schedule outlasts this lease, so only a search can decide.
     assert_eq!(attack(&task, &attempt(json!({ "/service/ttl": "60s" })), None), None);
 }
 
@@ -166,16 +194,8 @@ fn only_a_protected_design_survives_an_attack() {
     let task = task(json!({ "expect": { "protected": true } }));
     let attempt = attempt(json!({ PAUSE: "1s" }));
     for answer in Answer::ALL {
-        let search = SearchResult {
-            answer,
-            sentence: String::new(),
-            counterexample: None,
-            assumes: Vec::new(),
-        };
-        assert_eq!(
-            attack(&task, &attempt, Some(&search)).unwrap().passed,
-            answer == Answer::Protected
-        );
+        let result = attack(&task, &attempt, Some(&search_result(answer))).unwrap();
+        assert_eq!(result.passed, answer == Answer::Protected);
     }
 }
 
@@ -187,7 +207,7 @@ fn each_task_starts_where_the_previous_task_ended() {
         "then": [{ "expect": { "protected": true }, "answer": { CHECK: "token" },
                    "claim": { "run": { "stale_writes_rejected": 1 }, "design": "protected" } }],
     });
-    assert_eq!(problems(step), [""; 0]);
+    assert_eq!(problems(step), NO_PROBLEMS);
 }
 
 #[test]
@@ -199,16 +219,22 @@ fn a_step_keeps_only_the_listed_values() {
 
 #[test]
 fn a_raft_task_can_limit_read_latency() {
+    // The empty pointer replaces the whole scenario.
     let group = json!({ "": {
         "leaseline": 1, "until": "1s", "network": { "one_way": "2ms" },
-        "group": { "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }], "start": { "leader": "A" } },
-        "clients": [{ "name": "reader", "connects_to": "A", "starts": "150ms", "steps": [{ "read": {} }] }],
+        "group": {
+            "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }],
+            "start": { "leader": "A" },
+        },
+        "clients": [
+            { "name": "reader", "connects_to": "A", "starts": "150ms", "steps": [{ "read": {} }] },
+        ],
     } });
     let task = json!({
         "expect": { "reads": [{ "takes": { "max": "6ms" } }] }, "progress": true,
         "answer": { "/group/reads": "lease" },
     });
-    assert_eq!(problems(json!({ "say": "[C](C)", "set": group, "task": task })), [""; 0]);
+    assert_eq!(problems(json!({ "say": "[C](C)", "set": group, "task": task })), NO_PROBLEMS);
 }
 
 #[test]
@@ -216,17 +242,17 @@ fn an_instruction_can_contain_links() {
     let document = lesson(r#"{ "say": "**Drag [it](A).**[Why?](https://a.example)" }"#).unwrap();
     let spans = &document.lesson.unwrap().steps[0].say[0];
     assert!(matches!(spans[..], [Span::Strong(_), Span::Link(..)]));
-    assert_eq!((spans[0].text().as_str(), spans[0].marks().len()), ("Drag it.", 1));
+    assert_eq!(spans[0].text(), "Drag it.");
+    assert_eq!(spans[0].marks().len(), 1);
 }
 
 #[test]
 fn mistakes_are_reported_with_their_paths() {
-    let fix = |control| {
-        json!({ "task": {
-        "expect": { "stale_writes_accepted": 0 }, "answer": { PAUSE: "3s" }, "controls": [control],
-    } })
+    let fix = |control| json!({ "task": task_with_controls(json!([control])) });
+    let protect = |protected, answer| {
+        let task = json!({ "expect": { "protected": protected }, "answer": answer });
+        json!({ "task": task })
     };
-    let protect = |protected, answer| json!({ "task": { "expect": { "protected": protected }, "answer": answer } });
     let range = json!({ "path": PAUSE, "min": "0s", "max": "1h", "step": "1us" });
     let answer =
         json!({ "answer": "Yes", "right": true, "claim": { "run": { "verdict": "safe" } } });
@@ -267,21 +293,28 @@ fn mistakes_are_reported_with_their_paths() {
 #[test]
 fn a_task_that_students_cannot_play_is_reported() {
     let pause = json!({ "path": PAUSE });
-    let fix = |controls: Value| json!({ "expect": { "stale_writes_accepted": 0 }, "answer": { PAUSE: "3s" }, "controls": controls });
-    let with = |control: Value| json!({ "task": fix(json!([pause, control])) });
+    let pause_task = task_with_controls(json!([pause]));
+    let with_control =
+        |control: Value| json!({ "task": task_with_controls(json!([pause, control])) });
     let ask =
         |key: &str, value: &str| json!({ "ask": [{ "answer": "Yes", "right": true, key: value }] });
-    let mut uncontrolled = fix(json!([pause]));
+    let mut uncontrolled = pause_task.clone();
     uncontrolled["answer"][CHECK] = "token".into();
     for (mut step, expected) in [
-        (with(json!({ "path": "/service/tll" })), "controls[1].path: service.tll: unknown key"),
-        (with(json!({ "path": "/clients/7/starts" })), "controls[1].path: the scenario has no"),
-        (with(json!({ "path": "/service/ttl", "max": "long" })), "controls[1].max: makes"),
-        (with(json!({ "path": PAUSE, "step": "2s" })), "controls[1] does not offer"),
+        (
+            with_control(json!({ "path": "/service/tll" })),
+            "controls[1].path: service.tll: unknown key",
+        ),
+        (
+            with_control(json!({ "path": "/clients/7/starts" })),
+            "controls[1].path: the scenario has no",
+        ),
+        (with_control(json!({ "path": "/service/ttl", "max": "long" })), "controls[1].max: makes"),
+        (with_control(json!({ "path": PAUSE, "step": "2s" })), "controls[1] does not offer"),
         (json!({ "task": uncontrolled }), "which has no control"),
         (json!({ "keep": ["/service/tll"] }), "keep[0]: service.tll: unknown key"),
         (json!({ "window": ["40s", "50s"] }), "window: must start before the run ends"),
-        (json!({ "hide": ["A"], "task": fix(json!([pause])) }), "controls[0]: is on the lane"),
+        (json!({ "hide": ["A"], "task": pause_task }), "controls[0]: is on the lane"),
         (json!({ "hide": ["A"], "task": ask("lane", "A") }), "ask[0]: is on the lane"),
         (json!({ "view": "detailed", "task": ask("lane", "Proxy") }), "ask[0].lane: must name"),
         (json!({ "task": ask("at", "40s") }), "ask[0].at: must be on"),
@@ -308,19 +341,15 @@ fn steps_do_not_repeat_the_errors_of_the_base_scenario() {
         "leaseline": 1, "clients": [{ "name": "batch #1" }],
         "lesson": { "steps": [{ "say": "", "set": { "/until": "5s" } }] },
     });
-    assert_eq!(Document::from_value(file).unwrap_err().0.len(), 1);
+    let Errors(errors) = Document::from_value(file).unwrap_err();
+    assert_eq!(errors.len(), 1);
 }
 
 #[test]
 fn a_schedule_that_cannot_be_applied_is_not_survived() {
     let mut task = task(json!({ "expect": { "protected": true } }));
     task.attack = serde_json::from_value(json!([{ PAUSE: "15s" }])).unwrap();
-    let search = SearchResult {
-        answer: Answer::Protected,
-        sentence: String::new(),
-        counterexample: None,
-        assumes: Vec::new(),
-    };
+    let search = search_result(Answer::Protected);
     let passes = |changes| attack(&task, &attempt(changes), Some(&search)).unwrap().passed;
     assert!(passes(json!({ CHECK: "token" })));
     assert!(!passes(json!({ CHECK: "token", "/clients/0/pauses": [] })));

@@ -6,8 +6,8 @@ use crate::analysis::explore::{self, Budget, Explorer, Options, Phase};
 use crate::analysis::guarantee::assumption_ids;
 use crate::check::Verdict;
 use crate::course::gallery::course_lesson;
-use crate::course::judge::attack::attack_with_budget;
-use crate::course::judge::reach::unreachable_parts;
+use crate::course::judge::attack::{SearchCache, attack_with_budget};
+use crate::course::judge::reach::{Unreachable, unreachable_parts};
 use crate::course::judge::{SearchResult, WorkBudget, judge_with_budget};
 use crate::report::compare;
 use crate::run::Run;
@@ -40,8 +40,13 @@ pub fn verify_lesson_with_budget(document: &Document, budget: Budget) -> Vec<Err
 /// Verifies a lesson until `work` is exhausted.
 pub(super) fn verify_within(document: &Document, budget: Budget, work: WorkBudget) -> Vec<Error> {
     let options = Options { budget, ..Options::default() };
-    let mut verifier =
-        Verifier { document, options, work, searches: Vec::new(), problems: Vec::new() };
+    let mut verifier = Verifier {
+        document,
+        options,
+        work,
+        searches: SearchCache::default(),
+        problems: Vec::new(),
+    };
     let mut solution = None;
     for (n, step) in document.lesson.iter().flat_map(|lesson| &lesson.steps).enumerate() {
         let path = format!("lesson.steps[{n}]");
@@ -66,7 +71,7 @@ struct Verifier<'a> {
     options: Options,
     work: WorkBudget,
     /// The finished searches. A step often starts with the previous step's solution.
-    searches: Vec<(Scenario, SearchResult)>,
+    searches: SearchCache,
     problems: Vec<Error>,
 }
 
@@ -86,9 +91,10 @@ impl Verifier<'_> {
     }
 
     fn ok_or_report<T>(&mut self, result: Result<T, Errors>, path: &str) -> Option<T> {
-        result
-            .map_err(|errors| self.report(path, format!("makes the scenario invalid: {errors}")))
-            .ok()
+        if let Err(errors) = &result {
+            self.report(path, format!("makes the scenario invalid: {errors}"));
+        }
+        result.ok()
     }
 
     /// Runs a scenario. Returns `None` if it is invalid or the budget is exhausted.
@@ -119,9 +125,10 @@ impl Verifier<'_> {
     ) -> Option<Scenario> {
         self.check_claim(step.claim.as_ref(), &scenario, path);
         self.check_question(&step.ask, &scenario, path);
-        for (i, _) in step.recap.iter().enumerate().filter(|(_, recap)| !recap_target_exists(recap))
-        {
-            self.report(&format!("{path}.recap[{i}]"), "must name a step of a built-in lesson");
+        for (i, recap) in step.recap.iter().enumerate() {
+            if !recap_target_exists(recap) {
+                self.report(&format!("{path}.recap[{i}]"), "must name a step of a built-in lesson");
+            }
         }
         for (i, pointer) in step.keep.iter().enumerate() {
             self.check_pointer(pointer, &scenario, &format!("{path}.keep[{i}]"));
@@ -134,12 +141,13 @@ impl Verifier<'_> {
                 format!("must start before the run ends at {end}"),
             );
         }
+
         let mut shown = vec![scenario.clone()];
         for (i, task) in step.tasks().enumerate() {
             let path =
                 if i == 0 { format!("{path}.task") } else { format!("{path}.then[{}]", i - 1) };
             let run = self.run(&scenario, &path)?;
-            for (key, reason) in unreachable_parts(step, task, &scenario, &run) {
+            for Unreachable { key, reason } in unreachable_parts(step, task, &scenario, &run) {
                 self.report(&format!("{path}.{key}"), reason);
             }
             let outcome = self.check_task(task, &scenario, &path)?;
@@ -155,21 +163,21 @@ impl Verifier<'_> {
     fn check_links(&mut self, step: &LessonStep, shown: &[Scenario], path: &str) {
         let runs: Vec<_> = shown.iter().filter_map(|scenario| self.run(scenario, path)).collect();
         let Some(first_run) = runs.first() else { return };
-        let until = step.task.is_none().then(|| step.until.unwrap_or(first_run.plan.until()));
-        let end =
-            until.into_iter().chain(step.window.map(|[_, to]| to)).min().unwrap_or(Instant::MAX);
+        let mut end = step.window.map_or(Instant::MAX, |[_, to]| to);
+        if step.task.is_none() {
+            end = end.min(step.until.unwrap_or(first_run.plan.until()));
+        }
+
         for (key, text) in [("say", &step.say), ("done", &step.done)] {
             for (label, mark) in text.iter().flatten().flat_map(Span::marks) {
-                let problem = match runs.iter().filter_map(|run| first_appearance(run, mark)).min()
-                {
+                let appears_at = runs.iter().filter_map(|run| first_appearance(run, mark)).min();
+                let problem = match appears_at {
                     None => "that does not happen".to_owned(),
                     Some(at) if at > end => format!("at {at}, but the step ends at {end}"),
                     Some(_) => continue,
                 };
-                self.report(
-                    &format!("{path}.{key}"),
-                    format!("[{label}] refers to an event {problem}"),
-                );
+                let message = format!("[{label}] refers to an event {problem}");
+                self.report(&format!("{path}.{key}"), message);
             }
         }
     }
@@ -194,6 +202,7 @@ impl Verifier<'_> {
         right
     }
 
+    /// Solves a task with its own answer. Returns `None` if it has no answer that works.
     fn check_task(&mut self, task: &Task, start: &Scenario, path: &str) -> Option<TaskOutcome> {
         // The controls that stand for the values in `change` come last, and are not in the file.
         let declared_count = task.controls.len().saturating_sub(task.change.len());
@@ -201,41 +210,44 @@ impl Verifier<'_> {
             self.check_control(control, start, &format!("{path}.controls[{i}]"));
         }
         if !task.ask.is_empty() {
-            return self
-                .check_question(&task.ask, start, path)
-                .map(|next| TaskOutcome { shown: next.clone(), next });
+            let next = self.check_question(&task.ask, start, path)?;
+            return Some(TaskOutcome { shown: next.clone(), next });
         }
+
+        // A task that is only an attack can be solved without touching its controls.
         let needs_edit = !task.controls.is_empty() && (task.has_goals() || !task.has_attack());
-        if (needs_edit || task.playhead.is_some())
-            && self.submit(task, start, Some(Instant::ZERO)).is_ok()
-        {
+        let needs_action = needs_edit || task.playhead.is_some();
+        if needs_action && self.submit(task, start, Some(Instant::ZERO)).is_ok() {
             self.report(path, "is already solved");
         }
-        let (attempt, failure) = match &task.answer {
-            Some(answer) => (
-                self.apply_answer(task, answer, start, path)?,
-                (format!("{path}.answer"), "does not solve the task"),
-            ),
+
+        let attempt = match &task.answer {
+            Some(answer) => self.apply_answer(task, answer, start, path)?,
             None if needs_edit => {
                 if task.claim.is_some() {
-                    self.report(
-                        &format!("{path}.claim"),
-                        "cannot be verified without an \"answer\"",
-                    );
+                    let message = "cannot be verified without an \"answer\"";
+                    self.report(&format!("{path}.claim"), message);
                 }
                 return None;
             }
-            None => (start.clone(), (path.to_owned(), "cannot be solved")),
+            None => start.clone(),
         };
         self.check_attack(task, &attempt, path);
         let playhead = task.playhead.and_then(|target| target.min.or(target.max));
         if playhead.zip(attempt.until).is_some_and(|(at, end)| at > end) {
             self.report(&format!("{path}.playhead"), "is after the end of the run");
         }
-        let (path, problem) = failure;
-        self.submit(task, &attempt, playhead)
-            .map_err(|reason| self.report(&path, format!("{problem}. {reason}")))
-            .ok()
+
+        let reason = match self.submit(task, &attempt, playhead) {
+            Ok(outcome) => return Some(outcome),
+            Err(reason) => reason,
+        };
+        if task.answer.is_some() {
+            self.report(&format!("{path}.answer"), format!("does not solve the task. {reason}"));
+        } else {
+            self.report(path, format!("cannot be solved. {reason}"));
+        }
+        None
     }
 
     /// Applies a task's answer, and checks that the student could make the same change.
@@ -251,8 +263,10 @@ impl Verifier<'_> {
         if let Some(i) =
             task.controls.iter().position(|control| !control.can_reach(start, &solution))
         {
-            self.report(&path, format!("has a value that controls[{i}] does not offer; check its options, limits and step"));
+            let advice = "check its options, limits and step";
+            self.report(&path, format!("has a value that controls[{i}] does not offer; {advice}"));
         }
+
         if task.change.is_empty() {
             let before = print(start);
             let after = print(&solution);
@@ -277,14 +291,13 @@ impl Verifier<'_> {
         if control.is_switch() && control.selected_index(start).is_none() {
             self.report(path, "has no option that matches the start of the task");
         }
+
         let Some(pointer) = control.path.as_ref().filter(|_| !control.is_switch()) else { return };
         if self.check_pointer(pointer, start, &format!("{path}.path")) {
             for (key, limit) in [("min", &control.min), ("max", &control.max)] {
                 let Some(limit) = limit.clone() else { continue };
-                self.ok_or_report(
-                    Changes::single(pointer, limit).apply(start),
-                    &format!("{path}.{key}"),
-                );
+                let at_limit = Changes::single(pointer, limit).apply(start);
+                self.ok_or_report(at_limit, &format!("{path}.{key}"));
             }
         }
     }
@@ -308,6 +321,7 @@ impl Verifier<'_> {
         if !task.wants_protection() && !schedules.is_empty() && !schedules.iter().any(does_harm) {
             self.report(&format!("{path}.attack"), "has no schedule that does harm");
         }
+
         let known_ids = assumption_ids();
         let allowed = task.expect.protected.iter().flat_map(|protection| &protection.assumes);
         for id in allowed.flatten().filter(|id| !known_ids.contains(&id.as_str())) {
@@ -328,6 +342,8 @@ impl Verifier<'_> {
         if !task.has_attack() {
             return Ok(TaskOutcome { shown: attempt.clone(), next: attempt.clone() });
         }
+
+        // The search is expensive, so it runs only if the task's own schedules decide nothing.
         let mut result =
             self.with_task_budget(|budget| attack_with_budget(task, attempt, None, budget))?;
         if result.is_none() {
@@ -354,10 +370,11 @@ impl Verifier<'_> {
                 self.report(&format!("{path}.claim.run"), mismatch);
             }
         }
+
         let Some(expected) = design else { return };
         if scenario.clients.iter().all(|client| client.steps.is_empty()) {
             let message = "no client has a step, so the playground shows no answer";
-            return self.report(&format!("{path}.claim.design"), message.to_owned());
+            return self.report(&format!("{path}.claim.design"), message);
         }
         if self.work.spend(SEARCH_WORK).is_err() {
             return;
@@ -371,8 +388,8 @@ impl Verifier<'_> {
 
     /// Returns the playground's answer. The first harmful schedule settles it.
     fn design_answer(&self, scenario: &Scenario) -> Result<explore::Answer, Errors> {
-        if let Some(index) = self.cached_search_index(scenario) {
-            return Ok(self.searches[index].1.answer);
+        if let Some(search) = self.searches.get(scenario) {
+            return Ok(search.answer);
         }
         let mut explorer = Explorer::new(scenario, self.options)?;
         while explorer.phase() == Phase::Search && !explorer.answer().is_harmful() {
@@ -381,23 +398,20 @@ impl Verifier<'_> {
         Ok(explorer.answer())
     }
 
+    /// Searches a scenario once. Returns `None` if it is invalid or the budget is exhausted.
     fn search(&mut self, scenario: &Scenario) -> Option<&SearchResult> {
-        let index = self.cached_search_index(scenario).unwrap_or(self.searches.len());
-        if index == self.searches.len() {
+        if self.searches.get(scenario).is_none() {
             self.work.spend(SEARCH_WORK).ok()?;
-            self.searches.push((scenario.clone(), scenario.explore(self.options).ok()?.into()));
+            let conclusion = scenario.explore(self.options).ok()?;
+            self.searches.insert(scenario, conclusion.into());
         }
-        Some(&self.searches[index].1)
-    }
-
-    fn cached_search_index(&self, scenario: &Scenario) -> Option<usize> {
-        self.searches.iter().position(|(searched, _)| searched == scenario)
+        self.searches.get(scenario)
     }
 }
 
 /// Returns whether two JSON Pointers name the same value, or a value and a part of that value.
 pub(super) fn pointers_overlap(first: &str, second: &str) -> bool {
-    first.split('/').zip(second.split('/')).all(|(a, b)| a == b)
+    first.split('/').zip(second.split('/')).all(|(one, other)| one == other)
 }
 
 /// Returns whether the course has the lesson step that a takeaway links to.
@@ -413,16 +427,16 @@ fn first_appearance(run: &Run, mark: &Mark) -> Option<Instant> {
     match mark {
         Mark::Process(_) | Mark::Beliefs | Mark::Tokens => Some(Instant::ZERO),
         Mark::Instant(at) => Some(*at),
-        Mark::Grant(n) => run.report.history.grants.get(n - 1).map(|grant| grant.at),
+        Mark::Grant(number) => run.report.history.grants.get(number - 1).map(|grant| grant.at),
         Mark::Message(name) => records.find_map(|record| match record.kind {
             RecordKind::Sent { label, .. } if label == name.label() => Some(record.at),
             _ => None,
         }),
-        Mark::Pause(client, n) => {
+        Mark::Pause(client, number) => {
             let pauses = &run.plan.run_info.pauses;
             let is_target = |index: u16| {
                 let pause = &pauses[usize::from(index)];
-                pause.index + 1 == *n && run.plan.run_info.name(pause.process) == client
+                pause.index + 1 == *number && run.plan.run_info.name(pause.process) == client
             };
             records.find_map(|record| match record.kind {
                 RecordKind::PauseStarted { pause, .. } if is_target(pause) => Some(record.at),

@@ -1,8 +1,8 @@
 //! Simulates and selects the schedules that a student sees during an attack.
 //!
-//! Most attacks end at one of the task's own schedules and never search. The search also prefers the
-//! smallest faults, which are too small to see. A volley therefore injects its own faults, sized to
-//! fit the drawing. It only illustrates: [`attack`](super::attack) decides the task.
+//! Most attacks end at one of the task's own schedules and never search. The search also prefers
+//! the smallest faults, which are too small to see. A volley therefore injects its own faults,
+//! sized to fit the drawing. It only illustrates: [`attack`](super::attack) decides the task.
 
 use crate::analysis::explore::without_faults;
 use crate::check::Verdict;
@@ -15,6 +15,7 @@ use crate::sim::protocol::{Outcome, RequestKind};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::describe;
+use crate::trace::history::Message;
 
 /// The most schedules to show, not counting the harmful one.
 const MAX_TRIALS: usize = 8;
@@ -26,6 +27,10 @@ const MAX_REQUESTS: usize = 4;
 const MAX_RECORDS: u64 = 100_000;
 /// The instants at which an injected pause or delay ends, in percent of the window.
 const END_PERCENTS: [u64; 6] = [40, 55, 65, 72, 80, 88];
+/// How long before a request the injected pauses start, in ticks of the [`Grid`], in rotation.
+const PAUSE_LEAD_TICKS: [u64; 3] = [2, 8, 5];
+/// How long before a request an injected crash happens, in ticks of the [`Grid`].
+const CRASH_LEAD_TICKS: u64 = 2;
 
 /// The harmless schedules to show before the outcome of an attack.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -48,7 +53,9 @@ pub struct Trial {
 /// A kind of schedule. A volley shows as many kinds as it can.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
+    /// The student's own schedule.
     Attempt,
+    /// One of the task's schedules.
     Task,
     Pause(ProcessId),
     Delay(ProcessId),
@@ -56,9 +63,33 @@ enum Kind {
     Crash,
 }
 
+/// A schedule for a volley: a [`Scenario`] before it is simulated, and a [`Trial`] afterward.
 struct Candidate<T> {
     kind: Kind,
     schedule: T,
+}
+
+/// Round times for injected faults: multiples of a power of ten, so that their labels are short.
+#[derive(Clone, Copy)]
+struct Grid {
+    tick_micros: u64,
+}
+
+impl Grid {
+    /// Returns the coarsest grid that has at least a hundred ticks in `window`.
+    fn new(window: TimeRange) -> Self {
+        let hundredth = (window.duration().micros() / 100).max(1);
+        Self { tick_micros: 10_u64.pow(hundredth.ilog10()) }
+    }
+
+    const fn round_down(self, at: Instant) -> Instant {
+        Instant::from_micros(at.micros() / self.tick_micros * self.tick_micros)
+    }
+
+    /// Returns the round time that is `ticks` before `at`.
+    fn before(self, at: Instant, ticks: u64) -> Instant {
+        self.round_down(at - Duration::from_micros(ticks * self.tick_micros))
+    }
 }
 
 impl Volley {
@@ -69,6 +100,7 @@ impl Volley {
         let Ok(own_run) = budget.run(attempt) else { return Self::default() };
         let [from, to] = step.window.unwrap_or([Instant::ZERO, own_run.plan.until()]);
         let window = TimeRange::new(from, to);
+
         let task_schedules = task.attack.iter().flatten();
         let task_schedules = task_schedules
             .filter_map(|changes| changes.apply(attempt).ok())
@@ -113,6 +145,7 @@ pub fn describe_schedule(attempt: &Scenario, schedule: &Scenario) -> String {
         }
         Err(_) => text.to_owned(),
     };
+
     let mut clauses = Vec::new();
     for (client, before) in schedule.clients.iter().zip(&attempt.clients) {
         if let Some(start) = client.starts.filter(|_| client.starts != before.starts) {
@@ -140,6 +173,7 @@ pub fn describe_schedule(attempt: &Scenario, schedule: &Scenario) -> String {
             _ => "a fault strikes".to_owned(),
         });
     }
+
     match clauses.first() {
         _ if schedule == attempt => "Your own run".to_owned(),
         None => "A different schedule".to_owned(),
@@ -147,6 +181,7 @@ pub fn describe_schedule(attempt: &Scenario, schedule: &Scenario) -> String {
     }
 }
 
+/// Returns the outcome of the first write in `window` that was not accepted.
 fn stopped_write(run: &Run, window: TimeRange) -> Option<Outcome> {
     let writes = run.report.history.writes.iter();
     let visible = writes.filter(|write| window.contains(write.decided_at));
@@ -170,57 +205,75 @@ fn single_faults(
             && message.from == message.name.client
             && window.contains(message.sent_at)
     });
-    // Times are multiples of a power of ten, so that their labels are short.
-    let tick = 10_u64.pow((window.duration().micros() / 100).max(1).ilog10());
-    let round = |at: Instant| Instant::from_micros(at.micros() / tick * tick);
-    let mut candidates = Vec::new();
-    let mut add = |kind, inject: &dyn Fn(&mut Scenario)| {
-        let mut schedule = design.clone();
-        inject(&mut schedule);
-        candidates.push(Candidate { kind, schedule });
-    };
-    for request in requests.iter().step_by(requests.len().div_ceil(MAX_REQUESTS).max(1)) {
-        let client = run.plan.run_info.name(request.from);
-        let message = request.name.format(client);
-        let before = |ticks: u64| round(request.sent_at - Duration::from_micros(ticks * tick));
-        // The Simple view draws the way of a write to a resource, or that of a read to a replica.
-        let is_group = design.group.is_some();
-        let is_drawn = !step.hides(client) && is_group == (request.name.kind == RequestKind::Read);
-        let has_lane = is_drawn || !(is_group || step.hides(client));
-        let paused = [has_lane.then_some(request.from), is_group.then_some(request.to)];
-        for (percent, lead_ticks) in END_PERCENTS.into_iter().zip([2, 8, 5].into_iter().cycle()) {
-            let end = round(window.from + window.duration().times(percent).divided_by(100));
-            if end <= request.sent_at {
-                continue;
-            }
-            let start = before(lead_ticks);
-            let duration = end.since(start);
-            let pause = Pause { start: PauseStart::At(start), duration, ..Pause::default() };
-            for process in paused.into_iter().flatten() {
-                add(Kind::Pause(process), &|scenario| {
-                    if let Some(pauses) = scenario.pauses_mut(process.index()) {
-                        pauses.push(pause.clone());
-                    }
-                });
-            }
-            if is_drawn {
-                let by = end.since(round(request.sent_at));
-                let delay = Fault::Delay { message: message.clone(), by };
-                add(Kind::Delay(request.from), &|scenario| scenario.faults.push(delay.clone()));
-            }
-        }
-        if is_drawn {
-            let drop = Fault::Drop { message };
-            add(Kind::Drop, &|scenario| scenario.faults.push(drop.clone()));
-            let crash = Fault::Crash { process: client.into(), restart_after: None, at: before(2) };
-            add(Kind::Crash, &|scenario| scenario.faults.push(crash.clone()));
-        }
-    }
+
+    let stride = requests.len().div_ceil(MAX_REQUESTS).max(1);
+    let sample = requests.into_iter().step_by(stride);
+    let candidates = sample.flat_map(|request| faults_at(request, step, &design, &run, window));
+
     // The budget may end early, so shuffle the candidates to get a fair sample.
     let draws = (0..).map(|index| splitmix64(0, index));
     let mut shuffled: Vec<_> = draws.zip(candidates).collect();
     shuffled.sort_compact_by_key(|(draw, _)| *draw);
     shuffled.into_iter().map(|(_, candidate)| candidate).collect()
+}
+
+/// Returns `design` with each of the faults that are aimed at `request`, a message of its `run`.
+fn faults_at(
+    request: &Message,
+    step: &LessonStep,
+    design: &Scenario,
+    run: &Run,
+    window: TimeRange,
+) -> Vec<Candidate<Scenario>> {
+    let grid = Grid::new(window);
+    let client = run.plan.run_info.name(request.from);
+    let message = request.name.format(client);
+    let with_fault = |kind, fault| {
+        let mut schedule = design.clone();
+        schedule.faults.push(fault);
+        Candidate { kind, schedule }
+    };
+    let with_pause = |process: ProcessId, pause| {
+        let mut schedule = design.clone();
+        if let Some(pauses) = schedule.pauses_mut(process.index()) {
+            pauses.push(pause);
+        }
+        Candidate { kind: Kind::Pause(process), schedule }
+    };
+
+    // The Simple view draws the way of a write to a resource, or that of a read to a replica.
+    let is_group = design.group.is_some();
+    let drawn_kind = if is_group { RequestKind::Read } else { RequestKind::Write };
+    let is_drawn = !step.hides(client) && request.name.kind == drawn_kind;
+    let client_has_lane = if is_group { is_drawn } else { !step.hides(client) };
+    let pausable = [client_has_lane.then_some(request.from), is_group.then_some(request.to)];
+
+    let mut candidates = Vec::new();
+    for (percent, lead_ticks) in END_PERCENTS.into_iter().zip(PAUSE_LEAD_TICKS.into_iter().cycle())
+    {
+        let end = grid.round_down(window.from + window.duration().times(percent).divided_by(100));
+        if end <= request.sent_at {
+            continue;
+        }
+        let start = grid.before(request.sent_at, lead_ticks);
+        let pause =
+            Pause { start: PauseStart::At(start), duration: end.since(start), ..Pause::default() };
+        for process in pausable.into_iter().flatten() {
+            candidates.push(with_pause(process, pause.clone()));
+        }
+        if is_drawn {
+            let by = end.since(grid.round_down(request.sent_at));
+            let delay = Fault::Delay { message: message.clone(), by };
+            candidates.push(with_fault(Kind::Delay(request.from), delay));
+        }
+    }
+    if is_drawn {
+        candidates.push(with_fault(Kind::Drop, Fault::Drop { message }));
+        let at = grid.before(request.sent_at, CRASH_LEAD_TICKS);
+        let crash = Fault::Crash { process: client.into(), restart_after: None, at };
+        candidates.push(with_fault(Kind::Crash, crash));
+    }
+    candidates
 }
 
 /// Picks the task's schedules and a variety of others, preferring those that a check stopped.
@@ -230,8 +283,10 @@ fn select(mut candidates: Vec<Candidate<Trial>>) -> Vec<Trial> {
     let first_stopped = candidates.iter().position(|other| other.schedule.stopped.is_some());
     let finale = first_stopped.map(|index| candidates.remove(index));
     candidates.retain(|candidate| candidate.kind != Kind::Attempt);
+
     let mut chosen: Vec<Candidate<Trial>> = Vec::new();
     while chosen.len() + usize::from(finale.is_some()) < MAX_TRIALS {
+        // The lowest rank wins. A penalty counts like that many earlier picks of the same kind.
         let rank = |candidate: &Candidate<Trial>| {
             let repeats = chosen.iter().filter(|other| other.kind == candidate.kind).count();
             let penalty = match candidate.kind {

@@ -10,7 +10,9 @@ use crate::scenario::{Control, Scenario, Task, print};
 pub(super) fn check(task: &Task, start: &Scenario, attempt: &Scenario) -> Result<(), String> {
     let (switches, handles): (Vec<_>, Vec<_>) =
         task.controls.iter().partition(|control| control.is_switch());
+
     let mut offered = Vec::new();
+    // The start, with each switch so far set as in the attempt.
     let mut switched = start.clone();
     for switch in switches {
         // An option may be valid only in combination with the options of other switches.
@@ -26,10 +28,16 @@ pub(super) fn check(task: &Task, start: &Scenario, attempt: &Scenario) -> Result
             }
         }
     }
+
     let editable = handles.into_iter().flat_map(Control::paths).chain(["/title", "/summary"]);
-    let start = print(start);
-    let attempt = print(attempt);
-    Comparison { start, attempt, offered, editable: editable.collect() }.check("")
+    let comparison = Comparison {
+        start: print(start),
+        attempt: print(attempt),
+        offered,
+        editable: editable.collect(),
+    };
+    // The empty pointer stands for the whole scenario.
+    comparison.check("")
 }
 
 /// Returns whether another control can overwrite a part of what a switch sets.
@@ -59,23 +67,25 @@ impl Comparison<'_> {
         {
             return Ok(());
         }
+
         // An object whose values are all defaults is not printed, so a missing value may be fine.
-        if !child_keys(found.or(original)).is_empty() || found.is_some_and(Value::is_object) {
-            let mut keys = [child_keys(found), child_keys(original)].concat();
-            keys.sort_unstable();
-            keys.dedup();
-            if !keys.is_empty() {
-                let result =
-                    keys.iter().try_for_each(|key| self.check(&format!("{pointer}/{key}")));
-                return result.map_err(|reason| match found {
-                    None => format!("The locked value {pointer} was removed."),
-                    Some(_) => reason,
-                });
-            }
+        let has_children =
+            !child_keys(found.or(original)).is_empty() || found.is_some_and(Value::is_object);
+        let mut keys = [child_keys(found), child_keys(original)].concat();
+        keys.sort_unstable();
+        keys.dedup();
+        if has_children && !keys.is_empty() {
+            let result = keys.iter().try_for_each(|key| self.check(&format!("{pointer}/{key}")));
+            return result.map_err(|reason| match found {
+                None => format!("The locked value {pointer} was removed."),
+                Some(_) => reason,
+            });
         }
-        let [original, found] =
-            [original, found].map(|value| value.map_or("the default".to_owned(), describe_value));
-        Err(format!("The locked value {pointer} was changed from {original} to {found}."))
+
+        let text = |value: Option<&Value>| value.map_or("the default".to_owned(), describe_value);
+        let from = text(original);
+        let to = text(found);
+        Err(format!("The locked value {pointer} was changed from {from} to {to}."))
     }
 }
 

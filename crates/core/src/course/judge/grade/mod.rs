@@ -11,6 +11,7 @@ pub use report::{Grade, GradeStatus, grades_to_csv, summarize_grades};
 pub use submissions::{MAX_SUBMISSIONS_BYTES, Submission, parse_submissions};
 
 use crate::codec::quoted;
+use crate::course::judge::attack::SearchCache;
 use crate::course::judge::{SearchResult, attack, check_limits, judge};
 use crate::scenario::link::{self, Attempt, Solution};
 use crate::scenario::{Document, Errors, LessonStep, Scenario, Span, Task};
@@ -21,11 +22,32 @@ use crate::trace::describe::{capitalized, plain};
 pub struct Grader {
     exercise: Document,
     /// The finished searches. Many students hand in the same design.
-    searches: Vec<(Scenario, SearchResult)>,
+    searches: SearchCache,
 }
 
 /// The reason that a whole submission earns no credit.
-type Rejection = (GradeStatus, String);
+struct Rejection {
+    status: GradeStatus,
+    details: String,
+}
+
+impl Rejection {
+    /// Rejects a submission that has no solution link.
+    fn missing(reason: &str) -> Self {
+        let details = format!("{reason} Ask for the link from “Copy my solution”.");
+        Self { status: GradeStatus::Missing, details }
+    }
+
+    /// Rejects an attempt that its task, which begins with `start`, does not permit.
+    fn not_permitted(start: &Scenario, attempt: &Attempt, reason: String) -> Self {
+        let title = &attempt.scenario.title;
+        if *title == start.title {
+            return Self { status: GradeStatus::Tampered, details: reason };
+        }
+        let details = format!("The link is for {}. {reason}", quoted(title));
+        Self { status: GradeStatus::OtherExercise, details }
+    }
+}
 
 /// The result of a permitted attempt.
 struct Outcome {
@@ -46,15 +68,18 @@ impl Grader {
             let message = "must have a task or a question to grade (found none)";
             return Err(Errors::single("lesson", message));
         }
-        Ok(Self { exercise, searches: Vec::new() })
+        Ok(Self { exercise, searches: SearchCache::default() })
     }
 
     /// Grades a submission. A task with an attack may run the search, which can take seconds.
     pub fn grade(&mut self, submission: &Submission) -> Grade {
         let blank = Grade::new(submission, self.exercise.task_count());
         let graded = self.decode(&submission.link).and_then(|steps| self.replay(&steps, &blank));
-        let mut grade =
-            graded.unwrap_or_else(|(status, details)| Grade { status, details, ..blank });
+        let mut grade = graded.unwrap_or_else(|Rejection { status, details }| Grade {
+            status,
+            details,
+            ..blank
+        });
         if submission.is_repeated {
             grade.details.push_str(" This name appears more than once.");
         }
@@ -70,39 +95,42 @@ impl Grader {
 
     /// Returns a link's attempts for each step of the exercise.
     fn decode(&self, link: &str) -> Result<Solution, Rejection> {
-        let missing = |reason| {
-            (GradeStatus::Missing, format!("{reason} Ask for the link from “Copy my solution”."))
-        };
         let (document, solution) = link::decode_solution(link).map_err(|error| match error {
-            _ if link.is_empty() => missing("There is no link."),
-            link::LinkError::NoScenario => missing("The link contains no solution."),
-            error => (GradeStatus::Damaged, capitalized(&format!("{error}."))),
+            _ if link.is_empty() => Rejection::missing("There is no link."),
+            link::LinkError::NoScenario => Rejection::missing("The link contains no solution."),
+            error => Rejection {
+                status: GradeStatus::Damaged,
+                details: capitalized(&format!("{error}.")),
+            },
         })?;
-        let steps = self.steps();
-        let Some(solution) = solution else {
-            if document.lesson.is_some() && document.scenario == self.exercise.scenario {
-                return Err(missing("This is a link to the exercise itself."));
-            }
-            // A link from Share has one scenario, which is enough for a single task about edits.
-            let is_edit = |task: &Task| task.ask.is_empty() && task.playhead.is_none();
-            if self.exercise.task_count() > 1
-                || !steps.iter().flat_map(LessonStep::tasks).any(is_edit)
-            {
-                return Err(missing("The link contains a scenario but no answers."));
-            }
-            let attempt = Attempt { scenario: document.scenario, choice: None, playhead: None };
-            return Ok(steps.iter().map(|step| vec![attempt.clone(); step.task_count()]).collect());
-        };
+        let Some(solution) = solution else { return self.solution_from_scenario(document) };
+
         // An embedded exercise may lack the first steps, so the steps are matched from the end.
+        let steps = self.steps();
         let mut aligned = vec![Vec::new(); steps.len().saturating_sub(solution.len())];
         aligned.extend(solution);
-        if aligned.len() > steps.len()
-            || aligned.iter().zip(steps).any(|(attempts, step)| attempts.len() > step.task_count())
-        {
-            let reason = "The link answers tasks that this exercise does not have.";
-            return Err((GradeStatus::OtherExercise, reason.to_owned()));
+        let has_extra_tasks = aligned.len() > steps.len()
+            || aligned.iter().zip(steps).any(|(attempts, step)| attempts.len() > step.task_count());
+        if has_extra_tasks {
+            let details = "The link answers tasks that this exercise does not have.".to_owned();
+            return Err(Rejection { status: GradeStatus::OtherExercise, details });
         }
         Ok(aligned)
+    }
+
+    /// Accepts a link from Share, whose one scenario is enough for a single task about edits.
+    fn solution_from_scenario(&self, document: Document) -> Result<Solution, Rejection> {
+        if document.lesson.is_some() && document.scenario == self.exercise.scenario {
+            return Err(Rejection::missing("This is a link to the exercise itself."));
+        }
+        let steps = self.steps();
+        let is_edit = |task: &Task| task.ask.is_empty() && task.playhead.is_none();
+        let has_edit = steps.iter().flat_map(LessonStep::tasks).any(is_edit);
+        if self.exercise.task_count() > 1 || !has_edit {
+            return Err(Rejection::missing("The link contains a scenario but no answers."));
+        }
+        let attempt = Attempt { scenario: document.scenario, choice: None, playhead: None };
+        Ok(steps.iter().map(|step| vec![attempt.clone(); step.task_count()]).collect())
     }
 
     /// Plays the exercise with a student's attempts.
@@ -114,9 +142,10 @@ impl Grader {
         for (step_index, attempts) in solution.iter().enumerate() {
             let step = self.steps()[step_index].clone();
             let mut start = step.start(previous_solution.take());
+            // The step's own question comes last, if `task_count` includes one.
             let question = Task { ask: step.ask.clone(), ..Task::default() };
-            for (index, task) in step.tasks().chain([&question]).take(step.task_count()).enumerate()
-            {
+            let tasks = step.tasks().chain([&question]).take(step.task_count());
+            for (index, task) in tasks.enumerate() {
                 let label = match (blank.tasks, step.task_count()) {
                     (1, _) => String::new(),
                     (_, 1) => format!("Step {}: ", step_index + 1),
@@ -126,10 +155,14 @@ impl Grader {
                     details.push(format!("{label}No attempt."));
                     break;
                 };
-                let Outcome { answer, next } = self
-                    .play(task, &start, attempt)
-                    .map_err(|reason| reject(&start, attempt, format!("{label}{reason}")))?;
-                answers.extend((!answer.is_empty()).then(|| format!("{label}{answer}")));
+
+                let Outcome { answer, next } =
+                    self.play(task, &start, attempt).map_err(|reason| {
+                        Rejection::not_permitted(&start, attempt, format!("{label}{reason}"))
+                    })?;
+                if !answer.is_empty() {
+                    answers.push(format!("{label}{answer}"));
+                }
                 match next {
                     Ok(next) => start = next,
                     Err(reason) => {
@@ -138,9 +171,11 @@ impl Grader {
                     }
                 }
                 solved += 1;
-                previous_solution = (index + 1 == step.task_count()).then_some(&attempt.scenario);
+                let finishes_step = index + 1 == step.task_count();
+                previous_solution = finishes_step.then_some(&attempt.scenario);
             }
         }
+
         let status = match solved {
             0 => GradeStatus::NotSolved,
             _ if solved < blank.tasks => GradeStatus::PartlySolved,
@@ -159,9 +194,12 @@ impl Grader {
         attempt: &Attempt,
     ) -> Result<Outcome, String> {
         // The teacher may have reworded the exercise after handing it out.
-        let title = start.title.clone();
-        let summary = start.summary.clone();
-        let scenario = Scenario { title, summary, ..attempt.scenario.clone() };
+        let scenario = Scenario {
+            title: start.title.clone(),
+            summary: start.summary.clone(),
+            ..attempt.scenario.clone()
+        };
+
         if !task.ask.is_empty() {
             let chosen = attempt.choice.and_then(|index| task.ask.get(index));
             let chosen = chosen.ok_or("The link has none of the question's answers.")?;
@@ -172,6 +210,7 @@ impl Grader {
             let next = if chosen.right { next } else { Err("The answer is wrong.".to_owned()) };
             return Ok(Outcome { answer: chosen.answer.iter().map(Span::text).collect(), next });
         }
+
         edits::check(task, start, &scenario)?;
         let mut values = edits::describe(task, &scenario);
         values.extend(attempt.playhead.map(|at| format!("playhead = {at}")));
@@ -182,6 +221,7 @@ impl Grader {
         Ok(Outcome { answer: values.join(", "), next })
     }
 
+    /// Returns the scenario that the next task starts with, or the feedback of a failed attack.
     fn attack(&mut self, task: &Task, attempt: Scenario) -> Result<Scenario, String> {
         if !task.has_attack() {
             return Ok(attempt);
@@ -192,20 +232,11 @@ impl Grader {
         if result.passed { Ok(result.next) } else { Err(result.feedback) }
     }
 
+    /// Searches a scenario once. Returns `None` if it is invalid.
     fn search(&mut self, scenario: &Scenario) -> Option<&SearchResult> {
-        if self.searches.iter().all(|(searched, _)| searched != scenario) {
-            self.searches.push((scenario.clone(), SearchResult::find(scenario).ok()?));
+        if self.searches.get(scenario).is_none() {
+            self.searches.insert(scenario, SearchResult::find(scenario).ok()?);
         }
-        self.searches.iter().find(|(searched, _)| searched == scenario).map(|(_, result)| result)
-    }
-}
-
-/// Classifies an attempt that its task does not permit.
-fn reject(start: &Scenario, attempt: &Attempt, reason: String) -> Rejection {
-    match &attempt.scenario.title {
-        title if *title == start.title => (GradeStatus::Tampered, reason),
-        title => {
-            (GradeStatus::OtherExercise, format!("The link is for {}. {reason}", quoted(title)))
-        }
+        self.searches.get(scenario)
     }
 }

@@ -90,12 +90,18 @@ pub fn summarize_grades(grades: &[Grade]) -> String {
 /// Formats grades as CSV (RFC 4180) with a header row.
 pub fn grades_to_csv(grades: &[Grade]) -> String {
     let mut table = "name,status,solved,tasks,answer,details,link\r\n".to_owned();
-    table.extend(grades.iter().map(
-        |Grade { name, status, solved, tasks, answer, details, link }| {
-            let [name, answer, details, link] =
-                [name, answer, details, link].map(|text| csv::field(text));
-            format!("{name},{},{solved},{tasks},{answer},{details},{link}\r\n", status.keyword())
-        },
-    ));
+    for grade in grades {
+        let fields = [
+            csv::field(&grade.name),
+            grade.status.keyword().to_owned(),
+            grade.solved.to_string(),
+            grade.tasks.to_string(),
+            csv::field(&grade.answer),
+            csv::field(&grade.details),
+            csv::field(&grade.link),
+        ];
+        table += &fields.join(",");
+        table += "\r\n";
+    }
     table
 }

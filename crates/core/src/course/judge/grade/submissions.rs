@@ -13,6 +13,12 @@ const MAX_SUBMISSIONS: usize = 5_000;
 /// The minimum length at which a run of base64 characters is part of a link rather than a name.
 const MIN_PAYLOAD_LEN: usize = 30;
 
+/// A byte order mark, a zero-width space and a soft hyphen, which pasted text can contain.
+const INVISIBLE: [char; 3] = ['\u{feff}', '\u{200b}', '\u{ad}'];
+
+/// The start of a link's fragment, which includes the version of the link format.
+const FRAGMENT_START: &str = "#1.";
+
 /// A name and the link that was handed in under that name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Submission {
@@ -35,98 +41,136 @@ pub fn parse_submissions(text: &str) -> Result<Vec<Submission>, Errors> {
     if text.len() > MAX_SUBMISSIONS_BYTES {
         return Err(too_large(format!("{MAX_SUBMISSIONS_BYTES} bytes")));
     }
-    let text = text
-        .replace("\r\n", "\n")
-        .replace("&amp;", "&")
-        .replace(['\u{feff}', '\u{200b}', '\u{ad}'], "");
+    let text = text.replace("\r\n", "\n").replace("&amp;", "&").replace(INVISIBLE, "");
+    // An email marks quoted lines with `>`.
     let lines: Vec<_> =
         text.split(['\n', '\r']).map(|line| line.trim_start_matches(['>', ' ']).trim()).collect();
-    let mut rows = Vec::<(String, String)>::new();
-    let mut line_count = 0;
-    while let Some(line) = lines.get(line_count) {
-        line_count += 1;
-        let (mut name, mut links) = split_line(line);
-        if let Some(last) = links.last_mut() {
+
+    let mut submissions: Vec<Submission> = Vec::new();
+    let mut lines_read = 0;
+    while let Some(line) = lines.get(lines_read) {
+        lines_read += 1;
+        let Line { mut name, mut links } = split_line(line);
+        if let Some(last_link) = links.last_mut() {
             if name.is_empty() {
-                let above = rows.pop_if(|(_, link)| link.is_empty());
-                name = above.map_or_else(|| format!("Line {line_count}"), |(name, _)| name);
+                name = match submissions.pop_if(|above| above.link.is_empty()) {
+                    Some(above) => above.name,
+                    None => format!("Line {lines_read}"),
+                };
             }
-            line_count += rejoin(last, &lines[line_count..]);
-        } else if !(name.is_empty() || rows.is_empty() && is_header(&name)) {
+            lines_read += rejoin(last_link, &lines[lines_read..]);
+        } else if name.is_empty() || (submissions.is_empty() && is_header(&name)) {
+            continue;
+        } else {
+            // The name's link is missing, unless it follows on a line of its own.
             links.push(String::new());
         }
-        if rows.len() + links.len() > MAX_SUBMISSIONS {
+
+        if submissions.len() + links.len() > MAX_SUBMISSIONS {
             return Err(too_large(format!("{MAX_SUBMISSIONS} submissions")));
         }
-        rows.extend(links.into_iter().map(|link| (name.clone(), link)));
+        for link in links {
+            submissions.push(Submission { name: name.clone(), link, is_repeated: false });
+        }
     }
-    let submissions = rows.iter().map(|(name, link)| Submission {
-        name: name.clone(),
-        link: link.clone(),
-        is_repeated: rows.iter().filter(|(other, _)| other == name).nth(1).is_some(),
-    });
-    Ok(submissions.collect())
+
+    for index in 0..submissions.len() {
+        let name = &submissions[index].name;
+        let mut namesakes = submissions.iter().filter(|other| other.name == *name);
+        submissions[index].is_repeated = namesakes.nth(1).is_some();
+    }
+    Ok(submissions)
+}
+
+/// One line of the list.
+struct Line {
+    /// The text apart from the links.
+    name: String,
+    links: Vec<String>,
 }
 
 /// Separates a line's links from the rest of its text.
-fn split_line(line: &str) -> (String, Vec<String>) {
+fn split_line(line: &str) -> Line {
     let is_delimiter = |c: char| c.is_whitespace() || ",;|\"<>()[]".contains(c);
     let mut rest = String::new();
     let mut links = Vec::new();
     for piece in line.split_inclusive(is_delimiter) {
         let word = piece.trim_end_matches(is_delimiter);
-        let url_start = ["https://", "http://", "file://"].iter().find_map(|url| word.find(url));
-        let (start, link) = match (find_fragment(word), url_start) {
-            (Some(range), _) => {
-                // A link from a single-file exercise starts with the name of that file.
-                let prefix = &word[..range.start];
-                let is_path = prefix.contains(".htm") || prefix.contains(['/', '?']);
-                let path_start = is_path.then(|| prefix.find(':').unwrap_or(0));
-                (url_start.or(path_start).unwrap_or(range.start), format!("#{}", &word[range]))
-            }
-            (None, Some(start)) => (start, word[start..].to_owned()),
-            (None, None) => {
-                rest.push_str(piece);
-                continue;
-            }
+        let Some((text_before, link)) = split_word(word) else {
+            rest.push_str(piece);
+            continue;
         };
-        rest.push_str(word[..start].trim_end_matches('#'));
+        // The punctuation that opens a link is not a part of the name.
+        rest.push_str(text_before.trim_end_matches('#'));
         rest.truncate(rest.trim_end_matches(['<', '(', '[', '\'', '`']).len());
         links.push(link::trimmed(&link).to_owned());
     }
+
     // A row from a learning platform may also link to the student's profile.
     if links.iter().any(|link| link.starts_with('#')) {
         links.retain(|link| link.starts_with('#'));
     }
     links.dedup();
-    (clean_name(&rest), links)
+    Line { name: clean_name(&rest), links }
+}
+
+/// Returns the text before a word's link, and that link as in [`Submission::link`], if it has one.
+fn split_word(word: &str) -> Option<(&str, String)> {
+    let url_start = ["https://", "http://", "file://"].iter().find_map(|scheme| word.find(scheme));
+    let Some(fragment) = find_fragment(word) else {
+        let (text_before, url) = word.split_at(url_start?);
+        return Some((text_before, url.to_owned()));
+    };
+
+    // A link from a single-file exercise starts with the name of that file.
+    let prefix = &word[..fragment.start];
+    let is_path = prefix.contains(".htm") || prefix.contains(['/', '?']);
+    let path_start = is_path.then(|| prefix.find(':').unwrap_or(0));
+    let start = url_start.or(path_start).unwrap_or(fragment.start);
+    Some((&word[..start], format!("#{}", &word[fragment])))
 }
 
 /// Locates a fragment, without its `#`. Mail filters wrap links and turn the `#` into `%23`.
 fn find_fragment(word: &str) -> Option<Range<usize>> {
-    let after = |marker: &str| word.find(marker).map(|index| index + marker.len());
     let is_long = word.len() >= MIN_PAYLOAD_LEN;
-    let start = (after("#1.").or_else(|| after("%231.")).map(|end| end - "1.".len()))
-        .or_else(|| after("#").filter(|_| is_long))
-        .or_else(|| (is_long && word.starts_with("1.")).then_some(0))?;
-    Some(start..word[start..].find('&').map_or(word.len(), |length| start + length))
+    let start = if let Some(index) = word.find(FRAGMENT_START) {
+        index + "#".len()
+    } else if let Some(index) = word.find("%231.") {
+        index + "%23".len()
+    } else if is_long && let Some(index) = word.find('#') {
+        index + "#".len()
+    } else if is_long && word.starts_with("1.") {
+        0
+    } else {
+        return None;
+    };
+    let end = word[start..].find('&').map_or(word.len(), |length| start + length);
+    Some(start..end)
 }
 
 /// Removes quotes and separators from the text around a link.
 fn clean_name(text: &str) -> String {
     const MAX_CHARS: usize = 200;
     let is_separator = |c: char| c.is_whitespace() || ",;:|".contains(c);
+
     let cells: Vec<_> = text.split('\t').filter(|cell| !cell.trim().is_empty()).collect();
-    let text = cells.join(", ").replace(char::is_control, " ");
+    let joined = cells.join(", ").replace(char::is_control, " ");
+
     // Within a quoted CSV cell, two quotes stand for one.
-    let parts: Vec<_> = text.split("\"\"").map(|part| part.replace('"', "")).collect();
-    let text = parts.join("\"");
-    let text = text.strip_suffix(",\"").unwrap_or(&text);
-    let text = text.trim_start_matches(is_separator).trim_start_matches("- ");
-    let text = text.trim_end_matches(|c| is_separator(c) || "-–—".contains(c));
-    text.chars().take(MAX_CHARS).collect()
+    let parts: Vec<_> = joined.split("\"\"").map(|part| part.replace('"', "")).collect();
+    let unquoted = parts.join("\"");
+    // A quoted cell that held only the link has just turned into one quote.
+    let name = unquoted.strip_suffix(",\"").unwrap_or(&unquoted);
+
+    name.trim_start_matches(is_separator)
+        .trim_start_matches("- ")
+        .trim_end_matches(|c| is_separator(c) || "-–—".contains(c))
+        .chars()
+        .take(MAX_CHARS)
+        .collect()
 }
 
+/// Returns whether a line has both a heading for names and a heading for links.
 fn is_header(line: &str) -> bool {
     let line = line.to_ascii_lowercase();
     let has = |words: &[&str]| line.split(|c: char| !c.is_alphabetic()).any(|w| words.contains(&w));
@@ -142,15 +186,14 @@ fn rejoin(link: &mut String, following: &[&str]) -> usize {
     for (index, line) in following.iter().map(|line| link::trimmed(line)).enumerate() {
         // A long URL may be wrapped before its fragment begins.
         let is_url_part = |c| is_base64(c) || "/?&=%#.".contains(c);
-        let starts_fragment = !joined.contains("#1.") && line.chars().all(is_url_part);
-        if line.is_empty()
-            || !(starts_fragment || line.chars().all(is_base64))
-            || joined.len() > MAX_LINK_LEN
-        {
+        let starts_fragment = !joined.contains(FRAGMENT_START) && line.chars().all(is_url_part);
+        let continues_link = !line.is_empty() && (starts_fragment || line.chars().all(is_base64));
+        if !continues_link || joined.len() > MAX_LINK_LEN {
             break;
         }
+
         joined.push_str(line);
-        let Some(start) = joined.find("#1.") else { break };
+        let Some(start) = joined.find(FRAGMENT_START) else { break };
         joined.drain(..start);
         match link::decode(&joined) {
             Ok(_) => {
@@ -169,15 +212,18 @@ mod tests {
     use super::*;
     use crate::scenario::Document;
 
-    /// Asserts the rows of `text`, in which `LINK` stands for a valid fragment.
+    /// Asserts the rows of `text`, in which `LINK` stands for a valid fragment, and `WRAPPED` for
+    /// that fragment on three lines of a quoted email. Each expected row is a name and a link.
     #[track_caller]
     fn check(text: &str, expected: &[(&str, &str)]) {
         let json = r#"{ "leaseline": 1, "title": "A title that makes the link a few lines long",
             "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }] }"#;
         let link = link::encode(&Document::parse(json).unwrap().scenario).unwrap();
         let wrapped = format!("{}\n> {}\n> {}", &link[..20], &link[20..90], &link[90..]);
-        let rows = parse_submissions(&text.replace("LINK", &link).replace("WRAPPED", &wrapped));
-        let rows = rows.unwrap().into_iter().map(|row| (row.name, row.link.replace(&link, "LINK")));
+        let pasted = text.replace("LINK", &link).replace("WRAPPED", &wrapped);
+
+        let submissions = parse_submissions(&pasted).unwrap();
+        let rows = submissions.into_iter().map(|row| (row.name, row.link.replace(&link, "LINK")));
         let expected = expected.iter().map(|&(name, link)| (name.to_owned(), link.to_owned()));
         assert_eq!(rows.collect::<Vec<_>>(), expected.collect::<Vec<_>>(), "{text}");
     }
