@@ -428,6 +428,7 @@ impl Adviser {
         let Proposal { id, title, label, note, snippets, scenario } = attempt.proposal.clone();
         let settings = if snippets.is_empty() { self.new_checks(&scenario) } else { None };
         let note = sentences([note, attempt.trial.store_caveat()]);
+        // The report already lists the assumptions of a design that is protected.
         let assumes = safety.assumes.iter().filter(|_| self.rating != Rating::Protected);
 
         Fix {

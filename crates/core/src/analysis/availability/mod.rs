@@ -32,7 +32,9 @@ const MICROS_PER_SECOND: u64 = 1_000_000;
 ///
 /// Scenarios that differ only in their pauses, faults, start times or seed have equal designs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Design(Kind);
+pub struct Design {
+    kind: Kind,
+}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Kind {
@@ -66,7 +68,7 @@ impl Design {
             }
             _ => Kind::Lock(Box::new(LockDesign::new(scenario, &plan))),
         };
-        Ok(Self(kind))
+        Ok(Self { kind })
     }
 
     /// Measures every figure.
@@ -75,7 +77,7 @@ impl Design {
         Availability { figures: figures.collect() }
     }
 
-    /// Measures one figure. The value is [`FigureValue::NotKnown`] if that would take too much work.
+    /// Measures one figure. Its value is [`FigureValue::NotKnown`] if that takes too much work.
     pub fn figure(&self, metric: AvailabilityMetric) -> Figure {
         let without_schedule = |value, sentence: &str| Figure {
             metric,
@@ -100,7 +102,7 @@ impl Design {
         metric: AvailabilityMetric,
         runner: &mut Runner,
     ) -> search::Result<Option<Figure>> {
-        let cases = match &self.0 {
+        let cases = match &self.kind {
             Kind::Lock(design) => design.measure(metric, runner)?,
             Kind::Raft(design) => design.measure(metric, runner)?,
         };
@@ -115,7 +117,7 @@ impl Design {
         need: Duration,
         runner: &mut Runner,
     ) -> search::Result<bool> {
-        if let Kind::Lock(design) = &self.0
+        if let Kind::Lock(design) = &self.kind
             && metric.is_tolerance()
         {
             return design.survives(metric, need, runner);
@@ -130,7 +132,7 @@ impl Design {
 
     /// Returns the part of a failover time that a successor spends waiting for a timeout, if any.
     fn expiry_wait(&self, metric: AvailabilityMetric) -> Option<Duration> {
-        match &self.0 {
+        match &self.kind {
             _ if metric.is_tolerance() => None,
             Kind::Lock(design) => design.expiry_wait(metric),
             Kind::Raft(design) => {
@@ -141,7 +143,7 @@ impl Design {
 
     /// Returns the longest TTL, or a Raft group's election timeout. `None` if nothing expires.
     pub fn ttl(&self) -> Option<Duration> {
-        match &self.0 {
+        match &self.kind {
             Kind::Lock(design) => design.ttl(),
             Kind::Raft(design) => Some(design.election_timeout),
         }
@@ -166,10 +168,11 @@ impl Design {
     ///
     /// Returns `None` if the design has no TTL or the system rejects the resulting settings.
     pub fn at_ttl(&self, ttl: Duration) -> Option<TtlPoint> {
-        let design = Self(match &self.0 {
+        let kind = match &self.kind {
             Kind::Lock(design) => Kind::Lock(Box::new(design.with_ttl(ttl)?)),
             Kind::Raft(design) => Kind::Raft(Box::new(design.with_election_timeout(ttl)?)),
-        });
+        };
+        let design = Self { kind };
         Some(TtlPoint {
             ttl,
             failover: design.figure(AvailabilityMetric::Failover).value,

@@ -13,7 +13,8 @@ const INTERVALS: u64 = 50;
 ///
 /// A value that is too low and one that is too high often miss a goal in the same way. This
 /// function tries other values of each time that the student controls, nearest first, so it needs
-/// no `answer`. It returns `None` if no such change meets the goals within one [`WorkBudget::task`].
+/// no `answer`. It returns `None` if no such change meets the goals within one
+/// [`WorkBudget::task`].
 pub fn suggest_direction(
     task: &Task,
     attempt: &Scenario,

@@ -27,7 +27,7 @@ fn lesson(steps: impl std::fmt::Display) -> Result<Document, Errors> {
 fn problems(steps: impl std::fmt::Display) -> Vec<String> {
     let errors = match lesson(steps) {
         Ok(document) => verify_lesson_with_budget(&document, Budget::QUICK.divided_by(50)),
-        Err(errors) => errors.0,
+        Err(Errors(errors)) => errors,
     };
     errors.iter().map(ToString::to_string).collect()
 }

@@ -153,7 +153,7 @@ impl LockDesign {
         self.contenders.iter().map(|contender| contender.usage.busy_for).max().unwrap_or_default()
     }
 
-    /// Returns the longest time that a holder works without polling.
+    /// Returns the longest time that a holder works without polling its library.
     pub(super) fn unpolled_work(&self) -> Duration {
         let stretches = self.contenders.iter().map(|contender| contender.usage.unpolled_for);
         stretches.max().unwrap_or_default()

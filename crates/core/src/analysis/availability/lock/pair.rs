@@ -1,4 +1,6 @@
 //! Builds experiments for one holder and one successor.
+//!
+//! In every experiment, the holder is the first client and the successor is the second.
 
 use crate::analysis::availability::lock::contender::{Contender, NodeDelay};
 use crate::analysis::availability::search::{GRAIN, Result, Runner, Unknown};
@@ -236,6 +238,7 @@ fn offset_size(clock: &Clock) -> Duration {
     Duration::from_micros(clock.offset.unwrap_or_default().micros().unsigned_abs())
 }
 
+/// Adds a client of the given kind, with links for the delays that differ from the network's.
 fn add_client(
     scenario: &mut Scenario,
     name: &str,

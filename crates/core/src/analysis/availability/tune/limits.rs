@@ -44,7 +44,7 @@ impl Limits {
         }
 
         let design = Design::of(scenario).map_err(|_| Refusal::Invalid)?;
-        if let (Kind::Lock(before), Kind::Lock(after)) = (&self.design.0, &design.0) {
+        if let (Kind::Lock(before), Kind::Lock(after)) = (&self.design.kind, &design.kind) {
             check_ttl(service, before, after)?;
             check_renewals(service, before, after)?;
         }

@@ -298,7 +298,7 @@ impl<'a> Solver<'a> {
 
     /// Returns the longest work that counts against a limit.
     fn work(&self) -> Duration {
-        match &self.design.0 {
+        match &self.design.kind {
             Kind::Lock(design)
                 if design.leases().any(|lease| lease.renewal.work_limit.is_some()) =>
             {

@@ -25,21 +25,7 @@ impl<'a> Chain<'a> {
         let facts = self.facts;
         for grant in facts.history.grants.iter().take(MAX_LINKS) {
             self.add_grant(Essential, grant);
-            let accepted = facts.history.writes.iter().filter(|op| op.outcome == Outcome::Accepted);
-            let mut writes = accepted.filter(|write| write.grant == Some(grant.id));
-            if let Some(first) = writes.next() {
-                let resource = facts.name(first.resource);
-                let name = facts.name(first.client);
-                let count = 1 + writes.count();
-                let token = facts.with_token(first);
-                let write = match count {
-                    1 => format!("{name}'s write"),
-                    _ => format!("the first of {name}'s {count} writes"),
-                };
-                let accepted = format!("{resource} accepted {write}{token}");
-                self.add(Helpful, first.record, format!("{accepted}; {name} held the lease"));
-            }
-
+            self.add_first_write(grant);
             let beliefs = facts.history.beliefs().filter(|belief| belief.grant == grant.id);
             for belief in beliefs.filter(|belief| facts.ended_by_loss_or_exit(belief)) {
                 self.add_belief_end(Helpful, belief);
@@ -50,6 +36,24 @@ impl<'a> Chain<'a> {
         }
     }
 
+    /// Adds the first write that was accepted under `grant`, with the number of such writes.
+    fn add_first_write(&mut self, grant: &Grant) {
+        let facts = self.facts;
+        let accepted = facts.history.writes.iter().filter(|op| op.outcome == Outcome::Accepted);
+        let mut writes = accepted.filter(|write| write.grant == Some(grant.id));
+        let Some(first) = writes.next() else { return };
+
+        let resource = facts.name(first.resource);
+        let name = facts.name(first.client);
+        let token = facts.with_token(first);
+        let write = match 1 + writes.count() {
+            1 => format!("{name}'s write"),
+            count => format!("the first of {name}'s {count} writes"),
+        };
+        let clause = format!("{resource} accepted {write}{token}; {name} held the lease");
+        self.add(Helpful, first.record, clause);
+    }
+
     /// Explains why several clients believed at the same time that they held the lease.
     pub(super) fn add_overlap(&mut self, finding: &RawFinding) {
         let facts = self.facts;
@@ -58,6 +62,8 @@ impl<'a> Chain<'a> {
         for belief in beliefs.filter(|belief| finding.clients.contains(belief.client)) {
             let Some(grant) = facts.history.grant(belief.grant) else { continue };
             self.add_grant(Essential, grant);
+
+            // A grant that was revived has several periods. The one before the overlap counts.
             let grant = &*grant.period_before(finding.earlier_record().unwrap_or(grant.record));
             let name = facts.name(belief.client);
             let until = belief.range.to;
@@ -68,7 +74,7 @@ impl<'a> Chain<'a> {
                     grant.end_record.and_then(|end| facts.loss_detected_before(grant, end));
                 let pause = self.add_decisive_pause(grant, ended_at, until);
                 let suffix = facts
-                    .unawareness(grant, ended_at, pause, detected_loss)
+                    .unawareness_suffix(grant, ended_at, pause, detected_loss)
                     .unwrap_or_else(|| format!("; {name} did not know"));
                 self.add_grant_end(Essential, grant, &suffix);
             }
@@ -126,15 +132,7 @@ impl<'a> Chain<'a> {
         let (Some((at, cause)), Some(record)) = (grant.ended, grant.end_record) else { return };
         let facts = self.facts;
         let name = facts.name(grant.client);
-        let mut notes = facts.history.clients[grant.client.index()].notes.iter();
-        let release =
-            notes.find(|entry| entry.note == Note::AutoReleaseStarted { grant: grant.id });
-        if let Some(entry) = release.filter(|entry| entry.record < record) {
-            let clause = format!(
-                "{name} gave up renewing, but kept working while it tried to release the lease"
-            );
-            self.add(Helpful, entry.record, clause);
-        }
+        self.add_auto_release(grant, record);
 
         let next = facts.history.grants.get(grant.id.index() + 1).filter(|next| next.at == at);
         let successor = next.map_or("another client", |next| facts.name(next.client));
@@ -166,6 +164,20 @@ impl<'a> Chain<'a> {
         self.add(priority, record, clause + suffix);
     }
 
+    /// Adds the holder's attempt to release a lease that it could not renew, if that attempt began
+    /// before the given record.
+    fn add_auto_release(&mut self, grant: &Grant, before: RecordId) {
+        let mut notes = self.facts.history.clients[grant.client.index()].notes.iter();
+        let start = notes.find(|entry| entry.note == Note::AutoReleaseStarted { grant: grant.id });
+        if let Some(start) = start.filter(|start| start.record < before) {
+            let name = self.facts.name(grant.client);
+            let clause = format!(
+                "{name} gave up renewing, but kept working while it tried to release the lease"
+            );
+            self.add(Helpful, start.record, clause);
+        }
+    }
+
     /// Adds the grant behind an operation and, if the operation was late, how the lease was lost.
     pub(super) fn add_lease(&mut self, priority: Priority, operation: &Operation) {
         let facts = self.facts;
@@ -180,6 +192,7 @@ impl<'a> Chain<'a> {
         let grant = &*grant.period_before(operation.record);
         let ended = grant.ended.filter(|_| operation.late || lapse.is_some());
         let Some((ended_at, cause)) = ended else { return };
+
         let name = facts.name(grant.client);
         let sent_at = operation.sent_at;
         let detected_loss =
@@ -191,16 +204,16 @@ impl<'a> Chain<'a> {
             self.explain_in_flight(operation, ended_at)
         } else {
             facts
-                .unawareness(grant, ended_at, pause, detected_loss)
+                .unawareness_suffix(grant, ended_at, pause, detected_loss)
                 .unwrap_or_else(|| facts.describe_step_at(grant, ended_at))
         };
 
         // A lost renewal is worth a link mainly if nothing else explains the late operation.
         let mut is_explained = was_in_flight || pause.is_some() || detected_loss.is_some();
         if let Some(DetectedLoss { signal, record }) = detected_loss {
-            let signal = facts.loss_reason(grant.client, signal);
+            let reason = facts.loss_reason(grant.client, signal);
             let clause =
-                format!("{name} learned that its lease was gone ({signal}), but continued");
+                format!("{name} learned that its lease was gone ({reason}), but continued");
             self.add(Helpful, record, clause);
         }
         let steps = facts.history.clock_steps.iter().filter(|step| step.process == grant.client);
@@ -288,14 +301,10 @@ impl<'a> Chain<'a> {
         ended_at: Instant,
     ) {
         let last_renewal = grant.renewals.last().map_or(grant.record, |(_, record)| *record);
-        let losses = self
-            .facts
-            .history
-            .messages
-            .iter()
-            .filter(|message| {
-                message.name.kind == RequestKind::Renew && message.name.client == grant.client
-            })
+        let renewal_messages = self.facts.history.messages.iter().filter(|message| {
+            message.name.kind == RequestKind::Renew && message.name.client == grant.client
+        });
+        let losses = renewal_messages
             .flat_map(|message| message.arrivals())
             .filter(|arrival| arrival.record > last_renewal && arrival.at <= ended_at)
             .filter_map(|arrival| Some((arrival.record, describe::loss_cause(arrival.loss?))));
@@ -323,7 +332,7 @@ impl<'a> Chain<'a> {
 impl Facts<'_> {
     /// Returns the suffix that says why a holder missed the end of its lease, or `None` if no
     /// reason is known. The suffix is empty if the holder did notice.
-    fn unawareness(
+    fn unawareness_suffix(
         &self,
         grant: &Grant,
         ended_at: Instant,

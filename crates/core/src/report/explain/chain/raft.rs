@@ -20,6 +20,7 @@ impl Chain<'_> {
         let read = raft.key_read();
         let Some((old, next)) = raft.old_and_next_leader() else { return };
         let served_at = subject.map(|op| op.sent_at).or_else(|| raft.response_sent_at(read?));
+        // The story of the old leader ends with the next election, or else with the operation.
         let until = next.map(|next| next.range.from).or(served_at).unwrap_or(facts.history.end);
 
         self.add_faults(raft, until);
@@ -186,9 +187,9 @@ impl Chain<'_> {
         let facts = self.facts;
         let RecordKind::Sent { to, .. } = facts.trace.get(read.sent_record).kind else { return };
         let client = facts.name(read.client);
-        let to = facts.name(to);
+        let replica = facts.name(to);
         let sent_at = facts.time(read.sent_at);
-        let request_clause = format!("{client} asked {to} for the value");
+        let request_clause = format!("{client} asked {replica} for the value");
         let Some(response) = read.response_record else {
             let clause = format!("{request_clause} but got no response");
             return self.add(Essential, read.sent_record, clause);
@@ -212,9 +213,9 @@ impl Chain<'_> {
             self.add(Essential, read.sent_record, request_clause);
             response_clause
         } else if sent_at == facts.time(serve_record.at) {
-            format!("{client} asked {to}; {response_clause}")
+            format!("{client} asked {replica}; {response_clause}")
         } else {
-            format!("{response_clause}; {client} had asked {to} at {sent_at}")
+            format!("{response_clause}; {client} had asked {replica} at {sent_at}")
         };
         self.add(Essential, serve_record.number, clause);
     }

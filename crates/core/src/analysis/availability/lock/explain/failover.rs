@@ -144,8 +144,8 @@ impl Pair<'_> {
                 }
                 _ => Duration::ZERO,
             };
-            let poll = time.saturating_sub(fixed + scan);
-            text += &format!(", plus up to {} {}", amount(rest), self.remainder(scan, poll));
+            let retry = time.saturating_sub(fixed + scan);
+            text += &format!(", plus up to {} {}", amount(rest), self.remainder(scan, retry));
         }
         text + "."
     }
@@ -161,12 +161,12 @@ impl Pair<'_> {
     }
 
     /// Names the end of a failover, in which the server takes `scan` to notice the expiry and the
-    /// successor takes `poll` to notice the free lock.
-    fn remainder(&self, scan: Duration, poll: Duration) -> String {
+    /// successor takes `retry` to notice the free lock.
+    fn remainder(&self, scan: Duration, retry: Duration) -> String {
         let server = self.server();
         let successor = self.successor_noun();
         let server_is_slow = scan > self.message_time();
-        let successor_is_slow = !self.is_prompt(poll);
+        let successor_is_slow = !self.is_prompt(retry);
         match (server_is_slow, successor_is_slow) {
             (true, true) => format!("until {server} and a {successor} notice"),
             (true, false) => {
