@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use super::{FLATTEN, describe_value, quoted_list, unknown};
 
+/// The names of a struct's fields or of an enum's variants.
 type Keys = &'static [&'static str];
 type Result<T> = std::result::Result<T, Error>;
 /// Boxing the error keeps the derived deserializers small, and the page downloads all of them.
@@ -30,6 +31,7 @@ pub(crate) enum Segment {
 #[derive(Debug, thiserror::Error)]
 #[error("{message}")]
 pub(crate) struct ShapeError {
+    /// The path from the deserialized value to the wrong one. It grows as the error propagates.
     pub(crate) path: Vec<Segment>,
     pub(crate) message: String,
     /// The allowed keys, if the error is an unknown key.
@@ -98,19 +100,24 @@ impl<'a> Deserializer<'a> {
     /// If there is a flattened field, the remaining entries go to that field instead.
     fn entries(self, fields: Keys) -> Result<Entries<'a>> {
         let object = self.value.as_object().ok_or_else(|| self.expected("an object"))?;
+
         let mut entries = Vec::new();
         for &key in fields {
             if key == FLATTEN {
-                entries.push((key, Self { siblings: fields, ..self }));
+                entries.push(Entry { key, value: Self { siblings: fields, ..self } });
             } else if let Some(value) = object.get(key) {
-                entries.push((key, Self { is_field: true, ..Self::new(value) }));
+                entries.push(Entry { key, value: Self { is_field: true, ..Self::new(value) } });
             }
         }
+
         if !fields.contains(&FLATTEN) {
             for (key, value) in object {
                 let key = key.as_str();
-                if key == FLATTEN || !(fields.contains(&key) || self.siblings.contains(&key)) {
-                    entries.push((key, Self { is_field: self.is_variant, ..Self::new(value) }));
+                let is_declared = fields.contains(&key) || self.siblings.contains(&key);
+                // A file that spells out the marker as a key must get an "unknown key" error.
+                if !is_declared || key == FLATTEN {
+                    let value = Self { is_field: self.is_variant, ..Self::new(value) };
+                    entries.push(Entry { key, value });
                 }
             }
         }
@@ -119,20 +126,22 @@ impl<'a> Deserializer<'a> {
 
     /// Returns the one entry that selects a variant.
     fn variant(self, name: &str, variants: Keys) -> Result<Entries<'a>> {
+        // This enum has no tag in the file. The type of the value selects the variant.
         if name == "ShortOrLong" {
             let is_long = self.value.is_array() || self.value.is_object();
-            let entry = (variants[usize::from(is_long)], self);
-            return Ok(Entries::new(self.value, vec![entry]));
+            let key = if is_long { "Long" } else { "Short" };
+            return Ok(Entries::new(self.value, vec![Entry { key, value: self }]));
         }
+
         let mut object = self.entries(&[])?;
-        let keys: Vec<&str> = object.entries.iter().map(|(key, _)| *key).collect();
+        let keys: Vec<&str> = object.entries.iter().map(|entry| entry.key).collect();
         if let Some(key) = keys.iter().find(|key| !variants.contains(key)) {
             return Err(Error::unknown_field(key, variants));
         }
         match keys.len() {
             0 => Err(Error::custom(format!("must have {}", quoted_list(variants, "or")))),
             1 => {
-                object.entries[0].1.is_variant = true;
+                object.entries[0].value.is_variant = true;
                 Ok(object)
             }
             _ => Err(Error::custom(format!("must have only one of {}", quoted_list(&keys, "and")))),
@@ -213,6 +222,7 @@ impl<'de> de::Deserializer<'de> for Deserializer<'de> {
     }
 }
 
+/// The remaining items of a list, with their indexes.
 struct Items<'a>(iter::Enumerate<slice::Iter<'a, Value>>);
 
 impl<'de> de::SeqAccess<'de> for Items<'de> {
@@ -227,29 +237,38 @@ impl<'de> de::SeqAccess<'de> for Items<'de> {
     }
 }
 
+/// A key of an object, and the deserializer of its value.
+#[derive(Clone, Copy)]
+struct Entry<'a> {
+    key: &'a str,
+    value: Deserializer<'a>,
+}
+
+/// The entries of an object, in the order in which the visitor receives them.
 struct Entries<'a> {
+    /// The object itself.
     parent: &'a Value,
-    entries: Vec<(&'a str, Deserializer<'a>)>,
+    entries: Vec<Entry<'a>>,
     /// The number of entries whose value has been requested.
     consumed: usize,
 }
 
 // `next_value_seed` is instantiated for every field of the format, so its work is done here.
 impl<'a> Entries<'a> {
-    const fn new(parent: &'a Value, entries: Vec<(&'a str, Deserializer<'a>)>) -> Self {
+    const fn new(parent: &'a Value, entries: Vec<Entry<'a>>) -> Self {
         Self { parent, entries, consumed: 0 }
     }
 
     /// Consumes an entry and returns its value.
     fn advance(&mut self) -> Deserializer<'a> {
-        let (_, value) = self.entries[self.consumed];
+        let value = self.entries[self.consumed].value;
         self.consumed += 1;
         value
     }
 
     /// Completes an error in the value that was consumed last.
     fn locate_in_value(&self, error: Error) -> Error {
-        let (key, inner) = self.entries[self.consumed - 1];
+        let Entry { key, value: inner } = self.entries[self.consumed - 1];
         // Flattened fields and the variants of `ShortOrLong` have no key in the file.
         if std::ptr::eq(inner.value, self.parent) {
             error.with_siblings(inner.siblings)
@@ -263,7 +282,8 @@ impl<'de> de::MapAccess<'de> for Entries<'de> {
     type Error = Error;
 
     fn next_key_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<Option<S::Value>> {
-        let Some((key, _)) = self.entries.get(self.consumed) else { return Ok(None) };
+        let Some(Entry { key, .. }) = self.entries.get(self.consumed) else { return Ok(None) };
+        // An "unknown key" error already has the key in its path.
         let locate =
             |error: Error| if error.path.is_empty() { error.prepend_key(key) } else { error };
         seed.deserialize(StrDeserializer::new(key)).map(Some).map_err(locate)

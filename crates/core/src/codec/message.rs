@@ -43,13 +43,16 @@ fn synonyms(name: &str, known: &[&str]) -> Option<String> {
 /// Returns the closest known name, if `name` looks like a misspelling of it.
 pub fn closest<'a>(name: &str, known: &[&'a str]) -> Option<&'a str> {
     const MAX_LEN: usize = 40;
+    const MAX_EDITS: usize = 2;
     if name.len() > MAX_LEN {
         return None;
     }
     let distance = |other: &str| strsim::osa_distance(name, other);
     let best = known.iter().copied().min_by_key(|other| distance(other))?;
     let edits = distance(best);
-    (edits <= 2 && edits * 2 < best.len().max(2)).then_some(best)
+    // Any two short names are only a few edits apart, so most of the name must also match.
+    let is_mostly_intact = edits == 0 || edits * 2 < best.len();
+    (edits <= MAX_EDITS && is_mostly_intact).then_some(best)
 }
 
 /// Formats a list such as `"a", "b" or "c"`.
@@ -79,7 +82,8 @@ pub(crate) fn describe_value(value: &Value) -> String {
 pub(crate) fn quoted(text: &str) -> String {
     const MAX_CHARS: usize = 40;
     let prefix: String = text.chars().take(MAX_CHARS).collect();
-    // Unlike `char::escape_debug`, this keeps the combining marks that many scripts need.
+    // Unlike `char::escape_debug`, `str::escape_debug` keeps the combining marks that many scripts
+    // need. It would escape apostrophes, so they are left out and put back afterward.
     let parts: Vec<_> = prefix.split('\'').map(|part| part.escape_debug().to_string()).collect();
     let mut escaped = parts.join("'");
     if text.chars().nth(MAX_CHARS).is_some() {

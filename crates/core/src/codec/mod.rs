@@ -33,6 +33,7 @@ pub(crate) fn to_value(value: &impl Serialize) -> Value {
     value
 }
 
+/// Replaces each [`FLATTEN`] entry with the entries of its value, keeping the order of the keys.
 fn flatten(value: &mut Value) {
     match value {
         Value::Array(items) => items.iter_mut().for_each(flatten),
@@ -42,7 +43,9 @@ fn flatten(value: &mut Value) {
                 for (key, value) in std::mem::take(object) {
                     match value {
                         Value::Object(inner) if key == FLATTEN => object.extend(inner),
-                        value => drop(object.insert(key, value)),
+                        value => {
+                            object.insert(key, value);
+                        }
                     }
                 }
             }
@@ -51,6 +54,7 @@ fn flatten(value: &mut Value) {
     }
 }
 
+/// Returns whether a value equals its default, for `#[serde(skip_serializing_if)]`.
 pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
