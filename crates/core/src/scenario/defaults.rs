@@ -1,6 +1,6 @@
 //! Default values for omitted settings.
 
-use crate::model::service;
+use crate::model::service::{Features, ServiceSettings};
 use crate::scenario::{Network, Pause, PauseCause, Scenario, Service};
 use crate::sim::id::{FencingToken, ProcessId};
 use crate::sim::protocol::{
@@ -35,15 +35,11 @@ pub(crate) fn throttle_slices(pause: &Pause) -> Option<(Duration, Duration)> {
 }
 
 /// Returns the lock service's settings with defaults filled in.
-pub(crate) fn service(
-    service: &Service,
-    first_node: ProcessId,
-    node_count: u8,
-) -> service::ServiceSettings {
+pub(crate) fn service(service: &Service, first_node: ProcessId, node_count: u8) -> ServiceSettings {
     let value = |(setting, default): &(Setting, SettingValue)| {
         service.configured(setting.key).unwrap_or(*default)
     };
-    service::ServiceSettings {
+    ServiceSettings {
         system: service.system,
         first_token: FencingToken(service.first_token.unwrap_or(service.system.first_token)),
         first_node,
@@ -70,10 +66,14 @@ impl Service {
         self.preset.as_ref()?.general_value(key)
     }
 
+    /// Returns the value that the scenario itself gives to a system-specific setting.
+    pub(crate) fn explicit(&self, key: &str) -> Option<SettingValue> {
+        self.settings.iter().find(|(other, _)| *other == key).map(|(_, value)| *value)
+    }
+
     /// Returns the value that the scenario or its preset gives to a system-specific setting.
     pub(crate) fn configured(&self, key: &str) -> Option<SettingValue> {
-        let explicit = self.settings.iter().find(|(other, _)| *other == key);
-        explicit.map(|(_, value)| *value).or_else(|| self.preset_value(key))
+        self.explicit(key).or_else(|| self.preset_value(key))
     }
 
     /// Sets system-specific settings to keywords. Returns whether any value changed.
@@ -100,7 +100,8 @@ impl Service {
     /// returns the source as a noun phrase, such as "the lock node's czxid".
     pub fn use_best_token(&mut self) -> Option<&'static str> {
         let token = self.system.vocabulary.token?;
-        self.configure(token.settings).then_some(token.name?)
+        let is_changed = self.configure(token.settings);
+        if is_changed { token.name } else { None }
     }
 
     /// Returns the default settings of a client that requests `ttl`. The client's timers are based
@@ -115,7 +116,7 @@ impl Service {
     }
 
     /// Returns the settings with defaults filled in, for queries that do not depend on the nodes.
-    pub(crate) fn resolved(&self) -> service::ServiceSettings {
+    pub(crate) fn resolved(&self) -> ServiceSettings {
         service(self, ProcessId(0), 1)
     }
 
@@ -123,13 +124,13 @@ impl Service {
     pub(crate) fn set_setting(&mut self, key: &'static str, value: SettingValue) {
         let declared = self.system.settings;
         let rank = |key: &str| declared.iter().position(|(setting, _)| setting.key == key);
-        self.settings.retain(|entry| entry.0 != key);
-        let index = self.settings.iter().take_while(|entry| rank(entry.0) < rank(key)).count();
+        self.settings.retain(|(other, _)| *other != key);
+        let index = self.settings.iter().take_while(|(other, _)| rank(other) < rank(key)).count();
         self.settings.insert(index, (key, value));
     }
 
     /// Returns the capabilities of the service as it is configured.
-    pub(crate) fn features(&self) -> service::Features {
+    pub(crate) fn features(&self) -> Features {
         (self.system.machine)().features(&self.resolved())
     }
 
@@ -143,10 +144,12 @@ impl Service {
 pub(crate) fn lease_settings(scenario: &Scenario, overrides: &LeaseOverrides) -> LeaseSettings {
     let ttl = overrides.ttl.unwrap_or(scenario.service.effective_ttl());
     let mut lease = overrides.or(&scenario.service.default_client(ttl));
+
     // Setting a deadline implies that the client enforces it.
     if overrides.loss_detection.is_none() && sets_deadline(overrides) {
         lease.loss.loss_detection = lease.loss.loss_detection.max(LossDetection::Deadline);
     }
+    // Asking for detection by reply implies that a denied renewal counts as a loss.
     if overrides.loss_detection == Some(LossDetection::Reply)
         && overrides.on_denied_renewal.is_none()
     {

@@ -89,10 +89,14 @@ impl Document {
         upgrade::upgrade(&mut value);
         let Some(file) = errors.ok_or_append(File::from_value(&value)) else { return Err(errors) };
         let File { scenario, variants, expect, lesson, .. } = file;
+
         // Record an inferred start, so that a variant which moves an event does not move the start.
-        if let (None, Some(start)) = (value.get("began"), scenario.start_time) {
+        if let Some(start) = scenario.start_time
+            && value.get("began").is_none()
+        {
             value["began"] = start.to_string().into();
         }
+
         errors.0.extend(validate::check(&scenario).0);
         if let Some(expect) = &expect {
             validate::expectation(expect, &Path::Root.key("expect"), &scenario, &mut errors);
@@ -116,17 +120,9 @@ impl Document {
     /// Fails if no variant is called `name`.
     pub fn variant(&self, name: &str) -> Result<Self, Errors> {
         let Some(variant) = self.variants.iter().find(|variant| variant.name == name) else {
-            let names: Vec<String> = self.variants.iter().map(|v| quoted(&v.name)).collect();
-            let hint = if names.is_empty() {
-                "the scenario has no variants".into()
-            } else {
-                format!("the variants are {}", names.join(", "))
-            };
-            return Err(Errors::single(
-                "",
-                format!("there is no variant {}; {hint}", quoted(name)),
-            ));
+            return Err(self.unknown_variant(name));
         };
+
         let variants = Path::Root.key("variants");
         let path = variants.key(name);
         let mut value = patch::apply(&self.value, &variant.patch, &path.key("patch"))?;
@@ -141,6 +137,16 @@ impl Document {
             expect: variant.expect.clone(),
             lesson: None,
         })
+    }
+
+    fn unknown_variant(&self, name: &str) -> Errors {
+        let names: Vec<_> = self.variants.iter().map(|variant| quoted(&variant.name)).collect();
+        let hint = if names.is_empty() {
+            "the scenario has no variants".into()
+        } else {
+            format!("the variants are {}", names.join(", "))
+        };
+        Errors::single("", format!("there is no variant {}; {hint}", quoted(name)))
     }
 }
 
@@ -157,7 +163,8 @@ fn resolve_variants(
         errors.add(path, format!("must have at most {MAX_VARIANTS} variants (found {count})"));
         return variants;
     }
-    let inherited = errors.clone();
+
+    let base_errors = errors.clone();
     let mut copied_bytes = 0;
     for (name, VariantKeys { title, patch, expect }) in declared {
         if errors.is_full() {
@@ -170,6 +177,7 @@ fn resolve_variants(
         else {
             continue;
         };
+
         copied_bytes += patched.to_string().len();
         if copied_bytes > MAX_COPIED_BYTES {
             let message = format!(
@@ -179,18 +187,25 @@ fn resolve_variants(
             errors.add("variants", message);
             break;
         }
+
         let (variant_errors, scenario) = match File::from_value(&patched) {
-            Ok(file) => (validate::check(&file.scenario), Some(file.scenario)),
-            Err(errors) => (errors, None),
+            Ok(patched_file) => {
+                (validate::check(&patched_file.scenario), Some(patched_file.scenario))
+            }
+            Err(decode_errors) => (decode_errors, None),
         };
-        for error in variant_errors.0.into_iter().filter(|error| !inherited.0.contains(error)) {
+        // A variant inherits the base scenario's errors, which have already been reported.
+        for error in variant_errors.0.into_iter().filter(|error| !base_errors.0.contains(error)) {
             errors.add(format!("{path}, patched: {}", error.path), error.message);
         }
         let Some(scenario) = scenario else { continue };
-        let path = path.key("expect");
+
+        let expect_path = path.key("expect");
         let expect = expect
-            .and_then(|expect| errors.ok_or_append(decode(&expect, &path, scenario.start_time)))
-            .inspect(|expect| validate::expectation(expect, &path, &scenario, errors));
+            .and_then(|json| errors.ok_or_append(decode(&json, &expect_path, scenario.start_time)));
+        if let Some(expect) = &expect {
+            validate::expectation(expect, &expect_path, &scenario, errors);
+        }
         variants.push(Variant { name, title, patch, expect, scenario });
     }
     variants
@@ -199,6 +214,7 @@ fn resolve_variants(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::model::resource::Check;
 
     const BASE: &str = r#"{
         "leaseline": 1,
@@ -243,16 +259,16 @@ mod tests {
               "as it is": { "title": "As it is", "patch": [] } }"#,
         )
         .unwrap();
+
         let variant = document.variant("fencing off").unwrap();
-        assert_eq!(
-            variant.scenario.resources[0].check,
-            Some(crate::model::resource::Check::None.into())
-        );
+        assert_eq!(variant.scenario.resources[0].check, Some(Check::None.into()));
         assert_eq!(variant.expect.as_ref().unwrap().verdict, None);
         assert_eq!(variant.value["expect"]["stale_writes_accepted"], 0);
         assert!(variant.variants.is_empty() && variant.value.get("variants").is_none());
         assert_eq!(Document::from_value(variant.value.clone()), Ok(variant));
+
         assert_eq!(document.variant("as it is").unwrap().expect, None);
+
         let error = document.variant("fencing of").unwrap_err().to_string();
         assert_eq!(
             error,
@@ -268,16 +284,18 @@ mod tests {
         );
         assert_errors(
             r#"{ "x": { "patch": [ { "op": "frobnicate", "path": "/a" }, 3 ] }, "y": {} }"#,
-            "variants.x.patch[0].op: must be \"add\", \"remove\", \"replace\", \"move\", \"copy\" or \
-             \"test\" (found \"frobnicate\")",
+            "variants.x.patch[0].op: must be \"add\", \"remove\", \"replace\", \"move\", \"copy\" \
+             or \"test\" (found \"frobnicate\")",
         );
         assert_errors(
             r#"{ "x": { "patch": [ { "op": "move", "path": "" } ] } }"#,
             "variants.x.patch[0].from: is missing",
         );
         assert_errors(
-            r#"{ "x": { "patch": [ { "op": "add", "path": "/network/one_way", "value": null, "note": 1 } ] } }"#,
-            r#"variants.x.patch[0]: the scenario has no "/network"; use "add" with this path to create it"#,
+            r#"{ "x": { "patch": [
+                { "op": "add", "path": "/network/one_way", "value": null, "note": 1 } ] } }"#,
+            "variants.x.patch[0]: the scenario has no \"/network\"; use \"add\" with this path to \
+             create it",
         );
         assert_errors(
             r#"{ "x": { "patch": [ { "op": "add", "path": "/expect", "value": {} } ] } }"#,
@@ -303,9 +321,11 @@ mod tests {
 
     #[test]
     fn patched_size_is_limited() {
+        // Each copy doubles the size of the list.
         let copies = r#"{ "op": "copy", "from": "/clients", "path": "/clients/-" },"#;
         let patch = format!(
-            r#"{{ "x": {{ "patch": [ {} {{ "op": "test", "path": "/leaseline", "value": 1 }} ] }} }}"#,
+            r#"{{ "x": {{ "patch": [ {}
+                {{ "op": "test", "path": "/leaseline", "value": 1 }} ] }} }}"#,
             copies.repeat(60)
         );
         let error = with_variants(&patch).unwrap_err().to_string();

@@ -1,13 +1,15 @@
 //! Parses durations such as `250us`, `3.4s` and `1m30s`.
 
-use crate::sim::time::{Duration, HORIZON, UNITS};
+use crate::sim::time::{Duration, HORIZON, Offset, UNITS};
 
-/// Parses a duration that may be negative. Returns `(is_negative, magnitude)`.
-pub(super) fn signed_duration(text: &str) -> Result<(bool, Duration), String> {
-    match text.strip_prefix('-') {
-        Some(magnitude) => Ok((true, parse_magnitude(magnitude, "-")?)),
-        None => Ok((false, parse_magnitude(text, "")?)),
-    }
+/// Parses a duration that may be negative.
+pub(super) fn signed_duration(text: &str) -> Result<Offset, String> {
+    // The casts are lossless, because a magnitude is at most 30 days.
+    let micros = match text.strip_prefix('-') {
+        Some(magnitude) => -(parse_magnitude(magnitude, "-")?.micros() as i64),
+        None => parse_magnitude(text, "")?.micros() as i64,
+    };
+    Ok(Offset::from_micros(micros))
 }
 
 /// Parses a duration such as `1m30s`.
@@ -24,65 +26,77 @@ pub fn duration(text: &str) -> Result<Duration, String> {
 
 /// Parses the part after the sign. `sign` is used only in error messages.
 fn parse_magnitude(text: &str, sign: &str) -> Result<Duration, String> {
-    let mut rest = text;
-    let mut total = 0_u64;
-    let mut previous_unit = u64::MAX;
-    if rest.is_empty() {
+    if text.is_empty() {
         return Err(syntax_error());
     }
+
+    let mut rest = text;
+    let mut total_micros = 0_u64;
+    let mut previous_unit_micros = u64::MAX;
     while !rest.is_empty() {
         let number = take_while(&mut rest, |c| c.is_ascii_digit() || c == '.');
         let unit = take_while(&mut rest, |c| !c.is_ascii_digit() && c != '.');
-        let Some((_, size)) = UNITS.into_iter().find(|(name, _)| *name == unit) else {
+        let Some((_, unit_micros)) = UNITS.into_iter().find(|(name, _)| *name == unit) else {
             return Err(if unit.is_empty() && is_number(number) {
                 needs_unit(sign, number)
             } else {
                 syntax_error()
             });
         };
-        if size >= previous_unit {
+        if unit_micros >= previous_unit_micros {
             return Err("must use each unit once, longest first, as in \"1m30s\"".into());
         }
-        previous_unit = size;
-        total = total.checked_add(micros(number, size)?).ok_or_else(too_long)?;
+        previous_unit_micros = unit_micros;
+
+        let part_micros = to_micros(number, unit_micros)?;
+        total_micros = total_micros.checked_add(part_micros).ok_or_else(too_long)?;
         if number.contains('.') && !rest.is_empty() {
             return Err("may have a fraction only in its last part".into());
         }
     }
-    let duration = Duration::from_micros(total);
+
+    let duration = Duration::from_micros(total_micros);
     if duration > HORIZON { Err(too_long()) } else { Ok(duration) }
 }
 
 /// Formats the error for a number without a unit. A small number probably means seconds, while a
 /// large round number probably means milliseconds.
 fn needs_unit(sign: &str, number: &str) -> String {
-    let (seconds, alternative) = match number.parse::<u64>() {
-        Ok(n @ 10_000..) if n % 1000 == 0 => (format!("{}s", n / 1000), Some("ms")),
-        Ok(100..) => (format!("{number}s"), Some("ms")),
-        _ => (format!("{number}s"), None),
+    let as_seconds = format!("\"{sign}{number}s\"");
+    let as_millis = format!("\"{sign}{number}ms\"");
+    let suggestion = match number.parse::<u64>() {
+        Ok(millis @ 10_000..) if millis % 1000 == 0 => {
+            format!("\"{sign}{}s\" or {as_millis}", millis / 1000)
+        }
+        Ok(100..) => format!("{as_seconds} or {as_millis}"),
+        _ => as_seconds,
     };
-    let alternative =
-        alternative.map_or_else(String::new, |unit| format!(" or \"{sign}{number}{unit}\""));
-    format!("needs a unit; did you mean \"{sign}{seconds}\"{alternative}?")
+    format!("needs a unit; did you mean {suggestion}?")
 }
 
-/// Multiplies the decimal `number` by a unit of `size` microseconds, without rounding.
-fn micros(number: &str, size: u64) -> Result<u64, String> {
+/// Multiplies the decimal `number` by a unit, without rounding.
+fn to_micros(number: &str, unit_micros: u64) -> Result<u64, String> {
+    /// In any unit, a longer fraction is not a whole number of microseconds.
+    const MAX_FRACTION_DIGITS: usize = 12;
+
     if !is_number(number) {
         return Err(syntax_error());
     }
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
-    let total = whole.parse::<u64>().ok().and_then(|n| n.checked_mul(size)).ok_or_else(too_long)?;
+    let whole: u64 = whole.parse().map_err(|_| too_long())?;
+    let whole_micros = whole.checked_mul(unit_micros).ok_or_else(too_long)?;
+
     let fraction = fraction.trim_end_matches('0');
-    let too_precise = || "must be a whole number of microseconds".to_owned();
-    // In any unit, a fraction with more than 12 digits is not a whole number of microseconds.
-    let scale = 10_u128.checked_pow(fraction.len() as u32).filter(|_| fraction.len() <= 12);
-    let scale = scale.ok_or_else(too_precise)?;
-    let parts = fraction.parse::<u128>().unwrap_or(0) * u128::from(size);
-    if !parts.is_multiple_of(scale) {
+    if fraction.len() > MAX_FRACTION_DIGITS {
         return Err(too_precise());
     }
-    total.checked_add((parts / scale) as u64).ok_or_else(too_long)
+    // Only an empty fraction fails to parse.
+    let numerator = fraction.parse::<u128>().unwrap_or(0) * u128::from(unit_micros);
+    let denominator = 10_u128.pow(fraction.len() as u32);
+    if !numerator.is_multiple_of(denominator) {
+        return Err(too_precise());
+    }
+    whole_micros.checked_add((numerator / denominator) as u64).ok_or_else(too_long)
 }
 
 fn is_number(text: &str) -> bool {
@@ -91,6 +105,7 @@ fn is_number(text: &str) -> bool {
     digits(whole) && digits(fraction)
 }
 
+/// Removes and returns the leading characters of `rest` that satisfy `predicate`.
 fn take_while<'a>(rest: &mut &'a str, predicate: impl Fn(char) -> bool) -> &'a str {
     let end = rest.find(|c| !predicate(c)).unwrap_or(rest.len());
     let (head, tail) = rest.split_at(end);
@@ -100,6 +115,10 @@ fn take_while<'a>(rest: &mut &'a str, predicate: impl Fn(char) -> bool) -> &'a s
 
 fn syntax_error() -> String {
     "must be a duration in h, m, s, ms or us, such as \"10s\", \"1m30s\" or \"250us\"".into()
+}
+
+fn too_precise() -> String {
+    "must be a whole number of microseconds".into()
 }
 
 fn too_long() -> String {
@@ -171,8 +190,8 @@ mod tests {
 
     #[test]
     fn only_a_signed_duration_may_be_negative() {
-        assert_eq!(signed_duration("-1.5s"), Ok((true, Duration::from_millis(1500))));
-        assert_eq!(signed_duration("1h"), Ok((false, Duration::from_seconds(3600))));
+        assert_eq!(signed_duration("-1.5s"), Ok(Offset::from_micros(-1_500_000)));
+        assert_eq!(signed_duration("1h"), Ok(Offset::from_micros(3_600_000_000)));
         assert!(signed_duration("--1s").is_err());
         let error = signed_duration("-5").unwrap_err();
         assert_eq!(error, "needs a unit; did you mean \"-5s\"?");

@@ -5,6 +5,9 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
+/// The number of errors after which [`Errors::add`] drops further ones.
+const MAX_ERRORS: usize = 100;
+
 /// An error such as `clients[1].pauses[0].for: must be longer than 0s (found "0s")`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -46,7 +49,7 @@ impl Errors {
         errors
     }
 
-    /// Adds an [`ErrorKind::Invalid`] error, unless there are already 100.
+    /// Adds an [`ErrorKind::Invalid`] error, unless the list is full.
     pub(crate) fn add(&mut self, path: impl fmt::Display, message: impl Into<String>) {
         if !self.is_full() {
             self.0.push(Error::new(ErrorKind::Invalid, path, message));
@@ -65,12 +68,18 @@ impl Errors {
 
     /// Returns whether further errors are dropped. The cap bounds the work on a hostile file.
     pub(crate) const fn is_full(&self) -> bool {
-        self.0.len() >= 100
+        self.0.len() >= MAX_ERRORS
     }
 
     /// Returns the value of `result`, or appends its errors to `self` and returns `None`.
     pub(crate) fn ok_or_append<T>(&mut self, result: Result<T, Self>) -> Option<T> {
-        result.map_err(|errors| self.0.extend(errors.0)).ok()
+        match result {
+            Ok(value) => Some(value),
+            Err(errors) => {
+                self.0.extend(errors.0);
+                None
+            }
+        }
     }
 }
 

@@ -12,8 +12,8 @@ impl Scenario {
     /// other resource is a log, except in two cases that describe effects:
     ///
     /// - The resource is `external` and declares no kind.
-    /// - The writers share one job, meaning that one of them writes all the values, and either every
-    ///   write has an idempotency key or the resource is `external`. Files that predate the
+    /// - The writers share one job, meaning that one of them writes all the values, and either
+    ///   every write has an idempotency key or the resource is `external`. Files that predate the
     ///   `effects` kind describe a billing job this way.
     ///
     /// Neither case applies if a program repeats a value, because the value then cannot identify
@@ -29,35 +29,38 @@ impl Scenario {
             None if resource.initial.is_some() => return ResourceKind::Register,
             Some(ResourceKind::Log) | None => {}
         }
+
+        // For each client that writes to the resource, the values that it writes.
         let mut value_sets = Vec::new();
-        let mut has_keys = true;
+        let mut all_have_keys = true;
         let mut repeats_value = false;
         for client in &self.clients {
             let mut values = BTreeSet::new();
-            visit_writes(&client.steps, false, &mut |write, is_repeated| {
+            visit_writes(&client.steps, 1, &mut |write, runs| {
                 if self.resource_written_by(write) == Some(index) {
-                    has_keys &= write.idempotency_key.is_some();
-                    repeats_value |= is_repeated || !values.insert(&write.value);
+                    all_have_keys &= write.idempotency_key.is_some();
+                    repeats_value |= runs > 1 || !values.insert(&write.value);
                 }
             });
             if !values.is_empty() {
                 value_sets.push(values);
             }
         }
+
         let is_external =
             resource.check.as_ref().is_some_and(|checks| checks.contains(Check::External));
         let largest_set = value_sets.iter().max_by_key(|values| values.len());
         let one_client_writes_all = largest_set.is_some_and(|largest| {
             value_sets.iter().flatten().all(|value| largest.contains(value))
         });
-        let is_one_job = one_client_writes_all && (has_keys || is_external);
-        let has_effects = is_one_job || is_external && resource.kind.is_none();
+        let is_one_job = one_client_writes_all && (all_have_keys || is_external);
+        let has_effects = is_one_job || (is_external && resource.kind.is_none());
         if has_effects && !repeats_value { ResourceKind::Effects } else { ResourceKind::Log }
     }
 
     /// Returns the index of the resource that applies `write`. Returns `None` for a Raft group's
     /// own register and for an unknown resource.
-    pub(super) fn resource_written_by(&self, write: &Write) -> Option<usize> {
+    pub(crate) fn resource_written_by(&self, write: &Write) -> Option<usize> {
         let name = match (&write.to, &self.group) {
             (Some(name), _) => name,
             (None, Some(group)) => group.writes_to.as_ref()?,
@@ -67,13 +70,15 @@ impl Scenario {
     }
 }
 
-/// Calls `visit` with each write step, and a flag that is set if the step runs more than once.
-fn visit_writes<'a>(steps: &'a [Step], is_repeated: bool, visit: &mut impl FnMut(&'a Write, bool)) {
+/// Calls `visit` with each write step and the number of times that it runs, given that `steps` as
+/// a whole runs `runs` times.
+fn visit_writes<'a>(steps: &'a [Step], runs: u32, visit: &mut impl FnMut(&'a Write, u32)) {
     for step in steps {
         match &step.action {
-            Action::Write(write) => visit(write, is_repeated),
+            Action::Write(write) => visit(write, runs),
             Action::Repeat { times, steps, .. } => {
-                visit_writes(steps, is_repeated || *times > 1, visit);
+                // Only a scenario that has not been validated can have zero rounds.
+                visit_writes(steps, runs.saturating_mul((*times).max(1)), visit);
             }
             _ => {}
         }

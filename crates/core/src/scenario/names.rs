@@ -23,7 +23,9 @@ const NAME_PATTERN: &str = r"^[^#\s\x00-\x1f]([^#\x00-\x1f]*[^#\s\x00-\x1f])?$";
     Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
 )]
 #[serde(transparent)]
-#[schemars(!transparent, extend("x-kind" = "process", "minLength" = 1, "maxLength" = MAX_NAME_CHARS, "pattern" = NAME_PATTERN))]
+#[schemars(!transparent, extend(
+    "x-kind" = "process", "minLength" = 1, "maxLength" = MAX_NAME_CHARS, "pattern" = NAME_PATTERN,
+))]
 pub struct ProcessName(String);
 
 impl ProcessName {
@@ -66,10 +68,14 @@ pub(crate) const SERVICE: &str = "service";
 pub(crate) const NODE_NAMES: [&str; 9] =
     ["node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7", "node-8", "node-9"];
 
-/// Returns `n` nodes with default names.
-pub(crate) fn default_nodes(n: usize) -> Vec<Node> {
-    let names = if n == 1 { &[SERVICE][..] } else { &NODE_NAMES[..n] };
-    names.iter().map(|&name| Node { name: name.into(), ..Node::default() }).collect()
+/// Returns `count` nodes with default names.
+pub(crate) fn default_nodes(count: usize) -> Vec<Node> {
+    let names = default_node_names(count).iter();
+    names.map(|&name| Node { name: name.into(), ..Node::default() }).collect()
+}
+
+fn default_node_names(count: usize) -> &'static [&'static str] {
+    if count == 1 { &[SERVICE] } else { &NODE_NAMES[..count] }
 }
 
 /// The names of a scenario's processes.
@@ -102,6 +108,7 @@ impl<'a> Names<'a> {
         index.map(|index| ProcessId(index as u8))
     }
 
+    /// Looks up a node of the lock service, or a replica.
     pub(crate) fn node(self, name: &str) -> Option<ProcessId> {
         let client_count = self.scenario.clients.len();
         let nodes = client_count..client_count + self.nodes().count();
@@ -115,6 +122,7 @@ impl<'a> Names<'a> {
         let (request, rest) = text.split_once('#').ok_or(SYNTAX_ERROR)?;
         // A client's name may contain dots, but a kind does not.
         let (client, kind) = request.rsplit_once('.').ok_or(SYNTAX_ERROR)?;
+
         let mut parts = rest.split('.').peekable();
         let n = parse_ordinal(parts.next().unwrap_or_default()).ok_or(SYNTAX_ERROR)?;
         let attempt = match parts.peek().and_then(|part| part.strip_prefix("try")) {
@@ -128,6 +136,7 @@ impl<'a> Names<'a> {
         if parts.next().is_some() {
             return Err(SYNTAX_ERROR.into());
         }
+
         let Some(client) = self.client(client) else {
             let clients: Vec<&str> = self.clients().collect();
             return Err(format!(
@@ -155,15 +164,13 @@ impl<'a> Names<'a> {
     pub(crate) fn nodes(self) -> impl Iterator<Item = &'a str> {
         let nodes = self.scenario.nodes();
         let system = self.scenario.service.system;
-        let defaults = match (nodes.len(), system.nodes.default) {
-            _ if self.scenario.group.is_some() => &[],
-            (0, 1) => &[SERVICE][..],
-            (0, n) => &NODE_NAMES[..n],
-            _ => &[],
-        };
+        let default_count = system.nodes.default;
+        let has_default_nodes = nodes.is_empty() && self.scenario.group.is_none();
+        let defaults = if has_default_nodes { default_node_names(default_count) } else { &[] };
         nodes.iter().map(|node| node.name.as_str()).chain(defaults.iter().copied())
     }
 
+    /// Returns the names of all processes, in the order of their IDs.
     pub(crate) fn processes(self) -> impl Iterator<Item = &'a str> {
         self.clients().chain(self.nodes()).chain(self.resources())
     }

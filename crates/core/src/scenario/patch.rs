@@ -17,6 +17,8 @@ use crate::sim::setting::keyword_enums;
 
 /// The maximum number of operations in a patch.
 const MAX_OPERATIONS: usize = 256;
+/// The number of bytes that all operations of a patch may insert together.
+const MAX_INSERTED_BYTES: usize = 2 * MAX_FILE_BYTES;
 /// The maximum nesting depth, as in serde_json's parser.
 const MAX_DEPTH: usize = 127;
 const TOO_LARGE: &str = "makes the scenario too large or too deep";
@@ -24,7 +26,7 @@ const TOO_LARGE: &str = "makes the scenario too large or too deep";
 const DOCUMENT_KEYS: [&str; 3] = ["variants", "expect", "lesson"];
 
 keyword_enums! {
-    /// The kind of an [`PatchStep`].
+    /// The kind of a [`PatchStep`].
     pub enum PatchOp {
         /// Inserts a value.
         Add = "add",
@@ -56,6 +58,7 @@ pub struct PatchStep {
 }
 
 impl PatchStep {
+    /// Converts the step to the `json_patch` crate's type. Errors are reported under `location`.
     fn compile(&self, location: &Path<'_>) -> Result<PatchOperation, Errors> {
         let missing = |key| Errors::single(location.key(key), "is missing");
         let pointer = |key, text: &str| {
@@ -65,6 +68,7 @@ impl PatchStep {
                 Errors::single(location.key(key), format!("{message} (found {})", quoted(text)))
             })
         };
+
         let path = pointer("path", &self.path)?;
         let from = || pointer("from", self.from.as_ref().ok_or_else(|| missing("from"))?);
         let value = || self.value.clone().ok_or_else(|| missing("value"));
@@ -104,10 +108,12 @@ impl PatchStep {
             PatchOp::Move | PatchOp::Copy => scenario.pointer(self.source()),
             _ => self.value.as_ref(),
         };
-        let depth = MAX_DEPTH.saturating_sub(self.path.matches('/').count());
-        inserted.map_or(Some(0), |value| size(value, depth))
+        let target_depth = self.path.matches('/').count();
+        let remaining_depth = MAX_DEPTH.saturating_sub(target_depth);
+        inserted.map_or(Some(0), |value| size(value, remaining_depth))
     }
 
+    /// Formats the error message for this step's failure.
     fn explain(&self, error: &PatchErrorKind, scenario: &Value) -> String {
         let path = &self.path;
         let from = self.source();
@@ -153,13 +159,20 @@ pub(super) fn apply(
     patch: &[PatchStep],
     location: &Path<'_>,
 ) -> Result<Value, Errors> {
-    let entries = file.as_object().into_iter().flatten();
-    let entries = entries.filter(|(key, _)| !DOCUMENT_KEYS.contains(&key.as_str()));
-    let mut scenario: Value = entries.map(|(key, value)| (key, value.clone())).collect();
-    let mut budget = 2 * MAX_FILE_BYTES;
-    for (i, (operation, compiled)) in patch.iter().zip(compile(patch, location)?).enumerate() {
-        operation.apply(compiled, &mut scenario, &mut budget, &location.item(i))?;
+    let mut scenario: Value = file
+        .as_object()
+        .into_iter()
+        .flatten()
+        .filter(|(key, _)| !DOCUMENT_KEYS.contains(&key.as_str()))
+        .map(|(key, value)| (key, value.clone()))
+        .collect();
+
+    let operations = compile(patch, location)?;
+    let mut budget = MAX_INSERTED_BYTES;
+    for (i, (step, operation)) in patch.iter().zip(operations).enumerate() {
+        step.apply(operation, &mut scenario, &mut budget, &location.item(i))?;
     }
+
     if size(&scenario, MAX_DEPTH).is_none_or(|size| size > MAX_FILE_BYTES) {
         return Err(Errors::single(location, TOO_LARGE));
     }
@@ -181,15 +194,28 @@ impl Scenario {
 
 /// Estimates the serialized size in bytes. Returns `None` if the value nests deeper than `depth`.
 fn size(value: &Value, depth: usize) -> Option<usize> {
-    let depth = depth.checked_sub(1)?;
+    const QUOTE_BYTES: usize = 2;
+    /// The quotes around a key, a colon and a comma.
+    const ENTRY_PUNCTUATION_BYTES: usize = 4;
+    const TYPICAL_SCALAR_BYTES: usize = 4;
+
+    let inner_depth = depth.checked_sub(1)?;
     match value {
-        Value::String(text) => Some(text.len() + 2),
+        Value::String(text) => Some(text.len() + QUOTE_BYTES),
         Value::Array(items) => {
-            items.iter().try_fold(2, |sum, item| Some(sum + 1 + size(item, depth)?))
+            let mut bytes = "[]".len();
+            for item in items {
+                bytes += size(item, inner_depth)? + ",".len();
+            }
+            Some(bytes)
         }
-        Value::Object(map) => map
-            .iter()
-            .try_fold(2, |sum, (key, item)| Some(sum + key.len() + 4 + size(item, depth)?)),
-        _ => Some(4),
+        Value::Object(map) => {
+            let mut bytes = "{}".len();
+            for (key, item) in map {
+                bytes += key.len() + size(item, inner_depth)? + ENTRY_PUNCTUATION_BYTES;
+            }
+            Some(bytes)
+        }
+        Value::Null | Value::Bool(_) | Value::Number(_) => Some(TYPICAL_SCALAR_BYTES),
     }
 }

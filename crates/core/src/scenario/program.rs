@@ -18,16 +18,15 @@ pub(crate) struct FlatOp<'a> {
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum FlatKind<'a> {
+    /// A step other than a repeat.
     Step(&'a Step),
     /// Records the start time of a repeat that has `every`.
     RepeatStart {
+        /// The place where the start time is kept: the number of enclosing repeats with `every`.
         slot: u8,
     },
     /// Delays the next round until `after` has elapsed since the repeat started.
-    AwaitIteration {
-        slot: u8,
-        after: Duration,
-    },
+    AwaitIteration { slot: u8, after: Duration },
 }
 
 impl Action {
@@ -97,6 +96,8 @@ pub(crate) fn flatten(client: &Client) -> Vec<FlatOp<'_>> {
     for (source, step) in client.steps.iter().enumerate() {
         unroll_step(&mut flat, step, source as u16, 0);
     }
+
+    // Number the requests of each kind separately.
     let mut counts = [0_u16; RequestKind::Event as usize + 1];
     for op in &mut flat {
         if let FlatKind::Step(step) = op.kind
@@ -109,6 +110,7 @@ pub(crate) fn flatten(client: &Client) -> Vec<FlatOp<'_>> {
     flat
 }
 
+/// Appends the operations of `step`. `slot` is the number of enclosing repeats with `every`.
 fn unroll_step<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16, slot: u8) {
     let Action::Repeat { times, every, steps } = &step.action else {
         flat.push(FlatOp { kind: FlatKind::Step(step), n: 0, source });
@@ -117,13 +119,17 @@ fn unroll_step<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16, slot
     if every.is_some() {
         flat.push(FlatOp { kind: FlatKind::RepeatStart { slot }, n: 0, source });
     }
+
+    let inner_slot = if every.is_some() { slot.saturating_add(1) } else { slot };
     for round in 0..*times {
-        if let Some(every) = every.filter(|_| round > 0) {
+        if round > 0
+            && let Some(every) = every
+        {
             let after = every.times(u64::from(round));
             flat.push(FlatOp { kind: FlatKind::AwaitIteration { slot, after }, n: 0, source });
         }
         for step in steps {
-            unroll_step(flat, step, source, slot.saturating_add(u8::from(every.is_some())));
+            unroll_step(flat, step, source, inner_slot);
         }
     }
 }
@@ -135,6 +141,7 @@ pub fn step_path(client: &Client, step: StepId) -> Option<Vec<usize>> {
     find_path(&client.steps, &mut remaining)
 }
 
+/// Skips `remaining` operations, counting it down, and returns the path of the next one.
 fn find_path(steps: &[Step], remaining: &mut usize) -> Option<Vec<usize>> {
     for (n, step) in steps.iter().enumerate() {
         let Action::Repeat { times, every, steps } = &step.action else {
@@ -165,40 +172,51 @@ pub(crate) fn find_step(program: &[FlatOp<'_>], reference: &str) -> Option<usize
         Some((name, n)) => (name, parse_ordinal(n)),
         None => (reference, Some(1)),
     };
-    let labeled =
+    let by_label =
         |label: &str, n| nth_matching_step(program, n, |step| step.label.as_deref() == Some(label));
-    labeled(reference, 1)
-        .or_else(|| nth_matching_step(program, n?, |step| is_kind(&step.action, name)))
-        .or_else(|| labeled(name, n?))
+
+    // A label can itself look like `write#2`, and then takes precedence.
+    if let Some(index) = by_label(reference, 1) {
+        return Some(index);
+    }
+    let n = n?;
+    nth_matching_step(program, n, |step| is_kind(&step.action, name)).or_else(|| by_label(name, n))
 }
 
 /// Returns the name that a pause's `after` can use for each unrolled step. An entry is `None` for
 /// a repeat's timing operation, or if another step's label shadows the name.
 pub fn step_names(client: &Client) -> Vec<Option<String>> {
     let program = flatten(client);
-    let name = |index: usize| {
-        let FlatKind::Step(step) = program[index].kind else { return None };
-        let number = |predicate: &dyn Fn(&Step) -> bool| {
-            let prefix = program[..=index].iter();
-            prefix.filter(|op| matches!(op.kind, FlatKind::Step(other) if predicate(other))).count()
-        };
-        let keyword = step.action.keyword();
-        let by_kind = format!("{keyword}#{}", number(&|other| is_kind(&other.action, keyword)));
-        let by_label = step.label.iter().flat_map(|label| {
-            [label.clone(), format!("{label}#{}", number(&|other| other.label == step.label))]
-        });
-        by_label.chain([by_kind]).find(|name| find_step(&program, name) == Some(index))
-    };
-    (0..program.len()).map(name).collect()
+    (0..program.len()).map(|index| step_name(&program, index)).collect()
+}
+
+/// Returns the first of `label`, `label#n` and `kind#n` that refers to the step at `index`.
+fn step_name(program: &[FlatOp<'_>], index: usize) -> Option<String> {
+    let FlatKind::Step(step) = program[index].kind else { return None };
+    let steps_so_far = program[..=index].iter().filter_map(|op| match op.kind {
+        FlatKind::Step(step) => Some(step),
+        _ => None,
+    });
+
+    let mut candidates = Vec::new();
+    if let Some(label) = &step.label {
+        let n = steps_so_far.clone().filter(|other| other.label == step.label).count();
+        candidates.extend([label.clone(), format!("{label}#{n}")]);
+    }
+    let keyword = step.action.keyword();
+    let n = steps_so_far.filter(|other| is_kind(&other.action, keyword)).count();
+    candidates.push(format!("{keyword}#{n}"));
+
+    candidates.into_iter().find(|name| find_step(program, name) == Some(index))
 }
 
 /// Returns whether `action` is of the named kind. As in message names, `try_acquire` also counts
 /// as `acquire`.
 fn is_kind(action: &Action, name: &str) -> bool {
-    let counts_as = action.request().filter(|kind| *kind == RequestKind::Acquire);
-    action.keyword() == name || counts_as.is_some_and(|kind| kind.keyword() == name)
+    action.keyword() == name || (name == "acquire" && matches!(action, Action::TryAcquire { .. }))
 }
 
+/// Returns the index of the `n`th step that satisfies `predicate`, counting from 1.
 fn nth_matching_step(
     program: &[FlatOp<'_>],
     n: u16,
@@ -218,9 +236,10 @@ mod tests {
     /// Builds a client from steps of the form `keyword` or `label:keyword`.
     fn program(steps: &[&str]) -> Client {
         let step = |text: &&str| {
-            let (label, keyword) = text
-                .rsplit_once(':')
-                .map_or((None, *text), |(label, keyword)| (Some(label), keyword));
+            let (label, keyword) = match text.rsplit_once(':') {
+                Some((label, keyword)) => (Some(label), keyword),
+                None => (None, *text),
+            };
             let action = match keyword {
                 "acquire" => Action::Acquire { retry_every: None, give_up_after: None },
                 "try_acquire" => Action::TryAcquire { on_failure: None },
@@ -247,6 +266,7 @@ mod tests {
                 assert_eq!(find_step(&program, name), Some(index), "{name}");
             }
         }
+
         let hidden = step_names(&program(&["work", "work#1:release"]));
         assert_eq!(hidden, [None, Some("work#1".to_owned())]);
     }
@@ -261,6 +281,7 @@ mod tests {
         let inner = repeat(2, None, vec![work(3), work(4)]);
         let steps = vec![work(1), repeat(3, Some(9), vec![work(2), inner]), work(5)];
         let client = Client { steps, ..Default::default() };
+
         for (n, op) in flatten(&client).iter().enumerate() {
             let path = step_path(&client, StepId(n as u16));
             let FlatKind::Step(step) = op.kind else {

@@ -26,8 +26,8 @@ impl Scenario {
     ///
     /// If the scenario has no start time, or starts after `timestamp`, the start time is set so
     /// that `timestamp` falls on `anchor`. Instants that had a time of day keep it. With
-    /// `moves_first_client`, the first client instead moves along with the start of the run, so that
-    /// it can still hold the lock when the event happens.
+    /// `moves_first_client`, the first client instead moves along with the start of the run, so
+    /// that it can still hold the lock when the event happens.
     ///
     /// # Errors
     ///
@@ -38,33 +38,45 @@ impl Scenario {
         anchor: Instant,
         moves_first_client: bool,
     ) -> Result<Instant, Errors> {
-        let elapsed = anchor.micros() as i64;
+        let anchor_micros = anchor.micros() as i64;
         let Some(start) = self.start_time else {
-            self.start_time = Some(timestamp.shifted(-elapsed));
+            self.start_time = Some(timestamp.shifted(-anchor_micros));
             return Ok(anchor);
         };
-        let change = timestamp.since(start.shifted(elapsed)).micros();
-        if (elapsed + change).unsigned_abs() > HORIZON.micros() {
+
+        let after_anchor = timestamp.since(start.shifted(anchor_micros)).micros();
+        let after_start = anchor_micros + after_anchor;
+        if after_start.unsigned_abs() > HORIZON.micros() {
             let message = format!("The time must be within 30 days of the run's start, {start}.");
             return Err(Errors::single("", message));
         }
-        if let Ok(micros) = u64::try_from(elapsed + change) {
-            return Ok(Instant::from_micros(micros));
+        if after_start >= 0 {
+            return Ok(Instant::from_micros(after_start.unsigned_abs()));
         }
-        let delay = Duration::from_micros(change.unsigned_abs());
-        let mut value = print(&Self { start_time: None, ..self.clone() });
-        map_instants(&mut value, &mut |_, text| {
-            Some((parse_duration(text).ok()? + delay).to_string())
-        });
-        let mut delayed = File::from_value(&value)?.scenario;
+
+        // The timestamp precedes the run. Start the run earlier, and delay every instant by the
+        // same amount so that it keeps its time of day.
+        let delay = Duration::from_micros(after_anchor.unsigned_abs());
+        let mut delayed = self.with_delayed_instants(delay)?;
         let first = self.clients.iter().min_by_key(|client| client.starts.unwrap_or_default());
         for (new, old) in delayed.clients.iter_mut().zip(&self.clients) {
             let moves = moves_first_client && Some(old) == first;
             new.starts =
                 if moves { old.starts } else { Some(old.starts.unwrap_or_default() + delay) };
         }
-        *self = Self { start_time: Some(start.shifted(change)), ..delayed };
+        *self = Self { start_time: Some(start.shifted(after_anchor)), ..delayed };
         Ok(anchor)
+    }
+
+    /// Returns a copy without a start time, in which every explicit instant is later by `delay`.
+    fn with_delayed_instants(&self, delay: Duration) -> Result<Self, Errors> {
+        // Without a start time, instants are printed as elapsed times.
+        let mut value = print(&Self { start_time: None, ..self.clone() });
+        map_instants(&mut value, &mut |_, text| {
+            let elapsed = parse_duration(text).ok()?;
+            Some((elapsed + delay).to_string())
+        });
+        Ok(File::from_value(&value)?.scenario)
     }
 }
 
@@ -73,6 +85,7 @@ pub(super) fn infer_start(file: &Value) -> Option<Timestamp> {
     let mut earliest: Option<Timestamp> = None;
     let sections = ["service", "group", "resources", "clients", "faults"];
     for mut section in sections.iter().filter_map(|key| file.get(key).cloned()) {
+        // This only visits the instants. Returning `None` leaves them unchanged.
         map_instants(&mut section, &mut |key, text| {
             let start = match key {
                 // An end says nothing about the start.
@@ -94,7 +107,8 @@ pub(super) fn resolve_times_of_day(start: Option<Timestamp>, value: &Value) -> C
     let Some(start) = start else { return Cow::Borrowed(value) };
     let mut value = value.clone();
     map_instants(&mut value, &mut |_, text| {
-        Some(Timestamp::parse(text)?.instant(start)?.to_string())
+        let instant = Timestamp::parse(text)?.instant(start)?;
+        Some(instant.to_string())
     });
     Cow::Owned(value)
 }
@@ -104,7 +118,8 @@ pub(super) fn restore_times_of_day(start: Timestamp, value: &mut Value) {
     map_instants(value, &mut |_, text| {
         let elapsed = parse_duration(text).ok()?;
         let time = describe::time_of_day(start.time_of_day() + elapsed);
-        (Timestamp::parse(&time)?.instant(start)? == Instant::ZERO + elapsed).then_some(time)
+        let parsed = Timestamp::parse(&time)?.instant(start)?;
+        (parsed == Instant::ZERO + elapsed).then_some(time)
     });
 }
 
@@ -122,10 +137,9 @@ fn map_instants(value: &mut Value, convert: &mut Convert<'_>) {
                     _ if key == "variants" => {}
                     _ if INSTANT_KEYS.contains(&key.as_str()) => map_instant(key, value, convert),
                     Value::Object(holders) if key == HOLDER_AT_KEY => {
-                        let old = std::mem::take(holders).into_iter();
-                        holders.extend(
-                            old.map(|(at, holder)| (convert(key, &at).unwrap_or(at), holder)),
-                        );
+                        for (at, holder) in std::mem::take(holders) {
+                            holders.insert(convert(key, &at).unwrap_or(at), holder);
+                        }
                     }
                     _ => map_instants(value, convert),
                 }
@@ -151,34 +165,55 @@ mod tests {
     use crate::scenario::{Document, print};
     use crate::sim::time::Instant;
 
-    /// Builds a scenario that uses each of `times` under a different key.
-    fn scenario(times: [&str; 7]) -> String {
-        let [until, step, starts, wait, pause, crash, slow] = times;
+    /// One time for each key of a scenario that takes an instant.
+    #[derive(Clone, Copy)]
+    struct Times {
+        until: &'static str,
+        clock_step: &'static str,
+        starts: &'static str,
+        wait: &'static str,
+        pause: &'static str,
+        crash: &'static str,
+        partition: &'static str,
+    }
+
+    /// Builds a scenario that begins at 23:59:58.5 and uses each of `times`.
+    fn scenario(times: Times) -> String {
+        let Times { until, clock_step, starts, wait, pause, crash, partition } = times;
         format!(
             r#"{{ "leaseline": 1, "began": "2026-12-01T23:59:58.5Z", "until": "{until}",
                 "clients": [ {{ "name": "A", "starts": "{starts}",
-                  "clock": {{ "steps": [ {{ "at": "{step}", "by": "1s" }} ] }},
+                  "clock": {{ "steps": [ {{ "at": "{clock_step}", "by": "1s" }} ] }},
                   "steps": [ {{ "wait_until": "{wait}" }}, {{ "write": "00:00:01" }} ],
                   "pauses": [ {{ "at": "{pause}", "for": "1s" }} ] }} ],
                 "resources": [ {{ "name": "storage" }} ],
                 "faults": [ {{ "at": "{crash}", "crash": {{ "process": "A" }} }},
-                  {{ "at": "{slow}", "for": "1s", "partition": {{ "between": ["A", "service"] }} }} ] }}"#
+                  {{ "at": "{partition}", "for": "1s",
+                     "partition": {{ "between": ["A", "service"] }} }} ] }}"#
         )
     }
 
-    const TIMES: [&str; 7] = [
-        "00:00:20",
-        "00:00:01.25",
-        "23:59:59",
-        "00:00:02",
-        "00:00:03.000001",
-        "00:00:04",
-        "00:00:05",
-    ];
+    const TIMES: Times = Times {
+        until: "00:00:20",
+        clock_step: "00:00:01.25",
+        starts: "23:59:59",
+        wait: "00:00:02",
+        pause: "00:00:03.000001",
+        crash: "00:00:04",
+        partition: "00:00:05",
+    };
 
     #[test]
     fn times_of_day_are_relative_to_the_start() {
-        let elapsed = ["21.5s", "2.75s", "500ms", "3.5s", "4.500001s", "5.5s", "6.5s"];
+        let elapsed = Times {
+            until: "21.5s",
+            clock_step: "2.75s",
+            starts: "500ms",
+            wait: "3.5s",
+            pause: "4.500001s",
+            crash: "5.5s",
+            partition: "6.5s",
+        };
         let parsed = Document::parse(&scenario(TIMES)).unwrap().scenario;
         assert_eq!(parsed, Document::parse(&scenario(elapsed)).unwrap().scenario);
         assert_eq!(parsed.until, Some(Instant::from_micros(21_500_000)));
@@ -186,8 +221,8 @@ mod tests {
 
     #[test]
     fn accepts_timestamps_with_date_and_zone() {
-        let parse = |time: &str| {
-            let text = scenario([TIMES[0], time, TIMES[2], TIMES[3], TIMES[4], TIMES[5], TIMES[6]]);
+        let parse = |clock_step| {
+            let text = scenario(Times { clock_step, ..TIMES });
             Document::parse(&text).map(|document| document.scenario)
         };
         let expected = parse("00:00:01.25").unwrap();
@@ -202,7 +237,8 @@ mod tests {
 
     #[test]
     fn an_expected_range_may_use_the_variants_times_of_day() {
-        let text = r#"{ "leaseline": 1, "began": "2026-12-01T03:00:00Z", "clients": [{ "name": "A" }],
+        let text = r#"{ "leaseline": 1, "began": "2026-12-01T03:00:00Z",
+            "clients": [{ "name": "A" }],
             "variants": { "later": {
                 "patch": [{ "op": "replace", "path": "/began", "value": "2026-12-01T04:00:00Z" }],
                 "expect": { "grants": [{ "at": { "min": "04:00:01" } }] } } } }"#;
@@ -216,8 +252,7 @@ mod tests {
     #[test]
     fn the_earliest_timestamp_sets_the_start() {
         for (starts, began) in [("23:59:59", "23:59:59"), ("0s", "00:00:00.25")] {
-            let mut times = TIMES;
-            times[2] = starts;
+            let times = Times { starts, ..TIMES };
             let text = scenario(times).replace(r#""began": "2026-12-01T23:59:58.5Z","#, "");
             let document = Document::parse(&text).unwrap();
             assert_eq!(print(&document.scenario)["began"], began);
@@ -232,6 +267,7 @@ mod tests {
         let printed = print(&parse(r#""until": "00:00:09""#).unwrap().scenario);
         assert_eq!(printed["clients"][0]["pauses"][0]["for"], "5.999999s");
         assert_eq!(printed["faults"][1]["for"], "4s");
+
         for end in [r#""until": "00:00:01""#, r#""until": "00:00:09", "for": "1s""#] {
             let error = parse(end).unwrap_err().to_string();
             assert!(error.starts_with("clients[0].pauses[0]: must") && error.contains("until"));
@@ -241,8 +277,7 @@ mod tests {
     #[test]
     fn rejects_times_before_the_start() {
         for before in ["23:59:58", "2026-12-01T23:59:58Z"] {
-            let text =
-                scenario([TIMES[0], TIMES[1], before, TIMES[3], TIMES[4], TIMES[5], TIMES[6]]);
+            let text = scenario(Times { starts: before, ..TIMES });
             let error = Document::parse(&text).unwrap_err().to_string();
             assert!(
                 error.contains("clients[0].starts: must be") && error.contains("no earlier"),
@@ -255,7 +290,8 @@ mod tests {
     fn times_of_day_round_trip() {
         let scenario = Document::parse(&scenario(TIMES)).unwrap().scenario;
         let printed = print(&scenario).to_string();
-        for time in TIMES {
+        let Times { until, clock_step, starts, wait, pause, crash, partition } = TIMES;
+        for time in [until, clock_step, starts, wait, pause, crash, partition] {
             assert!(printed.contains(&format!("\"{time}\"")), "{time}: {printed}");
         }
         assert_eq!(Document::parse(&printed).unwrap().scenario, scenario);
@@ -264,18 +300,17 @@ mod tests {
     #[test]
     fn rejects_invalid_times_with_path_and_example() {
         let parse_error = |text: &str| Document::parse(text).unwrap_err().to_string();
-        let with = |time: &str| {
-            scenario([TIMES[0], TIMES[1], time, TIMES[3], TIMES[4], TIMES[5], TIMES[6]])
-        };
         for time in ["24:00:00", "3:00", "03:00:60"] {
-            let error = parse_error(&with(time));
+            let error = parse_error(&scenario(Times { starts: time, ..TIMES }));
             assert!(
                 error.contains("clients[0].starts: must be") && error.contains("\"03:00:07.250\""),
                 "{error}"
             );
         }
+
         let error = parse_error(r#"{ "leaseline": 1, "until": "03:00:07", "clients": [] }"#);
         assert!(error.contains("until: must be") && error.contains("`began`"), "{error}");
+
         for began in [
             "2026-12-01",
             "2026-13-01T03:00:00Z",
@@ -287,6 +322,7 @@ mod tests {
                 parse_error(&format!(r#"{{ "leaseline": 1, "began": "{began}", "clients": [] }}"#));
             assert!(error.contains("began: must be a valid date and time"), "{error}");
         }
+
         let zone = scenario(TIMES).replace("58.5Z", "58.5+01:00");
         assert!(Document::parse(&zone).is_ok());
     }

@@ -7,9 +7,11 @@ use time::{Date, Month};
 use crate::sim::time::{Duration, Instant, Offset};
 use crate::trace::describe;
 
+// Units of time, in microseconds.
 const SECOND: i64 = 1_000_000;
 const MINUTE: i64 = 60 * SECOND;
-const DAY: i64 = 24 * 60 * MINUTE;
+const HOUR: i64 = 60 * MINUTE;
+const DAY: i64 = 24 * HOUR;
 
 /// A time of day, with a date and a time zone if they are known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,27 +29,15 @@ impl Timestamp {
     /// The date is kept only if it is numeric and starts with the year. Digits beyond microseconds
     /// are dropped. Returns `None` if there is no timestamp, or if the first one is invalid.
     pub fn parse(text: &str) -> Option<Self> {
-        // Each shape starts at the colon after the hour. The year of `01/Dec/2026:03:00:07` is
-        // followed by the same shape, so the number of digits before the colon matters too.
-        let shape = if text.len() == "00:00".len() { ":00" } else { ":00:00" };
-        let (before, hour, [minute, second, _], rest) =
-            text.match_indices(':').find_map(|(colon, _)| {
-                let before = text[..colon].trim_end_matches(|c: char| c.is_ascii_digit());
-                let hour = Some(&text[before.len()..colon]).filter(|hour| hour.len() <= 2)?;
-                let (numbers, rest) = scan(&text[colon..], shape)?;
-                Some((before, hour.parse::<i64>().ok()?, numbers, rest))
-            })?;
-        let (micros, rest) = fraction(rest);
-        let (hour, rest) = match (strip_word(rest, "AM"), strip_word(rest, "PM")) {
-            (Some(rest), _) if hour <= 12 => (hour % 12, rest),
-            (_, Some(rest)) if hour <= 12 => (hour % 12 + 12, rest),
-            _ => (hour, rest),
-        };
-        let zone = zone(rest);
-        let has_invalid_zone = zone.is_none() && rest.starts_with(['+', '-']);
+        let ClockReading { before, hour, minute, second, after } = find_clock_reading(text)?;
+        let (micros, after_fraction) = fraction(after);
+        let (hour, after_time) = to_24_hours(hour, after_fraction);
+        let zone = zone(after_time);
+        let has_invalid_zone = zone.is_none() && after_time.starts_with(['+', '-']);
         if hour > 23 || minute > 59 || second > 59 || has_invalid_zone {
             return None;
         }
+
         let date = match date_at_end(before) {
             Some([year, month, day]) => {
                 let month = Month::try_from(month as u8).ok()?;
@@ -55,7 +45,8 @@ impl Timestamp {
             }
             None => None,
         };
-        Some(Self { date, time: (hour * 60 + minute) * MINUTE + second * SECOND + micros, zone })
+        let time = hour * HOUR + minute * MINUTE + second * SECOND + micros;
+        Some(Self { date, time, zone })
     }
 
     /// Returns the local time of day, as the time since midnight.
@@ -68,10 +59,11 @@ impl Timestamp {
     /// Unless both have a date, they are taken to be at most 12 hours apart. Unless both have a
     /// zone, they are taken to be in the same zone.
     pub fn since(self, other: Self) -> Offset {
-        let zones = self.zone.zip(other.zone).map_or(0, |(own, other)| own - other);
-        let micros = self.time - other.time - zones * MINUTE;
+        let zone_minutes = self.zone.zip(other.zone).map_or(0, |(own, other)| own - other);
+        let micros = self.time - other.time - zone_minutes * MINUTE;
         Offset::from_micros(match self.date.zip(other.date) {
             Some((own, other)) => micros + (own - other).whole_days() * DAY,
+            // Wrap the difference into the range from -12 to 12 hours.
             None => (micros + DAY / 2).rem_euclid(DAY) - DAY / 2,
         })
     }
@@ -90,8 +82,11 @@ impl Timestamp {
     /// day if that is less than 12 hours after `start`.
     pub fn instant(self, start: Self) -> Option<Instant> {
         let micros = self.since(start).micros();
-        let is_same_day = self.date.and(start.date).is_none() && start.time + micros < 0;
-        let micros = if is_same_day { micros + DAY } else { micros };
+        // Without dates, `since` takes a time that is 12 or more hours later to be on the day
+        // before.
+        let lacks_date = self.date.is_none() || start.date.is_none();
+        let wrapped_to_previous_day = lacks_date && start.time + micros < 0;
+        let micros = if wrapped_to_previous_day { micros + DAY } else { micros };
         u64::try_from(micros).ok().map(Instant::from_micros)
     }
 }
@@ -114,9 +109,44 @@ impl fmt::Display for Timestamp {
     }
 }
 
-/// Matches the start of `text` against `shape`, in which `0` stands for any digit. Returns up to
-/// three numbers and the remaining text, which must not start with a digit.
-fn scan<'a>(text: &'a str, shape: &str) -> Option<([i64; 3], &'a str)> {
+/// The hour, minute and second of a timestamp, and the text around them.
+struct ClockReading<'a> {
+    before: &'a str,
+    hour: i64,
+    minute: i64,
+    second: i64,
+    after: &'a str,
+}
+
+/// Finds the first `H:MM:SS` or `HH:MM:SS` in `text`. A text of just `HH:MM` also matches.
+fn find_clock_reading(text: &str) -> Option<ClockReading<'_>> {
+    let shape_after_hour = if text.len() == "00:00".len() { ":00" } else { ":00:00" };
+    for (colon, _) in text.match_indices(':') {
+        let before = text[..colon].trim_end_matches(|c: char| c.is_ascii_digit());
+        let hour_digits = &text[before.len()..colon];
+        // The year of `01/Dec/2026:03:00:07` is followed by the same shape, but has more digits.
+        if hour_digits.len() <= 2
+            && let Ok(hour) = hour_digits.parse()
+            && let Some(([minute, second], after)) = scan(&text[colon..], shape_after_hour)
+        {
+            return Some(ClockReading { before, hour, minute, second, after });
+        }
+    }
+    None
+}
+
+/// Applies a leading `AM` or `PM` in `text` to `hour`. Also returns the remaining text.
+fn to_24_hours(hour: i64, text: &str) -> (i64, &str) {
+    match (strip_word(text, "AM"), strip_word(text, "PM")) {
+        (Some(rest), _) if hour <= 12 => (hour % 12, rest),
+        (_, Some(rest)) if hour <= 12 => (hour % 12 + 12, rest),
+        _ => (hour, text),
+    }
+}
+
+/// Matches the start of `text` against `shape`, in which `0` stands for any digit. Returns `N`
+/// numbers, padded with zeros, and the remaining text, which must not start with a digit.
+fn scan<'a, const N: usize>(text: &'a str, shape: &str) -> Option<([i64; N], &'a str)> {
     let (head, rest) = text.split_at_checked(shape.len())?;
     let is_digit = |c: char| c.is_ascii_digit();
     if head.replace(is_digit, "0") != shape || rest.starts_with(is_digit) {
@@ -130,8 +160,11 @@ fn scan<'a>(text: &'a str, shape: &str) -> Option<([i64; 3], &'a str)> {
 fn fraction(text: &str) -> (i64, &str) {
     let Some(text) = text.strip_prefix(['.', ',', ':']) else { return (0, text) };
     let rest = text.trim_start_matches(|c: char| c.is_ascii_digit());
-    let digits = text[..text.len() - rest.len()].bytes().chain(*b"000000").take(6);
-    (digits.fold(0, |sum, digit| sum * 10 + i64::from(digit - b'0')), rest)
+    let digits = &text[..text.len() - rest.len()];
+    // Microseconds have six digits, so pad or truncate the fraction to that length.
+    let six_digits = digits.bytes().chain(std::iter::repeat(b'0')).take(6);
+    let micros = six_digits.fold(0, |number, digit| number * 10 + i64::from(digit - b'0'));
+    (micros, rest)
 }
 
 /// Strips leading spaces and a whole word, ignoring case.
@@ -145,10 +178,16 @@ fn strip_word<'a>(text: &'a str, word: &str) -> Option<&'a str> {
 fn zone(text: &str) -> Option<i64> {
     let after_utc = ["Z", "UTC", "GMT"].iter().find_map(|name| strip_word(text, name));
     let offset = after_utc.unwrap_or(text.trim_start());
-    let Some(digits) = offset.strip_prefix(['+', '-']) else { return after_utc.map(|_| 0) };
+    let Some(digits) = offset.strip_prefix(['+', '-']) else {
+        return after_utc.is_some().then_some(0);
+    };
+
     let (hours, minutes) = match scan(digits, "00:00").or_else(|| scan(digits, "00")) {
-        Some(([hours, minutes, _], _)) => (hours, minutes),
-        None => scan(digits, "0000").map(|([both, ..], _)| (both / 100, both % 100))?,
+        Some(([hours, minutes], _)) => (hours, minutes),
+        None => {
+            let ([hhmm], _) = scan(digits, "0000")?;
+            (hhmm / 100, hhmm % 100)
+        }
     };
     let sign = if offset.starts_with('-') { -1 } else { 1 };
     (hours < 24 && minutes < 60).then_some(sign * (hours * 60 + minutes))
@@ -157,7 +196,8 @@ fn zone(text: &str) -> Option<i64> {
 /// Returns the year, month and day that `text` ends with.
 fn date_at_end(text: &str) -> Option<[i64; 3]> {
     let text = text.trim_end_matches(['T', 't', ' ']);
-    let date = text.get(text.len().checked_sub("0000-00-00".len())?..)?;
+    let date_start = text.len().checked_sub("0000-00-00".len())?;
+    let date = text.get(date_start..)?;
     scan(date, "0000-00-00").or_else(|| scan(date, "0000/00/00")).map(|(numbers, _)| numbers)
 }
 

@@ -30,6 +30,7 @@ const FINDINGS: [(&str, &str); 7] = [
 /// The former and the current name of each renamed metric.
 const METRICS: [(&str, &str); 1] = [("rightful_writes_refused", "valid_writes_rejected")];
 
+/// Returns the current name, if `name` is one of the former ones.
 fn current(names: &[(&str, &'static str)], name: &str) -> Option<&'static str> {
     names.iter().find(|(former, _)| *former == name).map(|(_, current)| *current)
 }
@@ -80,12 +81,15 @@ fn upgraded_pointer(pointer: &str) -> Option<String> {
 
 /// Renames keys in place. A key whose new name is taken stays, and is reported as unknown later.
 fn rename_keys(map: &mut Map<String, Value>, new_name: impl Fn(&str) -> Option<String>) {
-    let renames: Vec<_> = (map.keys().enumerate())
-        .filter_map(|(index, name)| Some((index, name.clone(), new_name(name)?)))
-        .collect();
-    for (index, former, current) in renames {
-        if !map.contains_key(&current)
-            && let Some(value) = map.shift_remove(&former)
+    // Most objects have nothing to rename, so avoid copying their keys.
+    if map.keys().all(|name| new_name(name).is_none()) {
+        return;
+    }
+    let names: Vec<String> = map.keys().cloned().collect();
+    for (index, former) in names.iter().enumerate() {
+        if let Some(current) = new_name(former)
+            && !map.contains_key(&current)
+            && let Some(value) = map.shift_remove(former)
         {
             map.shift_insert(index, current, value);
         }
@@ -96,6 +100,7 @@ fn rename_keys(map: &mut Map<String, Value>, new_name: impl Fn(&str) -> Option<S
 mod tests {
     use base64::Engine as _;
     use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+    use miniz_oxide::deflate::compress_to_vec;
     use serde_json::json;
 
     use super::*;
@@ -106,11 +111,15 @@ mod tests {
         let pointer = format!("/clients/0/lease/{key}");
         json!({
             "leaseline": 1,
-            "clients": [{ "name": "overtime", "lease": { key: "1s" }, "steps": [{ "acquire": {} }] }],
+            "clients": [
+                { "name": "overtime", "lease": { key: "1s" }, "steps": [{ "acquire": {} }] },
+            ],
             "expect": { "findings": { "lacks": [finding] }, metric: 0 },
             "variants": {
                 "overtime": { "patch": [{ "op": "replace", "path": pointer, "value": "2s" }] },
-                "whole": { "patch": [{ "op": "add", "path": "/clients/0/lease", "value": { key: "3s" } }] },
+                "whole": { "patch": [
+                    { "op": "add", "path": "/clients/0/lease", "value": { key: "3s" } },
+                ] },
             },
             "lesson": { "steps": [{
                 "say": "Try it.",
@@ -126,24 +135,28 @@ mod tests {
 
     #[test]
     fn former_names_are_replaced_wherever_they_are_names_of_the_format() {
-        for ((former_key, key), (former_id, id)) in
-            LEASE_KEYS.into_iter().zip(FINDINGS.into_iter().cycle())
-        {
-            let mut old = file(former_key, former_id, METRICS[0].0);
+        let (former_metric, metric) = METRICS[0];
+        // There are fewer findings than lease settings, so reuse them to cover both lists.
+        let findings = FINDINGS.into_iter().cycle();
+        for ((former_key, key), (former_id, id)) in LEASE_KEYS.into_iter().zip(findings) {
+            let mut old = file(former_key, former_id, former_metric);
             upgrade(&mut old);
-            assert_eq!(old.to_string(), file(key, id, METRICS[0].1).to_string());
+            assert_eq!(old.to_string(), file(key, id, metric).to_string());
         }
     }
 
     #[test]
     fn an_old_file_and_its_link_open_like_a_new_one() {
         let old = file("overtime", "held-by-the-dead", "rightful_writes_refused");
-        let new =
-            Document::from_value(file("grace_period", "orphaned-lock", "valid_writes_rejected"));
-        assert_eq!(Document::parse(&old.to_string()).unwrap(), new.clone().unwrap());
-        let deflated = miniz_oxide::deflate::compress_to_vec(old.to_string().as_bytes(), 6);
+        let new = file("grace_period", "orphaned-lock", "valid_writes_rejected");
+        let expected = Document::from_value(new).unwrap();
+        assert_eq!(Document::parse(&old.to_string()).unwrap(), expected);
+
+        // `link::encode` would print the current names, so build the link by hand.
+        let compression_level = 6;
+        let deflated = compress_to_vec(old.to_string().as_bytes(), compression_level);
         let old_link = format!("#1.{}", URL_SAFE_NO_PAD.encode(deflated));
-        assert_eq!(link::decode(&old_link).unwrap(), new.unwrap());
+        assert_eq!(link::decode(&old_link).unwrap(), expected);
     }
 
     #[test]

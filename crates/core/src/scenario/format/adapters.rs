@@ -31,6 +31,7 @@ impl<const MIN: i64, const MAX: u64> Integer<MIN, MAX> {
         deserializer: D,
     ) -> Result<T, D::Error> {
         let parse = |value: &Value| {
+            // `T` may be an `Option`, which would also accept `null`.
             let number = codec::from_value(value).ok().filter(|_| value.is_number());
             number.ok_or_else(|| out_of_range(MIN, MAX, value))
         };
@@ -74,8 +75,9 @@ impl RunsOrStops {
     pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
         deserializer: D,
     ) -> Result<Option<bool>, D::Error> {
-        Parse(&|value| Ok(Some(keyword_index(&Self::KEYWORDS, value)? == 1)))
-            .deserialize(deserializer)
+        let index =
+            Parse(&|value| keyword_index(&Self::KEYWORDS, value)).deserialize(deserializer)?;
+        Ok(Some(Self::KEYWORDS[index] == "stops"))
     }
 }
 
@@ -88,6 +90,7 @@ pub(crate) trait Abbreviate: Serialize + DeserializeOwned + JsonSchema + Partial
     /// Returns the closest short form, which may lose information.
     fn abbreviate(&self) -> Self::Short;
 
+    /// Returns the value that a short form stands for.
     fn expand(short: Self::Short) -> Self;
 }
 

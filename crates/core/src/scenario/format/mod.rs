@@ -94,6 +94,7 @@ impl File {
     pub(super) fn from_value(value: &Value) -> Result<Self, Errors> {
         let completed = preset::with_implied_system(value);
         let value = completed.as_ref().unwrap_or(value);
+
         // Read `leaseline` and `began` first, because they determine how the rest is parsed.
         match value.get("leaseline") {
             None if value.is_object() => return Err(Errors::single("leaseline", "is missing")),
@@ -105,9 +106,11 @@ impl File {
             }
             _ => {}
         }
-        let start_time =
-            value.get("began").map(|start_time| decode(start_time, &Path::Root.key("began"), None));
-        let start_time = start_time.transpose()?.or_else(|| infer_start(value));
+        let start_time = match value.get("began") {
+            Some(began) => Some(decode(began, &Path::Root.key("began"), None)?),
+            None => infer_start(value),
+        };
+
         let mut file: Self = decode(value, &Path::Root, start_time)?;
         file.scenario.start_time = start_time;
         Ok(file)
@@ -127,6 +130,7 @@ pub(super) fn decode<T: DeserializeOwned>(
     })
 }
 
+/// Formats the path that leads from `parent` through the segments of `path`.
 fn join(parent: &Path<'_>, path: &[Segment]) -> String {
     match path {
         [] => parent.to_string(),
@@ -162,7 +166,7 @@ impl<'de> Deserialize<'de> for Scenario {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let mut value = Value::deserialize(deserializer)?;
         super::upgrade::upgrade(&mut value);
-        let file = File::from_value(&value);
-        file.map(|file| file.scenario).map_err(D::Error::custom)
+        let file = File::from_value(&value).map_err(D::Error::custom)?;
+        Ok(file.scenario)
     }
 }

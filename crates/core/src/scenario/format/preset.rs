@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::scalars::keyword_index;
 use crate::codec::{FromMap, MapVisitor, Parse, ShortOrLong};
 use crate::scenario::{Library, Preset};
-use crate::sim::setting;
+use crate::sim::setting::SettingValue;
 
 /// The short form, and the value of `name` in the long form.
 struct Name(Library);
@@ -20,7 +20,7 @@ struct Object(Library);
 
 impl Serialize for Library {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let name = setting::SettingValue::Keyword(&self.preset.name);
+        let name = SettingValue::Keyword(&self.preset.name);
         if self.entries().next().is_none() {
             return name.serialize(serializer);
         }
@@ -57,7 +57,9 @@ impl<'de> FromMap<'de> for Object {
             return Err(A::Error::missing_field("name"));
         }
         let Name(mut library) = map.next_value()?;
+
         while let Some(key) = map.next_key::<String>()? {
+            // Set the value while parsing it, so that an error's path includes this key.
             let with_value = |value: &Value| {
                 let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
                 let mut changed = library.clone();
@@ -87,7 +89,10 @@ impl_schema!(Library, named: true, |_| json_schema!({
 pub(super) fn with_implied_system(file: &Value) -> Option<Value> {
     let service = file.get("service").filter(|service| service.get("system").is_none())?;
     let preset = service.get("preset")?;
-    let preset = Preset::named(preset.get("name").unwrap_or(preset).as_str()?)?;
+    // The preset is either a name or an object with a name.
+    let name = preset.get("name").unwrap_or(preset).as_str()?;
+    let preset = Preset::named(name)?;
+
     let mut file = file.clone();
     file["service"]["system"] = preset.system.keyword.into();
     Some(file)

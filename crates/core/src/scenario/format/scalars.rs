@@ -36,6 +36,7 @@ macro_rules! impl_string {
     };
 }
 
+/// Implements the serde traits and `JsonSchema` for types that implement [`Keyword`].
 macro_rules! impl_keywords {
     ($($type:ty),*) => {$(
         impl_string!($type, keyword, |value| value.as_keyword());
@@ -44,8 +45,9 @@ macro_rules! impl_keywords {
 }
 
 impl_keywords! {
-    Answer, Check, CheckMethod, Else, FenceOn, FindingId, ResourceKind, PatchOp, Outcome, PauseCause, ReadMode,
-    Reason, SafetyRule, ServedBy, System, Thread, TokenChoice, Verdict, ViewMode, WriteElse
+    Answer, Check, CheckMethod, Else, FenceOn, FindingId, Outcome, PatchOp, PauseCause, ReadMode,
+    Reason, ResourceKind, SafetyRule, ServedBy, System, Thread, TokenChoice, Verdict, ViewMode,
+    WriteElse
 }
 
 impl_string!(Duration, duration, |duration| duration);
@@ -84,11 +86,10 @@ fn instant(value: &Value) -> Result<Instant, String> {
 }
 
 fn offset(value: &Value) -> Result<Offset, String> {
-    let (is_negative, magnitude) = with_unit(value, duration::signed_duration)?;
-    let micros = magnitude.micros() as i64;
-    Ok(Offset::from_micros(if is_negative { -micros } else { micros }))
+    with_unit(value, duration::signed_duration)
 }
 
+/// Parses a string that needs a unit of time, and adds the value to any error message.
 fn with_unit<T>(value: &Value, parse: fn(&str) -> Result<T, String>) -> Result<T, String> {
     let result = match value {
         Value::String(text) => parse(text),
@@ -106,13 +107,19 @@ fn start_time(value: &Value) -> Result<Timestamp, String> {
     })
 }
 
+/// The regular expression for a duration in the schema.
 const DURATION: &str = r"([0-9]+(\.[0-9]+)?(h|ms|m|s|us))+";
 /// Text that contains a time of day. Only the parser checks the details.
 const TIMESTAMP: &str = r"[\s\S]*[0-9]:[0-9]{2}[\s\S]*";
 
 fn time_schema(pattern: &str, description: &str) -> Schema {
     let pattern = format!("^({pattern})$");
-    json_schema!({ "description": description, "type": "string", "pattern": pattern, "x-kind": "time" })
+    json_schema!({
+        "description": description,
+        "type": "string",
+        "pattern": pattern,
+        "x-kind": "time",
+    })
 }
 
 impl_schema!(Duration, named: true, |_| {

@@ -16,14 +16,17 @@ pub fn schema() -> Value {
     json!(settings.into_generator().into_root_schema_for::<File>())
 }
 
+/// Adjusts one subschema. The generator calls this for each of them.
 fn adjust(schema: &mut Schema) {
     let Some(schema) = schema.as_object_mut() else { return };
     // These describe the Rust types, not the format.
     schema.shift_remove("format");
     schema.shift_remove("default");
+    // Doc comments keep the line breaks of the source code.
     if let Some(Value::String(description)) = schema.get_mut("description") {
         *description = description.split_whitespace().collect::<Vec<_>>().join(" ");
     }
+
     let Some(Value::Object(declared)) = schema.get_mut("properties").map(Value::take) else {
         return;
     };
@@ -48,6 +51,8 @@ fn flatten(inner: &Value, parent: &mut Map<String, Value>, properties: &mut Map<
         required.retain(|key| key != FLATTEN);
         required.extend(inner["required"].as_array().cloned().unwrap_or_default());
     }
+
+    // Each variant of an enum becomes a key of the parent, which must have exactly one of them.
     let Some(variants) = inner["oneOf"].as_array() else { return };
     for variant in variants {
         for (key, mut property) in properties_of(variant) {
@@ -64,12 +69,16 @@ fn forbid_null(property: &mut Map<String, Value>) {
     if property.shift_remove("nullable").is_some() {
         return;
     }
+
+    // schemars allows `null` in one of three ways. The first is `"enum": [..., null]`.
     if let Some(Value::Array(keywords)) = property.get_mut("enum") {
         keywords.retain(|keyword| !keyword.is_null());
     }
+    // The second is `"type": [T, "null"]`.
     if let Some(types) = property.get_mut("type").filter(|types| types[1] == "null") {
         *types = types[0].take();
     }
+    // The third is `"anyOf": [T, { "type": "null" }]`. A single remaining choice is inlined.
     if let Some(Value::Array(choices)) = property.get_mut("anyOf") {
         choices.retain(|choice| choice["type"] != "null");
         if let [Value::Object(only)] = &mut choices[..] {

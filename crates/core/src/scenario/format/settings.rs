@@ -13,24 +13,27 @@ use super::scalars::{duration, keyword_index, ttl};
 use crate::codec::{FromMap, MapVisitor, Parse, pairs};
 use crate::model::service::System;
 use crate::sim::protocol::{LeaseOverrides, Ttl};
-use crate::sim::setting::{self, Setting, SettingKind, SettingType as _};
+use crate::sim::setting::{Setting, SettingKind, SettingType as _, SettingValue};
 use crate::sim::time::Duration;
 
 impl Setting {
-    fn parse(&self, value: &Value) -> Result<setting::SettingValue, String> {
+    fn parse(&self, value: &Value) -> Result<SettingValue, String> {
         match self.kind {
             SettingKind::Duration { allow_never: true, .. } => ttl(value).map(Ttl::to_value),
-            SettingKind::Duration { .. } => duration(value).map(setting::SettingValue::Duration),
+            SettingKind::Duration { .. } => duration(value).map(SettingValue::Duration),
             SettingKind::Number(max) => match value.as_u64() {
-                Some(number) if number <= max => Ok(setting::SettingValue::Number(number)),
+                Some(number) if number <= max => Ok(SettingValue::Number(number)),
                 _ => Err(out_of_range(0, max, value)),
             },
-            SettingKind::Keyword(keywords) => {
-                Ok(setting::SettingValue::Keyword(keywords()[keyword_index(&keywords(), value)?]))
+            SettingKind::Keyword(list_keywords) => {
+                let keywords = list_keywords();
+                let index = keyword_index(&keywords, value)?;
+                Ok(SettingValue::Keyword(keywords[index]))
             }
         }
     }
 
+    /// Returns the setting's key and schema, as an entry of an object's `properties`.
     fn schema(&self, description: String, generator: &mut SchemaGenerator) -> (String, Value) {
         let mut schema: Schema = match self.kind {
             SettingKind::Duration { allow_never: true, .. } => generator.subschema_for::<Ttl>(),
@@ -45,7 +48,7 @@ impl Setting {
     }
 }
 
-impl Serialize for setting::SettingValue {
+impl Serialize for SettingValue {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
             Self::Number(number) => number.serialize(serializer),
@@ -84,7 +87,8 @@ impl_schema!(LeaseOverrides, named: true, |generator| {
     json_schema!({ "type": "object", "properties": properties, "additionalProperties": false })
 });
 
-type Settings = Vec<(&'static str, setting::SettingValue)>;
+/// The key and the value of each setting that a scenario sets.
+type Settings = Vec<(&'static str, SettingValue)>;
 
 /// The keys of `service` that depend on its `system`, for `#[serde(with)]`.
 pub(crate) struct SystemSettings(Settings);
@@ -129,8 +133,10 @@ impl<'de> FromMap<'de> for SystemSettings {
                 return Err(A::Error::unknown_field(&key, keys(system)));
             }
         }
-        let find = |key: &&str| settings.iter().find(|(name, _)| name == key).copied();
-        Ok(Self(keys(system).iter().filter_map(find).collect()))
+
+        // Use the order in which the system declares its settings, whatever the order in the file.
+        let entry_for = |key: &&str| settings.iter().find(|(name, _)| name == key).copied();
+        Ok(Self(keys(system).iter().filter_map(entry_for).collect()))
     }
 }
 
@@ -147,9 +153,10 @@ fn keys(system: System) -> &'static [&'static str] {
 impl_schema!(SystemSettings, named: false, |generator| {
     let mut properties = Map::new();
     for (setting, default) in System::ALL.iter().flat_map(|system| system.settings) {
+        // Several systems can share a setting, so its description starts with their names.
         let systems = System::ALL.iter().filter(|system| keys(**system).contains(&setting.key));
-        let systems = systems.map(|system| system.name).collect::<Vec<_>>().join(", ");
-        let description = format!("{systems}: {} (default `{default}`)", setting.description.trim());
+        let names = systems.map(|system| system.name).collect::<Vec<_>>().join(", ");
+        let description = format!("{names}: {} (default `{default}`)", setting.description.trim());
         properties.extend([setting.schema(description, generator)]);
     }
     json_schema!({ "properties": properties })

@@ -8,10 +8,12 @@ pub use print::pretty_print;
 
 use serde_json::Value;
 
-use crate::scenario::{ErrorKind, Errors};
+use crate::scenario::{Error, ErrorKind, Errors};
 
 /// The maximum size of a file, in bytes.
 pub(crate) const MAX_FILE_BYTES: usize = 256 * 1024;
+
+const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// A parsed JSON file.
 pub(crate) struct Parsed {
@@ -28,7 +30,8 @@ pub(crate) fn parse(text: &str) -> Result<Parsed, Errors> {
             format!("the file must be at most {MAX_FILE_BYTES} bytes (found {})", text.len());
         return Err(Errors::single("", message));
     }
-    let json = text.strip_prefix('\u{feff}').unwrap_or(text);
+
+    let json = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text);
     let start = text.len() - json.len();
     let value = serde_json::from_str(json).map_err(|error| syntax_error(json, start, &error))?;
     let (position, errors) = Position::scan(text, start);
@@ -44,23 +47,28 @@ pub fn locate(text: &str, path: &str) -> Option<std::ops::Range<usize>> {
 /// Converts an error in `json`, which starts at byte `start` of the file.
 fn syntax_error(json: &str, start: usize, error: &serde_json::Error) -> Errors {
     // serde_json counts columns in bytes; editors count characters.
-    let lines = json.split_inclusive('\n').take(error.line().saturating_sub(1));
-    let end = json.ceil_char_boundary(lines.map(str::len).sum::<usize>() + error.column());
+    let earlier_lines = json.split_inclusive('\n').take(error.line().saturating_sub(1));
+    let line_start: usize = earlier_lines.map(str::len).sum();
+    // `at..end` is the offending character.
+    let end = json.ceil_char_boundary(line_start + error.column());
     let at = json.floor_char_boundary(end.saturating_sub(1));
     let line = json[..at].matches('\n').count() + 1;
     let column = json[..at].chars().rev().take_while(|c| *c != '\n').count() + 1;
+
     let message = error.to_string();
+    // serde_json's message ends with its own position.
     let reason = match message.split(" at line ").next().unwrap_or_default() {
         _ if error.is_eof() => "unexpected end of input",
         "recursion limit exceeded" => "lists and objects are nested too deeply",
         "expected ident" | "expected value" => "expected a value",
         reason => reason,
     };
-    let mut errors =
-        Errors::single(format!("line {line}, column {column}"), format!("invalid JSON: {reason}"));
-    errors.0[0].range = Some(start + at..start + end);
-    errors.0[0].kind = ErrorKind::Syntax;
-    errors
+    Errors(vec![Error {
+        kind: ErrorKind::Syntax,
+        path: format!("line {line}, column {column}"),
+        message: format!("invalid JSON: {reason}"),
+        range: Some(start + at..start + end),
+    }])
 }
 
 #[cfg(test)]
@@ -112,7 +120,7 @@ mod tests {
             ("a[1].missing", "{ \"b c\": \"é\" }"),
             ("a[7]", "[1, { \"b c\": \"é\" }]"),
             ("d", "{}"),
-            ("", &text[3..]),
+            ("", &text[BYTE_ORDER_MARK.len_utf8()..]),
         ] {
             assert_eq!(&text[position.find(path)], expected, "{path}");
         }

@@ -34,6 +34,7 @@ impl Position {
 
 struct Scanner<'a> {
     text: &'a str,
+    /// The index of the next byte to read.
     offset: usize,
     duplicates: Errors,
 }
@@ -46,6 +47,7 @@ impl Scanner<'_> {
         rest.bytes().next()
     }
 
+    /// Consumes a string, a number, a Boolean or `null`.
     fn scalar(&mut self) -> Value {
         let mut values = Deserializer::from_str(&self.text[self.offset..]).into_iter();
         let value = values.next().and_then(Result::ok).expect("the text is valid JSON");
@@ -53,23 +55,30 @@ impl Scanner<'_> {
         value
     }
 
+    /// Consumes the value at `path`.
     fn value(&mut self, path: &Path<'_>) -> Position {
         let first = self.peek();
         let start = self.offset;
         let mut children = BTreeMap::new();
-        if let Some(b'[' | b'{') = first {
-            self.offset += 1;
-            while !matches!(self.peek(), Some(b']' | b'}')) {
-                let key = if first == Some(b'{') { self.scalar() } else { Value::Null };
-                let child = key.as_str().map_or(path.item(children.len()), |key| path.key(key));
-                if children.insert(child.last_segment(), self.value(&child)).is_some() {
-                    self.duplicates.add(child, "duplicate key");
-                }
-            }
-            self.offset += 1;
-        } else {
+        if !matches!(first, Some(b'[' | b'{')) {
             self.scalar();
+            return Position { range: start..self.offset, children };
         }
+
+        let is_object = first == Some(b'{');
+        self.offset += 1; // The opening bracket.
+        while !matches!(self.peek(), Some(b']' | b'}')) {
+            let key = is_object.then(|| self.scalar());
+            let child_path = match key.as_ref().and_then(Value::as_str) {
+                Some(key) => path.key(key),
+                None => path.item(children.len()),
+            };
+            let child = self.value(&child_path);
+            if children.insert(child_path.last_segment(), child).is_some() {
+                self.duplicates.add(child_path, "duplicate key");
+            }
+        }
+        self.offset += 1; // The closing bracket.
         Position { range: start..self.offset, children }
     }
 }
@@ -82,6 +91,7 @@ fn split_first_segment(path: &str) -> (&str, &str) {
     } else if path.starts_with('[') {
         path.find(']').map(|end| end + 1)
     } else {
+        // A comma ends the part of a path that is in the file, as in `variants.x, patched: until`.
         path.find(['.', '[', ','])
     };
     path.split_at(end.unwrap_or(path.len()))

@@ -4,6 +4,8 @@ use serde_json::{Value, json};
 
 /// The maximum line width, in characters.
 const WIDTH: usize = 100;
+/// The number of spaces for each level of nesting.
+const INDENT: usize = 2;
 
 /// Formats `value`, wrapping only the lists and objects that do not fit on a line. The first line
 /// starts at `column`; later lines are indented by at least `indent` spaces.
@@ -13,21 +15,23 @@ pub fn pretty_print(value: &Value, indent: usize, column: usize) -> String {
     if column + one_line.chars().count() < WIDTH {
         return one_line;
     }
-    let inner = " ".repeat(indent + 2);
-    let close = " ".repeat(indent);
+
+    let inner_indent = indent + INDENT;
+    let inner = " ".repeat(inner_indent);
+    let outer = " ".repeat(indent);
     match value {
         Value::Object(map) if !map.is_empty() => {
             let entry = |(key, value): (&String, &Value)| {
                 let head = format!("{inner}{}: ", json!(key));
-                format!("{head}{}", pretty_print(value, indent + 2, head.chars().count()))
+                format!("{head}{}", pretty_print(value, inner_indent, head.chars().count()))
             };
             let entries: Vec<String> = map.iter().map(entry).collect();
-            format!("{{\n{}\n{close}}}", entries.join(",\n"))
+            format!("{{\n{}\n{outer}}}", entries.join(",\n"))
         }
         Value::Array(items) if !items.is_empty() => {
-            let item = |item| format!("{inner}{}", pretty_print(item, indent + 2, indent + 2));
+            let item = |item| format!("{inner}{}", pretty_print(item, inner_indent, inner_indent));
             let items: Vec<String> = items.iter().map(item).collect();
-            format!("[\n{}\n{close}]", items.join(",\n"))
+            format!("[\n{}\n{outer}]", items.join(",\n"))
         }
         _ => one_line,
     }

@@ -15,8 +15,9 @@ use crate::scenario::{Document, ErrorKind, Errors, PatchOp, PatchStep, Scenario,
 
 /// The maximum number of keys in a JSON Pointer whose missing parents are created.
 const MAX_DEPTH: usize = 64;
-/// The number of bytes that a patch may copy, move or replace. The page applies the changes of every
-/// switch option to find the selected one, so a few `copy` operations must not make them expensive.
+/// The number of bytes that a patch may copy, move or replace. The page applies the changes of
+/// every switch option to find the selected one, so a few `copy` operations must not make them
+/// expensive.
 const MAX_PATCH_BYTES: usize = 8 * 1024;
 
 /// Edits to a scenario: new values by JSON Pointer, or a JSON Patch.
@@ -74,30 +75,15 @@ impl Changes {
         let mut json = print(scenario);
         match self {
             Self::Values(values) => {
-                values.iter().try_for_each(|(path, value)| set(&mut json, path, value))?;
-            }
-            Self::Patch(patch) => {
-                let compiled = patch::compile(patch, &Path::Root)?;
-                let mut budget = MAX_PATCH_BYTES;
-                for (i, (operation, compiled)) in patch.iter().zip(compiled).enumerate() {
-                    // The patch may target a default value that is in the file but is not printed.
-                    let is_printed = json.pointer(&operation.path).is_some();
-                    match (operation.op, &operation.value) {
-                        (PatchOp::Add | PatchOp::Replace, Some(value)) if !is_printed => {
-                            set(&mut json, &operation.path, value)?;
-                        }
-                        _ => operation.apply(
-                            compiled,
-                            &mut json,
-                            &mut budget,
-                            &Path::Root.item(i),
-                        )?,
-                    }
+                for (pointer, value) in values {
+                    set(&mut json, pointer, value)?;
                 }
             }
+            Self::Patch(patch) => apply_patch(&mut json, patch)?,
         }
         // An empty patch drops a nested lesson and enforces the size limit.
-        Ok(Document::from_value(patch::apply(&json, &[], &Path::Root)?)?.scenario)
+        let json = patch::apply(&json, &[], &Path::Root)?;
+        Ok(Document::from_value(json)?.scenario)
     }
 
     /// Returns whether a scenario already has these changes.
@@ -121,9 +107,28 @@ impl Changes {
             Self::Values(values) => {
                 values.iter().for_each(|(pointer, _)| validate_pointer(pointer, path, errors));
             }
-            Self::Patch(patch) => drop(errors.ok_or_append(patch::compile(patch, path))),
+            Self::Patch(patch) => {
+                errors.ok_or_append(patch::compile(patch, path));
+            }
         }
     }
+}
+
+/// Applies a JSON Patch to a printed scenario.
+fn apply_patch(json: &mut Value, patch: &[PatchStep]) -> Result<(), Errors> {
+    let operations = patch::compile(patch, &Path::Root)?;
+    let mut budget = MAX_PATCH_BYTES;
+    for (index, (step, operation)) in patch.iter().zip(operations).enumerate() {
+        // The patch may target a default value that is in the file but is not printed.
+        let is_printed = json.pointer(&step.path).is_some();
+        match (step.op, &step.value) {
+            (PatchOp::Add | PatchOp::Replace, Some(value)) if !is_printed => {
+                set(json, &step.path, value)?;
+            }
+            _ => step.apply(operation, json, &mut budget, &Path::Root.item(index))?,
+        }
+    }
+    Ok(())
 }
 
 pub(super) fn validate_pointer(pointer: &str, path: &Path<'_>, errors: &mut Errors) {
@@ -136,10 +141,14 @@ pub(super) fn validate_pointer(pointer: &str, path: &Path<'_>, errors: &mut Erro
     }
 }
 
+/// Sets the value at a JSON Pointer, creating any missing parents. `null` removes the value.
 fn set(json: &mut Value, path: &str, value: &Value) -> Result<(), Errors> {
     let error = || Errors::single("", format!("the scenario has no place for {}", quoted(path)));
-    let pointer = Pointer::parse(path).ok().filter(|pointer| pointer.count() <= MAX_DEPTH);
-    let pointer = pointer.ok_or_else(error)?;
+    let pointer = Pointer::parse(path).map_err(|_| error())?;
+    if pointer.count() > MAX_DEPTH {
+        return Err(error());
+    }
+
     if !value.is_null() {
         pointer.assign(json, value.clone()).map_err(|_| error())?;
     } else if json.pointer(path).is_some() {

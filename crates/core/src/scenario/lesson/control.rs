@@ -1,5 +1,7 @@
 //! Controls, which bind a handle or a switch to values of a scenario.
 
+use std::ops::RangeInclusive;
+
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::Value;
@@ -9,7 +11,7 @@ use crate::scenario::error::Path;
 use crate::scenario::lesson::changes::validate_pointer;
 use crate::scenario::{Changes, Errors, Scenario, print};
 use crate::sim::sort::SortCompact as _;
-use crate::sim::time::Duration;
+use crate::sim::time::{Duration, Offset};
 
 /// The maximum number of values in a [`ValueRange`]. Judging an attempt simulates each value.
 const MAX_VALUES: usize = 200;
@@ -98,14 +100,17 @@ impl Control {
         if self.is_switch() {
             return self.selected_index(scenario).is_some();
         }
-        let value_in = |scenario| to_integer(print(scenario).pointer(self.path.as_ref()?)?);
+        if self.exceeded_limit(start, scenario).is_some() {
+            return false;
+        }
+        let number_in = |scenario| self.value_in(scenario).as_ref().and_then(to_integer);
+        let Some(value) = number_in(scenario) else { return true };
+
+        // A handle snaps to its limits and to multiples of its step, unless it has not been moved.
+        let limits = self.limits();
         let step = self.step.as_ref().and_then(to_integer).unwrap_or(1).max(1);
-        let [min, max] = self.limits();
-        self.exceeded_limit(start, scenario).is_none()
-            && value_in(scenario).is_none_or(|value| {
-                let is_stop = value % step == 0 || value == min || value == max;
-                (min..=max).contains(&value) && (is_stop || value_in(start) == Some(value))
-            })
+        let is_snap_point = value % step == 0 || value == *limits.start() || value == *limits.end();
+        limits.contains(&value) && (is_snap_point || number_in(start) == Some(value))
     }
 
     /// Returns the label, or else the JSON Pointer.
@@ -115,24 +120,42 @@ impl Control {
 
     /// Describes the limit that a handle's new value exceeds, as in `at most "15s"`.
     pub(crate) fn exceeded_limit(&self, start: &Scenario, scenario: &Scenario) -> Option<String> {
-        let value_in = |scenario| print(scenario).pointer(self.path.as_ref()?).cloned();
-        let value = value_in(scenario).filter(|value| value_in(start).as_ref() != Some(value))?;
-        let [min, max] = self.limits();
-        match to_integer(&value).or((value == "never").then_some(i64::MAX))? {
-            value if value < min => Some(format!("at least {}", self.min.as_ref()?)),
-            value if value > max => Some(format!("at most {}", self.max.as_ref()?)),
-            _ => None,
+        let value = self.value_in(scenario)?;
+        if self.value_in(start).as_ref() == Some(&value) {
+            return None;
+        }
+
+        let number = if value == "never" { i64::MAX } else { to_integer(&value)? };
+        let limits = self.limits();
+        if number < *limits.start() {
+            self.min.as_ref().map(|min| format!("at least {min}"))
+        } else if number > *limits.end() {
+            self.max.as_ref().map(|max| format!("at most {max}"))
+        } else {
+            None
         }
     }
 
-    fn limits(&self) -> [i64; 2] {
-        [(&self.min, i64::MIN), (&self.max, i64::MAX)]
-            .map(|(limit, default)| limit.as_ref().and_then(to_integer).unwrap_or(default))
+    /// Returns the value at the control's `path`, if the scenario sets it.
+    fn value_in(&self, scenario: &Scenario) -> Option<Value> {
+        print(scenario).pointer(self.path.as_ref()?).cloned()
     }
 
+    /// Returns the range of a handle, as whole numbers or microseconds.
+    fn limits(&self) -> RangeInclusive<i64> {
+        let min = self.min.as_ref().and_then(to_integer).unwrap_or(i64::MIN);
+        let max = self.max.as_ref().and_then(to_integer).unwrap_or(i64::MAX);
+        min..=max
+    }
+
+    /// Returns the changes that select the option at `index`.
     fn changes(&self, index: usize) -> Option<Changes> {
-        let SwitchOption { value, set, .. } = self.options.get(index)?;
-        set.clone().or_else(|| Some(Changes::single(self.path.as_ref()?, value.clone()?)))
+        let option = self.options.get(index)?;
+        match (&option.set, &self.path, &option.value) {
+            (Some(changes), ..) => Some(changes.clone()),
+            (None, Some(path), Some(value)) => Some(Changes::single(path, value.clone())),
+            _ => None,
+        }
     }
 
     pub(super) fn validate(&self, path: &Path<'_>, errors: &mut Errors) {
@@ -141,12 +164,13 @@ impl Control {
             None if self.is_switch() => {}
             None => errors.add(path, "must have a \"path\" or \"options\""),
         }
-        if !self.limits().is_sorted() {
+        if self.limits().is_empty() {
             errors.add(path, "must have a min no greater than its max");
         }
-        if self.step.as_ref().is_some_and(|step| to_integer(step) <= Some(0)) {
+        if self.step.as_ref().is_some_and(|step| to_integer(step).is_none_or(|step| step <= 0)) {
             errors.add(path.key("step"), "must be a positive duration or whole number");
         }
+
         let list = path.key("options");
         for (index, option) in self.options.iter().enumerate() {
             match (&option.set, &option.value, &self.path) {
@@ -166,7 +190,8 @@ impl ValueRange {
     ///
     /// # Errors
     ///
-    /// Fails if the range is malformed. An item is an error if its value makes the scenario invalid.
+    /// Fails if the range is malformed. An item is an error if its value makes the scenario
+    /// invalid.
     pub fn scenarios(
         &self,
         scenario: &Scenario,
@@ -175,25 +200,26 @@ impl ValueRange {
         Ok(values.map(|value| Changes::single(&self.path, value).apply(scenario)))
     }
 
+    /// Returns the values in ascending order. Errors are reported under `path`.
     pub(super) fn values(&self, path: &Path<'_>) -> Result<Vec<Value>, Errors> {
-        let fields = [&self.min, &self.max, &self.step];
+        // The step decides whether the range is one of times or of whole numbers.
         let is_time = self.step.is_string();
-        let numbers =
-            fields.map(|value| to_integer(value).filter(|_| value.is_string() == is_time));
-        let [Some(min), Some(max), Some(step @ 1..)] = numbers else {
-            let message = "must have a min, a max and a positive step that are all times or all whole numbers";
+        let parse = |value: &Value| to_integer(value).filter(|_| value.is_string() == is_time);
+        let (Some(min), Some(max), Some(step @ 1..)) =
+            (parse(&self.min), parse(&self.max), parse(&self.step))
+        else {
+            let message = "must have a min, a max and a positive step that are all times or all \
+                whole numbers";
             return Err(Errors::single(path, message));
         };
-        let to_value = |number: i64| match is_time {
-            true => {
-                let sign = if number < 0 { "-" } else { "" };
-                format!("{sign}{}", Duration::from_micros(number.unsigned_abs())).into()
-            }
-            false => number.into(),
-        };
-        let numbers = std::iter::successors(Some(min), |number| number.checked_add(step));
-        let numbers = numbers.take_while(|number| *number <= max).take(MAX_VALUES + 1);
-        let values: Vec<Value> = numbers.map(to_value).collect();
+
+        // Take one value too many, to detect a range that exceeds the limit.
+        let values: Vec<Value> =
+            std::iter::successors(Some(min), |number| number.checked_add(step))
+                .take_while(|number| *number <= max)
+                .take(MAX_VALUES + 1)
+                .map(|number| if is_time { time_value(number) } else { number.into() })
+                .collect();
         match values.len() {
             1..=MAX_VALUES => Ok(values),
             _ => Err(Errors::single(path, format!("must span 1 to {MAX_VALUES} values"))),
@@ -203,8 +229,14 @@ impl ValueRange {
 
 /// Returns a whole number as it is, or a time in microseconds.
 fn to_integer(value: &Value) -> Option<i64> {
-    let Some(text) = value.as_str() else { return value.as_i64() };
-    let (is_negative, duration) = signed_duration(text).ok()?;
-    let micros = i64::try_from(duration.micros()).ok()?;
-    Some(if is_negative { -micros } else { micros })
+    match value.as_str() {
+        Some(text) => signed_duration(text).ok().map(Offset::micros),
+        None => value.as_i64(),
+    }
+}
+
+/// Formats microseconds as a time in a scenario file.
+fn time_value(micros: i64) -> Value {
+    let sign = if micros < 0 { "-" } else { "" };
+    format!("{sign}{}", Duration::from_micros(micros.unsigned_abs())).into()
 }

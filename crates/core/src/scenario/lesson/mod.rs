@@ -135,12 +135,13 @@ impl LessonStep {
     /// Returns the scenario that the step starts with, given the student's solution of the previous
     /// step. Kept values that would make the scenario invalid are ignored.
     pub fn start(&self, previous: Option<&Scenario>) -> Scenario {
-        let kept = previous.filter(|_| !self.keep.is_empty()).and_then(|previous| {
-            Changes::copied_from(previous, self.keep.iter().map(String::as_str))
-                .apply(&self.scenario)
-                .ok()
-        });
-        kept.unwrap_or_else(|| self.scenario.clone())
+        match previous {
+            Some(previous) if !self.keep.is_empty() => {
+                let kept = Changes::copied_from(previous, self.keep.iter().map(String::as_str));
+                kept.apply(&self.scenario).unwrap_or_else(|_| self.scenario.clone())
+            }
+            _ => self.scenario.clone(),
+        }
     }
 
     /// Returns the tasks in the order in which the student solves them.
@@ -155,9 +156,9 @@ impl LessonStep {
 
     /// Returns whether the step has a task or a question that *Show me* could solve.
     pub fn has_solution(&self) -> bool {
-        let is_known =
+        let is_solvable =
             |task: &Task| task.answer.is_some() || task.playhead.is_some() || !task.ask.is_empty();
-        !self.ask.is_empty() || self.tasks().any(is_known)
+        !self.ask.is_empty() || self.tasks().any(is_solvable)
     }
 
     /// Returns whether the step hides the part of the drawing or the process with this name.
@@ -168,6 +169,7 @@ impl LessonStep {
     /// Returns those of `messages` that the step hides. Hiding a request also hides its reply.
     pub fn hidden_messages(&self, messages: impl Iterator<Item = MessageName>) -> Vec<MessageName> {
         let names = Names::new(&self.scenario);
+        // The list also has names of other things, which do not parse as messages.
         let hidden: Vec<_> =
             self.hide.iter().flatten().filter_map(|name| names.message(name).ok()).collect();
         let is_hidden = |message: &MessageName| {

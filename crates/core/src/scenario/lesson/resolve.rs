@@ -9,7 +9,7 @@ use crate::scenario::error::Path;
 use crate::scenario::lesson::changes::validate_pointer;
 use crate::scenario::lesson::text::{parse_paragraphs, parse_spans};
 use crate::scenario::lesson::{
-    Changes, Claim, Control, Goal, Lesson, LessonStep, Mark, Span, Task, TaskAnswer,
+    Changes, Claim, Control, Goal, Lesson, LessonStep, Mark, Paragraph, Span, Task, TaskAnswer,
 };
 use crate::scenario::names::Names;
 use crate::scenario::{Errors, Scenario, Variant, validate};
@@ -26,8 +26,10 @@ const MAX_NAMES: usize = 100;
 /// page edits a copy of the scenario for each of them whenever it draws the task.
 const MAX_CONTROL_BYTES: usize = 512 * 1024;
 
+/// A lesson as it is deserialized, with its markup still unparsed.
 type RawLesson = Lesson<String, String>;
 
+/// Validates a lesson and parses its markup. The result is incomplete if this adds to `errors`.
 pub(in crate::scenario) fn resolve(
     mut lesson: RawLesson,
     base: &Scenario,
@@ -43,10 +45,11 @@ pub(in crate::scenario) fn resolve(
         errors.add(list, format!("must have at most {MAX_STEPS} steps (found {})", steps.len()));
     }
     if let Some(lang) = lesson.lang.as_deref().filter(|lang| !is_language_tag(lang)) {
-        let found = crate::codec::quoted(lang);
+        let found = quoted(lang);
         let message = format!("must be a language tag such as \"de\" or \"pt-BR\" (found {found})");
         errors.add(path.key("lang"), message);
     }
+
     let mut resolver = Resolver {
         lesson: &lesson,
         base,
@@ -65,6 +68,7 @@ pub(in crate::scenario) fn resolve(
         &step_scenarios,
         &path,
     );
+
     let Lesson { lang, show_me, rows, view, window, hide, .. } = lesson;
     Lesson { lang, show_me, rows, view, window, hide, steps }
 }
@@ -81,6 +85,7 @@ fn is_language_tag(text: &str) -> bool {
         && text.split('-').all(is_subtag)
 }
 
+/// The state that carries over from one step of a lesson to the next.
 struct Resolver<'a> {
     lesson: &'a RawLesson,
     base: &'a Scenario,
@@ -95,10 +100,15 @@ struct Resolver<'a> {
 }
 
 impl<'a> Resolver<'a> {
+    /// Returns the value of `result`, or reports its error and returns a default value.
     fn unwrap_or_report<T: Default>(&mut self, path: Path<'_>, result: Result<T, String>) -> T {
-        result.map_err(|message| self.errors.add(path, message)).unwrap_or_default()
+        result.unwrap_or_else(|message| {
+            self.errors.add(path, message);
+            T::default()
+        })
     }
 
+    /// Checks the length of a list against [`MAX_ITEMS`].
     fn check_length(&mut self, count: usize, path: Path<'_>) {
         self.check_limit(count, MAX_ITEMS, path);
     }
@@ -131,52 +141,67 @@ impl<'a> Resolver<'a> {
         resolved
     }
 
-    fn resolve_step(&mut self, step: LessonStep<String, String>, path: &Path<'_>) -> LessonStep {
+    /// Makes `self.scenario` the scenario of `step`: its variant with its changes.
+    fn enter_step(&mut self, step: &LessonStep<String, String>, path: &Path<'_>) {
         if let Some(name) = &step.variant {
             self.current_variant = self.find_variant(name, path);
         }
-        self.scenario =
-            self.current_variant.map_or(self.base, |variant| &variant.scenario).clone().into();
-        match step.set.as_ref().map(|set| set.apply(&self.scenario)) {
-            Some(Ok(changed)) => self.scenario = changed.into(),
+        let unchanged = self.current_variant.map_or(self.base, |variant| &variant.scenario);
+        let scenario = match step.set.as_ref().map(|set| set.apply(unchanged)) {
+            None => unchanged.clone(),
+            Some(Ok(changed)) => changed,
             Some(Err(mut errors)) => {
                 // The errors of the base scenario have already been reported.
                 errors.0.retain(|error| !self.errors.0.contains(error));
                 if !errors.0.is_empty() {
                     self.errors.add(path.key("set"), errors.to_string());
                 }
+                unchanged.clone()
             }
-            None => {}
-        }
-        self.scenario_bytes = self.scenario.printed_size();
+        };
+        self.scenario_bytes = scenario.printed_size();
+        self.scenario = Arc::new(scenario);
+    }
+
+    fn resolve_step(&mut self, step: LessonStep<String, String>, path: &Path<'_>) -> LessonStep {
+        self.enter_step(&step, path);
+        let scenario = Scenario::clone(&self.scenario);
+
         self.check_limit(step.keep.len(), MAX_NAMES, path.key("keep"));
         for pointer in &step.keep {
             validate_pointer(pointer, &path.key("keep"), self.errors);
         }
-        let scenario = Scenario::clone(&self.scenario);
         self.check_drawing(&step.rows, step.window, step.hide.as_deref(), &[&scenario], path);
-        let list = path.key("then");
-        self.check_length(step.then.len(), list);
+        let then_path = path.key("then");
+        self.check_length(step.then.len(), then_path);
         self.check_length(step.recap.len(), path.key("recap"));
         if step.task.is_none() && !step.then.is_empty() {
-            self.errors.add(list, "must follow a \"task\"");
+            self.errors.add(then_path, "must follow a \"task\"");
         }
+
         let say = self.parse_text(&step.say, path.key("say"));
         // A task can add a pause, so its step's links are checked when the lesson is verified.
         if step.task.is_none() {
             self.check_pause_links(&say, path.key("say"));
         }
         let done = if step.done.is_empty() {
-            let plain = step.then.last().or(step.task.as_ref()).and_then(|task| task.done.clone());
-            plain.map(|text| vec![Span::Text(text)]).into_iter().collect()
+            // Fall back on the text of the last task, without parsing its markup.
+            let last_task = step.then.last().or(step.task.as_ref());
+            match last_task.and_then(|task| task.done.clone()) {
+                Some(text) => vec![vec![Span::Text(text)]],
+                None => Vec::new(),
+            }
         } else {
             self.parse_text(&step.done, path.key("done"))
         };
-        // Longer lists are errors, and must not be copied into every step.
+
+        // The step inherits the lesson's `rows` and `hide`. Lists that exceed the limit are errors,
+        // and must not be copied into every step.
         let mut rows: Vec<_> = self.lesson.rows.iter().take(MAX_NAMES).cloned().collect();
-        let lesson_hide = self.lesson.hide.as_ref().filter(|hide| hide.len() <= MAX_NAMES).cloned();
         rows.retain(|(name, _)| step.rows.iter().all(|(other, _)| other != name));
         rows.extend(step.rows);
+        let lesson_hide = self.lesson.hide.as_ref().filter(|hide| hide.len() <= MAX_NAMES).cloned();
+
         let then = step.then.into_iter().enumerate();
         LessonStep {
             say,
@@ -193,18 +218,18 @@ impl<'a> Resolver<'a> {
             hide: step.hide.or(lesson_hide),
             ask: self.resolve_answers(step.ask, &path.key("ask")),
             task: step.task.map(|task| self.resolve_task(task, &path.key("task"))),
-            then: then.map(|(i, task)| self.resolve_task(task, &list.item(i))).collect(),
+            then: then.map(|(i, task)| self.resolve_task(task, &then_path.item(i))).collect(),
             recap: step.recap,
         }
     }
 
-    fn parse_text(&mut self, text: &str, path: Path<'_>) -> Vec<Vec<Span>> {
+    fn parse_text(&mut self, text: &str, path: Path<'_>) -> Vec<Paragraph> {
         validate::text(&path, text, self.errors);
         self.unwrap_or_report(path, parse_paragraphs(text, &self.scenario))
     }
 
     /// Reports links to pauses that the step's scenario does not have.
-    fn check_pause_links(&mut self, text: &[Vec<Span>], path: Path<'_>) {
+    fn check_pause_links(&mut self, text: &[Paragraph], path: Path<'_>) {
         for (_, mark) in text.iter().flatten().flat_map(Span::marks) {
             let Mark::Pause(owner, n) = mark else { continue };
             let clients = self.scenario.clients.iter().map(|client| (&client.name, &client.pauses));
@@ -230,31 +255,30 @@ impl<'a> Resolver<'a> {
         for (name, label) in rows {
             validate::text(&path.key("rows").key(name), label, self.errors);
         }
+
         let variants = self.variants.iter().map(|variant| &variant.scenario);
-        let name_tables: Vec<_> = step_scenarios
-            .iter()
-            .copied()
-            .chain([self.base])
-            .chain(variants)
-            .map(Names::new)
-            .collect();
-        let is_row = |name: &str| {
-            name == "tokens" || name_tables.iter().any(|names| names.process(name).is_some())
-        };
-        for (name, _) in
-            rows.iter().take(MAX_NAMES).filter(|(name, _)| name != "value" && !is_row(name))
-        {
-            let message = "must be the name of a process, \"service\", \"value\" or \"tokens\"";
-            self.errors.add(path.key("rows").key(name), message);
+        let scenarios = step_scenarios.iter().copied().chain([self.base]).chain(variants);
+        let name_tables: Vec<_> = scenarios.map(Names::new).collect();
+        let is_process = |name: &str| name_tables.iter().any(|names| names.process(name).is_some());
+        let is_message = |name: &str| name_tables.iter().any(|names| names.message(name).is_ok());
+
+        for (name, _) in rows.iter().take(MAX_NAMES) {
+            if !matches!(name.as_str(), "value" | "tokens") && !is_process(name) {
+                let message = "must be the name of a process, \"service\", \"value\" or \"tokens\"";
+                self.errors.add(path.key("rows").key(name), message);
+            }
         }
         if window.is_some_and(|[from, to]| from >= to) {
             self.errors.add(path.key("window"), "must start before it ends");
         }
+
         let kinds = RequestKind::ADDRESSABLE.map(RequestKind::keyword);
         for (i, name) in hide.into_iter().flatten().take(MAX_NAMES).enumerate() {
-            let is_message = || name_tables.iter().any(|names| names.message(name).is_ok());
-            let is_part = ["badge", "leases", "promises"].contains(&name.as_str());
-            if !(is_part || kinds.contains(&name.as_str()) || is_row(name) || is_message()) {
+            let is_known = matches!(name.as_str(), "tokens" | "badge" | "leases" | "promises")
+                || kinds.contains(&name.as_str())
+                || is_process(name)
+                || is_message(name);
+            if !is_known {
                 let kinds = kinds.join(", ");
                 let found = quoted(name);
                 let message = format!(
@@ -266,7 +290,7 @@ impl<'a> Resolver<'a> {
         }
     }
 
-    /// Looks up a variant. The empty name selects the base scenario.
+    /// Looks up a variant, and reports an unknown name. The empty name selects the base scenario.
     fn find_variant(&mut self, name: &str, path: &Path<'_>) -> Option<&'a Variant> {
         if name.is_empty() {
             return None;
@@ -290,14 +314,14 @@ impl<'a> Resolver<'a> {
         if !answers.is_empty() && !answers.iter().any(|answer| answer.right) {
             self.errors.add(path, "must have an answer marked \"right\"");
         }
-        let placement = |answer: &TaskAnswer<String>| (answer.lane.is_some(), answer.at.is_some());
-        if answers
-            .iter()
-            .map(placement)
-            .any(|keys| keys == (true, true) || keys != placement(&answers[0]))
-        {
-            self.errors
-                .add(path, "must give every answer a \"lane\", every answer an \"at\", or neither");
+
+        let all_on_lanes =
+            answers.iter().all(|answer| answer.lane.is_some() && answer.at.is_none());
+        let all_on_axis = answers.iter().all(|answer| answer.lane.is_none() && answer.at.is_some());
+        let none_placed = answers.iter().all(|answer| answer.lane.is_none() && answer.at.is_none());
+        if !(all_on_lanes || all_on_axis || none_placed) {
+            let message = "must give every answer a \"lane\", every answer an \"at\", or neither";
+            self.errors.add(path, message);
         }
         answers
             .into_iter()
@@ -315,9 +339,11 @@ impl<'a> Resolver<'a> {
         validate::text(&path.key("reply"), &reply, self.errors);
         validate::text(&path.key("lane"), lane.as_deref().unwrap_or_default(), self.errors);
         if let Some(name) = &variant {
+            // The lookup reports an unknown name. The variant itself is not needed yet.
             self.find_variant(name, path);
         }
         self.check_changes(set.as_ref(), path.key("set"));
+
         let answer =
             self.unwrap_or_report(path.key("answer"), parse_spans(&answer, &self.scenario));
         let reply = self.unwrap_or_report(path.key("reply"), parse_spans(&reply, &self.scenario));
@@ -339,13 +365,17 @@ impl<'a> Resolver<'a> {
         }
     }
 
+    /// Reports the keys of an expectation that a claim cannot have, and returns the claim.
     fn check_claim(&mut self, claim: Option<Claim>, parent: &Path<'_>) -> Option<Claim> {
-        if let Some(Claim { run: Some(Expectation { protected: Some(_), .. }), .. }) = claim {
-            let message = "is not a property of one run; claim \"design\": \"protected\" instead";
-            self.errors.add(parent.key("claim").key("run").key("protected"), message);
-        }
         if let Some(Claim { run: Some(expect), .. }) = &claim {
-            self.reject_availability(expect, &parent.key("claim").key("run"));
+            let claim_path = parent.key("claim");
+            let path = claim_path.key("run");
+            if expect.protected.is_some() {
+                let message =
+                    "is not a property of one run; claim \"design\": \"protected\" instead";
+                self.errors.add(path.key("protected"), message);
+            }
+            self.reject_availability(expect, &path);
         }
         claim
     }
@@ -359,6 +389,7 @@ impl<'a> Resolver<'a> {
     }
 
     fn resolve_task(&mut self, task: Task<String>, path: &Path<'_>) -> Task {
+        // The type parameter changes, which rules out the `..task` syntax.
         let mut task = Task {
             expect: task.expect,
             feedback: task.feedback,
@@ -376,28 +407,29 @@ impl<'a> Resolver<'a> {
             claim: self.check_claim(task.claim, path),
             original: Arc::clone(&self.scenario),
         };
+
         self.reject_availability(&task.expect, &path.key("expect"));
         validate::expectation(&task.expect, &path.key("expect"), &self.scenario, self.errors);
-        if task
-            .expect
-            .protected
-            .as_ref()
-            .is_some_and(|bounds| bounds.within.is_some() || bounds.moves.is_some())
+        if let Some(search) = &task.expect.protected
+            && (search.within.is_some() || search.moves.is_some())
         {
             let message = "may have only \"assumes\", because a task uses the playground's search";
             self.errors.add(path.key("expect").key("protected"), message);
         }
+
         self.check_length(task.goals.len(), path.key("goals"));
         for (i, goal) in task.goals.iter().enumerate() {
             self.check_goal(goal, &path.key("goals").item(i));
         }
-        self.check_length(task.attack.iter().flatten().count(), path.key("attack"));
+        self.check_length(task.attack.as_ref().map_or(0, Vec::len), path.key("attack"));
         for (i, schedule) in task.attack.iter().flatten().enumerate() {
             self.check_changes(Some(schedule), path.key("attack").item(i));
         }
         self.check_changes(task.answer.as_ref(), path.key("answer"));
+
         self.resolve_controls(&mut task, &path.key("controls"));
         self.check_size(&task, path);
+
         let needs_no_edit = task.has_attack() || task.playhead.is_some();
         if !task.ask.is_empty() {
             if task.has_goals() || needs_no_edit {
@@ -456,6 +488,7 @@ impl<'a> Resolver<'a> {
                 self.errors.add(path.key("lane"), unknown(lane, "lane", &known));
             }
         }
+
         if task.change.is_empty() && task.controls.is_empty() {
             task.change = task.answer.iter().flat_map(Changes::paths).map(str::to_owned).collect();
         }

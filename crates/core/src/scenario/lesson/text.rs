@@ -78,34 +78,40 @@ pub(super) fn parse_spans(text: &str, scenario: &Scenario) -> Result<Paragraph, 
         if at > 0 {
             spans.push(Span::Text(rest[..at].to_owned()));
         }
-        let inside = &rest[at + 1..];
-        if let Some(inside) = rest[at..].strip_prefix("**") {
-            let (instruction, after) = inside.split_once("**").ok_or("has an unclosed \"**\"")?;
-            spans.push(Span::Strong(parse_spans(instruction, scenario)?));
-            rest = after;
-            continue;
-        }
-        if rest[at..].starts_with('*') {
-            let (term, after) = inside.split_once('*').ok_or("has an unclosed \"*\"")?;
-            spans.push(Span::Term(term.to_owned()));
-            rest = after;
-            continue;
-        }
-        let (label, after) = inside.split_once(']').ok_or("has an unclosed \"[\"")?;
-        let target = after.strip_prefix('(').and_then(split_at_closing_parenthesis);
-        let (target, after) = target.ok_or_else(|| {
-            format!("[{label}] must be followed by a target in parentheses, as in [A](A.write#1)")
-        })?;
-        spans.push(match target.starts_with("https://") {
-            true => Span::Link(label.to_owned(), target.to_owned()),
-            false => Span::Mark(label.to_owned(), parse_mark(target, scenario)?),
-        });
+        let (span, after) = split_markup(&rest[at..], scenario)?;
+        spans.push(span);
         rest = after;
     }
     if !rest.is_empty() {
         spans.push(Span::Text(rest.to_owned()));
     }
     Ok(spans)
+}
+
+/// Parses the markup at the start of `text`, which is `*` or `[`. Also returns the remaining text.
+fn split_markup<'a>(text: &'a str, scenario: &Scenario) -> Result<(Span, &'a str), String> {
+    if let Some(inside) = text.strip_prefix("**") {
+        let (instruction, rest) = inside.split_once("**").ok_or("has an unclosed \"**\"")?;
+        return Ok((Span::Strong(parse_spans(instruction, scenario)?), rest));
+    }
+    if let Some(inside) = text.strip_prefix('*') {
+        let (term, rest) = inside.split_once('*').ok_or("has an unclosed \"*\"")?;
+        return Ok((Span::Term(term.to_owned()), rest));
+    }
+
+    let (label, after_label) = text["[".len()..].split_once(']').ok_or("has an unclosed \"[\"")?;
+    let Some((target, rest)) = after_label.strip_prefix('(').and_then(split_at_closing_parenthesis)
+    else {
+        return Err(format!(
+            "[{label}] must be followed by a target in parentheses, as in [A](A.write#1)"
+        ));
+    };
+    let link = if target.starts_with("https://") {
+        Span::Link(label.to_owned(), target.to_owned())
+    } else {
+        Span::Mark(label.to_owned(), parse_mark(target, scenario)?)
+    };
+    Ok((link, rest))
 }
 
 /// Splits text at its first unmatched `)`, so that a target can be a name such as `A (old)`.

@@ -113,21 +113,24 @@ fn encode_json(value: &serde_json::Value) -> Result<String, LinkError> {
 ///
 /// Fails if the link is malformed, exceeds a size limit or contains an invalid scenario.
 pub fn decode(link: &str) -> Result<Document, LinkError> {
-    Ok(solution::split(&unpack(link)?)?.0)
+    let (document, _solution) = solution::split(&unpack(link)?)?;
+    Ok(document)
 }
 
 /// Returns the JSON text in a link.
 fn unpack(link: &str) -> Result<String, LinkError> {
     let fragment = fragment(link)?;
-    let char_count = fragment.chars().take(MAX_LINK_LEN + 1).count();
+    let char_count = fragment.chars().count();
     if char_count > MAX_LINK_LEN {
-        return Err(LinkError::TooLong(fragment.chars().count()));
+        return Err(LinkError::TooLong(char_count));
     }
+
     let payload = strip_version(fragment)?;
     let in_alphabet = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
     if let Some(character) = payload.chars().find(|c| !in_alphabet(*c)) {
         return Err(LinkError::InvalidCharacter(describe_char(character)));
     }
+
     // All characters are valid base64url, so decoding can fail only at the end of the payload.
     let bytes = URL_SAFE_NO_PAD.decode(payload).map_err(|_| LinkError::Truncated)?;
     String::from_utf8(inflate(&bytes)?).map_err(|_| LinkError::Damaged)
@@ -138,10 +141,11 @@ fn unpack(link: &str) -> Result<String, LinkError> {
 pub fn trimmed(link: &str) -> &str {
     const CLOSING: &str = ".,;:!?…)]}>\"'`*|”’»」。，）";
     let is_closing = |c: char| c.is_whitespace() || CLOSING.contains(c);
+
     // Browsers percent-encode some punctuation: `"` becomes `%22`.
     let escape_start = link.find('%').unwrap_or(link.len());
-    let end = percent_decode_str(&link[escape_start..]).decode_utf8_lossy();
-    let link = if end.chars().all(is_closing) { &link[..escape_start] } else { link };
+    let decoded_tail = percent_decode_str(&link[escape_start..]).decode_utf8_lossy();
+    let link = if decoded_tail.chars().all(is_closing) { &link[..escape_start] } else { link };
     link.trim_end_matches(is_closing).trim_start()
 }
 
@@ -287,8 +291,9 @@ mod tests {
             copy.identity = Some("x".repeat(1_000));
             scenario.clients.push(copy);
         }
+
         let json = print(&scenario).to_string();
-        assert!((1 << 16..MAX_FILE_BYTES).contains(&json.len()), "{}", json.len());
+        assert!((64 * 1024..MAX_FILE_BYTES).contains(&json.len()), "{}", json.len());
         let link = encode(&scenario).unwrap();
         assert!(link.len() < LONG_LINK_LEN, "{}", link.len());
         assert_eq!(decode(&link).unwrap().scenario, scenario);
@@ -297,7 +302,7 @@ mod tests {
     #[test]
     fn a_scenario_that_does_not_fit_has_no_link() {
         let mut scenario = default_scenario();
-        // Random characters compress poorly.
+        // Random characters compress poorly. These come from a linear congruential generator.
         let mut state = 1_u32;
         scenario.summary = (0..9_000)
             .map(|_| {
@@ -319,7 +324,9 @@ mod tests {
     #[test]
     fn malformed_links_give_specific_errors() {
         let good = encode(&default_scenario()).unwrap();
-        let cut = &good[..good.len() / 2 / 4 * 4 + 2];
+        // Base64 comes in groups of four characters. Cut the link in half, between two groups.
+        let whole_groups = good.len() / 2 / 4;
+        let cut = &good[.."1.".len() + whole_groups * 4];
         for (link, error) in [
             ("", LinkError::NoScenario),
             ("https://example.org/", LinkError::NoScenario),
@@ -338,7 +345,7 @@ mod tests {
             ("1.____", LinkError::Damaged),
             (&link_from_bytes(&[0xff, 0xfe]), LinkError::Damaged),
             (&link_from_bytes(&vec![b' '; MAX_FILE_BYTES + 1]), LinkError::DecompressionBomb),
-            (&"1".repeat(8_001), LinkError::TooLong(8_001)),
+            (&"1".repeat(MAX_LINK_LEN + 1), LinkError::TooLong(MAX_LINK_LEN + 1)),
         ] {
             assert_eq!(decode(link), Err(error), "{link:?}");
         }

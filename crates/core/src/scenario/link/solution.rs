@@ -47,11 +47,13 @@ struct EncodedAttempt {
 ///
 /// Fails if the solution has no attempts or does not fit in a link.
 pub fn encode_solution(solution: &Solution) -> Result<String, LinkError> {
-    let latest = &solution.iter().flatten().next_back().ok_or(LinkError::NoScenario)?.scenario;
+    let last_attempt = solution.iter().flatten().next_back().ok_or(LinkError::NoScenario)?;
+    let latest = &last_attempt.scenario;
     let encode = |Attempt { scenario, choice, playhead }: &Attempt| {
         let scenario = (scenario != latest).then(|| print(scenario));
         json!(EncodedAttempt { scenario, choice: *choice, playhead: *playhead })
     };
+
     let mut json = print(latest);
     json[KEY] = solution.iter().map(|step| step.iter().map(encode).collect::<Value>()).collect();
     encode_json(&json)
@@ -63,13 +65,14 @@ pub fn encode_solution(solution: &Solution) -> Result<String, LinkError> {
 ///
 /// Fails like [`decode`](super::decode), or if an attempt is malformed.
 pub fn decode_solution(link: &str) -> Result<(Document, Option<Solution>), LinkError> {
-    let (document, steps) = split(&unpack(link)?)?;
-    let Some(steps) = steps else { return Ok((document, None)) };
+    let (document, json) = split(&unpack(link)?)?;
+    let Some(json) = json else { return Ok((document, None)) };
     let steps: Vec<Vec<EncodedAttempt>> =
-        serde_json::from_value(steps).map_err(|_| LinkError::Damaged)?;
+        serde_json::from_value(json).map_err(|_| LinkError::Damaged)?;
     if steps.iter().flatten().count() > MAX_ATTEMPTS {
         return Err(LinkError::Damaged);
     }
+
     let decode = |EncodedAttempt { scenario, choice, playhead }| {
         let scenario = match scenario {
             Some(json) => Document::from_value(json)?.scenario,
@@ -77,8 +80,8 @@ pub fn decode_solution(link: &str) -> Result<(Document, Option<Solution>), LinkE
         };
         Ok(Attempt { scenario, choice, playhead })
     };
-    let steps = steps.into_iter().map(|step| step.into_iter().map(decode).collect());
-    let solution = steps.collect::<Result<_, LinkError>>()?;
+    let decode_step = |step: Vec<EncodedAttempt>| step.into_iter().map(decode).collect();
+    let solution = steps.into_iter().map(decode_step).collect::<Result<_, LinkError>>()?;
     Ok((document, Some(solution)))
 }
 

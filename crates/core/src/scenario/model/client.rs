@@ -242,10 +242,17 @@ impl<'de> Deserialize<'de> for Pause {
 impl Serialize for Pause {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let Self { start, duration, cause, scope, stops_clock, run, stall } = self.clone();
-        let duration = Some(duration);
-        let until = None;
-        PauseKeys { start, duration, until, cause, scope, stops_clock, run, stall }
-            .serialize(serializer)
+        PauseKeys {
+            start,
+            duration: Some(duration),
+            until: None,
+            cause,
+            scope,
+            stops_clock,
+            run,
+            stall,
+        }
+        .serialize(serializer)
     }
 }
 

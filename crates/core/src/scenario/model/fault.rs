@@ -204,6 +204,7 @@ impl Kind {
     }
 }
 
+/// Returns the effect of the service fault with this name, in the first system that has it.
 fn effect(name: &str) -> Option<FaultEffect> {
     System::ALL.iter().find_map(|system| system.fault(name)).map(|fault| fault.effect)
 }
@@ -212,18 +213,23 @@ impl<'de> Deserialize<'de> for Fault {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let FaultKeys { at, duration, until, kind, by, node } =
             FaultKeys::deserialize(deserializer)?;
-        let shared = [
-            at.and(Some("at")),
-            duration.and(Some("for")),
-            until.and(Some("until")),
-            by.and(Some("by")),
-            node.as_ref().and(Some("node")),
+
+        let is_present_by_key = [
+            ("at", at.is_some()),
+            ("for", duration.is_some()),
+            ("until", until.is_some()),
+            ("by", by.is_some()),
+            ("node", node.is_some()),
         ];
         let allowed = kind.shared_keys();
-        if let Some(key) = shared.iter().flatten().find(|key| !allowed.contains(key)) {
-            return Err(D::Error::unknown_field(key, allowed));
+        for (key, is_present) in is_present_by_key {
+            if is_present && !allowed.contains(&key) {
+                return Err(D::Error::unknown_field(key, allowed));
+            }
         }
+
         let duration = duration_from_keys(at, duration, until).map_err(D::Error::custom)?;
+        // Message faults have no `at`, so only the kinds that need it return this error.
         let at = at.ok_or_else(|| D::Error::missing_field("at"));
         Ok(match kind {
             Kind::Delay { message, by } => Self::Delay { message, by },

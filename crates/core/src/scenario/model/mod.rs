@@ -27,7 +27,7 @@ use crate::scenario::validate::{
 };
 use crate::scenario::{Library, ProcessName, Timestamp};
 use crate::sim::protocol::{ReadMode, Ttl};
-use crate::sim::setting::{self, SettingType as _, keyword_enums};
+use crate::sim::setting::{SettingType as _, SettingValue, keyword_enums};
 use crate::sim::time::{Duration, Instant, Offset};
 
 type Token = Integer<0, MAX_TOKEN>;
@@ -108,13 +108,14 @@ impl Scenario {
     /// Returns a copy of the scenario for each Raft read mode. The result is empty if there is no
     /// group, or if its writes go to a resource instead of the register.
     pub fn with_each_read_mode(&self) -> Vec<(ReadMode, Self)> {
-        let group = self.group.as_ref().filter(|group| group.writes_to.is_none());
-        let with_mode = |group: &Group, reads: ReadMode| {
+        let Some(group) = self.group.as_ref().filter(|group| group.writes_to.is_none()) else {
+            return Vec::new();
+        };
+        let with_mode = |reads: ReadMode| {
             let group = Group { reads: Some(reads), ..group.clone() };
             (reads, Self { group: Some(group), ..self.clone() })
         };
-        let all = |group| ReadMode::ALL.into_iter().map(|reads| with_mode(group, reads)).collect();
-        group.map(all).unwrap_or_default()
+        ReadMode::ALL.into_iter().map(with_mode).collect()
     }
 
     /// Returns the pauses of the process at an index. Clients come first, then nodes.
@@ -232,7 +233,7 @@ pub struct Service {
     pub nodes: Vec<Node>,
     /// The settings that are specific to the system.
     #[serde(rename = "$flatten", with = "SystemSettings")]
-    pub settings: Vec<(&'static str, setting::SettingValue)>,
+    pub settings: Vec<(&'static str, SettingValue)>,
 }
 
 /// A node of a lock service, or a replica of a Raft group.

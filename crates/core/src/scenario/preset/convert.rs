@@ -19,18 +19,21 @@ impl Service {
 }
 
 impl Scenario {
-    /// Restates an edit in the library's terms. Each general setting that was unset `before` and now
-    /// applies to every holder becomes a setting of the preset, if the library has such a setting.
-    /// The values that the library derives from that setting change too, as they would in reality.
+    /// Restates an edit in the library's terms. Each general setting that was unset `before` and
+    /// now applies to every holder becomes a setting of the preset, if the library has such a
+    /// setting. The values that the library derives from that setting change too, as they would in
+    /// reality.
     ///
     /// Returns the library's settings that changed.
     pub fn fold_into_preset(&mut self, before: &Self) -> Vec<(&'static str, SettingValue)> {
         let mut changes: Vec<(&str, SettingValue)> = Vec::new();
         let Some(mut library) = self.service.preset.clone() else { return changes };
-        for key in library.formulas().into_iter().map(|(setting, _)| setting.key) {
-            let (None, Some(value)) = (before.shared_value(key), self.shared_value(key)) else {
+        for key in library.formulas().into_iter().map(|formula| formula.setting.key) {
+            let Some(value) = self.shared_value(key) else { continue };
+            if before.shared_value(key).is_some() {
                 continue;
-            };
+            }
+
             if library.general_value(key) != Some(value) {
                 let Some((name, changed)) = library.solve(key, value) else { continue };
                 // One setting of a library can stand for several general settings.
@@ -40,16 +43,22 @@ impl Scenario {
                 changes.extend(changed.get(name).map(|value| (name, value)));
                 library = changed;
             }
-            if key == "ttl" {
-                self.service.ttl = None;
-            } else {
-                self.service.settings.retain(|(other, _)| *other != key);
-                let holders = self.clients.iter_mut().filter(|client| client.acquires());
-                holders.for_each(|client| client.lease.clear(key));
-            }
+            self.clear_shared_value(key);
         }
         self.service.preset = Some(library);
         changes
+    }
+
+    /// Removes a general setting from the service and from every holder.
+    fn clear_shared_value(&mut self, key: &str) {
+        if key == "ttl" {
+            self.service.ttl = None;
+            return;
+        }
+        self.service.settings.retain(|(other, _)| *other != key);
+        for holder in self.clients.iter_mut().filter(|client| client.acquires()) {
+            holder.lease.clear(key);
+        }
     }
 
     /// Returns the value of a general setting, if the service or every holder sets it explicitly.
@@ -57,12 +66,12 @@ impl Scenario {
         if key == "ttl" {
             return self.service.ttl.map(Ttl::to_value);
         }
-        if let Some((_, value)) = self.service.settings.iter().find(|(other, _)| *other == key) {
-            return Some(*value);
+        if let Some(value) = self.service.explicit(key) {
+            return Some(value);
         }
         let mut holders = self.clients.iter().filter(|client| client.acquires());
-        let first = holders.next()?.lease.get(key);
-        first.filter(|_| holders.all(|client| client.lease.get(key) == first))
+        let value = holders.next()?.lease.get(key)?;
+        holders.all(|client| client.lease.get(key) == Some(value)).then_some(value)
     }
 }
 
@@ -70,15 +79,18 @@ impl Library {
     /// Changes one setting so that the general setting `key` gets `value`. Returns the name of that
     /// setting and the changed library.
     fn solve(&self, key: &str, value: SettingValue) -> Option<(&'static str, Self)> {
+        // Try the setting that stands for `key`, then every choice of every keyword setting.
         let direct = self.name_of(key).map(|name| (name, value.to_string()));
         let choices = self.preset.settings.iter().flat_map(|setting| {
             setting.choices.iter().map(|choice| (setting.name.as_str(), choice.clone()))
         });
-        direct.into_iter().chain(choices).find_map(|(name, text)| {
+        for (name, text) in direct.into_iter().chain(choices) {
             let mut changed = self.clone();
-            changed.set(name, &text).ok()?;
-            (changed.general_value(key) == Some(value)).then_some((name, changed))
-        })
+            if changed.set(name, &text).is_ok() && changed.general_value(key) == Some(value) {
+                return Some((name, changed));
+            }
+        }
+        None
     }
 }
 

@@ -18,44 +18,52 @@ use crate::sim::time::Duration;
 /// Returns the value of the setting with a name, if there is such a setting.
 type Lookup<'a> = &'a dyn Fn(&str) -> Option<SettingValue>;
 
+/// The magnitude of `never`, which exceeds that of every duration.
+const NEVER: u64 = u64::MAX;
+
+/// Evaluates a formula. Operators with the lowest precedence are split off first.
 pub(super) fn evaluate(formula: &'static str, lookup: Lookup<'_>) -> SettingValue {
     let operand = |formula| magnitude(evaluate(formula, lookup));
+
     let arguments = formula.strip_prefix("max(").and_then(|rest| rest.strip_suffix(')'));
-    let micros = if let Some((left, right)) = arguments.and_then(|list| list.split_once(", ")) {
-        operand(left).max(operand(right))
-    } else if let Some((left, right)) = formula.split_once(" + ") {
+    if let Some((left, right)) = arguments.and_then(|list| list.split_once(", ")) {
+        return duration(operand(left).max(operand(right)));
+    }
+
+    // A sum is a count or a duration, depending on its first operand.
+    if let Some((left, right)) = formula.split_once(" + ") {
         let sum = operand(left).saturating_add(operand(right));
-        if let SettingValue::Number(_) = evaluate(left, lookup) {
-            return SettingValue::Number(sum);
-        }
-        sum
-    } else if let Some((rest, right)) = formula.rsplit_once(' ') {
+        return match evaluate(left, lookup) {
+            SettingValue::Number(_) => SettingValue::Number(sum),
+            _ => duration(sum),
+        };
+    }
+
+    // A product is left-associative, so split it at its last operator.
+    if let Some((rest, right)) = formula.rsplit_once(' ') {
         let (left, operator) = rest.rsplit_once(' ').expect("an operator has two operands");
-        match (operand(left), operator) {
-            (u64::MAX, _) => u64::MAX,
+        return duration(match (operand(left), operator) {
+            (NEVER, _) => NEVER,
             (left, "*") => left.saturating_mul(operand(right)),
             // A positive interval must not round down to zero.
             (left, "/") => (left / operand(right)).max(left.min(1)),
             _ => panic!("unknown operator in {formula}"),
-        }
-    } else {
-        return lookup(formula).unwrap_or_else(|| literal(formula));
-    };
-    if micros == u64::MAX {
-        SettingValue::Never
-    } else {
-        SettingValue::Duration(Duration::from_micros(micros))
+        });
     }
+
+    lookup(formula).unwrap_or_else(|| literal(formula))
 }
 
+/// Returns whether a comparison is true.
 pub(super) fn holds(comparison: &'static str, lookup: Lookup<'_>) -> bool {
-    let (operator, (left, right)) = [" < ", " <= ", " > ", " >= ", " == ", " != "]
+    let operator = [" < ", " <= ", " > ", " >= ", " == ", " != "]
         .into_iter()
-        .find_map(|operator| Some((operator.trim(), comparison.split_once(operator)?)))
+        .find(|operator| comparison.contains(operator))
         .expect("a comparison has an operator");
+    let (left, right) = comparison.split_once(operator).expect("the operator was just found");
     let left = evaluate(left, lookup);
     let right = evaluate(right, lookup);
-    match operator {
+    match operator.trim() {
         "==" => left == right,
         "!=" => left != right,
         "<" => magnitude(left) < magnitude(right),
@@ -80,11 +88,21 @@ fn literal(text: &'static str) -> SettingValue {
     }
 }
 
+/// Converts a magnitude back to a duration.
+fn duration(micros: u64) -> SettingValue {
+    if micros == NEVER {
+        SettingValue::Never
+    } else {
+        SettingValue::Duration(Duration::from_micros(micros))
+    }
+}
+
+/// Returns a count as it is, or a duration in microseconds.
 fn magnitude(value: SettingValue) -> u64 {
     match value {
         SettingValue::Duration(duration) => duration.micros(),
         SettingValue::Number(number) => number,
-        SettingValue::Never => u64::MAX,
+        SettingValue::Never => NEVER,
         SettingValue::Keyword(keyword) => panic!("{keyword} is neither a duration nor a count"),
     }
 }

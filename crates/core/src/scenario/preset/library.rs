@@ -6,6 +6,14 @@ use crate::sim::protocol::{LeaseOverrides, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingType as _, SettingValue};
 use crate::sim::time::{Duration, HORIZON};
 
+/// The rule by which a library determines one general setting.
+#[derive(Clone, Copy)]
+pub(super) struct Formula {
+    pub(super) setting: &'static Setting,
+    /// An expression over the library's own settings, or a keyword.
+    text: &'static str,
+}
+
 /// A configured client library.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Library {
@@ -72,40 +80,43 @@ impl Library {
         formula::holds(comparison, &|name| self.get_or_default(name))
     }
 
-    /// Returns the general settings that the library determines, each with the formula that applies.
-    pub(super) fn formulas(&self) -> Vec<(&'static Setting, &'static str)> {
+    /// Returns the formula that applies to each general setting that the library determines.
+    pub(super) fn formulas(&self) -> Vec<Formula> {
         let preset = self.preset;
         let cases = preset.cases.iter().filter(|case| self.holds(&case.when));
-        let mut formulas: Vec<(&Setting, &str)> = Vec::new();
-        for (key, formula) in preset.sets.iter().chain(cases.flat_map(|case| &case.sets)) {
-            formulas.retain(|(setting, _)| setting.key != key);
-            formulas.push((preset.general_setting(key), formula));
+        let mut formulas: Vec<Formula> = Vec::new();
+        for (key, text) in preset.sets.iter().chain(cases.flat_map(|case| &case.sets)) {
+            // A later formula for the same setting replaces an earlier one.
+            formulas.retain(|formula| formula.setting.key != key);
+            formulas.push(Formula { setting: preset.general_setting(key), text });
         }
         formulas
     }
 
-    fn formula(&self, key: &str) -> Option<(&'static Setting, &'static str)> {
-        self.formulas().into_iter().find(|(setting, _)| setting.key == key)
+    fn formula(&self, key: &str) -> Option<Formula> {
+        self.formulas().into_iter().find(|formula| formula.setting.key == key)
     }
 
-    fn evaluate(&self, setting: &Setting, formula: &'static str) -> SettingValue {
+    fn evaluate(&self, Formula { setting, text }: Formula) -> SettingValue {
         match setting.kind {
+            // A keyword comes from the library's setting of that name, or stands for itself.
             SettingKind::Keyword(_) => {
-                self.get_or_default(formula).unwrap_or(SettingValue::Keyword(formula))
+                self.get_or_default(text).unwrap_or(SettingValue::Keyword(text))
             }
-            _ => formula::evaluate(formula, &|name| self.get_or_default(name)),
+            _ => formula::evaluate(text, &|name| self.get_or_default(name)),
         }
     }
 
     /// Returns the value that the library gives to the general setting `key`, if any.
     pub fn general_value(&self, key: &str) -> Option<SettingValue> {
-        self.formula(key).map(|(setting, formula)| self.evaluate(setting, formula))
+        self.formula(key).map(|formula| self.evaluate(formula))
     }
 
     /// Returns the library's name for the general setting `key`, if the library has that setting.
     pub(crate) fn name_of(&self, key: &str) -> Option<&'static str> {
-        let (_, formula) = self.formula(key)?;
-        self.preset.index_of(formula).map(|_| formula)
+        // The library has the setting if the formula is just the name of one of its own settings.
+        let name = self.formula(key)?.text;
+        self.preset.index_of(name).is_some().then_some(name)
     }
 
     /// Returns a copy in which the setting that stands for the TTL has the value `ttl`.
@@ -122,19 +133,20 @@ impl Library {
     /// Returns the lease settings that the library determines.
     pub(crate) fn lease(&self) -> LeaseOverrides {
         let mut lease = LeaseOverrides::default();
-        for (setting, formula) in self.formulas() {
-            lease.set(setting.key, self.evaluate(setting, formula));
+        for formula in self.formulas() {
+            lease.set(formula.setting.key, self.evaluate(formula));
         }
         lease
     }
 
     /// Returns the general settings that a setting affects, given the values of the other settings.
     pub(crate) fn keys_depending_on(&self, name: &str) -> Vec<&'static str> {
-        let mentions = |formula: &str| formula::words(formula).any(|word| word == name);
-        let formulas = self.formulas().into_iter().filter(|(_, formula)| mentions(formula));
+        let mentions = |text: &str| formula::words(text).any(|word| word == name);
+        let formulas = self.formulas().into_iter().filter(|formula| mentions(formula.text));
+        let direct = formulas.map(|formula| formula.setting.key);
         let cases = self.preset.cases.iter().filter(|case| mentions(&case.when));
         let conditional = cases.flat_map(|case| &case.sets).map(|(key, _)| key.as_str());
-        formulas.map(|(setting, _)| setting.key).chain(conditional).collect()
+        direct.chain(conditional).collect()
     }
 
     /// Returns the first of the library's own rules that the settings break.
@@ -146,20 +158,25 @@ impl Library {
     /// Returns the name of an invalid setting and an error message. The library's own rules come
     /// before the limits of the simulator.
     pub(crate) fn error(&self) -> Option<(&'static str, String)> {
-        let (formula, message) = match self.broken_rule() {
+        let (expression, message) = match self.broken_rule() {
             Some(rule) => (rule.requires.as_str(), rule.error.clone()),
-            None => self.formulas().into_iter().find_map(|(setting, formula)| {
-                Some((formula, range_error(setting, self.evaluate(setting, formula))?))
+            None => self.formulas().into_iter().find_map(|formula| {
+                let message = range_error(formula.setting, self.evaluate(formula))?;
+                Some((formula.text, message))
             })?,
         };
-        let found: Vec<_> = formula::words(formula)
-            .filter_map(|name| Some(format!("{name} {}", self.get_or_default(name)?)))
+
+        // List every setting in the expression, and blame the first one that the scenario sets.
+        // If it sets none of them, blame the choice of the preset, whose key is `name`.
+        let found: Vec<_> = formula::words(expression)
+            .filter_map(|name| self.get_or_default(name).map(|value| format!("{name} {value}")))
             .collect();
-        let culprit = formula::words(formula).find(|name| self.get(name).is_some());
+        let culprit = formula::words(expression).find(|name| self.get(name).is_some());
         Some((culprit.unwrap_or("name"), format!("{message} (found {})", found.join(", "))))
     }
 }
 
+/// Returns an error message if `value` is outside the range of a general setting.
 fn range_error(setting: &Setting, value: SettingValue) -> Option<String> {
     match (setting.kind, value) {
         (

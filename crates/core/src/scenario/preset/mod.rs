@@ -1,6 +1,8 @@
 //! Presets, which translate a client library's own settings into general settings.
 //!
-//! Each preset is a file in this crate's `presets` directory; docs/reference/presets.md describes the keys.
+//! Each preset is a file in this crate's `presets` directory; docs/reference/presets.md describes
+//! the keys.
+//!
 //! A preset overrides the defaults of its lock service. The general settings in a scenario override
 //! the preset.
 
@@ -21,6 +23,7 @@ use crate::scenario::{Source, parse_duration};
 use crate::sim::protocol::LeaseOverrides;
 use crate::sim::setting::{Setting, SettingValue};
 
+/// Embeds the named preset files. The list in `presets.in` is a call of this macro.
 macro_rules! presets {
     ($($name:literal,)*) => {
         &[$(include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/presets/", $name, ".json"))),*]
@@ -89,7 +92,8 @@ pub struct PresetRemedy {
     pub note: Option<String>,
     /// A sentence on a risk that comes with the values in `sets`.
     pub risk: Option<String>,
-    /// The titles of the tested snippets on the lock service's card, unless they are the usual ones.
+    /// The titles of the tested snippets on the lock service's card, unless they are the usual
+    /// ones.
     #[serde(default)]
     pub snippets: Vec<String>,
     /// The reason that the remedy is impossible with this library, in full sentences.
@@ -216,6 +220,8 @@ impl PresetSetting {
             let choice = choices.iter().copied().find(|choice| *choice == text);
             return choice.map(SettingValue::Keyword).ok_or_else(|| one_of(&choices, &text.into()));
         }
+
+        // The default tells whether the setting is a count or a duration.
         let result = if is_number(&self.default) {
             text.parse()
                 .map(SettingValue::Number)

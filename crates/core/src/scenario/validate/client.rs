@@ -8,8 +8,8 @@ use crate::scenario::validate::Validator;
 use crate::scenario::{Action, Client, Pause, PauseStart, Scenario, ServedBy, Step, Write, quoted};
 use crate::sim::protocol::LeaseOverrides;
 
-impl<'a> Validator<'a> {
-    pub(super) fn check_client(&mut self, path: &Path<'_>, client: &'a Client) {
+impl Validator<'_> {
+    pub(super) fn check_client(&mut self, path: &Path<'_>, client: &Client) {
         self.check_non_empty(&path.key("identity"), client.identity.as_deref());
         self.check_instant(&path.key("starts"), client.starts);
         self.check_clock(&path.key("clock"), &client.clock);
@@ -18,13 +18,18 @@ impl<'a> Validator<'a> {
             self.check_setting(&path.key("lease"), setting, client.lease.get(setting.key));
         }
         self.check_steps(&path.key("steps"), &client.steps);
+
         let program = flatten(client);
-        let too_deep = |op: &FlatOp<'_>| matches!(op.kind, FlatKind::RepeatStart { slot } if usize::from(slot) >= MAX_REPEAT_DEPTH);
-        if program.iter().any(too_deep) {
+        let is_too_deep = |op: &FlatOp<'_>| match op.kind {
+            FlatKind::RepeatStart { slot } => usize::from(slot) >= MAX_REPEAT_DEPTH,
+            _ => false,
+        };
+        if program.iter().any(is_too_deep) {
             let message =
                 format!("must not nest repeats with \"every\" more than {MAX_REPEAT_DEPTH} deep");
             self.errors.add(path.key("steps"), message);
         }
+
         for (i, pause) in client.pauses.iter().enumerate() {
             self.check_pause(&path.key("pauses").item(i), pause, client, &program);
         }
@@ -32,28 +37,25 @@ impl<'a> Validator<'a> {
     }
 
     /// Reports settings that the real lock service or its client library would reject.
-    pub(super) fn check_system_constraints(
-        &mut self,
-        root: &Path<'_>,
-        client: usize,
-        scenario: &Scenario,
-    ) {
+    pub(super) fn check_system_constraints(&mut self, client: usize) {
+        let scenario = self.scenario;
         let Some((key, message)) = settings_error(scenario, client) else { return };
-        match key {
-            Some(key) => {
-                let clients = root.key("clients");
-                self.errors.add(clients.item(client).key("lease").key(key), message);
+        if let Some(key) = key {
+            let clients = Path::Root.key("clients");
+            self.errors.add(clients.item(client).key("lease").key(key), message);
+            return;
+        }
+
+        // The cause is the inherited TTL. Report it only for the first client that inherits it.
+        if scenario.clients[..client].iter().any(|other| other.lease.ttl.is_none()) {
+            return;
+        }
+        let path = Path::Root.key("service");
+        match scenario.service.setting_name("ttl") {
+            Some(name) if scenario.service.ttl.is_none() => {
+                self.errors.add(path.key("preset").key(name), message);
             }
-            // Report the error only for the first client that inherits the TTL.
-            None if scenario.clients[..client].iter().all(|other| other.lease.ttl.is_some()) => {
-                let path = root.key("service");
-                let service = &scenario.service;
-                match service.setting_name("ttl").filter(|_| service.ttl.is_none()) {
-                    Some(name) => self.errors.add(path.key("preset").key(name), message),
-                    None => self.errors.add(path.key("ttl"), message),
-                }
-            }
-            None => {}
+            _ => self.errors.add(path.key("ttl"), message),
         }
     }
 
@@ -110,7 +112,8 @@ impl<'a> Validator<'a> {
     fn check_write(&mut self, path: &Path<'_>, write: &Write) {
         // The short form has no `value` key.
         let is_short = *write == Write { value: write.value.clone(), ..Write::default() };
-        self.check_text(&if is_short { *path } else { path.key("value") }, &write.value);
+        let value_path = if is_short { *path } else { path.key("value") };
+        self.check_text(&value_path, &write.value);
         if let Some(key) = &write.idempotency_key {
             self.check_text(&path.key("idempotency_key"), key);
         }
@@ -166,19 +169,24 @@ impl<'a> Validator<'a> {
     /// such pauses overlap, the kernel has to step through every slice.
     pub(super) fn check_throttling(&mut self, path: &Path<'_>, pauses: &[Pause]) {
         const MAX_SLICES: u64 = 1_000_000;
-        let throttled =
-            pauses.iter().filter_map(|pause| Some((pause.duration, throttle_slices(pause)?)));
-        let counts = throttled.map(|(duration, (run, stall))| {
-            let period = run.micros().saturating_add(stall.micros()).max(1);
-            (1, duration.micros() / period + 1)
-        });
-        let (n, slice_count) =
-            counts.fold((0, 0_u64), |sum, item| (sum.0 + item.0, sum.1.saturating_add(item.1)));
-        if n > 1 && slice_count > MAX_SLICES / n {
-            let max = MAX_SLICES / n;
+
+        let mut pause_count = 0;
+        let mut slice_count = 0_u64;
+        for pause in pauses {
+            let Some((run, stall)) = throttle_slices(pause) else { continue };
+            let period_micros = (run + stall).micros().max(1);
+            pause_count += 1;
+            slice_count = slice_count.saturating_add(pause.duration.micros() / period_micros + 1);
+        }
+        if pause_count <= 1 {
+            return;
+        }
+
+        let max = MAX_SLICES / pause_count;
+        if slice_count > max {
             let message = format!(
-                "{n} cpu-throttle pauses must have at most {max} slices in total (found {slice_count}); \
-                 a single pause has no limit"
+                "{pause_count} cpu-throttle pauses must have at most {max} slices in total \
+                 (found {slice_count}); a single pause has no limit"
             );
             self.errors.add(path, message);
         }
@@ -194,7 +202,8 @@ pub fn settings_error(
     client: usize,
 ) -> Option<(Option<&'static str>, String)> {
     let overrides = &scenario.clients.get(client)?.lease;
-    let error = (scenario.service.system.validate)(&lease_settings(scenario, overrides))?;
+    let lease = lease_settings(scenario, overrides);
+    let error = (scenario.service.system.validate)(&lease)?;
     let explicit = error.settings.iter().find(|key| overrides.get(key).is_some());
     Some((explicit.copied(), error.message))
 }

@@ -35,8 +35,8 @@ impl Validator<'_> {
                 let path = path.key("crash");
                 self.check_process(&path.key("process"), process);
                 self.check_positive(&path.key("restart_after"), *restart_after);
-                if self.has_group && restart_after.is_some() && self.names.client(process).is_some()
-                {
+                let is_client = self.names.client(process).is_some();
+                if self.has_group && is_client && restart_after.is_some() {
                     // Replicas deduplicate writes by sequence number, which a restart would reset.
                     let message = "must be omitted: clients of a Raft group cannot restart";
                     self.errors.add(path.key("restart_after"), message);

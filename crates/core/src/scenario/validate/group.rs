@@ -3,7 +3,7 @@
 use crate::codec::quoted_list;
 use crate::scenario::error::Path;
 use crate::scenario::validate::{MAX_RATE_PPM, Validator, too_large};
-use crate::scenario::{Group, Scenario, Service, defaults, quoted};
+use crate::scenario::{Group, Service, defaults, quoted};
 
 /// The allowed group sizes. Fewer than three replicas cannot tolerate a failure.
 pub(crate) const GROUP_SIZES: std::ops::RangeInclusive<usize> = 3..=7;
@@ -11,20 +11,22 @@ pub(crate) const GROUP_SIZES: std::ops::RangeInclusive<usize> = 3..=7;
 pub(crate) const MAX_TERM: u32 = 1_000_000;
 
 impl Validator<'_> {
-    pub(super) fn check_group(&mut self, path: &Path<'_>, group: &Group, scenario: &Scenario) {
-        if scenario.service != Service::default() {
+    pub(super) fn check_group(&mut self, path: &Path<'_>, group: &Group) {
+        if self.scenario.service != Service::default() {
             let message = "is not allowed with a Raft group, which replaces the lock service";
             self.errors.add(Path::Root.key("service"), message);
         }
-        let n = group.replicas.len();
-        if !GROUP_SIZES.contains(&n) {
+
+        let count = group.replicas.len();
+        if !GROUP_SIZES.contains(&count) {
             let min = GROUP_SIZES.start();
             let max = GROUP_SIZES.end();
-            let message = format!("must have {min} to {max} replicas (found {n})");
+            let message = format!("must have {min} to {max} replicas (found {count})");
             self.errors.add(path.key("replicas"), message);
         }
         self.check_nodes(&path.key("replicas"), &group.replicas);
         self.check_text(&path.key("value"), group.value.as_deref().unwrap_or_default());
+
         self.check_positive(&path.key("election_timeout"), group.election_timeout);
         self.check_positive(&path.key("heartbeat"), group.heartbeat);
         self.check_positive(&path.key("answers_in"), group.read_time);
@@ -36,6 +38,7 @@ impl Validator<'_> {
             );
             self.errors.add(path.key("heartbeat"), message);
         }
+
         let max = MAX_RATE_PPM.unsigned_abs();
         if let Some(found) = group.drift_allowance_ppm.filter(|ppm| *ppm > max) {
             let message = too_large(max.into(), found.into());
@@ -47,6 +50,7 @@ impl Validator<'_> {
                 self.report_unknown(&path.key("writes_to"), name, "resource", &known);
             }
         }
+
         self.check_start(&path.key("start"), group);
         self.check_transfers(&path.key("transfers"), group);
     }
@@ -65,17 +69,19 @@ impl Validator<'_> {
             }
             _ => {}
         }
+
         let list = path.key("followers");
         for (i, follower) in start.followers.iter().enumerate() {
             let path = list.item(i);
-            let key = path.key("name");
-            self.check_node_name(&key, Some(&follower.name));
+            let name_path = path.key("name");
+            self.check_node_name(&name_path, Some(&follower.name));
             let name = quoted(&follower.name);
             if start.leader.as_ref() == Some(&follower.name) {
-                self.errors.add(key, format!("must not be the leader (found {name})"));
+                self.errors.add(name_path, format!("must not be the leader (found {name})"));
             } else if start.followers[..i].iter().any(|other| other.name == follower.name) {
-                self.errors.add(key, format!("duplicate follower {name}"));
+                self.errors.add(name_path, format!("duplicate follower {name}"));
             }
+
             self.check_duration(&path.key("heard"), follower.since_heartbeat);
             self.check_duration(&path.key("first_timeout"), follower.first_timeout);
             let timeout = group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT);
@@ -93,6 +99,7 @@ impl Validator<'_> {
             self.check_instant(&path.key("at"), Some(transfer.at));
             self.check_node_name(&path.key("from"), Some(&transfer.from));
             self.check_node_name(&path.key("to"), Some(&transfer.to));
+
             let leader = quoted(&transfer.from);
             if transfer.from == transfer.to {
                 let others: Vec<&str> =

@@ -55,11 +55,11 @@ pub(crate) fn check(scenario: &Scenario) -> Errors {
         system: scenario.service.system,
         errors: Errors::default(),
     };
-    validator.check_limits(scenario);
+    validator.check_limits();
     // The other rules unroll repeats and compare items pairwise. Skip them if the scenario exceeds
     // a size limit, because they could take too long.
     if validator.errors.0.is_empty() {
-        validator.check_scenario(scenario);
+        validator.check_scenario();
     }
     validator.errors
 }
@@ -85,8 +85,9 @@ struct Validator<'a> {
     errors: Errors,
 }
 
-impl<'a> Validator<'a> {
-    fn check_scenario(&mut self, scenario: &'a Scenario) {
+impl Validator<'_> {
+    fn check_scenario(&mut self) {
+        let scenario = self.scenario;
         let root = Path::Root;
         self.check_text(&root.key("title"), &scenario.title);
         self.check_text(&root.key("summary"), &scenario.summary);
@@ -99,15 +100,17 @@ impl<'a> Validator<'a> {
         if scenario.until == Some(Instant::ZERO) {
             self.errors.add(root.key("until"), "must be later than 0s (found \"0s\")");
         }
+
         self.check_service(&root.key("service"), &scenario.service);
         if scenario.service.preset.is_some() && !self.errors.0.is_empty() {
             // Stop here, because the clients' settings are computed from the preset.
             return;
         }
         if let Some(group) = &scenario.group {
-            self.check_group(&root.key("group"), group, scenario);
+            self.check_group(&root.key("group"), group);
         }
-        self.check_process_names(scenario);
+
+        self.check_process_names();
         for (i, resource) in scenario.resources.iter().enumerate() {
             self.check_resource_settings(&root.key("resources").item(i), resource);
         }
@@ -116,21 +119,25 @@ impl<'a> Validator<'a> {
             self.errors.add("clients", "must have at least one client (found none)");
             return;
         }
-        self.check_links(scenario);
+
+        self.check_links();
         for (i, client) in scenario.clients.iter().enumerate() {
             self.check_client(&root.key("clients").item(i), client);
-            self.check_system_constraints(&root, i, scenario);
+            self.check_system_constraints(i);
         }
         for (i, fault) in scenario.faults.iter().enumerate() {
             self.check_fault(&root.key("faults").item(i), fault);
         }
     }
 
-    fn check_limits(&mut self, scenario: &Scenario) {
+    fn check_limits(&mut self) {
+        let scenario = self.scenario;
         let steps = total_step_count(scenario);
+        let clock_steps = clock_step_count(scenario) as u64;
         let node_count = scenario.nodes().len();
         let processes = 0..scenario.clients.len() + node_count;
         let pauses: usize = processes.map(|process| scenario.pauses(process).len()).sum();
+
         let mut limit = |key, n: u64, max: u64, noun: &str| {
             if n > max {
                 // Nested repeats can make the step count saturate at `u64::MAX`.
@@ -143,12 +150,7 @@ impl<'a> Validator<'a> {
         limit("resources", scenario.resources.len() as u64, MAX_RESOURCES as u64, "resources");
         limit("clients", steps, MAX_STEPS, "steps in total after expanding repeats");
         limit("clients", pauses as u64, MAX_PAUSES as u64, "pauses in total");
-        limit(
-            "clients",
-            clock_step_count(scenario) as u64,
-            MAX_CLOCK_STEPS as u64,
-            "clock steps in total",
-        );
+        limit("clients", clock_steps, MAX_CLOCK_STEPS as u64, "clock steps in total");
         limit("faults", scenario.faults.len() as u64, MAX_FAULTS as u64, "faults");
         match scenario.group {
             Some(_) => limit("group", node_count as u64, *GROUP_SIZES.end() as u64, "replicas"),
@@ -156,36 +158,52 @@ impl<'a> Validator<'a> {
         }
     }
 
-    fn check_process_names(&mut self, scenario: &'a Scenario) {
-        let keys = [Path::Root.key("clients"), Path::Root.key("resources")];
+    /// Checks that the names of all clients, resources and declared nodes are valid and unique.
+    fn check_process_names(&mut self) {
+        let scenario = self.scenario;
+        let mut first_uses = BTreeMap::new();
+
+        let clients = Path::Root.key("clients");
+        for (i, client) in scenario.clients.iter().enumerate() {
+            self.check_process_name(clients.item(i), &client.name, &mut first_uses);
+        }
+        let resources = Path::Root.key("resources");
+        for (i, resource) in scenario.resources.iter().enumerate() {
+            self.check_process_name(resources.item(i), &resource.name, &mut first_uses);
+        }
+
         let service = Path::Root.key("service");
         let group = Path::Root.key("group");
-        let nodes =
-            if scenario.group.is_some() { group.key("replicas") } else { service.key("nodes") };
-        let paths = (0..scenario.clients.len()).map(|i| keys[0].item(i));
-        let paths = paths.chain((0..scenario.resources.len()).map(|i| keys[1].item(i)));
-        let paths = paths.chain((0..scenario.nodes().len()).map(|i| nodes.item(i)));
-        let names = self.names.clients().chain(self.names.resources()).chain(self.names.nodes());
-        let first_node = scenario.clients.len() + scenario.resources.len();
-        let mut seen: BTreeMap<&str, Path<'_>> = BTreeMap::new();
-        for (index, (name, path)) in names.zip(paths).enumerate() {
+        let nodes = if self.has_group { group.key("replicas") } else { service.key("nodes") };
+        for (i, node) in scenario.nodes().iter().enumerate() {
             // The reserved name always refers to the first node of a lock service.
-            if name == SERVICE && index == first_node && !self.has_group {
-                continue;
+            let may_be_reserved = i == 0 && !self.has_group;
+            if !(may_be_reserved && node.name == SERVICE) {
+                self.check_process_name(nodes.item(i), &node.name, &mut first_uses);
             }
-            let key = path.key("name");
-            self.check_text(&key, name);
-            if let Some(error) = name_error(name) {
-                self.errors.add(key, error);
-            } else if let Some(first) = seen.get(name) {
-                let message = format!("duplicate name {}, already used by {first}", quoted(name));
-                self.errors.add(key, message);
-            }
-            seen.entry(name).or_insert(path);
         }
     }
 
-    fn check_links(&mut self, scenario: &'a Scenario) {
+    /// Checks the name of the process at `path`, and records it in `first_uses`.
+    fn check_process_name<'p>(
+        &mut self,
+        path: Path<'p>,
+        name: &'p str,
+        first_uses: &mut BTreeMap<&'p str, Path<'p>>,
+    ) {
+        let name_path = path.key("name");
+        self.check_text(&name_path, name);
+        if let Some(error) = name_error(name) {
+            self.errors.add(name_path, error);
+        } else if let Some(first) = first_uses.get(name) {
+            let message = format!("duplicate name {}, already used by {first}", quoted(name));
+            self.errors.add(name_path, message);
+        }
+        first_uses.entry(name).or_insert(path);
+    }
+
+    fn check_links(&mut self) {
+        let scenario = self.scenario;
         let network = Path::Root.key("network");
         self.check_duration(&network.key("one_way"), scenario.network.one_way);
         let list = network.key("links");
@@ -194,6 +212,7 @@ impl<'a> Validator<'a> {
             let path = list.item(i);
             self.check_endpoints(&path.key("between"), &link.between);
             self.check_duration(&path.key("one_way"), Some(link.one_way));
+            // A link has no direction, so compare the sorted names.
             let [a, b] = &link.between;
             if !seen.insert((a.min(b), a.max(b))) {
                 let message = format!("duplicate link between {} and {}", quoted(a), quoted(b));
@@ -215,10 +234,10 @@ impl<'a> Validator<'a> {
         for (i, name) in pair.iter().enumerate() {
             self.check_process(&path.item(i), name);
         }
-        if pair[0] == pair[1] && self.names.process(&pair[0]).is_some() {
-            let found = quoted(&pair[0]);
-            self.errors
-                .add(path, format!("must name two different processes (found {found} twice)"));
+        let [a, b] = pair;
+        if a == b && self.names.process(a).is_some() {
+            let message = format!("must name two different processes (found {} twice)", quoted(a));
+            self.errors.add(path, message);
         }
     }
 

@@ -16,8 +16,9 @@ impl Validator<'_> {
         self.check_clock(&path.key("clock"), &resource.clock);
         self.check_amount(&path.key("initial"), resource.initial);
         self.check_non_empty(&path.key("unit"), resource.unit.as_deref());
-        if let (Some(_), Some(kind @ (ResourceKind::Log | ResourceKind::Effects))) =
-            (resource.initial, resource.kind)
+
+        if resource.initial.is_some()
+            && let Some(kind @ (ResourceKind::Log | ResourceKind::Effects)) = resource.kind
         {
             let found = quoted(kind.as_keyword());
             let message = format!("requires the kind \"register\" (found {found})");
@@ -68,25 +69,27 @@ impl Validator<'_> {
             );
             self.errors.add(path, message);
         }
+
         for (i, check) in checks.iter().enumerate() {
-            let keyword = quoted(check.as_keyword());
-            let conflict = checks[..i].iter().find_map(|earlier| {
-                let other = quoted(earlier.as_keyword());
-                if earlier == check {
-                    Some(format!("duplicate check {keyword}"))
-                } else if check.is_noop() || earlier.is_noop() {
-                    Some(format!(
-                        "cannot combine {keyword} with {other}: one of them disables checking"
-                    ))
-                } else if check.compares_tokens() && earlier.compares_tokens() {
-                    Some(format!("cannot combine {keyword} with {other}: both compare the token"))
-                } else {
-                    None
-                }
-            });
+            let conflict = checks[..i].iter().find_map(|earlier| conflict(*earlier, *check));
             if let Some(message) = conflict {
                 self.errors.add(path.item(i), message);
             }
         }
+    }
+}
+
+/// Returns an error message if `check` cannot follow `earlier` in a resource's list of checks.
+fn conflict(earlier: Check, check: Check) -> Option<String> {
+    let keyword = quoted(check.as_keyword());
+    let other = quoted(earlier.as_keyword());
+    if earlier == check {
+        Some(format!("duplicate check {keyword}"))
+    } else if check.is_noop() || earlier.is_noop() {
+        Some(format!("cannot combine {keyword} with {other}: one of them disables checking"))
+    } else if check.compares_tokens() && earlier.compares_tokens() {
+        Some(format!("cannot combine {keyword} with {other}: both compare the token"))
+    } else {
+        None
     }
 }

@@ -14,8 +14,7 @@ impl Validator<'_> {
         self.check_token(&path.key("first_token"), service.first_token);
         self.check_clock(&path.key("clock"), &service.clock);
         for (setting, _) in service.system.settings {
-            let explicit = service.settings.iter().find(|(key, _)| *key == setting.key);
-            self.check_setting(path, setting, explicit.map(|(_, value)| *value));
+            self.check_setting(path, setting, service.explicit(setting.key));
         }
         self.check_service_nodes(&path.key("nodes"), service);
         self.check_preset(path, service);
@@ -25,11 +24,13 @@ impl Validator<'_> {
         let Some(library) = &service.preset else { return };
         let preset = library.preset;
         if preset.system != service.system {
-            let [expected, name, found] =
-                [preset.system.keyword, &preset.name, service.system.keyword].map(quoted);
+            let expected = quoted(preset.system.keyword);
+            let name = quoted(&preset.name);
+            let found = quoted(service.system.keyword);
             let message = format!("must be {expected} for the preset {name} (found {found})");
             self.errors.add(path.key("system"), message);
         } else if let Some((name, message)) = library.with_ttl(service.effective_ttl()).error() {
+            // An explicit `ttl` stands in for the library's own setting, so it gets the error.
             if service.ttl.is_some() && service.setting_name("ttl") == Some(name) {
                 self.errors.add(path.key("ttl"), message);
             } else {
@@ -54,10 +55,11 @@ impl Validator<'_> {
         for (i, node) in nodes.iter().enumerate() {
             let path = path.item(i);
             self.check_clock(&path.key("clock"), &node.clock);
-            self.check_throttling(&path.key("pauses"), &node.pauses);
+
+            let pauses_path = path.key("pauses");
+            self.check_throttling(&pauses_path, &node.pauses);
             for (n, pause) in node.pauses.iter().enumerate() {
-                let path = path.key("pauses");
-                let path = path.item(n);
+                let path = pauses_path.item(n);
                 self.check_pause_durations(&path, pause);
                 match &pause.start {
                     PauseStart::At(at) => self.check_instant(&path.key("at"), Some(*at)),
