@@ -1,15 +1,18 @@
 //! Simulates past the end of a run to find out whether any work was cut off.
 
-use crate::model::client::{Op, OpKind};
+use crate::model::client::{ClientSettings, Op, OpKind};
 use crate::run::{Plan, Simulator};
 use crate::sim::id::ProcessId;
-use crate::sim::kernel::{FaultKind, FaultSetup, MessageFault, Observer};
+use crate::sim::kernel::{FaultKind, FaultSetup, MessageFault, Observer, Setup};
 use crate::sim::protocol::{MessageName, Note, Payload};
-use crate::sim::time::{Duration, HORIZON, Instant};
+use crate::sim::time::{Duration, HORIZON, Instant, Offset};
 use crate::trace::{Record, RecordKind};
 
 /// The number of times that the programs may run before they are considered to loop forever.
 const MAX_ROUNDS: usize = 16;
+
+/// The simulated time between the first two checks for remaining work. It doubles after each check.
+const FIRST_STRIDE: Duration = Duration::from_millis(100);
 
 /// Returns the time of the last step, read or write if the plan runs for as long as necessary.
 ///
@@ -19,7 +22,8 @@ pub(super) fn last_activity(simulator: &mut Simulator, plan: &Plan) -> Instant {
     simulator.reset(plan, &mut progress);
     let step_count: usize = plan.clients.iter().map(|client| client.program.len()).sum();
     let is_looping = |progress: &Progress| progress.repeated_steps > MAX_ROUNDS * step_count;
-    run_until_settled(simulator, plan, &mut progress, |_| true, is_looping);
+    let any_op = |_: &Op| true;
+    run_until_settled(simulator, plan, &mut progress, any_op, is_looping);
     if is_looping(&progress) { progress.last_new_step_at } else { progress.last_active_at }
 }
 
@@ -31,13 +35,17 @@ pub(super) fn cut_off_clients(simulator: &mut Simulator, plan: &Plan) -> Vec<Pro
     if simulator.kernel.is_truncated() {
         return Vec::new();
     }
+
     let is_access = |op: &Op| matches!(op.kind, OpKind::Read { .. } | OpKind::Write(_));
     let mut clients = PendingWork::new(simulator, plan, plan.until(), is_access).clients;
+
     let mut progress = Progress::new(plan, plan.until());
-    let has_access = |progress: &Progress| progress.last_served_client.is_some();
-    let is_settled = run_until_settled(simulator, plan, &mut progress, is_access, has_access);
+    let has_served = |progress: &Progress| progress.last_served_client.is_some();
+    let is_settled = run_until_settled(simulator, plan, &mut progress, is_access, has_served);
     match progress.last_served_client {
+        // The longer run ended without another read or write, so nothing was cut off.
         None if is_settled => clients.clear(),
+        // No client had work left, but a request was still served after the end.
         Some(client) if clients.is_empty() => clients.push(client),
         _ => {}
     }
@@ -57,8 +65,9 @@ fn run_until_settled(
     let horizon = Instant::ZERO + HORIZON;
     let last_fault = last_fault(plan);
     let longest_wait = longest_wait(plan);
+
     let mut now = progress.last_active_at;
-    let mut stride = Duration::from_millis(100);
+    let mut stride = FIRST_STRIDE;
     while !simulator.kernel.is_truncated() && !should_stop(progress) {
         let pending = PendingWork::new(simulator, plan, now, is_relevant);
         let settles_at = match pending.clients[..] {
@@ -66,11 +75,13 @@ fn run_until_settled(
             // A paused Raft leader can forward a write after the writer has given up.
             [] => last_fault + plan.coordinator.failover_time(plan.ttl),
             _ if pending.is_advancing => Instant::MAX,
+            // The remaining clients are all waiting, perhaps forever.
             _ => progress.last_active_at.max(last_fault) + longest_wait,
         };
         if now >= settles_at.min(horizon) {
             return now >= settles_at;
         }
+
         now = (now + stride).min(settles_at).min(horizon);
         stride = stride.times(2).min(HORIZON);
         simulator.run_until(plan, now, None, progress);
@@ -89,24 +100,21 @@ struct PendingWork {
 
 impl PendingWork {
     fn new(simulator: &Simulator, plan: &Plan, now: Instant, is_relevant: fn(&Op) -> bool) -> Self {
-        let writers: Vec<ProcessId> = (simulator.kernel.in_flight())
+        let in_flight = simulator.kernel.in_flight();
+        let writers: Vec<ProcessId> = in_flight
             .filter(|message| matches!(message.payload, Payload::Write(_)))
             .map(|message| MessageName::from_label(message.label).client)
             .collect();
+
         let mut pending = Self::default();
         for (id, settings) in plan.run_info.clients().zip(&plan.clients) {
             let client = &simulator.clients[id.index()];
-            let will_restart = plan.kernel.faults.iter().any(|fault| {
-                let restarts = match fault.kind {
-                    FaultKind::Crash(process, downtime) => process == id && downtime.is_some(),
-                    FaultKind::Shutdown(process) => process == id && fault.duration.is_some(),
-                    _ => false,
-                };
-                restarts && fault_end(fault) > now
-            });
+            let mut faults = plan.kernel.faults.iter();
+            let will_restart = faults.any(|fault| restarts(fault, id) && fault_end(fault) > now);
             // A pause or a slow release can delay the restart after a shutdown.
             let may_restart = will_restart || simulator.kernel.is_restart_pending(id);
             let ops = if may_restart { &settings.program } else { client.remaining_ops(settings) };
+
             let is_writing = writers.contains(&id);
             pending.is_advancing |= will_restart || is_writing || client.is_advancing(settings);
             if is_writing || ops.iter().any(is_relevant) {
@@ -121,6 +129,7 @@ impl PendingWork {
 struct Progress {
     /// The last time that a step started, a program ended, or a read or write was served.
     last_active_at: Instant,
+    /// The last time that a client started a step that it had not reached before.
     last_new_step_at: Instant,
     /// For each client, the index after the furthest step that the client has started.
     steps_reached: Vec<usize>,
@@ -132,11 +141,10 @@ struct Progress {
 
 impl Progress {
     fn new(plan: &Plan, start: Instant) -> Self {
-        let steps_reached = vec![0; plan.clients.len()];
         Self {
             last_active_at: start,
             last_new_step_at: start,
-            steps_reached,
+            steps_reached: vec![0; plan.clients.len()],
             repeated_steps: 0,
             last_served_client: None,
         }
@@ -170,6 +178,16 @@ impl Observer<Payload, Note> for Progress {
     }
 }
 
+/// Returns whether `process` restarts at the end of a fault.
+fn restarts(fault: &FaultSetup, process: ProcessId) -> bool {
+    match fault.kind {
+        FaultKind::Crash(target, downtime) => target == process && downtime.is_some(),
+        FaultKind::Shutdown(target) => target == process && fault.duration.is_some(),
+        _ => false,
+    }
+}
+
+/// Returns the end of a fault, or its start if it never ends.
 fn fault_end(fault: &FaultSetup) -> Instant {
     match fault.kind {
         FaultKind::Crash(_, Some(downtime)) => fault.at + downtime,
@@ -188,41 +206,57 @@ fn last_fault(Plan { kernel, .. }: &Plan) -> Instant {
 /// Returns the time without progress after which a waiting client is considered blocked forever.
 fn longest_wait(plan: &Plan) -> Duration {
     let kernel = &plan.kernel;
-    let attempts = plan.clients.iter().map(|client| {
-        let timers = client.program.iter().filter_map(|op| match op.kind {
-            OpKind::Acquire { retry_every, give_up_after } => {
-                retry_every.max(give_up_after.or(client.lease.retry.acquire_timeout))
-            }
-            _ => None,
-        });
-        let retry = client.lease.retry;
-        timers.fold(retry.retry_every, Duration::max)
-            + retry.retry_jitter
-            + retry.timeout_with_backoff()
-    });
-    let pauses = kernel.pauses.iter().filter(|pause| pause.at.is_none());
-    let delays = kernel.message_faults.iter().map(|(_, fault)| match fault {
-        MessageFault::Delay(delay) | MessageFault::Duplicate(delay) => *delay,
-        MessageFault::Drop => Duration::ZERO,
-    });
-    // A wrong wall clock can extend a lease by the size of its error.
-    let clock_errors = kernel
-        .processes
-        .iter()
-        .flat_map(|process| process.clock_steps.iter().map(|(_, by)| *by).chain([process.offset]));
-    let clock_errors =
-        clock_errors.chain(kernel.faults.iter().filter_map(|fault| match fault.kind {
-            FaultKind::ClockStep(_, by) => Some(by),
-            _ => None,
-        }));
-    let clock_errors =
-        clock_errors.map(|error| Duration::from_micros(error.micros().unsigned_abs()));
+    let slowest_attempt = plan.clients.iter().map(longest_attempt).max().unwrap_or_default();
+    let handover = plan.coordinator.failover_time(plan.ttl) + slowest_attempt;
+
     // A clock may run at half speed, and each crashed waiter may be granted the lock in turn.
-    let crashes = kernel
-        .faults
-        .iter()
-        .filter(|fault| matches!(fault.kind, FaultKind::Crash(..) | FaultKind::Shutdown(_)));
-    let handover = plan.coordinator.failover_time(plan.ttl) + attempts.max().unwrap_or_default();
-    (pauses.map(|pause| pause.duration).chain(delays).chain(clock_errors))
-        .fold(handover.times(2 + crashes.count() as u64), |sum, duration| sum + duration)
+    let stops_process =
+        |fault: &&FaultSetup| matches!(fault.kind, FaultKind::Crash(..) | FaultKind::Shutdown(_));
+    let crash_count = kernel.faults.iter().filter(stops_process).count() as u64;
+    let mut wait = handover.times(2 + crash_count);
+
+    // Pauses that follow a step and delayed messages have no start time, so `last_fault` omits
+    // them.
+    for pause in kernel.pauses.iter().filter(|pause| pause.at.is_none()) {
+        wait += pause.duration;
+    }
+    for (_, fault) in &kernel.message_faults {
+        if let MessageFault::Delay(delay) | MessageFault::Duplicate(delay) = fault {
+            wait += *delay;
+        }
+    }
+
+    // A wrong wall clock can extend a lease by the size of its error.
+    wait + total_clock_error(kernel)
+}
+
+/// Returns the longest time that one of a client's attempts to acquire the lock can take.
+fn longest_attempt(client: &ClientSettings) -> Duration {
+    let retry = client.lease.retry;
+    let timers = client.program.iter().filter_map(|op| match op.kind {
+        OpKind::Acquire { retry_every, give_up_after } => {
+            retry_every.max(give_up_after.or(retry.acquire_timeout))
+        }
+        _ => None,
+    });
+    let longest_timer = timers.fold(retry.retry_every, Duration::max);
+    longest_timer + retry.retry_jitter + retry.timeout_with_backoff()
+}
+
+/// Sums the magnitudes of all offsets and steps of wall clocks.
+fn total_clock_error(kernel: &Setup) -> Duration {
+    let magnitude = |offset: Offset| Duration::from_micros(offset.micros().unsigned_abs());
+    let mut total = Duration::ZERO;
+    for process in &kernel.processes {
+        total += magnitude(process.offset);
+        for (_, by) in &process.clock_steps {
+            total += magnitude(*by);
+        }
+    }
+    for fault in &kernel.faults {
+        if let FaultKind::ClockStep(_, by) = fault.kind {
+            total += magnitude(by);
+        }
+    }
+    total
 }

@@ -81,6 +81,7 @@ impl Plan {
         let mut simulator = Simulator::default();
         let mut trace = Trace::default();
         simulator.run(&self, &mut trace);
+
         let mut report = Report::new(&self.run_info, &self.config(), &trace);
         report.note_cut_off(&self.run_info, &cut_off_clients(&mut simulator, &self));
         let simulated_records = simulator.kernel.record_count();
@@ -109,6 +110,7 @@ impl Run {
         self.with_records(records, last.at)
     }
 
+    /// Returns a run that consists of `records` and ends at `until`, with a new report.
     fn with_records(&self, records: Vec<Record>, until: Instant) -> Self {
         let mut plan = self.plan.clone();
         // Like a scenario's `until`, the end must be later than zero.

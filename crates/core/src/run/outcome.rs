@@ -16,6 +16,18 @@ use crate::scenario::{Document, Errors, Keyword as _, Scenario};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::Instant;
 
+/// The keys of `expect` that are rewritten, in addition to the harm counts.
+const GENERATED_KEYS: [&str; 6] = ["verdict", "grants", "writes", "leaders", "reads", "data"];
+
+/// The number of spaces for each level of nesting.
+const INDENT: usize = 2;
+
+/// The replacement of a byte range of a text.
+struct TextEdit {
+    range: Range<usize>,
+    replacement: String,
+}
+
 /// Returns `text` with each `expect` updated to the current outcome of its scenario or variant.
 /// Only the verdict, events, data and harm counts change; the rest of the file is preserved.
 ///
@@ -25,18 +37,24 @@ use crate::sim::time::Instant;
 pub fn write_outcome(text: &str) -> Result<String, Errors> {
     let document = Document::parse(text)?;
     let position = parse(text)?.position;
-    let mut edits = vec![edit(text, &position, &Path::Root, &document.value, &document.scenario)?];
+
+    let base_edit =
+        update_expect(text, &position, &Path::Root, &document.value, &document.scenario)?;
+    let mut edits = vec![base_edit];
     let variants = Path::Root.key("variants");
     for variant in &document.variants {
         let path = variants.key(&variant.name);
-        let value = &document.value["variants"];
-        edits.push(edit(text, &position, &path, &value[&variant.name], &variant.scenario)?);
+        let object = &document.value["variants"][&variant.name];
+        edits.push(update_expect(text, &position, &path, object, &variant.scenario)?);
     }
-    edits.sort_compact_by_key(|(range, _)| range.start);
+
+    // Edit from the end, so that the byte ranges of the remaining edits stay valid.
+    edits.sort_compact_by_key(|edit| edit.range.start);
     let mut updated = text.to_owned();
-    for (range, new) in edits.into_iter().rev() {
-        updated.replace_range(range, &new);
+    for edit in edits.into_iter().rev() {
+        updated.replace_range(edit.range, &edit.replacement);
     }
+
     // Parse again, because the edits may have pushed the file over the size limit.
     Document::parse(&updated).map(|_| updated)
 }
@@ -48,6 +66,7 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
     let history = &report.history;
     let name = |process| run_info.name(process).to_owned();
     let mut expect = Expectation { verdict: Some(report.verdict), ..Expectation::default() };
+
     if let Some(group) = &history.group {
         let leaders = group.leaders().map(|leader| ExpectedLeader {
             replica: Some(name(leader.replica)),
@@ -70,6 +89,7 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
         });
         expect.grants = Some(grants.collect());
     }
+
     if history.group.is_none() || run_info.resource_count() > 0 {
         let writes = history.writes.iter().map(|write| ExpectedWrite {
             client: Some(name(write.client)),
@@ -83,6 +103,7 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
         let data = |resource| (name(resource), history.data_at(resource, Instant::MAX));
         expect.data = run_info.resources().map(data).collect();
     }
+
     // Record the harm counts only for a violation. With any other verdict, they are all zero.
     if report.verdict == Verdict::Violated {
         for metric in Metric::ALL.into_iter().filter(|metric| metric.is_harm()) {
@@ -93,46 +114,62 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
 }
 
 /// Returns the text edit that adds or updates `expect` in the object at `path`.
-fn edit(
+fn update_expect(
     text: &str,
     position: &Position,
     path: &Path<'_>,
     object: &Value,
     scenario: &Scenario,
-) -> Result<(Range<usize>, String), Errors> {
+) -> Result<TextEdit, Errors> {
     let mut expect = codec::to_value(&expectation(&scenario.run()?));
-    let old = object.get("expect");
-    let is_generated = |key: &str| {
-        let is_harm = || Metric::from_keyword(key).is_some_and(Metric::is_harm);
-        ["verdict", "grants", "writes", "leaders", "reads", "data"].contains(&key) || is_harm()
+    let Some(old) = object.get("expect") else {
+        return Ok(insert_expect(text, position.find(&path.to_string()), &expect));
     };
-    for (key, value) in old.and_then(Value::as_object).into_iter().flatten() {
+
+    // Keep the expectations that were written by hand.
+    for (key, value) in old.as_object().into_iter().flatten() {
         if !is_generated(key) {
             expect[key] = value.clone();
         }
     }
-    if old.is_some() {
-        let range = position.find(&path.key("expect").to_string());
-        let (indent, column) = indent_and_column(text, range.start);
-        return Ok((range, pretty_print(&expect, indent, column)));
-    }
-    // Insert after the object's last value.
-    let end = position.find(&path.to_string()).end - 1;
-    let at = text[..end].trim_end().len();
-    let (indent, column) = indent_and_column(text, end);
-    if text[at..end].contains('\n') {
-        let head = format!(",\n{}\"expect\": ", " ".repeat(indent + 2));
-        let value = pretty_print(&expect, indent + 2, head.len() - 2);
-        return Ok((at..at, head + &value));
-    }
-    let head = ", \"expect\": ";
-    Ok((at..at, format!("{head}{}", pretty_print(&expect, indent, column + head.len()))))
+
+    let range = position.find(&path.key("expect").to_string());
+    let line = line_before(text, range.start);
+    let replacement = pretty_print(&expect, indentation(line), line.chars().count());
+    Ok(TextEdit { range, replacement })
 }
 
-/// Returns the line's indentation and the zero-based column at byte offset `at`.
-fn indent_and_column(text: &str, at: usize) -> (usize, usize) {
-    let before = text[..at].rsplit('\n').next().unwrap_or_default();
-    (before.len() - before.trim_start().len(), before.chars().count())
+fn is_generated(key: &str) -> bool {
+    GENERATED_KEYS.contains(&key) || Metric::from_keyword(key).is_some_and(Metric::is_harm)
+}
+
+/// Returns the text edit that adds `expect` after the last value of the object at `object_range`.
+fn insert_expect(text: &str, object_range: Range<usize>, expect: &Value) -> TextEdit {
+    const KEY: &str = "\"expect\": ";
+    let closing_brace = object_range.end - 1;
+    let last_value_end = text[..closing_brace].trim_end().len();
+    let line = line_before(text, closing_brace);
+
+    // Start a new line only if the closing brace has a line of its own.
+    let replacement = if text[last_value_end..closing_brace].contains('\n') {
+        let indent = indentation(line) + INDENT;
+        let head = format!("{}{KEY}", " ".repeat(indent));
+        format!(",\n{head}{}", pretty_print(expect, indent, head.len()))
+    } else {
+        let head = format!(", {KEY}");
+        let column = line.chars().count() + head.len();
+        format!("{head}{}", pretty_print(expect, indentation(line), column))
+    };
+    TextEdit { range: last_value_end..last_value_end, replacement }
+}
+
+/// Returns the part of a line that precedes the byte offset `at`.
+fn line_before(text: &str, at: usize) -> &str {
+    text[..at].rsplit('\n').next().unwrap_or_default()
+}
+
+fn indentation(line: &str) -> usize {
+    line.len() - line.trim_start().len()
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The compiled form of a scenario.
 
-use crate::model::{client, resource};
+use crate::model::client::ClientSettings;
+use crate::model::resource::ResourceSettings;
 use crate::run::Coordinator;
 use crate::sim::kernel;
 use crate::sim::time::{Duration, Instant};
@@ -16,9 +17,9 @@ pub struct Plan {
     /// The lock service or Raft group.
     pub coordinator: Coordinator,
     /// The resources, indexed by [`ResourceId`](crate::sim::id::ResourceId).
-    pub resources: Vec<resource::ResourceSettings>,
+    pub resources: Vec<ResourceSettings>,
     /// The clients, indexed by [`ProcessId`](crate::sim::id::ProcessId).
-    pub clients: Vec<client::ClientSettings>,
+    pub clients: Vec<ClientSettings>,
     /// The longest TTL that any client requests, or `None` if no lease expires.
     pub ttl: Option<Duration>,
     /// Whether the end of the run is an estimate, because the scenario has no `until`.

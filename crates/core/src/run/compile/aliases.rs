@@ -7,13 +7,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::model::client::{self, OpKind};
+use crate::model::client::{ClientSettings, OpKind};
 use crate::model::resource::ResourceKind;
 use crate::sim::id::{KeyId, ResourceId, ValueId};
 use crate::trace::{Alias, Aliases};
 
 /// Finds the aliases in the clients' programs, given the kind of each resource.
-pub(super) fn find(clients: &[client::ClientSettings], kinds: &[ResourceKind]) -> Aliases {
+pub(super) fn find(clients: &[ClientSettings], kinds: &[ResourceKind]) -> Aliases {
     let mut entries = Vec::new();
     for (index, kind) in kinds.iter().enumerate() {
         if *kind != ResourceKind::Register {
@@ -24,7 +24,7 @@ pub(super) fn find(clients: &[client::ClientSettings], kinds: &[ResourceKind]) -
 }
 
 /// Returns the aliases at one resource, sorted by value.
-fn resource_aliases(clients: &[client::ClientSettings], resource: ResourceId) -> Vec<Alias> {
+fn resource_aliases(clients: &[ClientSettings], resource: ResourceId) -> Vec<Alias> {
     // A disjoint-set forest in which each value points to a lower one, or to itself.
     let mut forest: BTreeMap<ValueId, Alias> = BTreeMap::new();
     for (key, values) in values_by_key(clients, resource) {
@@ -36,6 +36,7 @@ fn resource_aliases(clients: &[client::ClientSettings], resource: ResourceId) ->
             forest.entry(value).or_insert(Alias { resource, value, canonical: value, key });
             roots.insert(root(&forest, value));
         }
+        // Merge the sets of all values that share this key.
         let Some(lowest) = roots.pop_first() else { continue };
         for value in roots {
             forest.entry(value).and_modify(|alias| alias.canonical = lowest);
@@ -44,6 +45,7 @@ fn resource_aliases(clients: &[client::ClientSettings], resource: ResourceId) ->
     forest.values().map(|alias| Alias { canonical: root(&forest, alias.value), ..*alias }).collect()
 }
 
+/// Returns the value that represents the set of `value`.
 fn root(forest: &BTreeMap<ValueId, Alias>, mut value: ValueId) -> ValueId {
     while forest[&value].canonical != value {
         value = forest[&value].canonical;
@@ -54,20 +56,21 @@ fn root(forest: &BTreeMap<ValueId, Alias>, mut value: ValueId) -> ValueId {
 /// Returns the values that are sent with each key, except for keys that one program uses for
 /// several values.
 fn values_by_key(
-    clients: &[client::ClientSettings],
+    clients: &[ClientSettings],
     resource: ResourceId,
 ) -> BTreeMap<KeyId, BTreeSet<ValueId>> {
     let mut values: BTreeMap<KeyId, BTreeSet<ValueId>> = BTreeMap::new();
     let mut coarse_keys = BTreeSet::new();
     for client in clients {
-        let mut own_values = BTreeMap::new();
+        let mut first_values = BTreeMap::new();
         for op in &client.program {
             if let OpKind::Write(write) = &op.kind
                 && write.store == resource
                 && let Some(key) = write.key
             {
                 values.entry(key).or_default().insert(write.value);
-                if *own_values.entry(key).or_insert(write.value) != write.value {
+                let first_value = *first_values.entry(key).or_insert(write.value);
+                if first_value != write.value {
                     coarse_keys.insert(key);
                 }
             }

@@ -15,18 +15,12 @@ use crate::sim::sort::SortCompact as _;
 use crate::trace::{PauseInfo, StepInfo};
 
 impl<'a> Compiler<'a> {
+    /// Compiles a client. Also adds its pauses to the kernel and its steps to the run's info.
     pub(super) fn compile_client(&mut self, client: &'a Client) -> ClientSettings {
         let flat = flatten(client);
         let process = self.names.client(&client.name).unwrap_or(ProcessId(0));
-        let mut program: Vec<Op> = Vec::with_capacity(flat.len());
-        for op in &flat {
-            let kind = self.compile_op(op, &program);
-            if let OpKind::Write(WriteOp { add: Some(amount), .. }) = kind {
-                self.run_info.additions.insert((process, op.n), amount);
-            }
-            program.push(Op { kind, n: op.n, source: op.source });
-        }
-        self.run_info.steps.push(flat.iter().map(step_info).collect());
+        let program = self.compile_program(process, &flat);
+
         let mut pinned_pauses = Vec::new();
         for (index, pause) in client.pauses.iter().enumerate() {
             if let PauseStart::After(step) = &pause.start
@@ -37,17 +31,21 @@ impl<'a> Compiler<'a> {
             self.add_pause(process, index, pause);
         }
         pinned_pauses.sort_compact_by_key(|pin| *pin);
-        let uses_all_nodes = self.scenario.service.system.has_independent_nodes;
-        let node = client
-            .connects_to
-            .as_deref()
-            .filter(|_| !uses_all_nodes)
-            .and_then(|node| self.names.node(node));
-        let lease = defaults::lease_settings(self.scenario, &client.lease);
+
+        let system = self.scenario.service.system;
         let features = self.scenario.service.features();
+        let lease = defaults::lease_settings(self.scenario, &client.lease);
+        let uses_all_nodes = system.has_independent_nodes;
+        let chosen_node = match &client.connects_to {
+            Some(name) if !uses_all_nodes => self.names.node(name),
+            _ => None,
+        };
+        let releases_lock = lease.ownership.auto_release == AutoRelease::OnStop
+            || program.iter().any(|op| op.kind == OpKind::Release);
+
         ClientSettings {
             identity: self.identity(client),
-            new_identity_on_restart: match self.scenario.service.system.owner {
+            new_identity_on_restart: match system.owner {
                 Owner::Name => false,
                 // A client that persists its lease also persists its owner ID.
                 Owner::Process => {
@@ -55,21 +53,31 @@ impl<'a> Compiler<'a> {
                 }
                 Owner::Session => true,
             },
-            node: node.unwrap_or(self.run_info.service()),
+            node: chosen_node.unwrap_or(self.run_info.service()),
             starts_at: client.starts.unwrap_or_default(),
             seed: self.scenario.seed.unwrap_or_default(),
             lease,
             fanout: if uses_all_nodes { self.service.node_count } else { 1 },
-            reports_disconnect: self.scenario.service.system.releases_on_disconnect
-                || features.has_transactions,
+            reports_disconnect: system.releases_on_disconnect || features.has_transactions,
             opens_session: features.has_sessions,
             // A worker does not acknowledge a job that it abandons.
-            releases_at_shutdown: !features.release_completes_job
-                && (lease.ownership.auto_release == AutoRelease::OnStop
-                    || program.iter().any(|op| op.kind == OpKind::Release)),
+            releases_at_shutdown: releases_lock && !features.release_completes_job,
             program,
             pinned_pauses,
         }
+    }
+
+    fn compile_program(&mut self, process: ProcessId, flat: &[FlatOp<'_>]) -> Vec<Op> {
+        let mut program: Vec<Op> = Vec::with_capacity(flat.len());
+        for op in flat {
+            let kind = self.compile_op(op, &program);
+            if let OpKind::Write(WriteOp { add: Some(amount), .. }) = kind {
+                self.run_info.additions.insert((process, op.n), amount);
+            }
+            program.push(Op { kind, n: op.n, source: op.source });
+        }
+        self.run_info.steps.push(flat.iter().map(step_info).collect());
+        program
     }
 
     /// Adds a pause. `index` is its position among the pauses of `process`.
@@ -80,6 +88,7 @@ impl<'a> Compiler<'a> {
         let duration = pause.duration;
         let slices = defaults::throttle_slices(pause);
         let stops_clock = pause.stops_clock.unwrap_or(cause.stops_clock());
+
         self.kernel.pauses.push(PauseSetup { process, at, duration, scope, stops_clock, slices });
         self.run_info.pauses.push(PauseInfo {
             process,
@@ -95,38 +104,46 @@ impl<'a> Compiler<'a> {
     /// Warns about each client's first write that cannot compute the number it means to store.
     pub(super) fn warn_about_numeric_writes(&mut self, clients: &[ClientSettings]) {
         for (client, settings) in clients.iter().enumerate() {
-            let warning = settings.program.iter().enumerate().find_map(|(index, op)| {
-                let OpKind::Write(write) = &op.kind else { return None };
-                let numeric = self.run_info.numeric(self.run_info.resource(write.store))?;
-                let message = match write.add {
-                    Some(_) if usize::from(write.retry_from) == index => {
-                        "no read precedes this \"add\", so it ignores what other clients wrote"
-                    }
-                    None if numeric.parse(self.run_info.value(write.value)).is_none() => {
-                        "this write stores 0, because it has no \"add\" and its value is not a number"
-                    }
-                    _ => return None,
-                };
-                Some((op.source, message))
-            });
-            if let Some((step, message)) = warning {
-                self.warn(&format!("clients[{client}].steps[{step}]"), message);
+            for (index, op) in settings.program.iter().enumerate() {
+                if let OpKind::Write(write) = &op.kind
+                    && let Some(message) = self.numeric_write_warning(write, index)
+                {
+                    self.warn(&format!("clients[{client}].steps[{}]", op.source), message);
+                    break;
+                }
             }
         }
     }
 
-    /// Returns the client's owner ID: the index of the first client with the same identity.
-    fn identity(&self, client: &Client) -> IdentityId {
-        fn identity(client: &Client, is_label: bool) -> &str {
-            client.identity.as_deref().filter(|_| !is_label).unwrap_or(&client.name)
+    /// Returns the warning, if any, about the write at `index` in its program.
+    fn numeric_write_warning(&self, write: &WriteOp, index: usize) -> Option<&'static str> {
+        let numeric = self.run_info.numeric(self.run_info.resource(write.store))?;
+        // A write retries from itself only if there is no read to go back to.
+        let follows_read = usize::from(write.retry_from) != index;
+        match write.add {
+            Some(_) if !follows_read => {
+                Some("no read precedes this \"add\", so it ignores what other clients wrote")
+            }
+            None if numeric.parse(self.run_info.value(write.value)).is_none() => {
+                Some("this write stores 0, because it has no \"add\" and its value is not a number")
+            }
+            _ => None,
         }
-        let is_label = self.scenario.service.features().ignores_identity;
+    }
+
+    /// Returns the client's owner ID: the index of the first client with the same identity.
+    fn identity(&self, client: &'a Client) -> IdentityId {
+        let ignores_identity = self.scenario.service.features().ignores_identity;
+        let owner_name = |client: &'a Client| match &client.identity {
+            Some(identity) if !ignores_identity => identity.as_str(),
+            _ => client.name.as_str(),
+        };
         let mut clients = self.scenario.clients.iter();
-        let first =
-            clients.position(|other| identity(other, is_label) == identity(client, is_label));
+        let first = clients.position(|other| owner_name(other) == owner_name(client));
         IdentityId { name: first.unwrap_or(0) as u8, incarnation: 0 }
     }
 
+    /// Compiles one operation. `preceding` is the part of the program that is already compiled.
     fn compile_op(&mut self, op: &FlatOp<'_>, preceding: &[Op]) -> OpKind {
         let step = match op.kind {
             FlatKind::Step(step) => step,
@@ -178,23 +195,34 @@ impl<'a> Compiler<'a> {
         let to = self.resource_id(write.to.as_deref());
         let forwards_to = self.scenario.group.as_ref().and_then(|group| group.writes_to.as_deref());
         let store = self.resource_id(write.to.as_deref().or(forwards_to));
+
+        // A retry goes back to the last read of the store, or else repeats only the write.
         let reads_store = |op: &Op| matches!(op.kind, OpKind::Read { from, .. } if from == store);
         let retry_from = preceding.iter().rposition(reads_store).unwrap_or(preceding.len());
-        let key = write.idempotency_key.as_deref();
-        let amount = write.add.filter(|_| write.value.is_empty()).map(|add| format!("{add:+}"));
-        let value = amount.as_ref().unwrap_or(&write.value);
-        let key = key.map(|key| KeyId(intern(&mut self.run_info.keys, key)));
+
+        let keys = &mut self.run_info.keys;
+        let key = write.idempotency_key.as_deref().map(|key| KeyId(intern(keys, key)));
+        let text = match write.add {
+            Some(amount) if write.value.is_empty() => format!("{amount:+}"),
+            _ => write.value.clone(),
+        };
+
         // Every addition in a program is an operation of its own, even if it looks like an earlier
         // one. A resource that drops it because of its key loses the amount.
-        let adds_under_key = |op: &Op| matches!(&op.kind, OpKind::Write(other) if other.store == store && other.add.is_some() && other.key == key);
+        let adds_under_same_key = |op: &Op| match &op.kind {
+            OpKind::Write(other) => other.store == store && other.add.is_some() && other.key == key,
+            _ => false,
+        };
+        let needs_own_id =
+            write.add.is_some() && key.is_some() && preceding.iter().any(adds_under_same_key);
         let values = &mut self.run_info.values;
-        let value = if write.add.is_some() && key.is_some() && preceding.iter().any(adds_under_key)
-        {
-            values.push(value.clone());
+        let value = if needs_own_id {
+            values.push(text);
             values.len() as u16 - 1
         } else {
-            intern(values, value)
+            intern(values, &text)
         };
+
         WriteOp {
             to,
             store,
@@ -210,7 +238,7 @@ impl<'a> Compiler<'a> {
 }
 
 /// Returns the index of `text` in `table`, appending it if necessary.
-pub(super) fn intern(table: &mut Vec<String>, text: &str) -> u16 {
+fn intern(table: &mut Vec<String>, text: &str) -> u16 {
     let index = table.iter().position(|known| known == text).unwrap_or_else(|| {
         table.push(text.to_owned());
         table.len() - 1

@@ -12,78 +12,62 @@ use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, Offset};
 use crate::trace::FaultInfo;
 
-impl<'a> Compiler<'a> {
+impl Compiler<'_> {
     /// Compiles all faults, checking message faults against the programs of `clients`.
     pub(super) fn compile_faults(&mut self, clients: &[ClientSettings]) {
         for (index, fault) in self.scenario.faults.iter().enumerate() {
-            match fault {
-                Fault::Delay { message, by } => {
-                    self.add_message_fault(
-                        index,
-                        "delay",
-                        message,
-                        MessageFault::Delay(*by),
-                        clients,
-                    );
-                }
-                Fault::Drop { message } => {
-                    self.add_message_fault(index, "drop", message, MessageFault::Drop, clients);
-                }
-                Fault::Duplicate { message, after } => {
-                    let fault = MessageFault::Duplicate(*after);
-                    self.add_message_fault(index, "duplicate", message, fault, clients);
-                }
-                Fault::Partition { cut, at, duration } => {
-                    let (links, description) = self.compile_cut(cut);
-                    self.add_timed_fault(
-                        index,
-                        *at,
-                        *duration,
-                        FaultKind::Partition(links),
-                        description,
-                    );
-                }
-                Fault::Slow { between: [a, b], one_way, at, duration } => {
-                    let links = self.bidirectional_links(a, b);
-                    let description = format!("slow link between {a} and {b}, {one_way} one way");
-                    self.add_timed_fault(
-                        index,
-                        *at,
-                        *duration,
-                        FaultKind::Slow(links, *one_way),
-                        description,
-                    );
-                }
-                Fault::Crash { process, restart_after, at } => {
-                    let crashed = self.process_id(process);
-                    let kind = FaultKind::Crash(crashed, *restart_after);
-                    self.add_timed_fault(index, *at, None, kind, format!("crash of {process}"));
-                }
-                Fault::Shutdown { process, restart_after, at } => {
-                    let kind = FaultKind::Shutdown(self.process_id(process));
-                    let description = format!("clean shutdown of {process}");
-                    self.add_timed_fault(index, *at, *restart_after, kind, description);
-                }
-                Fault::ForgetFence { resource, at } => {
-                    let kind = FaultKind::Custom(self.process_id(resource));
-                    let description = format!("restart of {resource} without its fence");
-                    self.add_timed_fault(index, *at, None, kind, description);
-                }
-                Fault::Service { fault, node, at, duration, by } => {
-                    let node = node.as_deref().unwrap_or(SERVICE);
-                    let node = self.process_id(node);
-                    if let Some(fault) = self.scenario.service.system.fault(fault) {
-                        self.add_service_fault(
-                            index,
-                            fault,
-                            node,
-                            (*at, *duration, by.unwrap_or_default()),
-                        );
-                    }
+            self.compile_fault(index, fault, clients);
+        }
+        self.kernel.message_faults.sort_compact_by_key(|(label, _)| *label);
+    }
+
+    /// Compiles the fault at `index` in the scenario's list.
+    fn compile_fault(&mut self, index: usize, fault: &Fault, clients: &[ClientSettings]) {
+        match fault {
+            Fault::Delay { message, by } => {
+                self.add_message_fault(index, message, MessageFault::Delay(*by), clients);
+            }
+            Fault::Drop { message } => {
+                self.add_message_fault(index, message, MessageFault::Drop, clients);
+            }
+            Fault::Duplicate { message, after } => {
+                self.add_message_fault(index, message, MessageFault::Duplicate(*after), clients);
+            }
+            Fault::Partition { cut, at, duration } => {
+                let kind = FaultKind::Partition(self.cut_links(cut));
+                let setup = FaultSetup { at: *at, duration: *duration, kind };
+                self.add_timed_fault(index, setup, describe_cut(cut));
+            }
+            Fault::Slow { between: [a, b], one_way, at, duration } => {
+                let kind = FaultKind::Slow(self.bidirectional_links(a, b), *one_way);
+                let setup = FaultSetup { at: *at, duration: *duration, kind };
+                let description = format!("slow link between {a} and {b}, {one_way} one way");
+                self.add_timed_fault(index, setup, description);
+            }
+            Fault::Crash { process, restart_after, at } => {
+                let kind = FaultKind::Crash(self.process_id(process), *restart_after);
+                let setup = FaultSetup { at: *at, duration: None, kind };
+                self.add_timed_fault(index, setup, format!("crash of {process}"));
+            }
+            Fault::Shutdown { process, restart_after, at } => {
+                let kind = FaultKind::Shutdown(self.process_id(process));
+                let setup = FaultSetup { at: *at, duration: *restart_after, kind };
+                self.add_timed_fault(index, setup, format!("clean shutdown of {process}"));
+            }
+            Fault::ForgetFence { resource, at } => {
+                let kind = FaultKind::Custom(self.process_id(resource));
+                let setup = FaultSetup { at: *at, duration: None, kind };
+                let description = format!("restart of {resource} without its fence");
+                self.add_timed_fault(index, setup, description);
+            }
+            Fault::Service { fault: keyword, node, at, duration, by } => {
+                let Some(fault) = self.scenario.service.system.fault(keyword) else { return };
+                let node = self.process_id(node.as_deref().unwrap_or(SERVICE));
+                for setup in service_fault(fault, node, *at, *duration, by.unwrap_or_default()) {
+                    self.add_service_fault(index, fault, setup);
                 }
             }
         }
-        self.kernel.message_faults.sort_compact_by_key(|(label, _)| *label);
     }
 
     /// Finds the writes that a Raft leader forwards to a resource, and marks their messages as
@@ -94,11 +78,10 @@ impl<'a> Compiler<'a> {
                 if let OpKind::Write(write) = &op.kind
                     && write.store != write.to
                 {
-                    let kind = RequestKind::Write;
-                    let n = op.n;
-                    let label =
-                        |attempt, reply| MessageName { client, kind, n, attempt, reply }.label();
-                    let labels = label(0, false)..=label(u16::MAX, true);
+                    let request = MessageName::new(client, RequestKind::Write, op.n);
+                    let first = MessageName { attempt: 0, reply: false, ..request };
+                    let last = MessageName { attempt: u16::MAX, reply: true, ..request };
+                    let labels = first.label()..=last.label();
                     self.kernel.relayed.push((labels, self.run_info.resource(write.store)));
                 }
             }
@@ -111,93 +94,87 @@ impl<'a> Compiler<'a> {
         faults.any(|fault| matches!(fault, Fault::Shutdown { process, .. } if *process == *client))
     }
 
+    /// Adds a fault of the named message, or a warning if the client never sends that message.
     fn add_message_fault(
         &mut self,
         index: usize,
-        kind: &str,
         message: &str,
         fault: MessageFault,
         clients: &[ClientSettings],
     ) {
+        // Validation has already rejected malformed names.
         let Ok(name) = self.names.message(message) else { return };
-        let client = &clients[name.client.index()];
-        let sender = self.run_info.name(name.client).to_owned();
-        let sends = |op: &OpKind| match (name.kind, op) {
-            (RequestKind::Acquire, OpKind::Acquire { .. } | OpKind::TryAcquire { .. })
-            | (RequestKind::Check, OpKind::CheckService { .. })
-            | (RequestKind::Release, OpKind::Release)
-            | (RequestKind::Write, OpKind::Write(_)) => true,
-            (RequestKind::Read, OpKind::Read { cached, .. }) => !cached,
-            _ => false,
-        };
-        let may_release_without_step = client.lease.ownership.auto_release != AutoRelease::Off
-            || client.releases_at_shutdown && self.is_shut_down(&sender);
-        let is_never_sent = match name.kind {
-            RequestKind::Renew => client.lease.renew_every.is_none(),
-            RequestKind::Release if may_release_without_step => false,
-            _ => !client.program.iter().any(|op| op.n == name.n && sends(&op.kind)),
-        };
-        if is_never_sent {
-            let path = format!("faults[{index}].{kind}.message");
-            let reason = if name.kind == RequestKind::Renew {
-                format!("{sender} never renews")
-            } else {
-                let kind = name.kind.keyword();
-                let count = client.program.iter().filter(|op| sends(&op.kind)).count();
-                format!(
-                    "{sender} never sends {kind}#{} ({kind} requests in its program: {count})",
-                    name.n
-                )
+        if let Some(reason) = self.why_never_sent(name, &clients[name.client.index()]) {
+            let key = match fault {
+                MessageFault::Delay(_) => "delay",
+                MessageFault::Drop => "drop",
+                MessageFault::Duplicate(_) => "duplicate",
             };
+            let path = format!("faults[{index}].{key}.message");
             self.warn(&path, &format!("\"{message}\" matches nothing: {reason}"));
-            return;
-        }
-        self.kernel.message_faults.push((name.label(), fault));
-    }
-
-    /// Adds a lock service fault, which may expand to two kernel faults.
-    fn add_service_fault(
-        &mut self,
-        index: usize,
-        fault: &'static ServiceFault,
-        node: ProcessId,
-        (at, duration, by): (Instant, Option<Duration>, Offset),
-    ) {
-        for setup in service_fault(fault, node, at, duration, by) {
-            let detail = match setup.kind {
-                FaultKind::ClockStep(_, by) => format!(" by {by}"),
-                FaultKind::Crash(_, Some(duration)) => format!(", which takes {duration}"),
-                _ => String::new(),
-            };
-            let description = format!("{}{detail}", fault.title);
-            let is_notification = matches!(setup.kind, FaultKind::Custom(_));
-            if is_notification {
-                self.service.faults.push((self.kernel.faults.len() as u16, fault.keyword));
-            }
-            self.add_timed_fault(index, at, setup.duration, setup.kind, description);
-            if let Some(info) = self.run_info.faults.last_mut() {
-                info.label = format!("{}{detail}", fault.short_title.unwrap_or(fault.title));
-                info.forgets_tokens = is_notification && fault.resets_tokens();
-            }
+        } else {
+            self.kernel.message_faults.push((name.label(), fault));
         }
     }
 
-    fn add_timed_fault(
-        &mut self,
-        index: usize,
-        at: Instant,
-        duration: Option<Duration>,
-        kind: FaultKind,
-        description: String,
-    ) {
+    /// Returns the reason that `client` cannot send the message `name`, or `None` if it may.
+    fn why_never_sent(&self, name: MessageName, client: &ClientSettings) -> Option<String> {
+        let sender = self.run_info.name(name.client);
+        if name.kind == RequestKind::Renew {
+            return client.lease.renew_every.is_none().then(|| format!("{sender} never renews"));
+        }
+
+        let may_release_without_step = client.lease.ownership.auto_release != AutoRelease::Off
+            || (client.releases_at_shutdown && self.is_shut_down(sender));
+        if name.kind == RequestKind::Release && may_release_without_step {
+            return None;
+        }
+
+        let requests = || client.program.iter().filter(|op| sends(&op.kind, name.kind));
+        if requests().any(|op| op.n == name.n) {
+            return None;
+        }
+        let kind = name.kind.keyword();
+        let count = requests().count();
+        Some(format!(
+            "{sender} never sends {kind}#{} ({kind} requests in its program: {count})",
+            name.n
+        ))
+    }
+
+    /// Adds one of the kernel faults that a lock service `fault` expands to.
+    fn add_service_fault(&mut self, index: usize, fault: &'static ServiceFault, setup: FaultSetup) {
+        let detail = match setup.kind {
+            FaultKind::ClockStep(_, by) => format!(" by {by}"),
+            FaultKind::Crash(_, Some(duration)) => format!(", which takes {duration}"),
+            _ => String::new(),
+        };
+        // The kernel only notifies the node, which looks up the keyword to apply the fault itself.
+        let is_notification = matches!(setup.kind, FaultKind::Custom(_));
+        if is_notification {
+            self.service.faults.push((self.kernel.faults.len() as u16, fault.keyword));
+        }
+
+        self.add_timed_fault(index, setup, format!("{}{detail}", fault.title));
+        if let Some(info) = self.run_info.faults.last_mut() {
+            info.label = format!("{}{detail}", fault.short_title.unwrap_or(fault.title));
+            info.forgets_tokens = is_notification && fault.resets_tokens();
+        }
+    }
+
+    /// Adds a fault to the kernel, and its description to the run's info.
+    fn add_timed_fault(&mut self, index: usize, setup: FaultSetup, description: String) {
+        let FaultSetup { at, duration, kind } = setup;
         if at >= self.kernel.until {
             let message = format!("matches nothing: the run ends at {}", self.kernel.until);
             self.warn(&format!("faults[{index}].at"), &message);
         }
-        let (reported_duration, is_instantaneous) = match kind {
-            FaultKind::Crash(_, restart_after) => (restart_after, false),
-            FaultKind::Custom(_) | FaultKind::ClockStep(..) => (None, true),
-            _ => (duration, false),
+
+        let is_instantaneous = matches!(kind, FaultKind::Custom(_) | FaultKind::ClockStep(..));
+        let reported_duration = match kind {
+            FaultKind::Crash(_, restart_after) => restart_after,
+            _ if is_instantaneous => None,
+            _ => duration,
         };
         let crashed = match kind {
             FaultKind::Crash(process, _) | FaultKind::Shutdown(process) => Some(process),
@@ -207,6 +184,7 @@ impl<'a> Compiler<'a> {
             FaultKind::Partition(links) => links.clone(),
             _ => Vec::new(),
         };
+
         self.run_info.faults.push(FaultInfo {
             cuts,
             label: description.clone(),
@@ -222,23 +200,21 @@ impl<'a> Compiler<'a> {
         self.kernel.faults.push(FaultSetup { at, duration, kind });
     }
 
-    fn compile_cut(&self, cut: &Cut) -> (Vec<(ProcessId, ProcessId)>, String) {
+    /// Returns the directed links that a partition cuts.
+    fn cut_links(&self, cut: &Cut) -> Vec<(ProcessId, ProcessId)> {
         match cut {
-            Cut::Between([a, b]) => {
-                (self.bidirectional_links(a, b), format!("partition between {a} and {b}"))
-            }
-            Cut::OneWay { from, to } => {
-                let links = self.links(from, to);
-                (links, format!("partition from {from} to {to}"))
-            }
+            Cut::Between([a, b]) => self.bidirectional_links(a, b),
+            Cut::OneWay { from, to } => self.links(from, to),
             Cut::All(name) => {
-                let inside = self.resolve_with_hosted(name);
-                let all = (0..self.run_info.names.len() as u8).map(ProcessId);
-                let outside: Vec<ProcessId> = all.filter(|p| !inside.contains(p)).collect();
-                let links = inside
-                    .iter()
-                    .flat_map(|a| outside.iter().flat_map(move |b| [(*a, *b), (*b, *a)]));
-                (links.collect(), format!("partition of {name} from all others"))
+                let isolated = self.resolve_with_hosted(name);
+                let mut links = Vec::new();
+                for &inside in &isolated {
+                    let processes = (0..self.run_info.names.len() as u8).map(ProcessId);
+                    for outside in processes.filter(|process| !isolated.contains(process)) {
+                        links.extend([(inside, outside), (outside, inside)]);
+                    }
+                }
+                links
             }
         }
     }
@@ -248,8 +224,29 @@ impl<'a> Compiler<'a> {
         links.into_iter().flat_map(|(a, b)| [(a, b), (b, a)]).collect()
     }
 
+    /// Resolves a name that validation has already checked.
     fn process_id(&self, name: &str) -> ProcessId {
         self.names.process(name).unwrap_or(ProcessId(0))
+    }
+}
+
+fn describe_cut(cut: &Cut) -> String {
+    match cut {
+        Cut::Between([a, b]) => format!("partition between {a} and {b}"),
+        Cut::OneWay { from, to } => format!("partition from {from} to {to}"),
+        Cut::All(name) => format!("partition of {name} from all others"),
+    }
+}
+
+/// Returns whether an operation sends a request of the given kind.
+fn sends(op: &OpKind, kind: RequestKind) -> bool {
+    match (kind, op) {
+        (RequestKind::Acquire, OpKind::Acquire { .. } | OpKind::TryAcquire { .. })
+        | (RequestKind::Check, OpKind::CheckService { .. })
+        | (RequestKind::Release, OpKind::Release)
+        | (RequestKind::Write, OpKind::Write(_)) => true,
+        (RequestKind::Read, OpKind::Read { cached, .. }) => !cached,
+        _ => false,
     }
 }
 
@@ -262,12 +259,14 @@ pub(crate) fn service_fault(
     duration: Option<Duration>,
     by: Offset,
 ) -> impl Iterator<Item = FaultSetup> + use<> {
-    let (duration, kind, downtime) = match fault.effect {
-        FaultEffect::Stall => (duration, FaultKind::Stall(node), None),
-        FaultEffect::StepClock => (None, FaultKind::ClockStep(node, by), None),
-        FaultEffect::Restart | FaultEffect::Notify => (None, FaultKind::Custom(node), duration),
+    let instantaneous = |kind| FaultSetup { at, duration: None, kind };
+    let (setup, downtime) = match fault.effect {
+        FaultEffect::Stall => (FaultSetup { at, duration, kind: FaultKind::Stall(node) }, None),
+        FaultEffect::StepClock => (instantaneous(FaultKind::ClockStep(node, by)), None),
+        FaultEffect::Restart | FaultEffect::Notify => {
+            (instantaneous(FaultKind::Custom(node)), duration)
+        }
     };
-    let crash = downtime.map(|duration| FaultKind::Crash(node, Some(duration)));
-    let crash = crash.map(|kind| FaultSetup { at, duration: None, kind });
-    [FaultSetup { at, duration, kind }].into_iter().chain(crash)
+    let crash = downtime.map(|downtime| instantaneous(FaultKind::Crash(node, Some(downtime))));
+    std::iter::once(setup).chain(crash)
 }

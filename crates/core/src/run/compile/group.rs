@@ -1,8 +1,8 @@
 //! Compiles a Raft group.
 
-use crate::model::client::{self, Op, OpKind, TokenChoice};
+use crate::model::client::{ClientSettings, Op, OpKind, TokenChoice};
 use crate::model::raft::{GroupSettings, ReplicaSettings};
-use crate::model::resource::{self, Check};
+use crate::model::resource::{Check, ResourceSettings};
 use crate::run::compile::Compiler;
 use crate::scenario::{Group, defaults};
 use crate::sim::id::ProcessId;
@@ -13,8 +13,8 @@ impl Compiler<'_> {
     /// Warns about settings that cannot work without a lock service.
     pub(super) fn warn_about_lock_settings(
         &mut self,
-        clients: &[client::ClientSettings],
-        resources: &[resource::ResourceSettings],
+        clients: &[ClientSettings],
+        resources: &[ResourceSettings],
     ) {
         let rereads = |op: &Op| match &op.kind {
             OpKind::Write(write) => write.token == TokenChoice::Reread,
@@ -26,6 +26,7 @@ impl Compiler<'_> {
                 self.warn(&format!("clients[{index}].steps"), message);
             }
         }
+
         for (index, resource) in resources.iter().enumerate() {
             if resource.checks.contains(Check::LockKey) {
                 let message = "\"lock-key\" rejects every write in a Raft group, which has no lock";
@@ -36,10 +37,7 @@ impl Compiler<'_> {
 
     pub(super) fn compile_group(&mut self, group: &Group) -> GroupSettings {
         let leader = group.start.leader.as_deref().and_then(|name| self.names.node(name));
-        let resources = self.run_info.resources().zip(&self.scenario.resources);
-        let external = group.writes_to.as_deref().and_then(|name| {
-            resources.into_iter().find(|(_, resource)| resource.name == name).map(|entry| entry.0)
-        });
+        let forwards_to = group.writes_to.as_deref().and_then(|name| self.names.resource(name));
         let heartbeat = group.heartbeat.unwrap_or(defaults::HEARTBEAT);
         let settings = GroupSettings {
             first_replica: self.run_info.service(),
@@ -49,7 +47,7 @@ impl Compiler<'_> {
             read_time: group.read_time.unwrap_or(defaults::READ_TIME),
             reads: group.reads.unwrap_or_default(),
             disabled_rules: group.disabled_rules.clone(),
-            writes_to: external,
+            writes_to: forwards_to.map(|resource| self.run_info.resource(resource)),
             leader,
             term: group.start.term.unwrap_or(u32::from(leader.is_some())),
             seed: self.scenario.seed.unwrap_or_default(),
@@ -59,7 +57,9 @@ impl Compiler<'_> {
                 .map(|replica| self.replica_settings(group, &replica.name))
                 .collect(),
         };
-        let clocks = self.run_info.nodes().map(|node| self.kernel.processes[node.index()].rate_ppm);
+
+        let rates_ppm =
+            self.run_info.nodes().map(|node| self.kernel.processes[node.index()].rate_ppm);
         self.run_info.group = Some(GroupInfo {
             election_timeout: settings.election_timeout,
             heartbeat,
@@ -67,10 +67,10 @@ impl Compiler<'_> {
             drift_allowance_ppm: settings.drift_allowance_ppm,
             reads: settings.reads,
             value: group.value.clone().unwrap_or_default(),
-            writes_externally: external.is_some(),
+            writes_externally: forwards_to.is_some(),
             forgets_promises: !settings.enforces(SafetyRule::QuietRestart),
             leases_by_wall_clock: !settings.enforces(SafetyRule::MonotonicClock),
-            rates_ppm: clocks.collect(),
+            rates_ppm: rates_ppm.collect(),
             transfers: group
                 .transfers
                 .iter()

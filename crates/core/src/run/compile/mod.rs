@@ -11,13 +11,13 @@ mod until;
 
 pub(crate) use fault::service_fault;
 
-use crate::model::resource::{self, Numeric};
-use crate::model::{client as lease_client, service};
+use crate::model::client::ClientSettings;
+use crate::model::resource::{Numeric, ResourceSettings};
+use crate::model::service::{ComparedValue, ServiceSettings};
 use crate::run::compile::network::is_hosted;
 use crate::run::{Coordinator, Plan, Simulator};
-use crate::scenario::defaults;
 use crate::scenario::names::Names;
-use crate::scenario::{Clock, Errors, FenceOn, Scenario, validate};
+use crate::scenario::{Clock, Errors, FenceOn, Scenario, defaults, validate};
 use crate::sim::id::{FencingToken, ProcessId};
 use crate::sim::kernel::{self, ProcessSetup};
 use crate::sim::protocol::MessageName;
@@ -48,6 +48,7 @@ pub fn compile(scenario: &Scenario) -> Result<Compiled, Errors> {
         let message = "is required because the run would otherwise last longer than 30 days";
         return Err(Errors::single("until", message));
     }
+
     let mut compiled = Compiler::new(scenario, until).compile();
     if scenario.until.is_none() {
         let mut simulator = Simulator::default();
@@ -67,6 +68,8 @@ pub fn unmatched_faults(plan: &Plan, trace: &Trace) -> Vec<String> {
             faults.retain(|(target, fault)| *target != label || !applies(*fault));
         }
     }
+
+    // A message with several faults gets only one warning.
     faults.dedup_by_key(|(label, _)| *label);
     let unmatched = |(label, _)| {
         let name = MessageName::from_label(label);
@@ -82,39 +85,37 @@ struct Compiler<'a> {
     names: Names<'a>,
     run_info: RunInfo,
     kernel: kernel::Setup,
-    service: service::ServiceSettings,
+    /// The settings of the lock service. The plan of a Raft group discards them.
+    service: ServiceSettings,
     warnings: Vec<String>,
 }
 
 impl<'a> Compiler<'a> {
     fn new(scenario: &'a Scenario, until: Instant) -> Self {
         let names = Names::new(scenario);
+        let promises = scenario.service.resolved().promises();
+        // The nodes come right after the clients.
+        let first_node = ProcessId(scenario.clients.len() as u8);
+        let node_count = names.nodes().count();
         Self {
             scenario,
             names,
             run_info: RunInfo {
                 names: names.processes().map(str::to_owned).collect(),
                 client_count: scenario.clients.len(),
-                node_count: names.nodes().count(),
+                node_count,
                 service: scenario.service.system.server,
-                checks_membership: matches!(
-                    scenario.service.resolved().promises().lock_key,
-                    service::ComparedValue::Membership { .. }
-                ),
+                checks_membership: matches!(promises.lock_key, ComparedValue::Membership { .. }),
                 compares_client_clocks: scenario.service.features().compares_client_clocks,
-                checks_epoch: scenario.service.resolved().promises().checks_epoch,
+                checks_epoch: promises.checks_epoch,
                 errors: scenario.service.system.errors,
                 time: scenario.time_format(),
                 ..RunInfo::default()
             },
             kernel: kernel::Setup { until, ..kernel::Setup::default() },
-            service: service::ServiceSettings {
+            service: ServiceSettings {
                 seed: scenario.seed.unwrap_or_default(),
-                ..defaults::service(
-                    &scenario.service,
-                    ProcessId(scenario.clients.len() as u8),
-                    names.nodes().count() as u8,
-                )
+                ..defaults::service(&scenario.service, first_node, node_count as u8)
             },
             warnings: Vec::new(),
         }
@@ -123,35 +124,40 @@ impl<'a> Compiler<'a> {
     fn compile(mut self) -> Compiled {
         self.compile_processes();
         self.compile_network();
-        let clients: Vec<lease_client::ClientSettings> =
+
+        let clients: Vec<ClientSettings> =
             self.scenario.clients.iter().map(|client| self.compile_client(client)).collect();
         for (node, process) in self.scenario.nodes().iter().zip(self.run_info.nodes()) {
             for (index, pause) in node.pauses.iter().enumerate() {
                 self.add_pause(process, index, pause);
             }
         }
+
         self.compile_connections(&clients);
         self.compile_faults(&clients);
         self.compile_outages(&clients);
         self.mark_forwarded_writes(&clients);
+
         let resources = self.compile_resources();
         self.run_info.aliases = aliases::find(&clients, &self.run_info.kinds);
         self.warn_about_numeric_writes(&clients);
+
         let group = self.scenario.group.as_ref().map(|group| self.compile_group(group));
         if group.is_some() {
             self.warn_about_lock_settings(&clients, &resources);
         }
         self.warn_about_ignored_settings(&clients);
+
+        // Clients of a Raft group never request a lease.
+        let ttl = match group {
+            Some(_) => None,
+            None => self.service.idle_timeout().or(longest_ttl(&clients)),
+        };
         Compiled {
             simulated_records: 0,
             plan: Plan {
                 has_default_end: self.scenario.until.is_none(),
-                // Clients of a Raft group never request a lease.
-                ttl: self
-                    .service
-                    .idle_timeout()
-                    .or(longest_ttl(&clients))
-                    .filter(|_| group.is_none()),
+                ttl,
                 coordinator: group.map_or(Coordinator::Lock(self.service), Coordinator::Raft),
                 run_info: self.run_info,
                 kernel: self.kernel,
@@ -169,8 +175,8 @@ impl<'a> Compiler<'a> {
             hosted_by: is_hosted(resource).then_some(service),
             ..process_setup(&resource.clock)
         });
-        let nodes = self.scenario.nodes();
-        let nodes = (0..self.run_info.node_count).map(|n| match nodes.get(n) {
+        let declared_nodes = self.scenario.nodes();
+        let nodes = (0..self.run_info.node_count).map(|index| match declared_nodes.get(index) {
             // Nodes inherit the service's clock settings by default.
             Some(node) if node.clock != Clock::default() => process_setup(&node.clock),
             _ => process_setup(&self.scenario.service.clock),
@@ -178,20 +184,23 @@ impl<'a> Compiler<'a> {
         self.kernel.processes = clients.chain(nodes).chain(resources).collect();
     }
 
-    fn compile_resources(&mut self) -> Vec<resource::ResourceSettings> {
-        let settings =
-            |(index, resource): (usize, &crate::scenario::Resource)| resource::ResourceSettings {
+    fn compile_resources(&mut self) -> Vec<ResourceSettings> {
+        let mut resources = Vec::new();
+        for (index, resource) in self.scenario.resources.iter().enumerate() {
+            resources.push(ResourceSettings {
                 checks: resource.check.clone().unwrap_or_default(),
                 kind: self.scenario.resource_kind(index),
                 highest_token: FencingToken(resource.highest_token.unwrap_or(0)),
                 retention: resource.retention,
                 fence_on_reads: resource.fence_on == Some(FenceOn::ReadsAndWrites),
-            };
-        let resources: Vec<_> = self.scenario.resources.iter().enumerate().map(settings).collect();
+            });
+        }
+
         self.run_info.checks =
             resources.iter().map(|resource| resource.checks.as_slice().to_vec()).collect();
         self.run_info.kinds = resources.iter().map(|resource| resource.kind).collect();
         for (process, resource) in self.run_info.resources().zip(&self.scenario.resources) {
+            // `unit` is the unit of a register's number, or else the verb of an effect's tally.
             if let Some(initial) = resource.initial {
                 let unit = resource.unit.clone().unwrap_or_default();
                 self.run_info.numeric.insert(process, Numeric { initial, unit });
@@ -219,7 +228,7 @@ fn process_setup(clock: &Clock) -> ProcessSetup {
 }
 
 /// Returns the longest TTL that any client requests. Monitors use it to detect excessive waits.
-fn longest_ttl(clients: &[lease_client::ClientSettings]) -> Option<Duration> {
+fn longest_ttl(clients: &[ClientSettings]) -> Option<Duration> {
     clients.iter().filter_map(|client| client.lease.ttl.duration()).max()
 }
 

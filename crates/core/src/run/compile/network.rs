@@ -3,11 +3,12 @@
 use crate::model::client::ClientSettings;
 use crate::model::resource::Check;
 use crate::run::compile::Compiler;
-use crate::scenario::Resource;
 use crate::scenario::names::SERVICE;
+use crate::scenario::{Link, Resource};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::Connections;
 use crate::sim::protocol::{LeaseSettings, MessageName, RequestKind, Transport};
+use crate::sim::time::Duration;
 
 /// Returns whether a resource lives in the lock service's own store.
 pub(super) fn is_hosted(resource: &Resource) -> bool {
@@ -20,20 +21,25 @@ impl Compiler<'_> {
     /// A resource inside the lock service's store is reached over the lock service's link, unless
     /// the scenario declares a link to the resource itself.
     pub(super) fn compile_network(&mut self) {
-        let n = self.run_info.names.len();
+        let process_count = self.run_info.names.len();
         let network = &self.scenario.network;
-        self.kernel.one_way = vec![network.default_one_way(); n * n];
+        self.kernel.one_way = vec![network.default_one_way(); process_count * process_count];
+
+        for Link { between: [a, b], one_way } in &network.links {
+            self.set_delay(&self.resolve_with_hosted(a), &self.resolve_with_hosted(b), *one_way);
+        }
         // The second pass lets a hosted resource's own link override the inherited one.
-        for include_hosted in [true, false] {
-            for link in &network.links {
-                let [from, to] = [&link.between[0], &link.between[1]].map(|name| {
-                    if include_hosted { self.resolve_with_hosted(name) } else { self.resolve(name) }
-                });
-                for (a, b) in pairs(&from, &to) {
-                    self.kernel.one_way[a.index() * n + b.index()] = link.one_way;
-                    self.kernel.one_way[b.index() * n + a.index()] = link.one_way;
-                }
-            }
+        for Link { between: [a, b], one_way } in &network.links {
+            self.set_delay(&self.resolve(a), &self.resolve(b), *one_way);
+        }
+    }
+
+    /// Sets the delay between two groups of processes, in both directions.
+    fn set_delay(&mut self, left: &[ProcessId], right: &[ProcessId], one_way: Duration) {
+        let process_count = self.run_info.names.len();
+        for (a, b) in pairs(left, right) {
+            self.kernel.one_way[a.index() * process_count + b.index()] = one_way;
+            self.kernel.one_way[b.index() * process_count + a.index()] = one_way;
         }
     }
 
@@ -53,6 +59,7 @@ impl Compiler<'_> {
                     Some(limit.unwrap_or(Connections::KERNEL_TIMEOUT))
                 }
             };
+
             let event = |n| MessageName::new(id, RequestKind::Event, n).label();
             self.kernel.processes[id.index()].connections = Some(Connections {
                 servers: client.node..=ProcessId(client.node.0 + client.fanout - 1),
@@ -74,13 +81,16 @@ impl Compiler<'_> {
 
     /// Like [`Self::resolve`], but includes the resources that those processes host.
     pub(super) fn resolve_with_hosted(&self, name: &str) -> Vec<ProcessId> {
-        let processes = self.resolve(name);
-        let hosted =
-            self.run_info.resources().filter(|_| processes.contains(&self.run_info.service()));
-        let hosted = hosted.zip(&self.scenario.resources);
-        let hosted = hosted.filter(|(_, resource)| is_hosted(resource));
-        let hosted: Vec<_> = hosted.map(|(process, _)| process).collect();
-        processes.into_iter().chain(hosted).collect()
+        let mut processes = self.resolve(name);
+        // Only the first node of the lock service hosts resources.
+        if processes.contains(&self.run_info.service()) {
+            for (process, resource) in self.run_info.resources().zip(&self.scenario.resources) {
+                if is_hosted(resource) {
+                    processes.push(process);
+                }
+            }
+        }
+        processes
     }
 
     /// Returns the directed links from `from` to `to`, including those of hosted resources.
@@ -89,6 +99,7 @@ impl Compiler<'_> {
     }
 }
 
+/// Pairs each process in `from` with each other process in `to`.
 fn pairs<'a>(
     from: &'a [ProcessId],
     to: &'a [ProcessId],

@@ -13,20 +13,16 @@ impl Compiler<'_> {
     /// Records what the monitors need in order to tell whether a holder could have kept its lease.
     pub(super) fn compile_outages(&mut self, clients: &[ClientSettings]) {
         for (client, settings) in self.run_info.clients().zip(clients) {
-            let ttl = self.service.idle_timeout().or(settings.lease.ttl.duration());
-            let renew_every = settings.lease.renew_every;
-            let checks_state = !settings.lease.deadline.local_check.reads_clock();
-            let renew_deadline_name = self.scenario.service.setting_name("renew_deadline");
-            let watches_timestamp = watches_timestamp(&settings.lease)
-                && self.scenario.service.features().has_timestamp;
-            let lease = LeaseInfo {
-                ttl,
-                renew_every,
-                checks_state,
-                watches_timestamp,
-                renew_deadline_name,
-            };
-            self.run_info.leases.push(lease);
+            let lease = &settings.lease;
+            let service = &self.scenario.service;
+            self.run_info.leases.push(LeaseInfo {
+                ttl: self.service.idle_timeout().or(lease.ttl.duration()),
+                renew_every: lease.renew_every,
+                checks_state: !lease.deadline.local_check.reads_clock(),
+                watches_timestamp: watches_timestamp(lease) && service.features().has_timestamp,
+                renew_deadline_name: service.setting_name("renew_deadline"),
+            });
+
             let outages = quorum_outages(&self.kernel, client, settings);
             self.run_info.outages.extend(outages.into_iter().map(|range| (client, range)));
         }
@@ -41,22 +37,38 @@ fn watches_timestamp(lease: &LeaseSettings) -> bool {
         && lease.deadline.poll_interval == Duration::ZERO
 }
 
+/// The start or the end of one node's outage. Edges sort by time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct OutageEdge {
+    at: Instant,
+    /// The node's index among the nodes that the client uses.
+    node_index: u8,
+    /// The change in the number of the node's ongoing outages: 1 at a start, -1 at an end.
+    change: i32,
+}
+
 /// Returns the periods in which a client cannot reach a majority of the nodes that it uses.
 fn quorum_outages(kernel: &Setup, client: ProcessId, settings: &ClientSettings) -> Vec<TimeRange> {
-    let mut changes = Vec::new();
-    for offset in 0..settings.fanout {
-        let node = ProcessId(settings.node.0 + offset);
+    let mut edges = Vec::new();
+    for node_index in 0..settings.fanout {
+        let node = ProcessId(settings.node.0 + node_index);
         for range in node_outages(kernel, client, node, settings.lease.ttl.duration()) {
-            changes.extend([(range.from, offset, 1), (range.to, offset, -1)]);
+            edges.push(OutageEdge { at: range.from, node_index, change: 1 });
+            edges.push(OutageEdge { at: range.to, node_index, change: -1 });
         }
     }
-    changes.sort_compact();
-    let mut fault_counts = vec![0; usize::from(settings.fanout)];
+    edges.sort_compact();
+
+    // The outages of one node can overlap, so count them. Nothing changes between two edges.
+    let node_count = usize::from(settings.fanout);
+    let mut ongoing = vec![0; node_count];
     let mut outages = Vec::new();
-    for (&(from, offset, change), &(to, ..)) in changes.iter().zip(changes.iter().skip(1)) {
-        fault_counts[usize::from(offset)] += change;
-        if fault_counts.iter().filter(|count| **count == 0).count() * 2 <= fault_counts.len() {
-            outages.push(TimeRange::new(from, to));
+    for (edge, next) in edges.iter().zip(edges.iter().skip(1)) {
+        ongoing[usize::from(edge.node_index)] += edge.change;
+        let reachable = ongoing.iter().filter(|count| **count == 0).count();
+        let has_majority = reachable * 2 > node_count;
+        if !has_majority {
+            outages.push(TimeRange::new(edge.at, next.at));
         }
     }
     outages
@@ -73,10 +85,11 @@ fn node_outages(
     let has_link = move |links: &[(ProcessId, ProcessId)]| {
         links.contains(&(client, node)) || links.contains(&(node, client))
     };
+    let outlasts_ttl = move |one_way: Duration| ttl.is_some_and(|ttl| one_way.times(2) >= ttl);
     let faults = kernel.faults.iter().filter_map(move |fault| {
         let duration = match &fault.kind {
             FaultKind::Partition(links) if has_link(links) => fault.duration,
-            FaultKind::Slow(links, delay) if has_link(links) && delay.times(2) >= ttl? => {
+            FaultKind::Slow(links, delay) if has_link(links) && outlasts_ttl(*delay) => {
                 fault.duration
             }
             FaultKind::Stall(process) if *process == node => fault.duration,
@@ -85,8 +98,10 @@ fn node_outages(
         };
         Some(TimeRange::new(fault.at, duration.map_or(Instant::MAX, |length| fault.at + length)))
     });
-    let pauses = kernel.pauses.iter().filter(move |pause| pause.process == node);
-    faults.chain(
-        pauses.filter_map(|pause| pause.at.map(|at| TimeRange::new(at, at + pause.duration))),
-    )
+    let pauses = kernel
+        .pauses
+        .iter()
+        .filter(move |pause| pause.process == node)
+        .filter_map(|pause| pause.at.map(|at| TimeRange::new(at, at + pause.duration)));
+    faults.chain(pauses)
 }

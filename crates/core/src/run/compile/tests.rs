@@ -1,10 +1,12 @@
-use crate::model::client::{Op, OpKind};
-use crate::run::{Compiled, compile};
+use crate::model::client::OpKind;
+use crate::model::resource::Check;
+use crate::run::{Compiled, Plan, compile, unmatched_faults};
 use crate::scenario::Document;
-use crate::sim::id::ProcessId;
+use crate::sim::id::{ProcessId, ValueId};
 use crate::sim::kernel::{FaultKind, MessageFault};
 use crate::sim::protocol::{LossDetection, MessageName, RequestKind, Ttl};
 use crate::sim::time::{Duration, Instant};
+use crate::trace::Trace;
 
 #[track_caller]
 fn compiled(text: &str) -> Compiled {
@@ -24,8 +26,11 @@ fn seconds(seconds: u64) -> Instant {
     Instant::ZERO + Duration::from_seconds(seconds)
 }
 
-fn numbers_and_sources(program: &[Op]) -> Vec<(u16, u16)> {
-    program.iter().map(|op| (op.n, op.source)).collect()
+/// Returns the latency of the link between two named processes.
+fn one_way(plan: &Plan, from: &str, to: &str) -> Duration {
+    let names = &plan.run_info.names;
+    let index = |name| names.iter().position(|known| known == name).unwrap();
+    plan.kernel.one_way[index(from) * names.len() + index(to)]
 }
 
 #[test]
@@ -34,18 +39,20 @@ fn compiles_the_paused_holder() {
         compiled(include_str!(concat!("../../../", env!("SCENARIO_DIR"), "/paused-holder.json")));
     assert!(warnings.is_empty());
     assert_eq!(plan.run_info.names, ["A", "B", "service", "storage"]);
-    assert_eq!((plan.run_info.client_count, plan.run_info.node_count), (2, 1));
-    assert_eq!(plan.run_info.checks, [[crate::model::resource::Check::Token]]);
+    assert_eq!(plan.run_info.client_count, 2);
+    assert_eq!(plan.run_info.node_count, 1);
+    assert_eq!(plan.run_info.checks, [[Check::Token]]);
     assert_eq!(plan.until(), seconds(22));
     assert_eq!(plan.coordinator.lock().unwrap().first_token.0, 33);
     assert_eq!(plan.clients[1].lease.retry.retry_every, Duration::from_seconds(3));
     assert_eq!(plan.clients[0].lease.ttl, Ttl::After(Duration::from_seconds(10)));
-    let one_way = |from: usize, to: usize| plan.kernel.one_way[from * 4 + to];
-    assert_eq!(one_way(0, 2), Duration::from_millis(100));
-    assert_eq!(one_way(1, 3), Duration::from_millis(300));
-    assert_eq!(one_way(3, 1), Duration::from_millis(300));
+
+    assert_eq!(one_way(&plan, "A", "service"), Duration::from_millis(100));
+    assert_eq!(one_way(&plan, "B", "storage"), Duration::from_millis(300));
+    assert_eq!(one_way(&plan, "storage", "B"), Duration::from_millis(300));
+
     assert_eq!(plan.kernel.pauses[0].duration, Duration::from_seconds(11));
-    assert_eq!(plan.run_info.value(crate::sim::id::ValueId(1)), "B: write under valid lease");
+    assert_eq!(plan.run_info.value(ValueId(1)), "B: write under valid lease");
 }
 
 #[test]
@@ -53,36 +60,35 @@ fn unrolls_repeats_and_numbers_requests_in_program_order() {
     let plan = compiled(&with_steps(
         r#"{ "try_acquire": {} }, { "check": "local" },
            { "repeat": { "times": 3, "every": "1s", "steps": [
-               { "write": "x" }, { "repeat": { "times": 2, "steps": [ { "check": "service" } ] } } ] } },
+               { "write": "x" },
+               { "repeat": { "times": 2, "steps": [ { "check": "service" } ] } } ] } },
            { "acquire": {} }"#,
         "",
     ))
     .plan;
     let program = &plan.clients[0].program;
-    let round = |slot, after| OpKind::AwaitIteration { slot, after: Duration::from_seconds(after) };
+
+    let await_round =
+        |seconds| OpKind::AwaitIteration { slot: 0, after: Duration::from_seconds(seconds) };
     assert_eq!(program[2].kind, OpKind::RepeatStart { slot: 0 });
-    assert_eq!(program[6].kind, round(0, 1));
-    assert_eq!(program[10].kind, round(0, 2));
-    assert_eq!(
-        numbers_and_sources(program),
-        [
-            (1, 0),
-            (1, 1),
-            (0, 2),
-            (1, 2),
-            (2, 2),
-            (3, 2),
-            (0, 2),
-            (2, 2),
-            (4, 2),
-            (5, 2),
-            (0, 2),
-            (3, 2),
-            (6, 2),
-            (7, 2),
-            (2, 3),
-        ]
-    );
+    assert_eq!(program[6].kind, await_round(1));
+    assert_eq!(program[10].kind, await_round(2));
+
+    // Each kind of request is numbered separately. A round's timing operation has the number 0.
+    let expected_numbers: [&[u16]; 5] = [
+        &[1, 1],       // try_acquire, check
+        &[0, 1, 2, 3], // first round: timing, write, check, check
+        &[0, 2, 4, 5], // second round
+        &[0, 3, 6, 7], // third round
+        &[2],          // acquire
+    ];
+    let numbers: Vec<u16> = program.iter().map(|op| op.n).collect();
+    assert_eq!(numbers, expected_numbers.concat());
+
+    // All operations of the repeat come from the top-level step at index 2.
+    let sources: Vec<u16> = program.iter().map(|op| op.source).collect();
+    assert_eq!(sources, [0, 1, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 3]);
+
     assert_eq!(plan.run_info.steps[0].len(), program.len());
     assert_eq!(plan.run_info.steps[0][2].kind, "repeat");
 }
@@ -91,12 +97,15 @@ fn unrolls_repeats_and_numbers_requests_in_program_order() {
 fn pauses_refer_to_steps_by_label_or_kind() {
     let text = with_steps(
         r#"{ "acquire": {} }, { "check": "local", "label": "look" }, { "write": "a" },
-           { "repeat": { "times": 2, "every": "1s", "steps": [ { "write": "b", "label": "b" } ] } }"#,
+           { "repeat": { "times": 2, "every": "1s",
+                         "steps": [ { "write": "b", "label": "b" } ] } }"#,
         r#", "pauses": [ { "after": "write#3", "for": "1s" }, { "after": "look", "for": "1s" },
             { "after": "check", "for": "1s" }, { "after": "b", "for": "1s" },
             { "after": "b#2", "for": "1s" }, { "at": "1s", "for": "1s" } ]"#,
     );
     let plan = compiled(&text).plan;
+
+    // Each pin has the index of an operation and the index of the pause that follows it.
     assert_eq!(plan.clients[0].pinned_pauses, [(1, 1), (1, 2), (4, 3), (6, 0), (6, 4)]);
     assert!(plan.kernel.pauses[0].at.is_none());
     assert!(plan.run_info.pauses[0].pinned && !plan.run_info.pauses[5].pinned);
@@ -104,32 +113,42 @@ fn pauses_refer_to_steps_by_label_or_kind() {
 
 #[test]
 fn write_retry_restarts_at_the_last_read() {
-    let program = compiled(&with_steps(
-        r#"{ "read": {} }, { "work": "1s" }, { "write": { "value": "a", "else": "again" } }"#,
-        "",
-    ));
-    let retry_from =
-        |compiled: &Compiled, op: usize| match &compiled.plan.clients[0].program[op].kind {
+    let retry_from_of_last_step = |steps: &str| {
+        let plan = compiled(&with_steps(steps, "")).plan;
+        match &plan.clients[0].program.last().unwrap().kind {
             OpKind::Write(write) => write.retry_from,
-            other => panic!("{other:?}"),
-        };
-    assert_eq!(retry_from(&program, 2), 0);
-    let program = compiled(&with_steps(r#"{ "work": "1s" }, { "write": { "value": "a" } }"#, ""));
-    assert_eq!(retry_from(&program, 1), 1);
+            other => panic!("expected a write, found {other:?}"),
+        }
+    };
+
+    let with_read =
+        r#"{ "read": {} }, { "work": "1s" }, { "write": { "value": "a", "else": "again" } }"#;
+    assert_eq!(retry_from_of_last_step(with_read), 0);
+
+    let without_read = r#"{ "work": "1s" }, { "write": { "value": "a" } }"#;
+    assert_eq!(retry_from_of_last_step(without_read), 1, "only the write is repeated");
 }
 
 #[test]
 fn run_ends_two_ttls_after_the_last_scheduled_event() {
     let until = |steps: &str, rest: &str| compiled(&with_steps(steps, rest)).plan.until();
+
+    // The default TTL is 10 s.
     assert_eq!(until("", ""), seconds(20));
     assert_eq!(until(r#"{ "wait_until": "7s" }"#, ""), seconds(27));
+
     let pauses = r#", "starts": "2s", "pauses": [ { "at": "1s", "for": "5s" } ]"#;
     assert_eq!(until(r#"{ "work": "3s" }, { "wait": "1s" }"#, pauses), seconds(31));
+
+    // If no lease expires, a TTL of 10 s is assumed.
     let never =
         r#", "lease": { "ttl": "never" }, "clock": { "steps": [ { "at": "9s", "by": "1h" } ] }"#;
     assert_eq!(until("", never), seconds(29));
+
     let long = r#", "lease": { "ttl": "1m" }"#;
     assert_eq!(until("", long), seconds(120));
+
+    // The last round starts at 8 s and ends at 9 s.
     let rounds = r#"{ "repeat": { "times": 5, "every": "2s", "steps": [ { "work": "1s" } ] } }"#;
     assert_eq!(until(rounds, ""), seconds(29));
 }
@@ -144,8 +163,10 @@ fn a_derived_end_beyond_the_horizon_is_an_error() {
 const TEMPLATE: &str = r#"{ "leaseline": 1,
     "resources": [ { "name": "storage" }, { "name": "row", "check": "lock-key" } ],
     "network": { "one_way": "2ms", "links": [ { "between": ["service", "A"], "one_way": "7ms" } ] },
-    "clients": [ { "name": "A", "steps": [ { "acquire": {} }, { "check": "local" }, { "write": "x" } ] },
-                 { "name": "B", "steps": [ { "acquire": {} } ], "identity": "A", "lease": { "renew_every": "3s" } } ],
+    "clients": [ { "name": "A",
+                   "steps": [ { "acquire": {} }, { "check": "local" }, { "write": "x" } ] },
+                 { "name": "B", "steps": [ { "acquire": {} } ],
+                   "identity": "A", "lease": { "renew_every": "3s" } } ],
     "faults": [ FAULTS ] }"#;
 
 fn with_faults(faults: &str) -> Compiled {
@@ -158,9 +179,10 @@ fn hosted_resource_shares_service_links_and_faults() {
     let a = ProcessId(0);
     let service = ProcessId(2);
     let row = ProcessId(4);
+
     assert_eq!(plan.kernel.processes[row.index()].hosted_by, Some(service));
-    assert_eq!(plan.kernel.one_way[row.index()], Duration::from_millis(7));
-    assert_eq!(plan.kernel.one_way[3], Duration::from_millis(2));
+    assert_eq!(one_way(&plan, "A", "row"), Duration::from_millis(7));
+    assert_eq!(one_way(&plan, "A", "storage"), Duration::from_millis(2));
     assert_eq!(plan.kernel.faults[0].kind, FaultKind::Partition(vec![(a, service), (a, row)]));
     assert_eq!(plan.run_info.faults[0].description, "partition from A to service");
     assert_eq!(plan.clients[1].identity, plan.clients[0].identity);
@@ -169,9 +191,12 @@ fn hosted_resource_shares_service_links_and_faults() {
 #[test]
 fn partitioning_one_process_cuts_all_its_links() {
     let plan = with_faults(r#"{ "at": "1s", "for": "2s", "partition": "B" }"#).plan;
-    let FaultKind::Partition(links) = &plan.kernel.faults[0].kind else { panic!() };
-    assert_eq!(links.len(), 8);
+    let FaultKind::Partition(links) = &plan.kernel.faults[0].kind else {
+        panic!("not a partition")
+    };
+    assert_eq!(links.len(), 2 * 4, "both directions to each of the four other processes");
     assert_eq!(plan.kernel.faults[0].duration, Some(Duration::from_seconds(2)));
+
     let alone =
         with_faults(r#"{ "at": "1s", "for": "2s", "partition": { "between": ["B"] } }"#).plan;
     assert_eq!(alone.kernel.faults, plan.kernel.faults);
@@ -187,21 +212,22 @@ fn message_faults_become_labels_and_those_that_match_nothing_become_warnings() {
            { "drop": { "message": "A.check#1" } },
            { "drop": { "message": "A.renew#1" } }"#,
     );
-    let name = |client, kind, n, attempt, reply| {
-        MessageName { client: ProcessId(client), kind, n, attempt, reply }.label()
-    };
-    let second = Duration::from_seconds(1);
+
+    let a = ProcessId(0);
+    let b = ProcessId(1);
+    let acquire = MessageName::new(a, RequestKind::Acquire, 1);
+    let third_response = MessageName { attempt: 3, reply: true, ..acquire };
+    let write = MessageName::new(a, RequestKind::Write, 1);
+    let renewal = MessageName::new(b, RequestKind::Renew, 7);
     assert_eq!(
         plan.kernel.message_faults,
         [
-            (name(0, RequestKind::Acquire, 1, 3, true), MessageFault::Drop),
-            (
-                name(0, RequestKind::Write, 1, 1, false),
-                MessageFault::Delay(Duration::from_seconds(9))
-            ),
-            (name(1, RequestKind::Renew, 7, 1, false), MessageFault::Duplicate(second)),
+            (third_response.label(), MessageFault::Drop),
+            (write.label(), MessageFault::Delay(Duration::from_seconds(9))),
+            (renewal.label(), MessageFault::Duplicate(Duration::from_seconds(1))),
         ]
     );
+
     assert_eq!(
         warnings,
         [
@@ -212,7 +238,8 @@ fn message_faults_become_labels_and_those_that_match_nothing_become_warnings() {
             "faults[5].drop.message: \"A.renew#1\" matches nothing: A never renews",
         ]
     );
-    let unmatched = super::unmatched_faults(&plan, &crate::trace::Trace::default());
+
+    let unmatched = unmatched_faults(&plan, &Trace::default());
     assert_eq!(unmatched.len(), 3);
     assert!(unmatched[0].contains("A.acquire#1.try3.reply"), "{}", unmatched[0]);
 }
@@ -228,35 +255,31 @@ fn service_faults_keep_their_indexes() {
            { "at": "6s", "slow": { "between": ["A", "storage"], "one_way": "5s" } }"#,
     )
     .plan;
+    let a = ProcessId(0);
     let service = ProcessId(2);
+    let storage = ProcessId(3);
+    let faults = &plan.kernel.faults;
+
     assert_eq!(
         plan.coordinator.lock().unwrap().faults,
         [(1, "evict"), (2, "restart-without-state")]
     );
-    assert_eq!(plan.kernel.faults[1].kind, FaultKind::Custom(service));
-    assert_eq!(
-        plan.kernel.faults[3].kind,
-        FaultKind::Crash(service, Some(Duration::from_seconds(1)))
-    );
-    assert_eq!(plan.run_info.faults.len(), plan.kernel.faults.len());
+    assert_eq!(faults[1].kind, FaultKind::Custom(service));
+
+    // The restart's downtime becomes an extra crash, which shifts the later faults by one.
+    assert_eq!(faults[3].kind, FaultKind::Crash(service, Some(Duration::from_seconds(1))));
+    assert_eq!(plan.run_info.faults.len(), faults.len());
     assert_eq!(plan.run_info.faults[4].description, "step of the lock service's clock by -1h");
-    assert_eq!(
-        plan.kernel.faults[6].kind,
-        FaultKind::Slow(
-            vec![(ProcessId(0), ProcessId(3)), (ProcessId(3), ProcessId(0))],
-            Duration::from_seconds(5)
-        )
-    );
+    let links = vec![(a, storage), (storage, a)];
+    assert_eq!(faults[6].kind, FaultKind::Slow(links, Duration::from_seconds(5)));
 }
 
 #[test]
 fn warns_about_a_fault_after_the_end() {
-    let warnings = compiled(
-        &TEMPLATE
-            .replace("FAULTS", r#"{ "at": "9s", "service": "stall" }"#)
-            .replace("\"leaseline\": 1,", "\"leaseline\": 1, \"until\": \"9s\","),
-    )
-    .warnings;
+    let text = TEMPLATE
+        .replace("FAULTS", r#"{ "at": "9s", "service": "stall" }"#)
+        .replace(r#""leaseline": 1,"#, r#""leaseline": 1, "until": "9s","#);
+    let warnings = compiled(&text).warnings;
     assert_eq!(warnings, ["faults[0].at: matches nothing: the run ends at 9s"]);
 }
 
@@ -265,14 +288,17 @@ fn explicit_deadline_is_enforced_or_produces_a_warning() {
     let with_lease = |lease: &str| {
         compiled(&with_steps(r#"{ "acquire": {} }"#, &format!(r#", "lease": {{ {lease} }}"#)))
     };
+
     let enforced = with_lease(r#""safety_margin": "1s""#);
     assert_eq!(enforced.plan.clients[0].lease.loss.loss_detection, LossDetection::Deadline);
-    assert_eq!(enforced.warnings, [""; 0]);
+    assert_eq!(enforced.warnings, Vec::<String>::new());
+
     let ignored = with_lease(r#""renew_deadline": "5s", "loss_detection": "reply""#);
     assert_eq!(ignored.plan.clients[0].lease.loss.loss_detection, LossDetection::Reply);
     let warning = "clients[0].lease.renew_deadline: has no effect: the client never checks its \
         deadline; set loss_detection to \"deadline\" or add a local check";
     assert_eq!(ignored.warnings, [warning]);
+
     let neither = with_lease(r#""safety_margin": "0s""#);
     assert_eq!(neither.plan.clients[0].lease.loss.loss_detection, LossDetection::Reply);
 }
@@ -288,5 +314,7 @@ fn lock_settings_in_a_raft_group_are_warnings() {
     );
     let paths: Vec<_> = warnings.iter().filter_map(|warning| warning.split(':').next()).collect();
     assert_eq!(paths, ["clients[0].steps", "resources[0].check"]);
+
+    // The scenario must still run without panicking.
     plan.run();
 }

@@ -3,6 +3,7 @@
 use crate::run::ending::last_activity;
 use crate::run::{Plan, Simulator};
 use crate::scenario::{Action, Client, Clock, Fault, Node, Scenario, Step, defaults};
+use crate::sim::protocol::Ttl;
 use crate::sim::time::{Duration, HORIZON, Instant};
 
 /// Returns the plan's estimated end or, if a program outlasts the estimate, two TTLs after the last
@@ -16,7 +17,7 @@ pub(super) fn after_last_program(
     if last < plan.until() {
         return plan.until();
     }
-    (last + ttl(scenario).times(2)).min(Instant::ZERO + HORIZON)
+    (last + tail(scenario)).min(Instant::ZERO + HORIZON)
 }
 
 /// Returns the scenario's `until`, or else an estimate: two TTLs after the last scheduled instant
@@ -34,34 +35,40 @@ pub(super) fn estimate(scenario: &Scenario) -> Instant {
     let transfers =
         scenario.group.iter().flat_map(|group| &group.transfers).map(|transfer| transfer.at);
     let instants = clients.chain(faults).chain(resources).chain(service).chain(transfers);
-    instants.max().unwrap_or_default() + ttl(scenario).times(2)
+    instants.max().unwrap_or_default() + tail(scenario)
 }
 
 /// The TTL to assume when no lease expires.
 const FALLBACK_TTL: Duration = Duration::from_seconds(10);
+
+/// Returns the time for which a run continues after its last event.
+fn tail(scenario: &Scenario) -> Duration {
+    ttl(scenario).times(2)
+}
 
 /// Returns the longest TTL, or the election timeout of a Raft group.
 fn ttl(scenario: &Scenario) -> Duration {
     if let Some(group) = &scenario.group {
         return group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT);
     }
-    let service = scenario.service.effective_ttl();
-    let clients = scenario.clients.iter();
-    let longest = clients.filter_map(|client| client.lease.ttl.unwrap_or(service).duration()).max();
-    longest.unwrap_or(FALLBACK_TTL)
+    let default_ttl = scenario.service.effective_ttl();
+    let ttls = scenario.clients.iter().map(|client| client.lease.ttl.unwrap_or(default_ttl));
+    ttls.filter_map(Ttl::duration).max().unwrap_or(FALLBACK_TTL)
 }
 
+/// Returns the earliest possible end of a client's program, and the instants that it schedules.
 fn client_times(client: &Client) -> impl Iterator<Item = Instant> {
     let starts = client.starts.unwrap_or_default();
-    let pauses = client.pauses.iter().fold(Duration::ZERO, |sum, pause| sum + pause.duration);
+    let paused = client.pauses.iter().fold(Duration::ZERO, |sum, pause| sum + pause.duration);
     let pause_starts = client.pauses.iter().filter_map(|pause| pause.start.at());
-    [starts + total_duration(&client.steps) + pauses]
-        .into_iter()
+    let program_end = starts + total_duration(&client.steps) + paused;
+    std::iter::once(program_end)
         .chain(latest_wait_until(&client.steps))
         .chain(pause_starts)
         .chain(clock_step_times(&client.clock))
 }
 
+/// Returns the ends of a node's pauses, and the times of its clock steps.
 fn node_times(node: &Node) -> impl Iterator<Item = Instant> {
     let pauses = node.pauses.iter().filter_map(|pause| Some(pause.start.at()? + pause.duration));
     pauses.chain(clock_step_times(&node.clock))

@@ -7,8 +7,8 @@ use crate::model::client::ClientSettings;
 use crate::model::service::Features;
 use crate::run::compile::Compiler;
 use crate::run::compile::ignored::lease::{LeaseUsage, NEVER_ACQUIRES, NO_TTL};
-use crate::scenario::Clock;
 use crate::scenario::error::Path;
+use crate::scenario::{Clock, Group};
 use crate::sim::protocol::{ClockKind, CountedFrom};
 use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
@@ -19,17 +19,25 @@ impl Compiler<'_> {
     /// Warns about each offset of a clock that is never compared with another clock, and about the
     /// jumps of a client's clock that is never read.
     pub(super) fn check_clocks(&mut self, clients: &[ClientSettings], features: Features) {
-        let scenario = self.scenario;
-        let root = Path::Root;
         let usage = ClockUsage { clients, features, node_count: self.run_info.node_count };
-        let list = root.key("clients");
-        for (index, (client, settings)) in scenario.clients.iter().zip(clients).enumerate() {
-            let reason = usage.why_client_offset_is_unused(settings);
+        self.check_client_clocks(&usage);
+        match &self.scenario.group {
+            Some(group) => self.check_replica_clocks(group),
+            None => self.check_server_clocks(&usage),
+        }
+    }
+
+    fn check_client_clocks(&mut self, usage: &ClockUsage<'_>) {
+        let list = Path::Root.key("clients");
+        let clients = self.scenario.clients.iter().zip(usage.clients);
+        for (index, (client, settings)) in clients.enumerate() {
             let path = list.item(index);
-            self.check_offset(&path, &client.clock, reason);
+            let why_unused = usage.why_client_offset_is_unused(settings);
+            self.check_offset(&path, &client.clock, why_unused);
+
             // Unlike an offset, a jump also changes a duration that is measured on the wall clock.
             let deadline = &settings.lease.deadline;
-            let reads_wall_clock = reason.is_none()
+            let reads_wall_clock = why_unused.is_none()
                 || deadline.deadline_clock == ClockKind::Wall
                 || deadline.counted_from == CountedFrom::Timestamp;
             if !client.clock.steps.is_empty() && !reads_wall_clock {
@@ -38,28 +46,33 @@ impl Compiler<'_> {
                 self.warn_no_effect(path.key("clock").key("steps"), reason);
             }
         }
-        if let Some(group) = &scenario.group {
-            let path = root.key("group");
-            let list = path.key("replicas");
-            for (index, replica) in group.replicas.iter().enumerate() {
-                let reason = Some("a replica never compares its clock with another's");
-                self.check_offset(&list.item(index), &replica.clock, reason);
+    }
+
+    fn check_replica_clocks(&mut self, group: &Group) {
+        let path = Path::Root.key("group");
+        let reason = "a replica never compares its clock with another's";
+        for (index, replica) in group.replicas.iter().enumerate() {
+            self.check_offset(&path.key("replicas").item(index), &replica.clock, Some(reason));
+        }
+    }
+
+    fn check_server_clocks(&mut self, usage: &ClockUsage<'_>) {
+        let service = &self.scenario.service;
+        let path = Path::Root.key("service");
+        let why_unused = usage.why_server_offset_is_unused();
+        self.check_offset(&path, &service.clock, why_unused);
+
+        // A node's offset keeps the node from inheriting the service's clock settings. If there are
+        // any, even an unused offset therefore has an effect.
+        if service.clock == Clock::default() {
+            for (index, node) in service.nodes.iter().enumerate() {
+                self.check_offset(&path.key("nodes").item(index), &node.clock, why_unused);
             }
-            return;
         }
-        let path = root.key("service");
-        let reason = usage.why_server_offset_is_unused();
-        self.check_offset(&path, &scenario.service.clock, reason);
-        let list = path.key("nodes");
-        for (index, node) in scenario.service.nodes.iter().enumerate() {
-            // A node without clock settings inherits the service's, so even this offset matters.
-            let replaces_clock = scenario.service.clock != Clock::default();
-            self.check_offset(&list.item(index), &node.clock, reason.filter(|_| !replaces_clock));
-        }
-        for &(key, default) in scenario.service.system.vocabulary.server_clock_settings {
-            let mut settings = scenario.service.settings.iter();
+
+        for &(key, default) in service.system.vocabulary.server_clock_settings {
             let is_changed =
-                settings.any(|set| set.0 == key && set.1 != SettingValue::Keyword(default));
+                service.explicit(key).is_some_and(|value| value != SettingValue::Keyword(default));
             if is_changed && !usage.has_expiry() && !usage.holder_reads_timestamp() {
                 self.warn_no_effect(path.key(key), NO_TTL);
             }
@@ -118,9 +131,11 @@ impl ClockUsage<'_> {
         if deadline.deadline_clock == ClockKind::Wall && deadline.poll_interval > Duration::ZERO {
             return None;
         }
+
         if !features.has_timestamp {
             return Some(NO_TIMESTAMP);
         }
+
         if self.reads_timestamp(client) {
             None
         } else if !self.has_expiry() {

@@ -5,8 +5,8 @@ use crate::model::resource::Check;
 use crate::model::service::Features;
 use crate::run::compile::Compiler;
 use crate::run::compile::network::is_hosted;
-use crate::scenario::Client;
 use crate::scenario::error::Path;
+use crate::scenario::{Client, Resource};
 use crate::sim::protocol::{
     AfterLoss, AfterRestart, AutoRelease, CountedFrom, LeaseOverrides, LeaseSettings, LocalCheck,
     LossDetection, OnDoubt, OnLoss, OnUnansweredAcquire, ReleaseChecks, RenewalMode, Transport,
@@ -16,6 +16,9 @@ use crate::sim::time::Duration;
 
 const GIVES_UP_BEFORE_DEADLINE: &str =
     "the client already gives up at doubt_timeout; set on_doubt to \"ignore\"";
+const NEVER_DETECTS_LOSS: &str = "the client never detects a loss; set loss_detection";
+const NEVER_RENEWS: &str = "the client never renews; set renew_every";
+const NO_DEADLINE: &str = "the client has no deadline; set renew_deadline";
 pub(super) const NEVER_ACQUIRES: &str = "the client never requests a lock";
 pub(super) const NO_TTL: &str = "the lease has no TTL";
 pub(super) const RETRIES_AT_EXPIRY: &str =
@@ -28,6 +31,16 @@ pub(super) fn retries_at_expiry(lease: &LeaseSettings, features: Features) -> bo
         && lease.ttl.duration().is_some()
 }
 
+/// Returns whether a resource rejects the writes of a former holder.
+fn is_fenced(resource: &Resource) -> bool {
+    let fences = |check: &Check| check.compares_tokens() || *check == Check::LockKey;
+    resource.check.as_ref().is_some_and(|checks| checks.as_slice().iter().any(fences))
+}
+
+fn is_acquire(op: &OpKind) -> bool {
+    matches!(op, OpKind::Acquire { .. } | OpKind::TryAcquire { .. })
+}
+
 impl Compiler<'_> {
     /// Checks the identity and the lease settings of the client at `path`.
     pub(super) fn check_lease(
@@ -37,35 +50,32 @@ impl Compiler<'_> {
         settings: &ClientSettings,
         features: Features,
     ) {
-        let mut checks =
-            self.scenario.resources.iter().filter_map(|resource| resource.check.as_ref());
-        let has_fenced_resource = checks.any(|checks| {
-            checks
-                .as_slice()
-                .iter()
-                .any(|check| check.compares_tokens() || *check == Check::LockKey)
-        });
-        let has_hosted_resource = self.scenario.resources.iter().any(is_hosted);
         let usage = LeaseUsage {
-            has_fenced_resource,
+            has_fenced_resource: self.scenario.resources.iter().any(is_fenced),
             is_shut_down: self.is_shut_down(&client.name),
             ..LeaseUsage::new(settings, features)
         };
+
         if client.identity.is_some() && !usage.acquires() {
             self.warn_no_effect(path.key("identity"), NEVER_ACQUIRES);
         } else if client.identity.is_some() && !usage.uses_identity() {
             self.warn_no_effect(path.key("identity"), "this lock does not compare identities");
         }
+
         let path = path.key("lease");
+        let has_hosted_resource = self.scenario.resources.iter().any(is_hosted);
         let service = &self.scenario.service;
         let defaults = LeaseOverrides::from(service.default_client(settings.lease.ttl));
         for &key in LeaseOverrides::KEYS {
             let Some(value) = client.lease.get(key) else { continue };
             let path = path.key(key);
-            let applies_to_resources =
-                matches!(key, "request_timeout" | "retries" | "retry_backoff")
-                    || (has_hosted_resource
-                        && matches!(key, "transport" | "reconnect_timeout" | "connect_attempts"));
+            let applies_to_resources = match key {
+                "request_timeout" | "retries" | "retry_backoff" => true,
+                // A hosted resource is reached over the connection to the lock service.
+                "transport" | "reconnect_timeout" | "connect_attempts" => has_hosted_resource,
+                _ => false,
+            };
+
             if !usage.acquires() && !applies_to_resources {
                 self.warn_no_effect(path, NEVER_ACQUIRES);
             } else if key == "ttl" {
@@ -89,6 +99,7 @@ pub(super) struct LeaseUsage<'a> {
     settings: &'a ClientSettings,
     lease: &'a LeaseSettings,
     features: Features,
+    /// Whether any resource rejects the writes of a former holder.
     has_fenced_resource: bool,
     /// Whether a fault shuts the client down.
     is_shut_down: bool,
@@ -111,38 +122,45 @@ impl<'a> LeaseUsage<'a> {
     }
 
     pub(super) fn acquires(&self) -> bool {
-        self.has_step(|op| matches!(op, OpKind::Acquire { .. } | OpKind::TryAcquire { .. }))
+        self.has_step(is_acquire)
     }
 
+    /// Returns whether the lock service ever compares this client's identity with the holder's.
     fn uses_identity(&self) -> bool {
         let LeaseSettings { renewal, ownership, .. } = self.lease;
-        (self.features.recognizes_holder && !self.features.ignores_identity)
-            || self.features.checks_identity
-            || (renewal.renewal_mode == RenewalMode::Owner && self.is_supported("renewal_mode"))
-            || (ownership.release_checks == ReleaseChecks::Owner
-                && self.is_supported("release_checks"))
+        let on_acquire = self.features.recognizes_holder && !self.features.ignores_identity;
+        let on_renewal =
+            renewal.renewal_mode == RenewalMode::Owner && self.is_supported("renewal_mode");
+        let on_release =
+            ownership.release_checks == ReleaseChecks::Owner && self.is_supported("release_checks");
+        self.features.checks_identity || on_acquire || on_renewal || on_release
     }
 
     /// Returns whether the client always treats silence as a loss before its deadline passes.
     fn gives_up_before_deadline(&self) -> bool {
         let deadline = &self.lease.deadline;
-        let ttl_deadline = (self.lease.ttl.duration().zip(deadline.grace_period))
-            .map(|(ttl, grace)| ttl.saturating_sub(deadline.safety_margin) + grace);
-        let precedes_deadline =
-            |doubt| ttl_deadline.into_iter().chain(deadline.renew_deadline).all(|end| doubt < end);
-        deadline.on_doubt == OnDoubt::Loss && deadline.doubt_timeout.is_some_and(precedes_deadline)
+        let Some(doubt_timeout) = deadline.doubt_timeout else { return false };
+        let ttl_deadline = match (self.lease.ttl.duration(), deadline.grace_period) {
+            (Some(ttl), Some(grace)) => Some(ttl.saturating_sub(deadline.safety_margin) + grace),
+            _ => None,
+        };
+        deadline.on_doubt == OnDoubt::Loss
+            && ttl_deadline.is_none_or(|end| doubt_timeout < end)
+            && deadline.renew_deadline.is_none_or(|end| doubt_timeout < end)
     }
 
     /// Returns whether the program has a local check that reads `state`.
-    fn checks(&self, state: LocalCheck) -> bool {
+    fn has_local_check(&self, state: LocalCheck) -> bool {
         self.lease.deadline.local_check == state
             && self.has_step(|op| matches!(op, OpKind::CheckLocal { .. }))
     }
 
-    fn checks_locally(&self) -> bool {
-        self.checks(LocalCheck::Deadline) || self.checks(LocalCheck::Ttl)
+    /// Returns whether the program has a local check that reads the clock.
+    fn checks_clock(&self) -> bool {
+        self.has_local_check(LocalCheck::Deadline) || self.has_local_check(LocalCheck::Ttl)
     }
 
+    /// Returns whether the client ever sends a request again after it fails.
     fn retries(&self) -> bool {
         let LeaseSettings { retry, ownership, .. } = self.lease;
         retry.retries > 0
@@ -151,9 +169,7 @@ impl<'a> LeaseUsage<'a> {
     }
 
     pub(super) fn acquires_twice(&self) -> bool {
-        let ops = self.settings.program.iter().map(|op| &op.kind);
-        ops.filter(|op| matches!(op, OpKind::Acquire { .. } | OpKind::TryAcquire { .. })).count()
-            > 1
+        self.settings.program.iter().filter(|op| is_acquire(&op.kind)).count() > 1
     }
 
     fn ttl_sets_deadline(&self) -> bool {
@@ -173,6 +189,7 @@ impl<'a> LeaseUsage<'a> {
             && !self.gives_up_before_deadline()
     }
 
+    /// Returns whether the lock service supports the client's value of the setting `key`.
     fn is_supported(&self, key: &str) -> bool {
         let Self { lease, features, .. } = self;
         match key {
@@ -204,6 +221,8 @@ impl<'a> LeaseUsage<'a> {
             && self.lease.renewal.renewal_mode == RenewalMode::Owner;
         let detects_loss = loss.loss_detection != LossDetection::Never
             || (deadline.doubt_timeout.is_some() && deadline.on_doubt == OnDoubt::Loss);
+
+        // The first arm that matches wins, so a key's most basic reason comes first.
         Some(match key {
             // These settings also control the takeover of a lock record.
             "renewal_mode" | "deadline_clock" if self.features.has_client_side_expiry => {
@@ -215,7 +234,7 @@ impl<'a> LeaseUsage<'a> {
             | "renews_until" | "on_denied_renewal"
                 if !renews =>
             {
-                "the client never renews; set renew_every"
+                NEVER_RENEWS
             }
             "retry_every" if !uses_interval => "no acquire step or renewal uses this interval",
             "retry_jitter" | "on_unanswered_acquire" | "acquire_timeout" | "acquire_attempts"
@@ -232,12 +251,14 @@ impl<'a> LeaseUsage<'a> {
             "retry_backoff" if !self.retries() => "no request is retried; set retries",
             "acquire_timeout" if !self.has_step(lacks_time_limit) => "give_up_after overrides it",
             "on_denied_renewal" if loss.loss_detection == LossDetection::Never => {
-                "the client never detects a loss; set loss_detection"
+                NEVER_DETECTS_LOSS
             }
             "on_denied_renewal" if rereads_record => {
                 "the client reads the lock record again after a denial, until its deadline"
             }
-            "local_check" if !self.checks(deadline.local_check) && !self.acquires_twice() => {
+            "local_check"
+                if !self.has_local_check(deadline.local_check) && !self.acquires_twice() =>
+            {
                 "the program has no local check"
             }
             "waits_for" if self.settings.fanout == 1 => "each request goes to only one node",
@@ -257,14 +278,14 @@ impl<'a> LeaseUsage<'a> {
                 "the lease is never in doubt; set doubt_timeout"
             }
             "on_loss" | "after_loss" | "stop_delay" | "in_flight" if !detects_loss => {
-                "the client never detects a loss; set loss_detection"
+                NEVER_DETECTS_LOSS
             }
-            "on_rejection" if loss.loss_detection == LossDetection::Never => {
-                "the client never detects a loss; set loss_detection"
-            }
+            "on_rejection" if loss.loss_detection == LossDetection::Never => NEVER_DETECTS_LOSS,
             "on_rejection" if !self.has_fenced_resource => "no resource rejects a former holder",
             "work_limit" if !self.has_step(|op| !op.polls()) => "the client only waits",
-            "stop_delay" if loss.on_loss != OnLoss::Stop && !self.checks(LocalCheck::Flag) => {
+            "stop_delay"
+                if loss.on_loss != OnLoss::Stop && !self.has_local_check(LocalCheck::Flag) =>
+            {
                 "on_loss is not \"stop\""
             }
             "after_loss" | "in_flight" if loss.on_loss == OnLoss::Ignore => "on_loss is \"ignore\"",
@@ -274,21 +295,23 @@ impl<'a> LeaseUsage<'a> {
         })
     }
 
+    /// Like [`Self::why_unused`], for the settings that determine the client's deadline.
     pub(super) fn why_deadline_is_unused(&self, key: &str) -> Option<&'static str> {
         let LeaseSettings { loss, ttl, renew_every, .. } = self.lease;
         let has_timer = loss.loss_detection >= LossDetection::Deadline;
         let is_checked = has_timer
-            || self.checks_locally()
+            || self.checks_clock()
             || loss.after_restart == AfterRestart::Believe
             || self.settings.fanout > 1
             || (self.features.has_client_side_expiry && renew_every.is_some());
+
         Some(match key {
             "safety_margin" | "grace_period" if ttl.duration().is_none() => NO_TTL,
             "safety_margin" if !self.ttl_sets_deadline() => {
                 "the TTL sets no deadline for this client; set grace_period to \"0s\""
             }
             "poll_interval" | "counted_from" | "deadline_clock" if !self.has_deadline() => {
-                "the client has no deadline; set renew_deadline"
+                NO_DEADLINE
             }
             "poll_interval" if !has_timer => "loss_detection is not \"deadline\" or \"event\"",
             _ if !is_checked => {
@@ -303,24 +326,26 @@ impl<'a> LeaseUsage<'a> {
     fn caveat(&self, key: &str) -> Option<&'static str> {
         let LeaseSettings { deadline, loss, retry, ttl, renew_every, .. } = self.lease;
         let from_renewal = deadline.counted_from == CountedFrom::Renewal;
-        let limit_precedes_ttl = (deadline.renew_deadline.zip(ttl.duration()))
-            .is_some_and(|(limit, ttl)| limit + deadline.safety_margin <= ttl);
-        let is_unchecked = loss.loss_detection < LossDetection::Deadline && !self.checks_locally();
+        let limit_precedes_ttl = match (deadline.renew_deadline, ttl.duration()) {
+            (Some(limit), Some(ttl)) => limit + deadline.safety_margin <= ttl,
+            _ => false,
+        };
+        let is_unchecked = loss.loss_detection < LossDetection::Deadline && !self.checks_clock();
+        let retry_delay = retry.renewal_timeout.unwrap_or(retry.retry_every);
         let retries_too_late = loss.loss_detection >= LossDetection::Deadline
             && loss.on_loss != OnLoss::Ignore
-            && deadline
-                .renew_deadline
-                .is_some_and(|limit| limit <= retry.renewal_timeout.unwrap_or(retry.retry_every));
-        let learns_between_steps = loss.loss_detection == LossDetection::Reply
-            && renew_every.is_none()
-            && deadline.on_doubt == OnDoubt::Ignore
+            && deadline.renew_deadline.is_some_and(|limit| limit <= retry_delay);
+        // A passive client neither renews nor reacts to silence.
+        let is_passive = renew_every.is_none() && deadline.on_doubt == OnDoubt::Ignore;
+        let learns_between_steps = is_passive
+            && loss.loss_detection == LossDetection::Reply
             && loss.stop_delay == Duration::ZERO;
-        let stops_cleanly = self.is_shut_down || self.has_step(|op| matches!(op, OpKind::Exit));
-        let is_never_told = self.features.confirms_stale_release
+        let is_never_told = is_passive
+            && self.features.confirms_stale_release
             && loss.loss_detection <= LossDetection::Reply
-            && renew_every.is_none()
-            && deadline.on_doubt == OnDoubt::Ignore
             && !self.has_step(|op| matches!(op, OpKind::CheckService { .. }));
+        let stops_cleanly = self.is_shut_down || self.has_step(|op| matches!(op, OpKind::Exit));
+
         Some(match key {
             "loss_detection" | "on_loss" if is_never_told => {
                 "only a renewal would reveal a loss; set renew_every"
@@ -351,15 +376,13 @@ impl<'a> LeaseUsage<'a> {
             "loss_detection"
                 if loss.loss_detection == LossDetection::Deadline && !self.has_deadline() =>
             {
-                "the client has no deadline; set renew_deadline"
+                NO_DEADLINE
             }
             "after_restart" if !self.has_deadline() => {
                 "only a lease with a deadline is restored; set renew_deadline"
             }
-            "counted_from" if from_renewal && renew_every.is_none() => {
-                "the client never renews; set renew_every"
-            }
-            "safety_margin" | "grace_period" if from_renewal && !self.checks_locally() => {
+            "counted_from" if from_renewal && renew_every.is_none() => NEVER_RENEWS,
+            "safety_margin" | "grace_period" if from_renewal && !self.checks_clock() => {
                 "does not stop a client that counts from \"renewal\"; set renew_deadline instead"
             }
             "safety_margin" | "grace_period" if !from_renewal && limit_precedes_ttl => {

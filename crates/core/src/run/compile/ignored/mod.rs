@@ -7,12 +7,12 @@ mod lease;
 
 use std::fmt::Display;
 
-use crate::model::client::{self, TokenChoice};
+use crate::model::client::{ClientSettings, TokenChoice};
 use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::Features;
 use crate::run::compile::Compiler;
 use crate::scenario::error::Path;
-use crate::scenario::{Action, FenceOn, Group, Pause, PauseCause, Resource, Step, Write};
+use crate::scenario::{Action, Client, FenceOn, Group, Pause, PauseCause, Resource, Step, Write};
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{LeaseSettings, ReadMode, RenewedBy, SafetyRule, Ttl};
 use crate::sim::setting::SettingValue;
@@ -21,7 +21,7 @@ use crate::sim::time::Duration;
 use lease::{RETRIES_AT_EXPIRY, retries_at_expiry};
 
 impl Compiler<'_> {
-    pub(super) fn warn_about_ignored_settings(&mut self, clients: &[client::ClientSettings]) {
+    pub(super) fn warn_about_ignored_settings(&mut self, clients: &[ClientSettings]) {
         let scenario = self.scenario;
         let root = Path::Root;
         let features = (self.service.system.machine)().features(&self.service);
@@ -32,6 +32,7 @@ impl Compiler<'_> {
         for (index, resource) in scenario.resources.iter().enumerate() {
             self.check_resource(&root.key("resources").item(index), resource);
         }
+
         let list = root.key("clients");
         for (index, (client, settings)) in scenario.clients.iter().zip(clients).enumerate() {
             let path = list.item(index);
@@ -45,6 +46,7 @@ impl Compiler<'_> {
                 lease.renew_every.is_some() && lease.renewal.renewed_by == RenewedBy::Thread;
             self.check_pauses(&path, &client.pauses, has_renewer);
         }
+
         self.check_clocks(clients, features);
     }
 
@@ -59,36 +61,33 @@ impl Compiler<'_> {
     fn check_service(&mut self, path: &Path<'_>, features: Features) {
         let service = &self.scenario.service;
         if let Some(ttl) = service.ttl {
-            if self
-                .scenario
-                .clients
-                .iter()
-                .all(|client| client.lease.ttl.is_some_and(|own| own != ttl))
-            {
+            let overrides_ttl = |client: &Client| client.lease.ttl.is_some_and(|own| own != ttl);
+            if self.scenario.clients.iter().all(overrides_ttl) {
                 self.warn_no_effect(path.key("ttl"), "every client sets its own TTL");
             } else {
                 self.check_ttl(path.key("ttl"), ttl, features);
             }
         }
         self.check_preset(&path.key("preset"), features);
-        if service.first_token.is_some() && !features.has_tokens {
-            self.warn_no_effect(path.key("first_token"), "this lock issues no tokens");
-        } else if service.first_token.is_some() && features.has_fixed_first_token {
-            self.warn_no_effect(
-                path.key("first_token"),
-                "this kind of token has a fixed first value",
-            );
+
+        if service.first_token.is_some() {
+            let path = path.key("first_token");
+            if !features.has_tokens {
+                self.warn_no_effect(path, "this lock issues no tokens");
+            } else if features.has_fixed_first_token {
+                self.warn_no_effect(path, "this kind of token has a fixed first value");
+            }
         }
+
         if let Some((key, used)) = features.capped_setting
-            && service
-                .settings
-                .iter()
-                .any(|set| set.0 == key && set.1 != SettingValue::Duration(used))
+            && service.explicit(key).is_some_and(|value| value != SettingValue::Duration(used))
         {
             self.warn_at(path.key(key), &format!("the server changes it to {used}"));
         }
+
+        let handles_renewals = true;
         for (index, node) in service.nodes.iter().enumerate() {
-            self.check_pauses(&path.key("nodes").item(index), &node.pauses, true);
+            self.check_pauses(&path.key("nodes").item(index), &node.pauses, handles_renewals);
         }
     }
 
@@ -98,9 +97,10 @@ impl Compiler<'_> {
         let Some(library) = &service.preset else { return };
         let is_overridden = |key: &&str| {
             (*key == "ttl" && service.ttl.is_some())
-                || service.settings.iter().any(|(other, _)| other == key)
+                || service.explicit(key).is_some()
                 || clients.iter().all(|client| client.lease.get(key).is_some())
         };
+
         for (name, value) in library.entries() {
             let keys = library.keys_depending_on(name);
             if keys.is_empty() {
@@ -114,17 +114,20 @@ impl Compiler<'_> {
                 self.warn_at(path.key(name), &format!("the server changes it to {used}"));
             }
         }
+
         if let Some(name) = service.setting_name("ttl").filter(|_| !is_overridden(&"ttl")) {
             self.check_ttl(path.key(name), service.default_ttl(), features);
         }
     }
 
+    /// Warns if the lock service ignores the requested `ttl` or grants a different one.
     fn check_ttl(&mut self, path: Path<'_>, ttl: Ttl, features: Features) {
         /// Servers round a TTL up by less than this. Only larger changes deserve a warning.
         const ROUNDING: Duration = Duration::from_seconds(1);
         let system = self.service.system;
         let granted = (system.machine)().granted_ttl(&self.service, ttl);
         let (Ttl::After(ttl), Ttl::After(granted)) = (ttl, granted) else { return };
+
         if self.service.idle_timeout().is_some() {
             self.warn_at(path, "only idle_timeout limits this lock");
         } else if !features.has_ttl {
@@ -156,14 +159,17 @@ impl Compiler<'_> {
                 self.warn_at(path.key("without").item(index), &reason);
             }
         }
+
         for (index, transfer) in group.transfers.iter().enumerate() {
             if transfer.at > self.kernel.until {
                 let reason = format!("the run ends at {}", self.kernel.until);
                 self.warn_no_effect(path.key("transfers").item(index), reason);
             }
         }
+
+        let handles_renewals = false;
         for (index, replica) in group.replicas.iter().enumerate() {
-            self.check_pauses(&path.key("replicas").item(index), &replica.pauses, false);
+            self.check_pauses(&path.key("replicas").item(index), &replica.pauses, handles_renewals);
         }
     }
 
@@ -178,19 +184,21 @@ impl Compiler<'_> {
                 "the resource has no \"idempotency-key\" check",
             );
         }
-        let (clock, path) = (&resource.clock, path.key("clock"));
+        self.check_resource_clock(&path.key("clock"), resource);
+    }
+
+    fn check_resource_clock(&mut self, path: &Path<'_>, resource: &Resource) {
+        const NEVER_READ: &str = "a resource never reads its wall clock";
+        let clock = &resource.clock;
         if clock.rate_ppm.is_some() && resource.retention.is_none() {
-            self.warn_no_effect(
-                path.key("rate_ppm"),
-                "a resource measures only its retention period",
-            );
+            let reason = "a resource measures only its retention period";
+            self.warn_no_effect(path.key("rate_ppm"), reason);
         }
-        for (key, is_set) in
-            [("offset", clock.offset.is_some()), ("steps", !clock.steps.is_empty())]
-        {
-            if is_set {
-                self.warn_no_effect(path.key(key), "a resource never reads its wall clock");
-            }
+        if clock.offset.is_some() {
+            self.warn_no_effect(path.key("offset"), NEVER_READ);
+        }
+        if !clock.steps.is_empty() {
+            self.warn_no_effect(path.key("steps"), NEVER_READ);
         }
     }
 
@@ -219,7 +227,8 @@ impl Compiler<'_> {
                     self.check_steps(&path.key("steps"), steps, lease, features);
                 }
                 Action::Exit if index + 1 < steps.len() => {
-                    return self.warn_no_effect(list.item(index + 1), "the program exits first");
+                    self.warn_no_effect(list.item(index + 1), "the program exits first");
+                    return;
                 }
                 _ => {}
             }
@@ -227,17 +236,14 @@ impl Compiler<'_> {
     }
 
     fn check_write(&mut self, path: &Path<'_>, write: &Write, features: Features) {
-        let group = self.scenario.group.as_ref();
-        let resources = &self.scenario.resources;
-        // The result is `None` for the register of a Raft group.
-        let resource = match write.to.as_ref().or(group.and_then(|group| group.writes_to.as_ref()))
-        {
-            Some(name) => resources.iter().find(|resource| resource.name == *name),
-            None => resources.first().filter(|_| group.is_none()),
-        };
-        if write.token == Some(TokenChoice::Absent) && (group.is_some() || !features.has_tokens) {
+        let scenario = self.scenario;
+        // There is no resource if the write goes to the register of a Raft group.
+        let resource = scenario.resource_written_by(write).map(|index| &scenario.resources[index]);
+        let has_token = scenario.group.is_none() && features.has_tokens;
+        if write.token == Some(TokenChoice::Absent) && !has_token {
             self.warn_no_effect(path.key("token"), "the client never has a token");
         }
+
         let checks = resource.and_then(|resource| resource.check.as_ref());
         let checks_keys = checks.is_some_and(|checks| checks.contains(Check::IdempotencyKey));
         // Except on a register, even an unchecked key marks the write as a side effect.
@@ -248,6 +254,7 @@ impl Compiler<'_> {
             let path = path.key("idempotency_key");
             self.warn_at(path, "the target has no \"idempotency-key\" check");
         }
+
         if write.on_failure.is_some() && resource.is_none() {
             self.warn_no_effect(path.key("else"), "the group's register rejects no writes");
         }
