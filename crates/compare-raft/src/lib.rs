@@ -9,6 +9,16 @@ use raft::{Config, RawNode, ReadOnlyOption, StateRole};
 /// The minimum election timeout, in ticks.
 pub const ELECTION_TICKS: usize = 10;
 
+/// The amount by which each node's election timeout exceeds the previous node's, in ticks.
+const ELECTION_STAGGER_TICKS: usize = 3;
+
+/// The index of the first node, which is the initial leader and the target of the fault. The
+/// raft-rs ID of a node is its index plus one.
+const FIRST: usize = 0;
+
+/// The raft-rs ID of the second node.
+const SECOND_ID: u64 = 2;
+
 /// A fault injected into the first node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
@@ -34,7 +44,7 @@ pub enum ReadResult {
 }
 
 struct Node {
-    raft: RawNode<MemStorage>,
+    raw: RawNode<MemStorage>,
     inbox: VecDeque<Message>,
     /// The read index of each read that is ready to be served.
     read_indexes: Vec<u64>,
@@ -59,27 +69,30 @@ impl Group {
                 read_only_option: read_mode,
                 ..Config::default()
             };
-            let storage = MemStorage::new_with_conf_state((vec![1, 2, 3], vec![]));
+            let voters = vec![1, 2, 3];
+            let learners = Vec::new();
+            let storage = MemStorage::new_with_conf_state((voters, learners));
             let logger = slog::Logger::root(slog::Discard, slog::o!());
-            let raft = RawNode::new(&config, storage, &logger).expect("a valid configuration");
-            Node { raft, inbox: VecDeque::new(), read_indexes: Vec::new() }
+            let raw = RawNode::new(&config, storage, &logger).expect("a valid configuration");
+            Node { raw, inbox: VecDeque::new(), read_indexes: Vec::new() }
         };
+
         let mut group = Self { nodes: (1..=3).map(node).collect(), fault: Fault::Healthy };
-        group.nodes[0].raft.campaign().expect("the node is a voter");
+        group.nodes[FIRST].raw.campaign().expect("the node is a voter");
         group.deliver_all();
-        assert!(group.is_leader(0), "the first node is elected");
+        assert!(group.is_leader(FIRST), "the first node is elected");
         group
     }
 
     fn is_leader(&self, index: usize) -> bool {
-        self.nodes[index].raft.raft.state == StateRole::Leader
+        self.nodes[index].raw.raft.state == StateRole::Leader
     }
 
     /// Applies a fault to the first node.
     pub fn inject(&mut self, fault: Fault) {
         self.fault = fault;
         if fault == Fault::LeaderTransfer {
-            self.nodes[0].raft.transfer_leader(2);
+            self.nodes[FIRST].raw.transfer_leader(SECOND_ID);
             self.deliver_all();
         }
     }
@@ -87,10 +100,12 @@ impl Group {
     /// Advances time by one tick.
     pub fn tick(&mut self) {
         for (index, node) in self.nodes.iter_mut().enumerate() {
-            if index > 0 || self.fault != Fault::Pause {
+            if index != FIRST || self.fault != Fault::Pause {
                 // Override the randomized timeout to keep the run deterministic.
-                node.raft.raft.set_randomized_election_timeout(ELECTION_TICKS + 3 * index);
-                node.raft.tick();
+                node.raw.raft.set_randomized_election_timeout(
+                    ELECTION_TICKS + ELECTION_STAGGER_TICKS * index,
+                );
+                node.raw.tick();
             }
         }
         self.deliver_all();
@@ -101,19 +116,19 @@ impl Group {
         loop {
             let mut is_idle = true;
             for index in 0..self.nodes.len() {
-                if index == 0 && self.fault == Fault::Pause {
+                if index == FIRST && self.fault == Fault::Pause {
                     continue;
                 }
                 while let Some(message) = self.nodes[index].inbox.pop_front() {
                     // Errors are expected for stale messages.
-                    let _ = self.nodes[index].raft.step(message);
+                    let _ = self.nodes[index].raw.step(message);
                 }
                 for message in self.nodes[index].take_ready() {
                     is_idle = false;
-                    let to = message.to as usize - 1;
+                    let to = recipient_index(&message);
                     let is_lost = match self.fault {
-                        Fault::Partition => index == 0 || to == 0,
-                        Fault::LeaderTransfer => to == 0,
+                        Fault::Partition => index == FIRST || to == FIRST,
+                        Fault::LeaderTransfer => to == FIRST,
                         Fault::Healthy | Fault::Pause => false,
                     };
                     if !is_lost {
@@ -127,12 +142,13 @@ impl Group {
         }
     }
 
-    /// Writes to the new leader and returns its commit index, or `None` if there is no new leader.
+    /// Writes to the new leader and returns its commit index. Returns `None` if there is no new
+    /// leader, or if it drops the proposal.
     pub fn write(&mut self) -> Option<u64> {
         let leader = (1..self.nodes.len()).find(|index| self.is_leader(*index))?;
-        self.nodes[leader].raft.propose(vec![], b"x = 2".to_vec()).ok()?;
+        self.nodes[leader].raw.propose(vec![], b"x = 2".to_vec()).ok()?;
         self.deliver_all();
-        Some(self.nodes[leader].raft.raft.raft_log.committed)
+        Some(self.nodes[leader].raw.raft.raft_log.committed)
     }
 
     /// Reads from the first node. A paused node resumes and handles the read before its inbox.
@@ -141,14 +157,17 @@ impl Group {
         if self.fault == Fault::Pause {
             self.fault = Fault::Healthy;
         }
-        self.nodes[0].raft.read_index(b"read".to_vec());
-        let messages = self.nodes[0].take_ready();
-        for message in messages.into_iter().filter(|_| self.fault != Fault::Partition) {
-            let to = message.to as usize - 1;
-            self.nodes[to].inbox.push_back(message);
+
+        self.nodes[FIRST].raw.read_index(b"read".to_vec());
+        let messages = self.nodes[FIRST].take_ready();
+        if self.fault != Fault::Partition {
+            for message in messages {
+                self.nodes[recipient_index(&message)].inbox.push_back(message);
+            }
         }
         self.deliver_all();
-        match self.nodes[0].read_indexes.first() {
+
+        match self.nodes[FIRST].read_indexes.first() {
             None => ReadResult::NoResponse,
             Some(index) if last_write.is_some_and(|last_write| *index < last_write) => {
                 ReadResult::Stale
@@ -158,26 +177,32 @@ impl Group {
     }
 }
 
+fn recipient_index(message: &Message) -> usize {
+    message.to as usize - 1
+}
+
 impl Node {
     /// Persists and applies the node's `Ready` state, and returns its outgoing messages.
     fn take_ready(&mut self) -> Vec<Message> {
         let mut messages = Vec::new();
-        while self.raft.has_ready() {
-            let mut ready = self.raft.ready();
-            let store = self.raft.raft.raft_log.store.clone();
+        while self.raw.has_ready() {
+            let mut ready = self.raw.ready();
+            let store = self.raw.raft.raft_log.store.clone();
             messages.extend(ready.take_messages());
             self.read_indexes.extend(ready.take_read_states().into_iter().map(|read| read.index));
+
             store.wl().append(ready.entries()).expect("entries are contiguous");
             if let Some(state) = ready.hs() {
                 store.wl().set_hardstate(state.clone());
             }
             messages.extend(ready.take_persisted_messages());
-            let mut light_ready = self.raft.advance(ready);
+
+            let mut light_ready = self.raw.advance(ready);
             if let Some(commit) = light_ready.commit_index() {
                 store.wl().mut_hard_state().set_commit(commit);
             }
             messages.extend(light_ready.take_messages());
-            self.raft.advance_apply();
+            self.raw.advance_apply();
         }
         messages
     }
