@@ -19,16 +19,19 @@ use crate::systems::{self, Acquisition, Client};
 /// The polling interval of a waiting client. A client library would use a watch instead.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
+/// The command-line argument of a client process, as JSON.
 #[derive(Deserialize, Serialize)]
 pub struct Config {
     pub scenario: Value,
     /// The index of this client in the scenario.
     pub index: usize,
+    /// The addresses of the lock service's servers, in the order in which to try them.
     pub addresses: Vec<String>,
     /// The address of the external storage. Without one, writes go to the lock service.
     pub storage: Option<String>,
 }
 
+/// One line of a client's output.
 #[derive(Deserialize, Serialize)]
 pub enum Message {
     Response(Response),
@@ -36,14 +39,25 @@ pub enum Message {
     Done,
 }
 
+/// Whether a client keeps asking for a lock that is taken.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum IfTaken {
+    Wait,
+    GiveUp,
+}
+
+/// The state of the running client.
 struct Process<'a> {
     script: &'a script::Client,
     lock: Box<dyn Client>,
     storage: Option<Storage>,
     ttl: Duration,
+    /// The start of the run, which all clients share.
     start: Instant,
     next_renewal: Option<Instant>,
+    /// The number of requests of each kind so far.
     request_counts: BTreeMap<&'static str, usize>,
+    /// The fencing token of the latest grant.
     token: Option<u64>,
 }
 
@@ -51,25 +65,30 @@ struct Process<'a> {
 pub fn run(config: &Config) -> Result<()> {
     let Script { service, clients, resources, .. } = Script::deserialize(&config.scenario)?;
     let script = &clients[config.index];
-    let connect = |address| Storage::connect(address, resources[0].check == "token");
+    let system = systems::find(&service.system)?;
+    let connect_storage = |address| Storage::connect(address, resources[0].check == "token");
     let mut process = Process {
         script,
-        lock: (systems::find(&service.system)?.connect)(&config.addresses, &script.name, &service),
-        storage: config.storage.as_deref().map(connect).transpose()?,
+        lock: (system.connect)(&config.addresses, &script.name, &service),
+        storage: config.storage.as_deref().map(connect_storage).transpose()?,
         ttl: script.lease.ttl.unwrap_or(service.ttl).to_std(),
         start: handshake()?,
         next_renewal: None,
         request_counts: BTreeMap::new(),
         token: None,
     };
+
     process.wait_until(process.start + script.starts.to_std());
     for step in &script.steps {
         match step {
             Step::Wait(duration) => process.wait_until(Instant::now() + duration.to_std()),
             Step::WaitUntil(at) => process.wait_until(process.start + at.to_std()),
-            Step::Acquire {} => _ = process.acquire(true),
+            Step::Acquire {} => {
+                process.acquire(IfTaken::Wait);
+            }
             Step::TryAcquire { .. } => {
-                if !process.acquire(false) && !step.ignores_failure() {
+                let is_granted = process.acquire(IfTaken::GiveUp);
+                if !is_granted && !step.ignores_failure() {
                     break;
                 }
             }
@@ -80,6 +99,8 @@ pub fn run(config: &Config) -> Result<()> {
             }
         }
     }
+
+    // A client that still renews keeps reporting responses, so it is never done.
     if process.next_renewal.is_none() {
         println!("{}", json!(Message::Done));
     }
@@ -110,11 +131,15 @@ impl Process<'_> {
         format!("{}.{kind}#{count}", self.script.name)
     }
 
+    /// Prints the response to the next request of the given kind.
     fn report(&mut self, kind: &'static str, answer: &str, token: Option<u64>) {
-        let at = Arrival::At(Time::from_elapsed(self.start.elapsed()));
-        let to = self.next_request(kind);
-        let answer = answer.to_owned();
-        let response = Response { to, answer, at, token, detail: None };
+        let response = Response {
+            at: Arrival::At(Time::from_elapsed(self.start.elapsed())),
+            to: self.next_request(kind),
+            answer: answer.to_owned(),
+            token,
+            detail: None,
+        };
         println!("{}", json!(Message::Response(response)));
     }
 
@@ -137,19 +162,20 @@ impl Process<'_> {
                     self.next_renewal = None;
                 }
                 // A renewal that timed out still uses up its number.
-                Err(_) => _ = self.next_request("renew"),
+                Err(_) => {
+                    self.next_request("renew");
+                }
             }
         }
         sleep_until(deadline);
     }
 
     /// Returns whether the lock was granted. Retries while the server is unreachable.
-    fn acquire(&mut self, blocking: bool) -> bool {
+    fn acquire(&mut self, if_taken: IfTaken) -> bool {
         loop {
-            let response = if blocking {
-                self.lock.acquire(self.ttl)
-            } else {
-                self.lock.try_acquire(self.ttl)
+            let response = match if_taken {
+                IfTaken::Wait => self.lock.acquire(self.ttl),
+                IfTaken::GiveUp => self.lock.try_acquire(self.ttl),
             };
             match response {
                 Ok(Acquisition::Granted { token }) => {
@@ -158,7 +184,7 @@ impl Process<'_> {
                     self.schedule_renewal();
                     return true;
                 }
-                Ok(Acquisition::Denied) if !blocking => {
+                Ok(Acquisition::Denied) if if_taken == IfTaken::GiveUp => {
                     self.report("acquire", "refused", None);
                     return false;
                 }

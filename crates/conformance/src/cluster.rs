@@ -31,15 +31,23 @@ impl Cluster {
         Self::start(&database::SYSTEM, 1, &Service::default())
     }
 
+    /// Returns the addresses in the order of the nodes.
+    fn node_addresses(&self) -> Vec<String> {
+        self.nodes.iter().map(|node| node.address.clone()).collect()
+    }
+
+    /// Returns the index of the leader.
     fn leader(&self) -> Result<usize> {
-        (self.system.leader)(&Vec::from_iter(self.nodes.iter().map(|node| node.address.clone())))
+        (self.system.leader)(&self.node_addresses())
     }
 
     /// Returns the addresses that clients connect to. The leader comes last, so that clients prefer
     /// a follower and keep their connections if the leader crashes.
     pub fn addresses(&self) -> Vec<String> {
-        let mut addresses: Vec<_> = self.nodes.iter().map(|node| node.address.clone()).collect();
-        addresses.rotate_left(self.leader().unwrap_or_default() + 1);
+        // A single server may not call itself a leader, and a cluster may be between leaders.
+        let leader = self.leader().unwrap_or(0);
+        let mut addresses = self.node_addresses();
+        addresses.rotate_left(leader + 1);
         addresses
     }
 
@@ -59,6 +67,7 @@ impl Cluster {
         addresses
     }
 
+    /// Returns the index of a node such as `node-1`.
     fn index_of(&self, name: &str) -> Option<usize> {
         (1..=self.nodes.len()).position(|number| name == format!("node-{number}"))
     }
@@ -72,9 +81,10 @@ impl Cluster {
     }
 
     fn wait_until_ready(&self) -> Result<()> {
-        let mut running = self.nodes.iter().filter(|node| node.is_started());
-        running
-            .try_for_each(|node| retry(self.system.name, || (self.system.is_ready)(&node.address)))
+        for node in self.nodes.iter().filter(|node| node.is_started()) {
+            retry(self.system.name, || (self.system.is_ready)(&node.address))?;
+        }
+        Ok(())
     }
 
     pub fn pause_followers(&self) -> Result<()> {
@@ -100,8 +110,7 @@ impl Cluster {
                 "stall" => self.targets(fault).try_for_each(|node| node.signal("STOP"))?,
                 "clock-step" => {
                     let by = fault.by.as_deref().context("a clock step needs `by`")?;
-                    let size = parse_duration(by.trim_start_matches('-')).map_err(Error::msg)?;
-                    let seconds = size.seconds() as i32 * if by.starts_with('-') { -1 } else { 1 };
+                    let seconds = parse_whole_seconds(by)?;
                     self.targets(fault).try_for_each(|node| node.set_clock(seconds))?;
                 }
                 "admin-release" | "evict" | "delete-record" | "delete-parent" => {
@@ -129,10 +138,18 @@ impl Cluster {
             FaultKind::Service(name) if name == "stall" => {
                 self.targets(fault).try_for_each(|node| node.signal("CONT"))
             }
+            // The servers crashed or were stopped for a restart.
             _ => {
                 self.targets(fault).try_for_each(Node::start)?;
                 self.wait_until_ready()
             }
         }
     }
+}
+
+/// Parses a duration that may be negative, and drops any fraction of a second.
+fn parse_whole_seconds(text: &str) -> Result<i32> {
+    let magnitude = parse_duration(text.trim_start_matches('-')).map_err(Error::msg)?;
+    let seconds = magnitude.seconds() as i32;
+    Ok(if text.starts_with('-') { -seconds } else { seconds })
 }

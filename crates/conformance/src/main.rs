@@ -40,6 +40,7 @@ fn record_all(targets: &[&str]) -> Result<()> {
 fn main() -> Result<()> {
     let args: Vec<_> = env::args().skip(1).collect();
     match args.iter().map(String::as_str).collect::<Vec<_>>()[..] {
+        // The runner starts this program again for each client, so the usage omits this command.
         ["client", config] => client::run(&serde_json::from_str(config)?),
         ["record", ref targets @ ..] => record_all(targets),
         ["snippets", ref keys @ ..] => keys.iter().copied().try_for_each(record::record_snippets),
@@ -47,10 +48,8 @@ fn main() -> Result<()> {
             for difference in conformance::model_differences() {
                 eprintln!("The model differs: {difference}");
             }
-            Ok(fs::write(
-                files::root().join("docs/evidence/conformance.md"),
-                conformance::document(),
-            )?)
+            let path = files::root().join("docs/evidence/conformance.md");
+            Ok(fs::write(path, conformance::document())?)
         }
         _ => bail!("usage: record SYSTEM[/BEHAVIOR,…]… | snippets SYSTEM… | report"),
     }

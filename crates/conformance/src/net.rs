@@ -22,16 +22,25 @@ pub fn with_failover<T>(addresses: &mut [String], send: impl Fn(&str) -> Result<
     result
 }
 
-/// Sends a request on a new connection. Returns the status and the body (null if it is not JSON).
-pub fn http(address: &str, method: &str, path: &str, body: &str) -> Result<(u16, Value)> {
+/// The response to an HTTP request.
+pub struct HttpResponse {
+    pub status: u16,
+    /// The body, or `null` if it is not JSON.
+    pub body: Value,
+}
+
+/// Sends a request on a new connection. An error status is a response like any other.
+pub fn http(address: &str, method: &str, path: &str, body: &str) -> Result<HttpResponse> {
     let config = Agent::config_builder().proxy(None).http_status_as_error(false);
     let agent = config.timeout_global(Some(TIMEOUT)).build().new_agent();
+
     let request = Request::builder().method(method).uri(format!("http://{address}{path}"));
     let mut response = if body.is_empty() {
         agent.run(request.body(())?)?
     } else {
         agent.run(request.body(body)?)?
     };
+
     let json = response.body_mut().read_to_string()?.parse().unwrap_or_default();
-    Ok((response.status().as_u16(), json))
+    Ok(HttpResponse { status: response.status().as_u16(), body: json })
 }

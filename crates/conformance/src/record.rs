@@ -20,7 +20,11 @@ const CONCURRENCY: usize = 6;
 
 /// Records a system, such as `etcd`, or only some of its behaviors, such as `etcd/expiry,crash`.
 pub fn record(target: &str) -> Result<()> {
-    let (key, ids) = target.split_once('/').map_or((target, None), |(key, ids)| (key, Some(ids)));
+    let (key, ids) = match target.split_once('/') {
+        Some((key, ids)) => (key, Some(ids)),
+        None => (target, None),
+    };
+
     let mut behaviors = Behavior::load(key);
     let order: Vec<_> = behaviors.iter().map(|behavior| behavior.id.clone()).collect();
     if let Some(ids) = ids {
@@ -29,6 +33,7 @@ pub fn record(target: &str) -> Result<()> {
         }
         behaviors.retain(|behavior| ids.split(',').any(|id| id == behavior.id));
     }
+
     let mut recording = match Suite::find(key) {
         Some(suite) => suite.record(&behaviors)?,
         None => record_requests(systems::find(key)?, &behaviors)?,
@@ -61,12 +66,14 @@ fn record_requests(system: &'static System, behaviors: &[Behavior]) -> Result<Re
 
 /// Copies any behaviors and snippets missing in `new` from `old`. `order` lists the behaviors' ids.
 fn merge(old: Recording, mut new: Recording, order: &[String]) -> Recording {
+    // The new observations come first, so that they win over old ones with the same id.
     let mut observations: Vec<_> = new.behaviors.into_iter().chain(old.behaviors).collect();
     let take = |id: &String| {
         let index = observations.iter().position(|observation| observation.id == *id)?;
         Some(observations.remove(index))
     };
     new.behaviors = order.iter().filter_map(take).collect();
+
     let mut snippets = old.snippets;
     for snippet in new.snippets {
         let is_same =
@@ -111,6 +118,7 @@ fn report_changes(key: &str, observations: &[Observation]) {
 fn observe(system: &'static System, behavior: &Behavior) -> Result<Observation> {
     let mut scenario = with_defaults(system, &behavior.scenario);
     let mut answers = runner::run(system, behavior, &mut scenario)?;
+    // Further rounds must give the same answers. They only widen the ranges of arrival times.
     for _ in 1..behavior.rounds.unwrap_or(1) {
         let round = runner::run(system, behavior, &mut scenario.clone())?;
         for (first, next) in answers.iter_mut().zip(round) {
@@ -119,12 +127,18 @@ fn observe(system: &'static System, behavior: &Behavior) -> Result<Observation> 
             first.at = first.at.union(next.at);
         }
     }
+
     let title = render_title(&behavior.title, &answers);
     eprintln!("{}: {title}", system.key);
-    let Behavior { within, followers_frozen, .. } = *behavior;
-    let id = behavior.id.clone();
-    let not_modeled = behavior.not_modeled.clone();
-    Ok(Observation { id, title, within, followers_frozen, not_modeled, scenario, answers })
+    Ok(Observation {
+        id: behavior.id.clone(),
+        title,
+        within: behavior.within,
+        followers_frozen: behavior.followers_frozen,
+        not_modeled: behavior.not_modeled.clone(),
+        scenario,
+        answers,
+    })
 }
 
 /// Adds the keys that all scenarios of a system share.
@@ -136,6 +150,7 @@ fn with_defaults(system: &System, partial: &Value) -> Value {
             (slot, value) => *slot = value,
         }
     }
+
     for client in scenario["clients"].as_array_mut().into_iter().flatten() {
         // Keep sending requests after losing the lock, to see how the server responds.
         client["lease"]["on_loss"] = json!("ignore");
@@ -152,6 +167,7 @@ fn with_defaults(system: &System, partial: &Value) -> Value {
 /// A placeholder without a response stays as it is, so that the run is saved and a test reports it.
 pub fn render_title(template: &str, responses: &[Response]) -> String {
     let mut title = String::new();
+    // The pieces alternate between text and placeholders.
     let mut pieces = template.split(['{', '}']);
     while let Some(text) = pieces.next() {
         title += text;
@@ -161,15 +177,24 @@ pub fn render_title(template: &str, responses: &[Response]) -> String {
     title
 }
 
+/// Returns the text for a placeholder, or `None` if it is malformed or names no response.
 fn fill(placeholder: &str, responses: &[Response]) -> Option<String> {
+    /// A narrower range of times, in seconds, is shown as one number.
+    const MIN_RANGE: f64 = 0.05;
+
     let words: Vec<_> = placeholder.split(' ').collect();
-    let response = responses.iter().find(|response| response.to == words[0])?;
-    Some(match words[1..] {
+    let (request, modifiers) = words.split_first()?;
+    let response = responses.iter().find(|response| response.to == *request)?;
+    Some(match modifiers {
         ["token"] => response.token.map_or("none".to_owned(), |token| token.to_string()),
         ["after", instant] => {
             let origin = parse_duration(instant).ok()?.seconds();
             let [min, max] = response.at.bounds().map(|at| at.seconds() - origin);
-            if max - min < 0.05 { format!("{max:.1} s") } else { format!("{min:.1} to {max:.1} s") }
+            if max - min < MIN_RANGE {
+                format!("{max:.1} s")
+            } else {
+                format!("{min:.1} to {max:.1} s")
+            }
         }
         _ => response.answer.clone(),
     })

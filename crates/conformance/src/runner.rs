@@ -13,13 +13,14 @@ use serde_json::{Value, json};
 
 use crate::client::{Config, Message, sleep_until};
 use crate::cluster::Cluster;
-use crate::script::{FaultKind, Script};
+use crate::script::{Client, FaultKind, Script};
 use crate::server::{in_new_session, signal};
 use crate::systems::System;
 
 /// The delay before the run starts, so that every client can read the start time.
 const START_DELAY: Duration = Duration::from_millis(50);
 
+/// Something that the runner does at a fixed time. Clients and faults are indexes into the script.
 enum Event {
     Signal { client: usize, name: &'static str },
     PauseFollowers,
@@ -38,8 +39,10 @@ pub fn run(
 ) -> Result<Vec<Response>> {
     let script = Script::deserialize(&*scenario)?;
     let mut cluster = Cluster::start(system, behavior.servers.unwrap_or(1), &script.service)?;
-    let external = script.resources.first().filter(|resource| resource.check != "lock-key");
-    let storage = external.map(|_| Cluster::start_storage()).transpose()?;
+    // A resource with a `lock-key` check lives in the lock service's own store.
+    let has_storage = script.resources.first().is_some_and(|resource| resource.check != "lock-key");
+    let storage = has_storage.then(Cluster::start_storage).transpose()?;
+
     let (sender, receiver) = channel();
     let mut clients = Vec::new();
     for (index, client) in script.clients.iter().enumerate() {
@@ -52,7 +55,10 @@ pub fn run(
         let config = Config { scenario: scenario.clone(), index, addresses, storage };
         clients.push(ClientProcess::spawn(&config, sender.clone())?);
     }
+    // Without this sender, the channel closes once every client has exited.
     drop(sender);
+
+    // An `Instant` cannot be sent to another process, so the clients get the wall-clock time.
     let start = Instant::now() + START_DELAY;
     let wall_start = SystemTime::now() + START_DELAY;
     for client in &mut clients {
@@ -62,15 +68,13 @@ pub fn run(
     for (at, event) in schedule(&script, behavior) {
         sleep_until(start + at);
         match event {
-            Event::Signal { client, name } => {
-                signal(-i64::from(clients[client].process.id()), name)?
-            }
+            Event::Signal { client, name } => clients[client].signal_group(name)?,
             Event::PauseFollowers => cluster.pause_followers()?,
             Event::ResumeFollowers => cluster.resume_all()?,
             Event::StartFault(index) => {
                 let fault = &script.faults[index];
-                match script.clients.iter().position(|client| fault.target() == Some(&client.name))
-                {
+                let is_target = |client: &Client| fault.target() == Some(&client.name);
+                match script.clients.iter().position(is_target) {
                     Some(client) => clients[client].kill(),
                     None => cluster.start_fault(fault)?,
                 }
@@ -87,6 +91,7 @@ pub fn run(
             }
         }
     }
+
     let responses = collect(&receiver, clients.len(), start + script.until.to_std())?;
     for client in clients.iter_mut().filter(|client| !client.is_killed) {
         if let Some(status) = client.process.try_wait()? {
@@ -134,15 +139,19 @@ fn collect(
             Message::Done => running -= 1,
         }
     }
+
     received.sort_by_key(|response| response.at.bounds());
     let mut responses = Vec::new();
-    received.into_iter().for_each(|response| response.push_to(&mut responses));
+    for response in received {
+        response.push_to(&mut responses);
+    }
     Ok(responses)
 }
 
 /// A client process, killed on drop.
 struct ClientProcess {
     process: Child,
+    /// Whether the runner killed the process, in which case its exit is expected.
     is_killed: bool,
 }
 
@@ -159,6 +168,11 @@ impl ClientProcess {
         ensure!(lines.next().is_some(), "a client failed to start");
         thread::spawn(move || lines.try_for_each(|line| output.send(line)));
         Ok(Self { process, is_killed: false })
+    }
+
+    /// Signals the client together with any processes that it started.
+    fn signal_group(&self, name: &str) -> Result<()> {
+        signal(-i64::from(self.process.id()), name)
     }
 
     fn kill(&mut self) {

@@ -21,10 +21,15 @@ pub struct Service {
     pub system: String,
     /// Zero if locks never expire.
     pub ttl: Time,
+    /// ZooKeeper's `tickTime`.
     pub tick: Option<Time>,
+    /// Consul's `LockDelay`.
     pub lock_delay: Option<String>,
+    /// `counter` if a Redis client takes a fencing token from a counter.
     pub token: String,
+    /// `yes` if the holder of an advisory lock takes a fencing token from a sequence.
     pub sequence: String,
+    /// `yes` if Redis syncs every write to its append-only file.
     pub appendonly: String,
 }
 
@@ -50,6 +55,7 @@ pub struct Lease {
     pub ttl: Option<Time>,
     pub retry_every: Option<Time>,
     pub renew_every: Interval,
+    /// `none` if a release does not check who holds the lock.
     pub release_checks: String,
 }
 
@@ -165,6 +171,7 @@ pub enum Cut {
 }
 
 impl Fault {
+    /// Returns the name of a fault of the lock service, such as `restart`.
     pub fn service_fault(&self) -> Option<&str> {
         match &self.kind {
             FaultKind::Service(name) => Some(name),
@@ -180,6 +187,7 @@ impl Fault {
         }
     }
 
+    /// Returns the time until the fault ends, or `None` if it has no end.
     pub fn duration(&self) -> Option<Time> {
         match self.kind {
             FaultKind::Crash { restart_after, .. } => restart_after,

@@ -19,12 +19,17 @@ pub fn free_port() -> u16 {
 
 /// Returns the first of `count` consecutive unused ports below the ephemeral range.
 pub fn free_ports(count: u16) -> u16 {
+    const LOWEST_PORT: u16 = 15_000;
+    const PORT_COUNT: u32 = 15_000;
+    /// The number of places at which a search can start.
+    const START_COUNT: u32 = 101;
     static NEXT: AtomicU32 = AtomicU32::new(0);
+
     // Servers bind their ports later, so concurrent runners must search in different places.
-    let offset = std::process::id() % 101 * 148;
+    let start = (std::process::id() % START_COUNT) * (PORT_COUNT / START_COUNT);
     loop {
-        let next = offset + NEXT.fetch_add(count.into(), Ordering::Relaxed);
-        let first = 15_000 + (next % 15_000) as u16;
+        let offset = start + NEXT.fetch_add(count.into(), Ordering::Relaxed);
+        let first = LOWEST_PORT + (offset % PORT_COUNT) as u16;
         if (first..first + count).all(|port| TcpListener::bind(("127.0.0.1", port)).is_ok()) {
             return first;
         }
@@ -55,6 +60,7 @@ pub struct Node {
     /// The address that clients connect to.
     pub address: String,
     command: Command,
+    /// The server's process, or `None` while it is down.
     process: Option<Child>,
     /// The signal for a graceful shutdown.
     pub stop_signal: &'static str,
@@ -89,9 +95,13 @@ impl Node {
     /// Shuts the server down gracefully.
     pub fn stop(&mut self) -> Result<()> {
         self.signal(self.stop_signal)?;
-        self.process.take().map_or(Ok(()), |mut process| Ok(process.wait().map(drop)?))
+        if let Some(mut process) = self.process.take() {
+            process.wait()?;
+        }
+        Ok(())
     }
 
+    /// Sends a signal such as `STOP`, unless the server is down.
     pub fn signal(&self, name: &str) -> Result<()> {
         self.process.as_ref().map_or(Ok(()), |process| signal(process.id().into(), name))
     }

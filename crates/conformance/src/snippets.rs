@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context as _, Result, anyhow, ensure};
+use leaseline::model::service;
 use leaseline_verify::conformance::{Probe, Snippet};
 
 use crate::cluster::Cluster;
@@ -22,40 +23,40 @@ const MAX_LINES: usize = 14;
 
 /// Runs all snippets for a system.
 pub fn run(system: &'static System) -> Result<Vec<Snippet>> {
-    let model =
-        leaseline::model::service::System::ALL.iter().find(|model| model.keyword == system.key);
+    let model = service::System::ALL.iter().find(|model| model.keyword == system.key);
     let server_count = model.map_or(1, |model| model.nodes.default);
     let cluster = Cluster::start(system, server_count, &Service::default())?;
     let database = Cluster::start_storage()?;
     let storage = database.addresses().remove(0);
+
     // Systems without tokens can get one from the database.
     let mut addresses = cluster.addresses();
     addresses.push(storage.clone());
     let addresses: Vec<_> = addresses.iter().map(String::as_str).collect();
-    let address = addresses[0];
+    let first_server = addresses[0];
+
     let mut snippets = Vec::new();
     for language in ["py", "go"] {
         let find = |dir: &str, name: &str| {
             let path = package_path(&format!("snippets/{dir}/{name}.{language}"));
             path.exists().then_some(path)
         };
+
+        // Each run of this program takes the lock and prints its token.
         let Some(take_lock) = find(system.key, "take_lock") else { continue };
-        let tokens = [
-            run_for_numbers(&take_lock, &addresses)?[0],
-            run_for_numbers(&take_lock, &addresses)?[0],
-        ];
-        let [old, new] = tokens;
+        let old = run_for_numbers(&take_lock, &addresses)?[0];
+        let new = run_for_numbers(&take_lock, &addresses)?[0];
         ensure!(old < new, "{}: token {new} follows {old}", take_lock.display());
         let result = format!("The first holder got token {old}, and a later one got {new}.");
         snippets.push(extract(&take_lock, "Get the token", &result)?);
+
         if let Some(fence) = find("database", "fence") {
-            let tokens = tokens.map(|token| token.to_string());
-            check_only_first_applies(&fence, &[&storage, &tokens[1], &tokens[0]])?;
+            check_only_first_applies(&fence, &[&storage, &new.to_string(), &old.to_string()])?;
             let result = format!("Token {new} was accepted, then token {old} was rejected.");
             snippets.push(extract(&fence, "Check it in a database", &result)?);
         }
         if let Some(own_store) = find(system.key, "own_store") {
-            check_only_first_applies(&own_store, &[address])?;
+            check_only_first_applies(&own_store, &[first_server])?;
             let result = "The holder's write was applied, and the former holder's was rejected.";
             let title = format!("Check it in {} itself", system.name);
             snippets.push(extract(&own_store, &title, result)?);
@@ -73,11 +74,13 @@ pub fn run(system: &'static System) -> Result<Vec<Snippet>> {
 pub fn run_probes(system: &'static System) -> Result<Vec<Probe>> {
     let cluster = Cluster::start(system, 1, &Service::default())?;
     let address = cluster.addresses().remove(0);
-    let Ok(programs) = fs::read_dir(package_path(&format!("probes/{}", system.key))) else {
+    // Only some systems have a directory of probes.
+    let Ok(entries) = fs::read_dir(package_path(&format!("probes/{}", system.key))) else {
         return Ok(Vec::new());
     };
-    let mut programs: Vec<_> = programs.flatten().map(|entry| entry.path()).collect();
+    let mut programs: Vec<_> = entries.flatten().map(|entry| entry.path()).collect();
     programs.sort();
+
     let probe = |program: PathBuf| {
         let stdout = output(&program, &[&address])?;
         let id = program.file_stem().unwrap_or_default().to_string_lossy().replace('_', "-");
@@ -110,6 +113,7 @@ fn output(program: &Path, arguments: &[&str]) -> Result<String> {
         command.env("PYTHONPATH", package_path("snippets")).env("PYTHONDONTWRITEBYTECODE", "1");
         command
     };
+
     let output = command.arg(program).args(arguments).output()?;
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     if output.status.success() && !text.trim().is_empty() {
@@ -136,27 +140,43 @@ fn extract(program: &Path, title: &str, result: &str) -> Result<Snippet> {
     let invalid = |message: &str| anyhow!("{}: {message}", program.display());
     let (_, rest) = text.split_once(" shown, with ").ok_or_else(|| invalid("no start marker"))?;
     let (package, rest) = rest.split_once('\n').ok_or_else(|| invalid("empty snippet"))?;
-    let mut version_query =
-        if is_go(program) { Command::new("dpkg-query") } else { Command::new(python()) };
-    if is_go(program) {
-        version_query.args(["-W", "-f", "${Version}", package]);
+
+    let (language, name, version) = if is_go(program) {
+        ("Go", go_import_path(&text).unwrap_or(package), debian_version(package)?)
     } else {
-        let script = format!("from importlib.metadata import version; print(version('{package}'))");
-        version_query.args(["-c", &script]);
-    }
-    let version = String::from_utf8_lossy(&version_query.output()?.stdout).trim().to_owned();
-    // Name a Go library by its import path, and strip Debian's epoch and revision from the version.
-    let import =
-        text.lines().filter_map(|line| line.split('"').nth(1)).find(|path| path.contains('.'));
-    let name = if is_go(program) { import.unwrap_or(package) } else { package };
-    let version = version.rsplit(':').next().and_then(|version| version.split('-').next());
+        ("Python", package, python_version(package)?)
+    };
     Ok(Snippet {
         title: title.to_owned(),
-        language: if is_go(program) { "Go" } else { "Python" }.to_owned(),
-        client: format!("{name} {}", version.unwrap_or_default()),
+        language: language.to_owned(),
+        client: format!("{name} {}", upstream_version(&version)),
         code: marked_code(rest).with_context(|| program.display().to_string())?,
         result: result.to_owned(),
     })
+}
+
+/// Returns the import path of the library in a Go program: the first quoted text with a dot.
+fn go_import_path(source: &str) -> Option<&str> {
+    source.lines().filter_map(|line| line.split('"').nth(1)).find(|path| path.contains('.'))
+}
+
+fn debian_version(package: &str) -> Result<String> {
+    trimmed_stdout(Command::new("dpkg-query").args(["-W", "-f", "${Version}", package]))
+}
+
+fn python_version(package: &str) -> Result<String> {
+    let script = format!("from importlib.metadata import version; print(version('{package}'))");
+    trimmed_stdout(Command::new(python()).args(["-c", &script]))
+}
+
+fn trimmed_stdout(command: &mut Command) -> Result<String> {
+    Ok(String::from_utf8_lossy(&command.output()?.stdout).trim().to_owned())
+}
+
+/// Strips Debian's epoch and revision from a version: `1:3.4.2-5` becomes `3.4.2`.
+fn upstream_version(version: &str) -> &str {
+    let without_epoch = version.rsplit_once(':').map_or(version, |(_, rest)| rest);
+    without_epoch.split_once('-').map_or(without_epoch, |(upstream, _)| upstream)
 }
 
 /// Returns the lines of `text` up to the end marker, without their common indentation.
@@ -165,8 +185,9 @@ pub fn marked_code(text: &str) -> Result<String> {
         text.lines().take_while(|line| !matches!(line.trim(), "# end" | "// end")).collect();
     let nonblank_lines = lines.iter().filter(|line| !line.trim().is_empty());
     let indent = nonblank_lines.map(|line| line.len() - line.trim_start().len()).min().unwrap_or(0);
-    let code: Vec<_> = lines.iter().map(|line| line.get(indent..).unwrap_or_default()).collect();
-    let code = code.join("\n").trim_end().to_owned();
+    let dedented: Vec<_> =
+        lines.iter().map(|line| line.get(indent..).unwrap_or_default()).collect();
+    let code = dedented.join("\n").trim_end().to_owned();
     ensure!(code.lines().count() <= MAX_LINES, "a card has room for {MAX_LINES} lines:\n{code}");
     Ok(code)
 }

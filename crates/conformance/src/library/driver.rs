@@ -2,7 +2,7 @@
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::process::{ChildStdin, Stdio};
-use std::sync::mpsc::{Receiver, channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -18,6 +18,7 @@ const STARTUP_TIMEOUT: Duration = Duration::from_secs(180);
 /// One line of a driver's output: `[event] ANSWER [TOKEN] [# DETAIL]`.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Line {
+    /// Whether the driver printed the line on its own, rather than in response to a command.
     is_event: bool,
     pub answer: String,
     token: Option<u64>,
@@ -26,7 +27,10 @@ pub struct Line {
 
 impl Line {
     fn parse(text: &str) -> Result<Self> {
-        let (text, detail) = text.split_once(" # ").map_or((text, None), |(a, b)| (a, Some(b)));
+        let (text, detail) = match text.split_once(" # ") {
+            Some((head, detail)) => (head, Some(detail)),
+            None => (text, None),
+        };
         let event = text.strip_prefix("event ");
         let mut words = event.unwrap_or(text).split_whitespace();
         Ok(Self {
@@ -50,12 +54,19 @@ impl Line {
     }
 }
 
+/// An unparsed line of a driver's output, with its time of arrival.
+struct ReceivedLine {
+    at: Instant,
+    text: String,
+}
+
 /// A process that wraps one instance of a client library.
 pub struct Driver {
     processes: ProcessGroup,
     stdin: ChildStdin,
     responses: Receiver<Result<Line>>,
-    lines: Arc<Mutex<Vec<(Instant, String)>>>,
+    /// All output so far, including events.
+    lines: Arc<Mutex<Vec<ReceivedLine>>>,
 }
 
 impl Driver {
@@ -66,13 +77,16 @@ impl Driver {
         })?;
         let stdin = processes.leader.stdin.take().context("no pipe")?;
         let stdout = BufReader::new(processes.leader.stdout.take().context("no pipe")?);
+
         let (sender, responses) = channel();
         let lines = Arc::new(Mutex::new(Vec::new()));
         let log = Arc::clone(&lines);
         thread::spawn(move || {
             for text in stdout.lines().map_while(Result::ok) {
                 let line = Line::parse(&text).with_context(|| format!("unexpected {text:?}"));
-                log.lock().expect("no holder panics").push((Instant::now(), text));
+                log.lock()
+                    .expect("the log is not poisoned")
+                    .push(ReceivedLine { at: Instant::now(), text });
                 if !line.as_ref().is_ok_and(|line| line.is_event) {
                     // The run may be over already.
                     let _ = sender.send(line);
@@ -83,8 +97,8 @@ impl Driver {
     }
 
     pub fn wait_until_ready(&self) -> Result<()> {
-        let line = self.responses.recv_timeout(STARTUP_TIMEOUT);
-        let line = line.context("a driver failed to start")??;
+        let received = self.responses.recv_timeout(STARTUP_TIMEOUT);
+        let line = received.context("a driver failed to start")??;
         ensure!(line.answer == "ready", "expected `ready`, found {line:?}");
         Ok(())
     }
@@ -95,7 +109,10 @@ impl Driver {
             return Ok(None);
         }
         let timeout = deadline.saturating_duration_since(Instant::now());
-        self.responses.recv_timeout(timeout).ok().transpose()
+        match self.responses.recv_timeout(timeout) {
+            Ok(line) => line.map(Some),
+            Err(RecvTimeoutError::Timeout | RecvTimeoutError::Disconnected) => Ok(None),
+        }
     }
 
     pub fn signaler(&self) -> Signaler {
@@ -111,7 +128,8 @@ impl Driver {
 
     /// Adds everything that the driver has reported to `log`, with times relative to `start`.
     pub fn append_events(&self, client: &str, start: Instant, log: &mut EventLog) -> Result<()> {
-        for (at, text) in self.lines.lock().expect("no holder panics").iter() {
+        for ReceivedLine { at, text } in self.lines.lock().expect("the log is not poisoned").iter()
+        {
             let line = Line::parse(text)?;
             if let Some(kind) = line.kind().with_context(|| format!("unexpected {text:?}"))? {
                 let at = Time::from_elapsed(at.saturating_duration_since(start));
@@ -128,9 +146,12 @@ mod tests {
 
     #[test]
     fn parses_every_part_of_a_line() -> Result<()> {
-        let answer = "granted".to_owned();
-        let detail = Some("isLeader()".to_owned());
-        let expected = Line { is_event: true, answer, token: Some(7), detail };
+        let expected = Line {
+            is_event: true,
+            answer: "granted".to_owned(),
+            token: Some(7),
+            detail: Some("isLeader()".to_owned()),
+        };
         assert_eq!(Line::parse("event granted 7 # isLeader()")?, expected);
         assert!(Line::parse("INFO Connected to the broker").is_err());
         Ok(())

@@ -30,7 +30,10 @@ const STAGGER: Duration = Duration::from_millis(370);
 
 /// A directory in `libraries/`, with a server and a driver for one client library.
 #[derive(Clone, Copy)]
-pub struct Suite<'a>(&'a str);
+pub struct Suite<'a> {
+    /// The name of the directory.
+    name: &'a str,
+}
 
 /// The output of a suite's `describe` function.
 #[derive(Deserialize)]
@@ -43,13 +46,14 @@ struct Description {
 }
 
 impl<'a> Suite<'a> {
+    /// Returns the suite with this name, if there is one.
     pub fn find(name: &'a str) -> Option<Self> {
-        package_path(&format!("libraries/{name}/suite.sh")).exists().then_some(Self(name))
+        package_path(&format!("libraries/{name}/suite.sh")).exists().then_some(Self { name })
     }
 
     /// Returns the command line that calls a function of the suite's script.
     fn command_line(self, function: &str) -> [String; 3] {
-        [package_path("libraries/run").display().to_string(), self.0.into(), function.into()]
+        [package_path("libraries/run").display().to_string(), self.name.into(), function.into()]
     }
 
     fn command(self, function: &str) -> Command {
@@ -62,19 +66,22 @@ impl<'a> Suite<'a> {
     /// Runs the behaviors and extracts the snippets that they exercise.
     pub fn record(self, behaviors: &[Behavior]) -> Result<Recording> {
         let output = self.command("describe").stderr(Stdio::inherit()).output()?;
-        ensure!(output.status.success(), "{}: `describe` failed", self.0);
+        ensure!(output.status.success(), "{}: `describe` failed", self.name);
         let Description { server, version, client, nodes } =
             serde_json::from_slice(&output.stdout)?;
+
         let mut observations = Vec::new();
         for batch in behaviors.chunks(CONCURRENCY) {
             observations.extend(self.observe(batch, nodes)?);
         }
+
         let mut snippets = Vec::new();
         for (behavior, observation) in behaviors.iter().zip(&observations) {
             for title in &behavior.snippets {
                 snippets.push(snippets::extract(self, title, &client, observation)?);
             }
         }
+
         Ok(Recording {
             system: server,
             version,
@@ -92,27 +99,32 @@ impl<'a> Suite<'a> {
         let storage = Cluster::start_storage()?;
         let storage_address = storage.addresses().remove(0);
         database::create_driver_tables(&storage_address)?;
+
+        // Each shared server is started by the first run that needs it.
         let mut shared_servers: Vec<Option<Server>> = (0..node_count).map(|_| None).collect();
-        let context = |behavior: &Behavior| format!("{}/{}", self.0, behavior.id);
+        let context = |behavior: &Behavior| format!("{}/{}", self.name, behavior.id);
         let mut runs = Vec::new();
         for behavior in behaviors {
             let run = PreparedRun::new(self, behavior, &mut shared_servers, &storage_address);
             runs.push(run.with_context(|| context(behavior))?);
         }
+
         let first_start = Instant::now() + STAGGER;
         thread::scope(|scope| {
-            let starts = (0..).map(|index| first_start + STAGGER * index);
-            let threads: Vec<_> = (runs.into_iter().zip(starts))
-                .map(|(run, start)| scope.spawn(move || run.execute(start)))
-                .collect();
-            let finish = |(thread, behavior): (thread::ScopedJoinHandle<'_, _>, &Behavior)| {
-                let result: Result<Observation> = thread.join().expect("a run panicked");
+            let mut threads = Vec::new();
+            for (index, run) in (0..).zip(runs) {
+                threads.push(scope.spawn(move || run.execute(first_start + STAGGER * index)));
+            }
+
+            let mut observations = Vec::new();
+            for (thread, behavior) in threads.into_iter().zip(behaviors) {
+                let result = thread.join().expect("a run panicked");
                 let mut observation = result.with_context(|| context(behavior))?;
                 observation.title = render_title(&observation.title, &observation.answers);
                 eprintln!("{}: {}", context(behavior), observation.title);
-                Ok(observation)
-            };
-            threads.into_iter().zip(behaviors).map(finish).collect()
+                observations.push(observation);
+            }
+            Ok(observations)
         })
     }
 }

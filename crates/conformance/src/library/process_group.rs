@@ -8,6 +8,7 @@ use crate::server::signal;
 
 /// A process group that is killed on drop, and also if this program is killed.
 pub struct ProcessGroup {
+    /// The process that was spawned. Its PID is the ID of the group.
     pub leader: Child,
     /// A process that kills the group when its own standard input closes, even if this program has
     /// died.
@@ -29,7 +30,7 @@ impl ProcessGroup {
     }
 
     pub fn signaler(&self) -> Signaler {
-        Signaler(self.leader.id())
+        Signaler { group_id: self.leader.id() }
     }
 }
 
@@ -43,10 +44,13 @@ impl Drop for ProcessGroup {
 
 /// Sends signals to a process group from any thread.
 #[derive(Clone, Copy)]
-pub struct Signaler(u32);
+pub struct Signaler {
+    group_id: u32,
+}
 
 impl Signaler {
+    /// Sends a signal such as `STOP`.
     pub fn send(self, name: &str) -> Result<()> {
-        signal(-i64::from(self.0), name)
+        signal(-i64::from(self.group_id), name)
     }
 }

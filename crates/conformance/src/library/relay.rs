@@ -15,7 +15,9 @@ use socket2::{SockFilter, SockRef};
 
 /// The BPF instruction `ret #0`, which accepts no bytes of any packet.
 const DROP_ALL: SockFilter = SockFilter::new(0x06, 0, 0, 0);
+/// The maximum number of connections that wait to be accepted.
 const BACKLOG: i32 = 128;
+const BUFFER_BYTES: usize = 16 * 1024;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Direction {
@@ -28,15 +30,25 @@ pub struct Interception {
     pub direction: Direction,
     /// Bytes that the request must contain.
     pub pattern: Vec<u8>,
-    /// The extra delay. With `None`, the connection delivers nothing more in that direction.
-    pub delay: Option<Duration>,
+    pub treatment: Treatment,
 }
 
+/// What happens to intercepted bytes.
+#[derive(Clone, Copy)]
+pub enum Treatment {
+    /// They are forwarded after this delay.
+    Delay(Duration),
+    /// They are lost, and the connection delivers nothing more in that direction.
+    Lose,
+}
+
+/// A relay for one client and one server. Dropping it closes all connections.
 pub struct Relay {
     pub address: SocketAddr,
     state: Arc<State>,
 }
 
+/// The state that the relay shares with its threads.
 struct State {
     listener: TcpListener,
     links: Mutex<Links>,
@@ -46,7 +58,9 @@ struct State {
 struct Links {
     /// The socket that receives each direction of each connection.
     sockets: Vec<(Direction, Arc<TcpStream>)>,
+    /// The directions in which packets are discarded.
     partitioned: Vec<Direction>,
+    /// The interception that is waiting for its request.
     interception: Option<Interception>,
 }
 
@@ -102,6 +116,7 @@ impl Relay {
 impl Drop for Relay {
     /// Ends the relay's threads.
     fn drop(&mut self) {
+        // These calls fail if a socket is already shut down, which is the goal anyway.
         let _ = self.refuse_connections();
         for (_, socket) in &self.state.links().sockets {
             let _ = socket.shutdown(Shutdown::Both);
@@ -127,19 +142,18 @@ fn set_filter(socket: SockRef<'_>, drops_packets: bool) -> io::Result<()> {
     }
 }
 
-/// The treatment of the next bytes in one direction: a delay, or `None` to lose them.
-type Treatment = Option<Duration>;
-
 impl State {
     fn links(&self) -> MutexGuard<'_, Links> {
         self.links.lock().expect("a relay thread panicked")
     }
 
+    /// Connects to the server on behalf of `client`, and starts a thread for each direction.
     fn connect(self: &Arc<Self>, client: TcpStream, port: u16) -> io::Result<()> {
         let server = Arc::new(TcpStream::connect((Ipv4Addr::LOCALHOST, port))?);
         let client = Arc::new(client);
         client.set_nodelay(true)?;
         server.set_nodelay(true)?;
+
         let mut links = self.links();
         // The forwarding threads of a closed connection have dropped their references.
         links.sockets.retain(|(_, socket)| Arc::strong_count(socket) > 1);
@@ -147,13 +161,16 @@ impl State {
         links.sockets.push((Direction::Response, Arc::clone(&server)));
         links.apply_filters()?;
 
+        // The request thread sees the match, and tells the thread of the affected direction.
         let (for_requests, request_treatments) = channel();
         let (for_responses, response_treatments) = channel();
-        let state = Arc::clone(self);
-        let from = Arc::clone(&client);
-        let to = Arc::clone(&server);
-        let inspect = move |bytes: &[u8]| state.inspect(bytes, &for_requests, &for_responses);
-        thread::spawn(move || forward(&from, &to, &request_treatments, inspect));
+        thread::spawn({
+            let state = Arc::clone(self);
+            let client = Arc::clone(&client);
+            let server = Arc::clone(&server);
+            let inspect = move |bytes: &[u8]| state.inspect(bytes, &for_requests, &for_responses);
+            move || forward(&client, &server, &request_treatments, inspect)
+        });
         thread::spawn(move || forward(&server, &client, &response_treatments, |_| {}));
         Ok(())
     }
@@ -163,11 +180,13 @@ impl State {
         let matches = |Interception { pattern, .. }: &mut Interception| {
             pattern.is_empty() || request.windows(pattern.len()).any(|window| window == pattern)
         };
-        if let Some(Interception { direction, delay, .. }) =
-            self.links().interception.take_if(matches)
-        {
+        if let Some(interception) = self.links().interception.take_if(matches) {
+            let sender = match interception.direction {
+                Direction::Request => requests,
+                Direction::Response => responses,
+            };
             // Sending fails only if that direction is already closed.
-            let _ = if direction == Direction::Request { requests } else { responses }.send(delay);
+            let _ = sender.send(interception.treatment);
         }
     }
 }
@@ -179,19 +198,24 @@ fn forward(
     treatments: &Receiver<Treatment>,
     inspect: impl Fn(&[u8]),
 ) {
-    let mut buffer = [0; 1 << 14];
+    let mut buffer = [0; BUFFER_BYTES];
     while let Ok(length @ 1..) = from.read(&mut buffer) {
         inspect(&buffer[..length]);
         match treatments.try_recv() {
-            Ok(Some(delay)) => sleep(delay),
-            // TCP cannot skip bytes, so everything after a lost message is lost too.
-            Ok(None) => return drop(io::copy(&mut from, &mut io::sink())),
+            Ok(Treatment::Delay(delay)) => sleep(delay),
+            Ok(Treatment::Lose) => {
+                // TCP cannot skip bytes, so everything after a lost message is lost too. An error
+                // only means that the connection has ended.
+                let _ = io::copy(&mut from, &mut io::sink());
+                return;
+            }
             Err(_) => {}
         }
         if to.write_all(&buffer[..length]).is_err() {
             break;
         }
     }
+    // Pass on the end of the stream, unless the peer has already gone.
     let _ = to.shutdown(Shutdown::Write);
 }
 
@@ -216,10 +240,13 @@ mod tests {
     fn only_the_response_to_the_matching_request_is_lost() -> Result<()> {
         let server = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
         let relay = Relay::start(Ipv4Addr::new(127, 0, 1, 1), server.local_addr()?.port())?;
-        let pattern = b"renew".to_vec();
-        relay.intercept(Interception { direction: Direction::Response, pattern, delay: None });
+        relay.intercept(Interception {
+            direction: Direction::Response,
+            pattern: b"renew".to_vec(),
+            treatment: Treatment::Lose,
+        });
         let mut client = TcpStream::connect(relay.address)?;
-        let mut connection = server.accept()?.0;
+        let (mut connection, _) = server.accept()?;
         let mut buffer = [0; 5];
 
         client.write_all(b"hello")?;

@@ -1,5 +1,7 @@
 //! Asks Leaseline for the schedule that a behavior replays on real servers.
 
+use std::collections::BTreeMap;
+
 use anyhow::{Context as _, Result, bail};
 use leaseline::analysis::assessment::Detail;
 use leaseline::analysis::availability::{AvailabilityMetric, Design};
@@ -25,12 +27,15 @@ pub fn scenario_and_title(behavior: &Behavior) -> Result<(Value, String)> {
     }
     let title = behavior.title.clone();
     let Some(replay) = behavior.replay else { return Ok((design, title)) };
+
     let design = Document::from_value(design)?.scenario;
     let clients = compile(&design)?.plan.clients;
     let jitter =
         clients.iter().map(|client| client.lease.retry.retry_jitter).max().unwrap_or_default();
+    let tolerance = behavior.within.0;
     // A successor can be late twice: in seeing the last renewal, and in taking over.
-    let margin = behavior.within.0 + jitter.times(2);
+    let margin = tolerance + jitter.times(2);
+
     let (mut scenario, title) = match replay {
         Replay::Counterexample => (adapt_pauses(counterexample(&design)?, margin)?, title),
         Replay::Remedy => {
@@ -49,8 +54,10 @@ pub fn scenario_and_title(behavior: &Behavior) -> Result<(Value, String)> {
             (schedule, title.replace("{measured}", &measured))
         }
     };
+
+    // Remove the old end first, so that the programs can finish.
     scenario.until = None;
-    let extra = if replay == Replay::Failover { margin } else { behavior.within.0 };
+    let extra = if replay == Replay::Failover { margin } else { tolerance };
     scenario.until = Some(end_of_last_program(&scenario)? + extra + SLACK);
     Ok((serde_json::to_value(scenario)?, title))
 }
@@ -62,32 +69,50 @@ fn counterexample(design: &Scenario) -> Result<Scenario> {
 /// Makes the pauses of a counterexample hit real processes at the same point in their programs.
 fn adapt_pauses(mut scenario: Scenario, margin: Duration) -> Result<Scenario> {
     let mut unpaused = scenario.clone();
-    unpaused.clients.iter_mut().for_each(|client| client.pauses.clear());
-    let Run { plan, trace, .. } = unpaused.run()?;
+    for client in &mut unpaused.clients {
+        client.pauses.clear();
+    }
+    let run = unpaused.run()?;
+
     for (index, client) in scenario.clients.iter_mut().enumerate() {
-        let records = trace.records.iter().filter(|record| record.process.index() == index);
-        let boundaries = records.filter_map(|record| match record.kind {
-            RecordKind::Note { note: Note::StepStarted { step, .. }, .. } if step.index() > 0 => {
-                Some((record.at, &plan.run_info.steps[index][..step.index()]))
-            }
-            _ => None,
-        });
+        let step_ends = step_ends(&run, index);
         for pause in &mut client.pauses {
             // The search returns the shortest harmful pause for one seed.
             pause.duration += margin;
+
             // Real requests take longer, so pin a pause near the end of a step to that step.
             let PauseStart::At(at) = pause.start else { continue };
-            let distance = |end: Instant| end.since(at).max(at.since(end));
-            if let Some((end, done @ [.., last])) =
-                boundaries.clone().min_by_key(|(end, _)| distance(*end))
-                && distance(end) < SLACK
+            let distance = |end: &StepEnd| end.at.since(at).max(at.since(end.at));
+            if let Some(nearest) = step_ends.iter().min_by_key(|end| distance(end))
+                && distance(nearest) < SLACK
             {
-                let count = done.iter().filter(|step| step.kind == last.kind).count();
-                pause.start = PauseStart::After(format!("{}#{count}", last.kind));
+                pause.start = PauseStart::After(nearest.step_name.clone());
             }
         }
     }
     Ok(scenario)
+}
+
+/// The end of a step of a program.
+struct StepEnd {
+    at: Instant,
+    /// The name by which a pause refers to the step, such as `write#2`.
+    step_name: String,
+}
+
+/// Returns the ends of a client's steps. A step ends when the next one starts.
+fn step_ends(run: &Run, client: usize) -> Vec<StepEnd> {
+    let steps = &run.plan.run_info.steps[client];
+    let mut ends = Vec::new();
+    for record in run.trace.records.iter().filter(|record| record.process.index() == client) {
+        if let RecordKind::Note { note: Note::StepStarted { step: next, .. }, .. } = record.kind
+            && let finished @ [.., last] = &steps[..next.index()]
+        {
+            let number = finished.iter().filter(|step| step.kind == last.kind).count();
+            ends.push(StepEnd { at: record.at, step_name: format!("{}#{number}", last.kind) });
+        }
+    }
+    ends
 }
 
 /// Makes a failover schedule executable by a real library. Returns the time of the crash.
@@ -97,10 +122,12 @@ fn adapt_failover(schedule: &mut Scenario, jitter: Duration) -> Result<Instant> 
     else {
         bail!("expected a holder, a successor and a crash");
     };
+
     // The crash must follow the holder's last request, and the successor's attempt must be early.
     *at += SLACK;
     let earliest = holder.starts.unwrap_or_default() + SLACK.times(2);
     successor.starts = successor.starts.map(|starts| starts.max(earliest + SLACK) - SLACK);
+
     let acquire = Action::Acquire { retry_every: None, give_up_after: None };
     // A finished program keeps its lock. The successor's schedule spells out the worst random
     // delays, but a library draws its own.
@@ -114,15 +141,13 @@ fn adapt_failover(schedule: &mut Scenario, jitter: Duration) -> Result<Instant> 
 }
 
 fn end_of_last_program(scenario: &Scenario) -> Result<Instant> {
-    let records = scenario.run()?.trace.records;
-    let is_end = |note| matches!(note, Note::ProgramEnded | Note::Exited { .. });
-    let mut clients = Vec::new();
-    // A program that has ended can still exit later, when it detects a loss.
-    let ends = records.iter().filter(|record| {
-        let is_first = matches!(record.kind, RecordKind::Note { note, .. } if is_end(note))
-            && !clients.contains(&record.process);
-        clients.extend(is_first.then_some(record.process));
-        is_first
-    });
-    ends.map(|record| record.at).max().context("no program ends")
+    // A program that has ended can still exit later, when it detects a loss. Keep the first end.
+    let mut first_ends = BTreeMap::new();
+    for record in scenario.run()?.trace.records {
+        if let RecordKind::Note { note: Note::ProgramEnded | Note::Exited { .. }, .. } = record.kind
+        {
+            first_ends.entry(record.process.index()).or_insert(record.at);
+        }
+    }
+    first_ends.into_values().max().context("no program ends")
 }

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use super::Suite;
 use super::driver::Driver;
 use super::process_group::Signaler;
-use super::relay::{Direction, Interception, Relay};
+use super::relay::{Direction, Interception, Relay, Treatment};
 use super::replay;
 use super::server::Server;
 use crate::client::sleep_until;
@@ -38,8 +38,15 @@ struct Injector<'a> {
     /// The scenario, in which the duration of each restart is replaced with the measured one.
     scenario: Value,
     nodes: Vec<Node<'a>>,
-    /// Each client's process, and its relay to each node.
-    clients: BTreeMap<String, (Signaler, Vec<Relay>)>,
+    /// The clients, by name.
+    clients: BTreeMap<String, ClientHandle>,
+}
+
+/// The means of injecting faults into one client.
+struct ClientHandle {
+    signaler: Signaler,
+    /// The relay to each node.
+    relays: Vec<Relay>,
 }
 
 /// One of the independent servers of a run. Most systems have only one.
@@ -47,10 +54,36 @@ struct Node<'a> {
     port: u16,
     /// The server, unless it is shared with other runs.
     server: Option<Server<'a>>,
+    /// An extra driver that injects service faults through the library, if the node has any.
     operator: Option<Driver>,
 }
 
+impl<'a> Node<'a> {
+    /// Creates a node without an operator. It uses `shared_server`, starting it if necessary,
+    /// unless one of its `faults` or the behavior's settings would disturb other runs.
+    fn start(
+        suite: Suite<'a>,
+        behavior: &Behavior,
+        faults: &[&str],
+        shared_server: &mut Option<Server<'a>>,
+    ) -> Result<Self> {
+        let start_server = || Server::new(suite, behavior.server.clone());
+        let has_server_fault = faults.iter().any(|name| SERVER_FAULTS.contains(name));
+        if has_server_fault || !behavior.server.is_empty() {
+            let server = start_server()?;
+            return Ok(Self { port: server.port, server: Some(server), operator: None });
+        }
+
+        let port = match shared_server {
+            Some(server) => server.port,
+            None => shared_server.insert(start_server()?).port,
+        };
+        Ok(Self { port, server: None, operator: None })
+    }
+}
+
 impl<'a> PreparedRun<'a> {
+    /// Starts the servers, relays and drivers. `storage` is the address of the protected resource.
     pub fn new(
         suite: Suite<'a>,
         behavior: &'a Behavior,
@@ -64,38 +97,32 @@ impl<'a> PreparedRun<'a> {
             settings.extend([format!("address={address}"), format!("storage={storage}")]);
             Driver::spawn(suite, &settings)
         };
+
         let mut nodes = Vec::new();
         for (index, shared_server) in shared_servers.iter_mut().enumerate() {
-            let has_fault = |affects_server: bool| {
-                let faults = script.faults.iter().filter(|fault| fault_node(fault) == Some(index));
-                let mut names = faults.filter_map(Fault::service_fault);
-                names.any(|name| SERVER_FAULTS.contains(&name) == affects_server)
-            };
-            let needs_own_server = has_fault(true) || !behavior.server.is_empty();
-            let start_server = || Server::new(suite, behavior.server.clone());
-            let server = needs_own_server.then(start_server).transpose()?;
-            let port = match (&server, &*shared_server) {
-                (Some(server), _) | (None, Some(server)) => server.port,
-                (None, None) => shared_server.insert(start_server()?).port,
-            };
-            let operator = || spawn(&json!({ "name": "operator" }), format!("127.0.0.1:{port}"));
-            nodes.push(Node {
-                port,
-                server,
-                operator: has_fault(false).then(operator).transpose()?,
-            });
+            let faults = script.faults.iter().filter(|fault| fault_node(fault) == Some(index));
+            let fault_names: Vec<&str> = faults.filter_map(Fault::service_fault).collect();
+            let mut node = Node::start(suite, behavior, &fault_names, shared_server)?;
+            if fault_names.iter().any(|name| !SERVER_FAULTS.contains(name)) {
+                let address = format!("127.0.0.1:{}", node.port);
+                node.operator = Some(spawn(&json!({ "name": "operator" }), address)?);
+            }
+            nodes.push(node);
         }
+
         let mut drivers = Vec::new();
         let mut clients = BTreeMap::new();
         for (index, client) in script.clients.iter().enumerate() {
             let host = unused_loopback_address();
-            let relays = nodes.iter().map(|node| Relay::start(host, node.port));
-            let relays = relays.collect::<Result<Vec<_>>>()?;
+            let relays: Vec<Relay> =
+                nodes.iter().map(|node| Relay::start(host, node.port)).collect::<Result<_>>()?;
             let addresses: Vec<_> = relays.iter().map(|relay| relay.address.to_string()).collect();
             let driver = spawn(&scenario["clients"][index], addresses.join(","))?;
-            clients.insert(client.name.clone(), (driver.signaler(), relays));
+            let handle = ClientHandle { signaler: driver.signaler(), relays };
+            clients.insert(client.name.clone(), handle);
             drivers.push(driver);
         }
+
         let operators = nodes.iter().filter_map(|node| node.operator.as_ref());
         drivers.iter().chain(operators).try_for_each(Driver::wait_until_ready)?;
         let injector = Injector { scenario, nodes, clients };
@@ -107,23 +134,23 @@ impl<'a> PreparedRun<'a> {
         let Self { behavior, title, script, mut drivers, mut injector } = self;
         let end = start + script.until.to_std();
         thread::scope(|scope| {
-            let programs: Vec<_> = (drivers.iter_mut().zip(&script.clients))
-                .map(|(driver, client)| {
-                    scope.spawn(move || run_program(driver, client, start, end))
-                })
-                .collect();
+            let mut programs = Vec::new();
+            for (driver, client) in drivers.iter_mut().zip(&script.clients) {
+                programs.push(scope.spawn(move || run_program(driver, client, start, end)));
+            }
             injector.run(behavior, &script, start, end)?;
             programs.into_iter().try_for_each(|thread| thread.join().expect("a program panicked"))
         })?;
         sleep_until(end);
+
         let mut log = EventLog::default();
         for (driver, client) in drivers.iter_mut().zip(&script.clients) {
             driver.check_status()?;
             driver.append_events(&client.name, start, &mut log)?;
         }
-        let is_armed =
-            injector.clients.values().flat_map(|(_, relays)| relays).any(Relay::is_armed);
-        ensure!(!is_armed, "no request matched `intercept`");
+        let mut relays = injector.clients.values().flat_map(|client| &client.relays);
+        ensure!(!relays.any(Relay::is_armed), "no request matched `intercept`");
+
         Ok(Observation {
             id: behavior.id.clone(),
             title,
@@ -145,25 +172,31 @@ fn unused_loopback_address() -> Ipv4Addr {
 /// Returns a client's settings as `KEY=VALUE`, with durations in milliseconds.
 fn settings(behavior: &Behavior, scenario: &Value, client: &Value) -> Vec<String> {
     let service = &scenario["service"];
+    let driver_intercept = behavior.intercept.as_ref().filter(|intercept| intercept.by_driver);
     let general = json!({
         "lock": behavior.id,
         "identity": client.get("identity").unwrap_or(&client["name"]),
         "preset": service["preset"].get("name").unwrap_or(&service["preset"]),
         "check": scenario["resources"][0]["check"],
-        "drop_from": behavior.intercept.as_ref().filter(|intercept| intercept.by_driver).map(|intercept| intercept.from),
+        "drop_from": driver_intercept.map(|intercept| intercept.from),
     });
+
     let sources = [service, &service["preset"], &client["lease"], &client["clock"], &general];
     let entries = sources.into_iter().filter_map(Value::as_object).flatten();
-    let format = |(key, value): (&String, &Value)| {
-        let value = match value {
-            Value::String(text) => parse_duration(text)
-                .map_or_else(|_| text.clone(), |duration| (duration.micros() / 1000).to_string()),
-            Value::Number(_) | Value::Bool(_) => value.to_string(),
-            _ => return None,
-        };
-        Some(format!("{key}={value}"))
+    entries.chain(&behavior.driver).filter_map(|(key, value)| format_setting(key, value)).collect()
+}
+
+/// Formats a setting as `KEY=VALUE`. Returns `None` for a list, an object or `null`.
+fn format_setting(key: &str, value: &Value) -> Option<String> {
+    let text = match value {
+        Value::String(text) => match parse_duration(text) {
+            Ok(duration) => (duration.micros() / 1000).to_string(),
+            Err(_) => text.clone(),
+        },
+        Value::Number(_) | Value::Bool(_) => value.to_string(),
+        Value::Array(_) | Value::Object(_) | Value::Null => return None,
     };
-    entries.chain(&behavior.driver).filter_map(format).collect()
+    Some(format!("{key}={text}"))
 }
 
 /// Sends a client's steps to its driver. A paused driver handles a command once it resumes.
@@ -181,6 +214,7 @@ fn run_program(
             sleep_until((start + at.to_std()).min(end));
             continue;
         }
+
         // After a sleep, a round trip makes the next step wait for the end of a pause.
         let sleep_then_ping = |wake_at: Instant| {
             sleep_until(wake_at.min(end));
@@ -193,6 +227,7 @@ fn run_program(
             Step::Write(write) => write.command(),
             _ => step.keyword().to_owned(),
         };
+
         if Instant::now() >= end {
             break;
         }
@@ -201,6 +236,7 @@ fn run_program(
             driver.signaler().send("KILL")?;
             break;
         }
+
         let count = counts.entry(step.keyword()).or_default();
         *count += 1;
         let name = format!("{}#{count}", step.keyword());
@@ -213,10 +249,18 @@ fn run_program(
     Ok(())
 }
 
+/// Something that the injector does at a fixed time. A fault is given by its index in the script.
 enum Event<'a> {
     Signal { client: &'a str, name: &'static str },
     StartFault(usize),
     EndFault(usize),
+}
+
+/// Whether a fault is starting or ending.
+#[derive(Clone, Copy)]
+enum Phase {
+    Start,
+    End,
 }
 
 impl Injector<'_> {
@@ -233,7 +277,7 @@ impl Injector<'_> {
             }
             sleep_until(start + at);
             match event {
-                Event::Signal { client, name } => self.client(client)?.0.send(name)?,
+                Event::Signal { client, name } => self.client(client)?.signaler.send(name)?,
                 Event::StartFault(index) => {
                     self.start_fault(&script.faults[index], behavior, end)?
                 }
@@ -243,7 +287,7 @@ impl Injector<'_> {
         Ok(())
     }
 
-    fn client(&self, name: &str) -> Result<&(Signaler, Vec<Relay>)> {
+    fn client(&self, name: &str) -> Result<&ClientHandle> {
         self.clients.get(name).with_context(|| format!("`{name}` is not a client"))
     }
 
@@ -258,15 +302,17 @@ impl Injector<'_> {
         match (&fault.kind, server) {
             (FaultKind::Crash { process, restart_after }, _) => {
                 ensure!(restart_after.is_none(), "use a second client instead of `restart_after`");
-                self.client(process)?.0.send("KILL")
+                self.client(process)?.signaler.send("KILL")
             }
-            (FaultKind::Partition(cut), _) => self.partition(cut, true),
-            (FaultKind::Drop { message }, _) => self.intercept(behavior, message, None),
-            (FaultKind::Delay { message, by }, _) => self.intercept(behavior, message, Some(*by)),
+            (FaultKind::Partition(cut), _) => self.partition(cut, Phase::Start),
+            (FaultKind::Drop { message }, _) => self.intercept(behavior, message, Treatment::Lose),
+            (FaultKind::Delay { message, by }, _) => {
+                self.intercept(behavior, message, Treatment::Delay(by.to_std()))
+            }
             (FaultKind::Service(name), Some(server)) if name == "restart" => {
-                self.clients
-                    .values()
-                    .try_for_each(|(_, relays)| relays[node].refuse_connections())?;
+                for client in self.clients.values() {
+                    client.relays[node].refuse_connections()?;
+                }
                 server.stop()
             }
             (FaultKind::Service(name), Some(server)) if name == "stall" => server.signal("STOP"),
@@ -281,11 +327,12 @@ impl Injector<'_> {
     fn end_fault(&mut self, fault: &Fault, index: usize, start: Instant) -> Result<()> {
         let node = self.node_of(fault)?;
         match (&fault.kind, &mut self.nodes[node].server) {
-            (FaultKind::Partition(cut), _) => self.partition(cut, false),
+            (FaultKind::Partition(cut), _) => self.partition(cut, Phase::End),
             (FaultKind::Service(name), Some(server)) if name == "stall" => server.signal("CONT"),
             (FaultKind::Service(name), Some(server)) if name == "restart" => {
                 server.start()?;
-                self.clients.values().try_for_each(|(_, relays)| relays[node].listen())?;
+                self.clients.values().try_for_each(|client| client.relays[node].listen())?;
+                // Record the real downtime, which includes the time that the server took to start.
                 let downtime = Time::from_elapsed((start + fault.at.to_std()).elapsed());
                 self.scenario["faults"][index]["for"] = json!(downtime);
                 Ok(())
@@ -295,7 +342,7 @@ impl Injector<'_> {
     }
 
     /// Starts or ends a partition between a client and either one node or the whole service.
-    fn partition(&self, cut: &script::Cut, starts: bool) -> Result<()> {
+    fn partition(&self, cut: &script::Cut, phase: Phase) -> Result<()> {
         let (client, peer, directions): (_, _, &[_]) = match cut {
             script::Cut::Between { between: [client, peer] } => {
                 (client, peer, &[Direction::Request, Direction::Response])
@@ -305,27 +352,35 @@ impl Injector<'_> {
             }
             script::Cut::OneWay { from, to } => (to, from, &[Direction::Response]),
         };
-        let relays = &self.client(client)?.1;
+
+        let all_relays = &self.client(client)?.relays;
         let relays = match peer.as_str() {
-            "service" => &relays[..],
-            _ => (node_index(peer).and_then(|index| relays.get(index..=index)))
+            "service" => &all_relays[..],
+            node => node_index(node)
+                .and_then(|index| all_relays.get(index..=index))
                 .with_context(|| format!("`{peer}` is neither `service` nor a node"))?,
         };
-        relays.iter().try_for_each(|relay| relay.partition(if starts { directions } else { &[] }))
+
+        let blocked = match phase {
+            Phase::Start => directions,
+            Phase::End => &[],
+        };
+        relays.iter().try_for_each(|relay| relay.partition(blocked))
     }
 
-    fn intercept(&self, behavior: &Behavior, message: &str, delay: Option<Time>) -> Result<()> {
+    /// Arms the relays of the client that sends `message`, unless its driver injects the fault.
+    fn intercept(&self, behavior: &Behavior, message: &str, treatment: Treatment) -> Result<()> {
         let intercept = behavior.intercept.as_ref().context("a message fault needs `intercept`")?;
         if intercept.by_driver {
             return Ok(());
         }
         let client = message.split('.').next().unwrap_or_default();
         let is_response = message.ends_with(".reply");
-        for relay in &self.client(client)?.1 {
+        for relay in &self.client(client)?.relays {
             relay.intercept(Interception {
                 direction: if is_response { Direction::Response } else { Direction::Request },
                 pattern: intercept.containing.clone().into_bytes(),
-                delay: delay.map(Time::to_std),
+                treatment,
             });
         }
         Ok(())
@@ -353,6 +408,7 @@ fn schedule<'a>(script: &'a Script, behavior: &Behavior) -> Vec<(Duration, Event
         }
     }
     for (index, fault) in script.faults.iter().enumerate() {
+        // A message fault has no time of its own, so the behavior says when to arm the relays.
         let at = match (&fault.kind, &behavior.intercept) {
             (FaultKind::Drop { .. } | FaultKind::Delay { .. }, Some(intercept)) => intercept.from,
             _ => fault.at,

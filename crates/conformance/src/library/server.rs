@@ -49,8 +49,9 @@ impl<'a> Server<'a> {
         let mut processes = ProcessGroup::spawn(&self.suite.command_line("server"), |command| {
             command.envs(&self.environment).stdin(Stdio::null()).stdout(log).stderr(errors);
         })?;
+
         let deadline = Instant::now() + STARTUP_TIMEOUT;
-        while !self.suite.command("is_ready").envs(&self.environment).output()?.status.success() {
+        while !self.is_ready()? {
             if Instant::now() > deadline || processes.leader.try_wait()?.is_some() {
                 bail!("the server failed to start:\n{}", fs::read_to_string(log_path)?);
             }
@@ -58,6 +59,10 @@ impl<'a> Server<'a> {
         }
         self.processes = Some(processes);
         Ok(())
+    }
+
+    fn is_ready(&self) -> Result<bool> {
+        Ok(self.suite.command("is_ready").envs(&self.environment).output()?.status.success())
     }
 
     /// Sends SIGTERM, then kills whatever has not exited in time.
@@ -68,6 +73,7 @@ impl<'a> Server<'a> {
         while Instant::now() < deadline && processes.leader.try_wait()?.is_none() {
             sleep(POLL_INTERVAL);
         }
+        // Dropping the group kills what is left of it.
         Ok(())
     }
 

@@ -7,6 +7,7 @@ use leaseline_verify::files;
 use super::Suite;
 use crate::snippets::marked_code;
 
+/// The file extension and the name of each language that a driver can be written in.
 const LANGUAGES: [(&str, &str); 3] = [(".java", "Java"), (".go", "Go"), (".py", "Python")];
 
 /// Returns the code after the marker `snippet: TITLE`, in the suite's driver or in the common code
@@ -19,17 +20,23 @@ pub fn extract(
 ) -> Result<Snippet> {
     let id = &observation.id;
     ensure!(observation.stops_paused_client(), "{id}: no paused client's write was rejected");
+
     let list = |dir| files::walk(&format!("crates/conformance/libraries/{dir}"));
-    let own_files = list(suite.0);
+    let own_files = list(suite.name);
     let (extension, language) = LANGUAGES
         .into_iter()
         .find(|(extension, _)| own_files.iter().any(|file| file.ends_with(extension)))
         .context("the suite has no driver")?;
+
     let sources = [own_files, list("common")].concat();
     let marker = format!("snippet: {title}\n");
-    let code = (sources.iter().filter(|file| file.ends_with(extension)))
-        .find_map(|file| Some(marked_code(files::read(file).split_once(&marker)?.1)))
-        .with_context(|| format!("{id}: there is no snippet called `{title}`"))??;
+    let after_marker = sources
+        .iter()
+        .filter(|file| file.ends_with(extension))
+        .find_map(|file| files::read(file).split_once(&marker).map(|(_, rest)| rest.to_owned()))
+        .with_context(|| format!("{id}: there is no snippet called `{title}`"))?;
+    let code = marked_code(&after_marker)?;
+
     Ok(Snippet {
         title: title.to_owned(),
         language: language.to_owned(),

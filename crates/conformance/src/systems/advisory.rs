@@ -36,6 +36,7 @@ struct LockClient {
 }
 
 impl LockClient {
+    /// Returns the grant, with a token from the sequence if the client uses one.
     fn finish_acquire(&mut self) -> Result<Acquisition> {
         let sql = "SELECT nextval('fence')";
         let token = if self.uses_sequence { self.session.query_token(sql, &[])? } else { None };

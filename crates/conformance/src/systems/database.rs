@@ -13,7 +13,8 @@ use crate::server::{Node, free_port, in_new_session};
 use crate::systems::{Acquisition, Client, System};
 
 const TABLES: &str = "
-    CREATE TABLE IF NOT EXISTS lease (id int PRIMARY KEY, holder text, expires timestamptz, version bigint);
+    CREATE TABLE IF NOT EXISTS lease
+        (id int PRIMARY KEY, holder text, expires timestamptz, version bigint);
     CREATE TABLE IF NOT EXISTS data (id int PRIMARY KEY, value text, fence bigint);
     INSERT INTO data VALUES (1, '', 0) ON CONFLICT DO NOTHING";
 
@@ -48,9 +49,11 @@ fn nodes(dir: &Path, _: usize, _: &Service) -> Result<Vec<Node>> {
     // PostgreSQL refuses to run as root.
     let as_owner = ["--reuid", "postgres", "--regid", "postgres", "--clear-groups"];
     Command::new("chown").arg("postgres").arg(dir).status()?;
+
     let mut init = Command::new("setpriv");
     init.args(as_owner).arg(binary_path("initdb")?).args(["-A", "trust", "--no-sync", "-D"]);
     init.arg(dir.join("db")).current_dir(dir).output()?;
+
     let port = free_port().to_string();
     let mut command = in_new_session("setpriv");
     command.args(as_owner).args(["--pdeathsig", "KILL"]);
@@ -107,15 +110,15 @@ impl Session {
 
     /// Executes a statement that returns at most one `bigint`.
     pub fn query_token(&mut self, sql: &str, params: Params) -> Result<Option<u64>> {
-        Ok(self
-            .with_connection(|db| db.query_opt(sql, params))?
-            .map(|row| row.get::<_, i64>(0) as u64))
+        let row = self.with_connection(|db| db.query_opt(sql, params))?;
+        Ok(row.map(|row| row.get::<_, i64>(0) as u64))
     }
 }
 
 struct LockClient {
     session: Session,
     name: String,
+    /// The version of the row at this client's latest grant.
     version: i64,
 }
 

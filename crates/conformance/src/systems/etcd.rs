@@ -9,7 +9,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
 
-use crate::net::{http, with_failover};
+use crate::net::{HttpResponse, http, with_failover};
 use crate::script::Service;
 use crate::server::{Node, free_port, in_new_session};
 use crate::systems::{Acquisition, Client, System};
@@ -41,34 +41,34 @@ pub(super) const SYSTEM: System = System {
     },
 };
 
+/// One server of a cluster.
+struct Member {
+    name: String,
+    client_address: String,
+    peer_url: String,
+}
+
 fn nodes(dir: &Path, count: usize, _: &Service) -> Result<Vec<Node>> {
-    let ports: Vec<_> = (0..count).map(|_| (free_port(), free_port())).collect();
-    let peers: Vec<_> = ports
-        .iter()
-        .zip(1..)
-        .map(|((_, peer), i)| format!("node-{i}=http://127.0.0.1:{peer}"))
-        .collect();
-    let node = |(i, (client, peer)): (usize, &(u16, u16))| {
-        let (client, peer) =
-            (format!("http://127.0.0.1:{client}"), format!("http://127.0.0.1:{peer}"));
-        let name = format!("node-{}", i + 1);
-        let mut command = in_new_session("etcd");
-        command.args([
-            "--name",
-            &name,
-            "--data-dir",
-            &name,
-            "--log-level",
-            "error",
-            "--logger",
-            "zap",
-        ]);
-        command.args(["--listen-client-urls", &client, "--advertise-client-urls", &client]);
-        command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);
-        command.args(["--initial-cluster", &peers.join(",")]);
-        Node::new(client["http://".len()..].to_owned(), command, dir)
+    let new_member = |number| Member {
+        name: format!("node-{number}"),
+        client_address: format!("127.0.0.1:{}", free_port()),
+        peer_url: format!("http://127.0.0.1:{}", free_port()),
     };
-    ports.iter().enumerate().map(node).collect()
+    let members: Vec<Member> = (1..=count).map(new_member).collect();
+    let peers: Vec<_> =
+        members.iter().map(|member| format!("{}={}", member.name, member.peer_url)).collect();
+
+    let node = |Member { name, client_address, peer_url }| {
+        let client_url = format!("http://{client_address}");
+        let mut command = in_new_session("etcd");
+        command.args(["--name", &name, "--data-dir", &name]);
+        command.args(["--log-level", "error", "--logger", "zap"]);
+        command.args(["--listen-client-urls", &client_url, "--advertise-client-urls", &client_url]);
+        command.args(["--listen-peer-urls", &peer_url, "--initial-advertise-peer-urls", &peer_url]);
+        command.args(["--initial-cluster", &peers.join(",")]);
+        Node::new(client_address, command, dir)
+    };
+    members.into_iter().map(node).collect()
 }
 
 fn leader(addresses: &[String]) -> Result<usize> {
@@ -83,8 +83,8 @@ fn leader(addresses: &[String]) -> Result<usize> {
 
 fn request(address: &str, endpoint: &str, body: &Value) -> Result<Value> {
     match http(address, "POST", &format!("/v3/{endpoint}"), &body.to_string())? {
-        (200, response) => Ok(response),
-        (status, response) => Err(anyhow!("{status}: {response}")),
+        HttpResponse { status: 200, body } => Ok(body),
+        HttpResponse { status, body } => Err(anyhow!("{status}: {body}")),
     }
 }
 
@@ -105,13 +105,20 @@ fn parse_u64(value: &Value) -> Option<u64> {
     value.as_str()?.parse().ok()
 }
 
+/// A client's place in the queue.
+#[derive(Clone, Debug)]
+struct QueueKey {
+    name: String,
+    create_revision: u64,
+}
+
 #[derive(Debug)]
 struct LockClient {
     addresses: Vec<String>,
     /// The lease ID.
     lease: Option<String>,
-    /// This client's key, and the revision that created it.
-    key: Option<(String, u64)>,
+    /// This client's key, while it waits for the lock or holds it.
+    key: Option<QueueKey>,
     last_renewal: Instant,
 }
 
@@ -121,10 +128,11 @@ impl LockClient {
     }
 
     /// Joins the queue, unless already in it.
-    fn enqueue(&mut self, ttl: Duration) -> Result<(String, u64)> {
+    fn enqueue(&mut self, ttl: Duration) -> Result<QueueKey> {
         if let Some(key) = &self.key {
             return Ok(key.clone());
         }
+
         let lease = match self.lease.clone() {
             Some(lease) => lease,
             None => {
@@ -135,21 +143,23 @@ impl LockClient {
             }
         };
         self.lease = Some(lease.clone());
+
         let name = format!("{LOCK}{:x}", lease.parse::<u64>()?);
-        let key = encode(&name);
+        let encoded_name = encode(&name);
         // Like the client library, create the key only if it does not exist.
         let put = json!({
-            "compare": [{ "target": "CREATE", "key": key, "create_revision": "0" }],
-            "success": [{ "request_put": { "key": key, "lease": lease } }],
-            "failure": [{ "request_range": { "key": key } }],
+            "compare": [{ "target": "CREATE", "key": encoded_name, "create_revision": "0" }],
+            "success": [{ "request_put": { "key": encoded_name, "lease": lease } }],
+            "failure": [{ "request_range": { "key": encoded_name } }],
         });
+
         let response = self.request("kv/txn", &put)?;
         let revision = if response["succeeded"] == true {
             parse_u64(&response["header"]["revision"])
         } else {
             parse_u64(&response["responses"][0]["response_range"]["kvs"][0]["create_revision"])
         };
-        let key = (name, revision.context("no revision")?);
+        let key = QueueKey { name, create_revision: revision.context("no revision")? };
         self.key = Some(key.clone());
         Ok(key)
     }
@@ -161,7 +171,7 @@ impl Client for LockClient {
         if self.lease.is_some() && self.last_renewal.elapsed() > ttl / 3 {
             self.renew(ttl)?;
         }
-        let (_, revision) = self.enqueue(ttl)?;
+        let revision = self.enqueue(ttl)?.create_revision;
         let first = self.request("kv/range", &oldest_key_query())?;
         let is_first = parse_u64(&first["kvs"][0]["create_revision"]) == Some(revision);
         Ok(if is_first {
@@ -185,15 +195,15 @@ impl Client for LockClient {
     }
 
     fn release(&mut self) -> Result<bool> {
-        let Some((name, _)) = self.key.take() else { return Ok(false) };
+        let Some(QueueKey { name, .. }) = self.key.take() else { return Ok(false) };
         // Like the client library, ignore whether the key existed.
         self.request("kv/deleterange", &json!({ "key": encode(&name) })).map(|_| true)
     }
 
     fn write_guarded(&mut self, value: &str) -> Result<bool> {
-        let Some((name, revision)) = &self.key else { return Ok(false) };
+        let Some(QueueKey { name, create_revision }) = &self.key else { return Ok(false) };
         let guard = json!([{
-            "target": "CREATE", "key": encode(name), "create_revision": revision.to_string(),
+            "target": "CREATE", "key": encode(name), "create_revision": create_revision.to_string(),
         }]);
         let put = json!({ "request_put": { "key": encode(DATA), "value": encode(value) } });
         let response = self.request("kv/txn", &json!({ "compare": guard, "success": [put] }))?;

@@ -13,10 +13,14 @@ use crate::systems::{Acquisition, Client, System};
 
 const LOCK: &str = "lock";
 const DATA: &str = "data";
-const RENEW: &str = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) end return 0";
-const RELEASE: &str =
-    "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
-const GUARDED_WRITE: &str = "if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('set', KEYS[2], ARGV[2]) return 1 end return 0";
+
+// In each Lua script, `KEYS[1]` is the lock and `ARGV[1]` is the client's name.
+const RENEW: &str = "if redis.call('get', KEYS[1]) == ARGV[1] then \
+    return redis.call('pexpire', KEYS[1], ARGV[2]) end return 0";
+const RELEASE: &str = "if redis.call('get', KEYS[1]) == ARGV[1] then \
+    return redis.call('del', KEYS[1]) end return 0";
+const GUARDED_WRITE: &str = "if redis.call('get', KEYS[1]) == ARGV[1] then \
+    redis.call('set', KEYS[2], ARGV[2]) return 1 end return 0";
 
 pub(super) const SYSTEM: System = System {
     key: "redis",
@@ -24,21 +28,24 @@ pub(super) const SYSTEM: System = System {
     version: || super::version_of("redis-server", &["--version"], "v="),
     nodes,
     is_ready,
-    leader: |addresses| primary(addresses).map(|(index, _)| index),
+    leader: |addresses| primary(addresses).map(|primary| primary.index),
     connect: |addresses, name, service| {
-        let addresses = addresses.to_owned();
-        let name = name.to_owned();
-        let uses_counter = service.token == "counter";
-        Box::new(LockClient { addresses, name, uses_counter, connection: None })
+        Box::new(LockClient {
+            addresses: addresses.to_owned(),
+            name: name.to_owned(),
+            uses_counter: service.token == "counter",
+            connection: None,
+        })
     },
     inject: |addresses, fault| match fault {
         "failover" => {
-            let mut replicas = addresses.iter().filter_map(|address| connect(address).ok());
-            replicas.try_for_each(|mut replica| {
-                Ok(cmd("REPLICAOF").arg(&["NO", "ONE"]).exec(&mut replica)?)
-            })
+            // The old primary has been killed, so only the replicas accept connections.
+            for mut replica in addresses.iter().filter_map(|address| connect(address).ok()) {
+                cmd("REPLICAOF").arg(&["NO", "ONE"]).exec(&mut replica)?;
+            }
+            Ok(())
         }
-        _ => Ok(cmd("DEL").arg(LOCK).exec(&mut primary(addresses)?.1)?),
+        _ => Ok(cmd("DEL").arg(LOCK).exec(&mut primary(addresses)?.connection)?),
     },
 };
 
@@ -86,12 +93,19 @@ fn is_ready(address: &str) -> Result<()> {
     Ok(cmd("REPLICAOF").arg("127.0.0.1").arg(CLOSED_PORT).exec(&mut server)?)
 }
 
-/// Finds the primary, as Sentinel would. Returns its index and a connection.
-fn primary(addresses: &[String]) -> Result<(usize, Connection)> {
+/// The server that accepts writes.
+struct Primary {
+    /// The index of its address.
+    index: usize,
+    connection: Connection,
+}
+
+/// Finds the primary, as Sentinel would.
+fn primary(addresses: &[String]) -> Result<Primary> {
     for (index, address) in addresses.iter().enumerate() {
         let Ok(mut server) = connect(address) else { continue };
         if addresses.len() == 1 || replication_info(&mut server)?.contains("role:master") {
-            return Ok((index, server));
+            return Ok(Primary { index, connection: server });
         }
     }
     bail!("there is no primary")
@@ -111,13 +125,14 @@ impl LockClient {
     fn query<T: FromRedisValue>(&mut self, command: &Cmd) -> Result<T> {
         let mut connection = match self.connection.take() {
             Some(connection) => connection,
-            None => primary(&self.addresses)?.1,
+            None => primary(&self.addresses)?.connection,
         };
         let reply = command.query(&mut connection)?;
         self.connection = Some(connection);
         Ok(reply)
     }
 
+    /// Runs a Lua script with the client's name and `value` as its arguments.
     fn eval(&mut self, script: &str, keys: &[&str], value: &str) -> Result<bool> {
         self.query(cmd("EVAL").arg(script).arg(keys.len()).arg(keys).arg(&self.name).arg(value))
     }

@@ -44,10 +44,12 @@ impl Library {
         let mut command = Command::new(python());
         command.arg(package_path("clients/redlock.py")).args(addresses);
         let mut process = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
-        let pipes = process.stdin.take().zip(process.stdout.take());
-        let (stdin, stdout) = pipes.context("no pipes")?;
+        let stdin = process.stdin.take().context("no pipes")?;
+        let stdout = process.stdout.take().context("no pipes")?;
         let mut library = Self { process, stdout: BufReader::new(stdout), stdin };
-        library.read_response().map(|_| library)
+        // The first line only signals that the library is ready.
+        library.read_response()?;
+        Ok(library)
     }
 
     fn request(&mut self, request: &str) -> Result<bool> {

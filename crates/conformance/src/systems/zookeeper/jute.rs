@@ -11,6 +11,7 @@ use anyhow::{Context as _, Result};
 
 use crate::net::TIMEOUT;
 
+// Opcodes.
 const CREATE: i32 = 1;
 const DELETE: i32 = 2;
 const EXISTS: i32 = 3;
@@ -25,11 +26,38 @@ const CLOSE: i32 = -11;
 pub const PERSISTENT: i32 = 0;
 pub const EPHEMERAL_SEQUENTIAL: i32 = 3;
 
+const PROTOCOL_VERSION: i32 = 0;
+const PASSWORD_BYTES: usize = 16;
+/// The request ID (`xid`) that is reserved for heartbeats.
+const PING_XID: i32 = -2;
+/// The version that matches every version of a node.
+const ANY_VERSION: i32 = -1;
+/// The permissions to read, write, create, delete and administer.
+const ALL_PERMISSIONS: i32 = 31;
+/// The flag of a read that sets no watch.
+const NO_WATCH: bool = false;
+/// The opcode that marks an error or the end of the list in a transaction.
+const NO_OPCODE: i32 = -1;
+
 /// An error from the server: -101 is "no node", -110 "node exists".
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ErrorCode(pub i32);
 
+const NO_NODE: ErrorCode = ErrorCode(-101);
+
+/// The outer error is a failure to get a response. The inner error is the server's response.
 type Response<T> = Result<std::result::Result<T, ErrorCode>>;
+
+/// Parses the body of a successful response, and passes on an error code.
+fn parse_body<T>(
+    response: std::result::Result<Vec<u8>, ErrorCode>,
+    parse: impl FnOnce(&mut &[u8]) -> Result<T>,
+) -> Response<T> {
+    match response {
+        Ok(body) => Ok(Ok(parse(&mut body.as_slice())?)),
+        Err(code) => Ok(Err(code)),
+    }
+}
 
 fn open_stream(address: &str) -> Result<TcpStream> {
     let stream = TcpStream::connect_timeout(&address.parse()?, TIMEOUT)?;
@@ -70,6 +98,17 @@ impl Frame {
         self.0.extend_from_slice(value);
         self
     }
+
+    fn string(self, value: &str) -> Self {
+        self.bytes(value.as_bytes())
+    }
+
+    /// Appends the header of an operation in a transaction. [`NO_OPCODE`] ends the transaction.
+    fn multi_header(self, opcode: i32) -> Self {
+        let is_done = opcode == NO_OPCODE;
+        let unused_error_code = -1;
+        self.int(opcode).flag(is_done).int(unused_error_code)
+    }
 }
 
 /// Consumes `N` bytes.
@@ -79,11 +118,24 @@ fn take<const N: usize>(input: &mut &[u8]) -> Result<[u8; N]> {
     Ok(head.try_into()?)
 }
 
-fn take_string(input: &mut &[u8]) -> Result<String> {
-    let length = i32::from_be_bytes(take(input)?) as usize;
+fn take_int(input: &mut &[u8]) -> Result<i32> {
+    take(input).map(i32::from_be_bytes)
+}
+
+fn take_long(input: &mut &[u8]) -> Result<i64> {
+    take(input).map(i64::from_be_bytes)
+}
+
+/// Consumes a length, followed by that many bytes.
+fn take_bytes<'a>(input: &mut &'a [u8]) -> Result<&'a [u8]> {
+    let length = take_int(input)? as usize;
     let (head, rest) = input.split_at_checked(length).context("truncated response")?;
     *input = rest;
-    Ok(String::from_utf8_lossy(head).into_owned())
+    Ok(head)
+}
+
+fn take_string(input: &mut &[u8]) -> Result<String> {
+    Ok(String::from_utf8_lossy(take_bytes(input)?).into_owned())
 }
 
 /// A session and its current connection.
@@ -100,28 +152,40 @@ pub struct Session {
 impl Session {
     /// Opens a session.
     pub fn open(address: &str, timeout: Duration) -> Result<Self> {
-        Self::connect(address, timeout, 0, &[0; 16])
+        // An ID of zero asks for a new session.
+        Self::connect(address, timeout, 0, &[0; PASSWORD_BYTES])
     }
 
     /// Resumes the session on a new connection. Returns `None` if the session has expired.
     pub fn resume(&self, address: &str) -> Result<Option<Self>> {
         let resumed = Self::connect(address, self.timeout, self.id, &self.password)?;
+        // The server reports an expired session with a timeout of zero.
         Ok((!resumed.timeout.is_zero()).then_some(resumed))
     }
 
     fn connect(address: &str, timeout: Duration, id: i64, password: &[u8]) -> Result<Self> {
         let stream = open_stream(address)?;
-        let hello = Frame::default().int(0).long(0).int(timeout.as_millis() as i32).long(id);
         let mut session =
             Self { stream, id, password: Vec::new(), timeout: Duration::ZERO, request_count: 0 };
-        session.send(&hello.bytes(password).flag(false))?;
+
+        let last_seen_zxid = 0;
+        let allows_read_only = false;
+        let request = Frame::default()
+            .int(PROTOCOL_VERSION)
+            .long(last_seen_zxid)
+            .int(timeout.as_millis() as i32)
+            .long(id)
+            .bytes(password)
+            .flag(allows_read_only);
+        session.send(&request)?;
+
         let response = session.receive()?;
-        let mut rest = &response[4..];
-        let timeout_ms = i32::from_be_bytes(take(&mut rest)?);
+        let mut rest = response.as_slice();
+        let _protocol_version = take_int(&mut rest)?;
+        let timeout_ms = take_int(&mut rest)?;
         session.timeout = Duration::from_millis(timeout_ms.max(0) as u64);
-        session.id = i64::from_be_bytes(take(&mut rest)?);
-        let length = i32::from_be_bytes(take(&mut rest)?) as usize;
-        session.password = rest.get(..length).context("truncated response")?.to_vec();
+        session.id = take_long(&mut rest)?;
+        session.password = take_bytes(&mut rest)?.to_vec();
         Ok(session)
     }
 
@@ -142,19 +206,20 @@ impl Session {
     /// Sends a request and returns the body of the response.
     fn request(&mut self, opcode: i32, body: Frame) -> Response<Vec<u8>> {
         self.request_count += 1;
-        let request_xid = if opcode == PING { -2 } else { self.request_count };
+        let request_xid = if opcode == PING { PING_XID } else { self.request_count };
         let mut request = Frame::default().int(request_xid).int(opcode);
         request.0.extend_from_slice(&body.0);
         self.send(&request)?;
+
+        // Skip any frames that are not the response to this request.
         loop {
             let response = self.receive()?;
             let mut rest = response.as_slice();
-            let xid = i32::from_be_bytes(take(&mut rest)?);
-            take::<8>(&mut rest)?;
-            let code = i32::from_be_bytes(take(&mut rest)?);
+            let xid = take_int(&mut rest)?;
+            let _zxid = take_long(&mut rest)?;
+            let code = take_int(&mut rest)?;
             if xid == request_xid {
-                let error = Err(ErrorCode(code));
-                return Ok(if code == 0 { Ok(rest.to_vec()) } else { error });
+                return Ok(if code == 0 { Ok(rest.to_vec()) } else { Err(ErrorCode(code)) });
             }
         }
     }
@@ -166,49 +231,51 @@ impl Session {
 
     /// Creates a node and returns its path.
     pub fn create(&mut self, path: &str, data: &str, mode: i32) -> Response<String> {
-        let body = Frame::default().bytes(path.as_bytes()).bytes(data.as_bytes());
-        // The open ACL.
-        let body = body.int(1).int(31).bytes(b"world").bytes(b"anyone").int(mode);
-        let response = self.request(CREATE, body)?;
-        response.map_or_else(|code| Ok(Err(code)), |path| take_string(&mut path.as_slice()).map(Ok))
+        // The access control list has one entry, which lets anyone do anything.
+        let acl_length = 1;
+        let body = Frame::default()
+            .string(path)
+            .string(data)
+            .int(acl_length)
+            .int(ALL_PERMISSIONS)
+            .string("world")
+            .string("anyone")
+            .int(mode);
+        parse_body(self.request(CREATE, body)?, take_string)
     }
 
     pub fn delete(&mut self, path: &str) -> Response<()> {
-        let body = Frame::default().bytes(path.as_bytes()).int(-1);
+        let body = Frame::default().string(path).int(ANY_VERSION);
         Ok(self.request(DELETE, body)?.map(|_| ()))
     }
 
     /// Returns the ID of the transaction that created a node.
     pub fn czxid(&mut self, path: &str) -> Response<i64> {
-        let response = self.request(EXISTS, Frame::default().bytes(path.as_bytes()).flag(false))?;
-        let parse_czxid =
-            |stat: Vec<u8>| take(&mut stat.as_slice()).map(i64::from_be_bytes).map(Ok);
-        response.map_or_else(|code| Ok(Err(code)), parse_czxid)
+        let body = Frame::default().string(path).flag(NO_WATCH);
+        // The response is the node's metadata, which starts with this ID.
+        parse_body(self.request(EXISTS, body)?, take_long)
     }
 
+    /// Returns the names of a node's children.
     pub fn children(&mut self, path: &str) -> Response<Vec<String>> {
-        let response =
-            self.request(GET_CHILDREN, Frame::default().bytes(path.as_bytes()).flag(false))?;
-        let Ok(list) = response else { return Ok(Err(response.unwrap_err())) };
-        let mut rest = list.as_slice();
-        let count = i32::from_be_bytes(take(&mut rest)?);
-        (0..count).map(|_| take_string(&mut rest)).collect::<Result<_>>().map(Ok)
+        let body = Frame::default().string(path).flag(NO_WATCH);
+        parse_body(self.request(GET_CHILDREN, body)?, |list| {
+            let count = take_int(list)?;
+            (0..count).map(|_| take_string(list)).collect()
+        })
     }
 
-    /// Sets a node's data. With `guard`, atomically checks first that the guard node exists.
-    pub fn set_data(&mut self, path: &str, data: &str, guard: Option<&str>) -> Response<()> {
-        let write = |frame: Frame| frame.bytes(path.as_bytes()).bytes(data.as_bytes()).int(-1);
-        let Some(guard) = guard else {
-            return Ok(self.request(SET_DATA, write(Frame::default()))?.map(|_| ()));
-        };
-        let op_header = |frame: Frame, opcode| frame.int(opcode).flag(false).int(-1);
-        let body = op_header(Frame::default(), CHECK).bytes(guard.as_bytes()).int(-1);
-        let body = write(op_header(body, SET_DATA)).int(-1).flag(true).int(-1);
-        let response = self.request(MULTI, body)?;
-        // If the transaction failed, the first result has type -1.
-        let failed = |results: &Vec<u8>| results.starts_with(&(-1_i32).to_be_bytes());
-        Ok(response
-            .and_then(|results| if failed(&results) { Err(ErrorCode(-101)) } else { Ok(()) }))
+    /// Sets a node's data in a transaction that first checks that the node `guard` exists.
+    pub fn set_data_guarded(&mut self, path: &str, data: &str, guard: &str) -> Response<()> {
+        let check = Frame::default().multi_header(CHECK).string(guard).int(ANY_VERSION);
+        let check_and_set = check.multi_header(SET_DATA).string(path).string(data).int(ANY_VERSION);
+        let response = self.request(MULTI, check_and_set.multi_header(NO_OPCODE))?;
+
+        // If the transaction failed, its first result is an error.
+        Ok(response.and_then(|results| {
+            let has_failed = results.starts_with(&NO_OPCODE.to_be_bytes());
+            if has_failed { Err(NO_NODE) } else { Ok(()) }
+        }))
     }
 
     /// Ends the session.

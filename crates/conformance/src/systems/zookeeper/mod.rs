@@ -16,6 +16,10 @@ use jute::{EPHEMERAL_SEQUENTIAL, PERSISTENT, Session};
 
 const LOCKS: &str = "/locks";
 const DATA: &str = "/data";
+/// The default `tickTime`, in milliseconds.
+const DEFAULT_TICK_MS: u128 = 2_000;
+/// The timeout of the short sessions that set up the server or inject a fault.
+const ADMIN_TIMEOUT: Duration = Duration::from_secs(4);
 
 pub(super) const SYSTEM: System = System {
     key: "zookeeper",
@@ -31,7 +35,7 @@ pub(super) const SYSTEM: System = System {
     },
     nodes,
     is_ready: |address| {
-        let mut session = Session::open(address, Duration::from_secs(4))?;
+        let mut session = Session::open(address, ADMIN_TIMEOUT)?;
         for path in [LOCKS, DATA] {
             // The znode may already exist.
             let _ = session.create(path, "", PERSISTENT)?;
@@ -46,49 +50,80 @@ pub(super) const SYSTEM: System = System {
         addresses.iter().position(is_leader).context("no leader")
     },
     connect: |addresses, _, _| {
-        Box::new(LockClient { addresses: addresses.to_vec(), session: None, node: None })
+        Box::new(LockClient { addresses: addresses.to_vec(), session: None, znode: None })
     },
-    inject: |addresses, fault| {
-        let open = |address: &str| Session::open(address, Duration::from_secs(4));
-        let mut session = with_failover(&mut addresses.to_vec(), open)?;
-        let mut names = session.children(LOCKS)?.unwrap_or_default();
-        names.sort();
-        names.truncate(if fault == "evict" { 1 } else { usize::MAX });
+    inject,
+};
+
+/// Deletes the holder's znode for `evict`. Any other fault deletes all lock znodes and recreates
+/// their parent.
+fn inject(addresses: &[String], fault: &str) -> Result<()> {
+    let open = |address: &str| Session::open(address, ADMIN_TIMEOUT);
+    let mut session = with_failover(&mut addresses.to_vec(), open)?;
+    let mut names = session.children(LOCKS)?.unwrap_or_default();
+    names.sort();
+
+    // Ignore the server's error codes, because a znode can disappear along with its session.
+    if fault == "evict" {
+        if let Some(holder) = names.first() {
+            let _ = session.delete(&format!("{LOCKS}/{holder}"))?;
+        }
+    } else {
         for name in names {
             let _ = session.delete(&format!("{LOCKS}/{name}"))?;
         }
-        if fault != "evict" {
-            let _ = session.delete(LOCKS)?;
-            let _ = session.create(LOCKS, "", PERSISTENT)?;
-        }
-        session.close()
-    },
-};
+        let _ = session.delete(LOCKS)?;
+        let _ = session.create(LOCKS, "", PERSISTENT)?;
+    }
+    session.close()
+}
+
+/// The ports of one server.
+struct Ports {
+    client: u16,
+    peer: u16,
+    election: u16,
+}
 
 fn nodes(dir: &Path, count: usize, service: &Service) -> Result<Vec<Node>> {
-    let tick = service.tick.map_or(2_000, |tick| tick.to_std().as_millis());
-    let ports: Vec<_> = (0..count).map(|_| [free_port(), free_port(), free_port()]).collect();
+    let tick_ms = service.tick.map_or(DEFAULT_TICK_MS, |tick| tick.to_std().as_millis());
+    let new_ports = |_| Ports { client: free_port(), peer: free_port(), election: free_port() };
+    let ports: Vec<Ports> = (0..count).map(new_ports).collect();
+
+    // A single server runs standalone, without a list of members.
     let mut members = String::new();
-    for (number, [_, peer, election]) in (1..).zip(&ports).filter(|_| count > 1) {
-        members += &format!("server.{number}=127.0.0.1:{peer}:{election}\n");
+    if count > 1 {
+        for (number, Ports { peer, election, .. }) in (1..).zip(&ports) {
+            members += &format!("server.{number}=127.0.0.1:{peer}:{election}\n");
+        }
     }
-    let node = |(number, [port, ..]): (usize, &[u16; 3])| {
+
+    let mut nodes = Vec::new();
+    for (number, Ports { client: client_port, .. }) in (1..).zip(&ports) {
         let node_dir = dir.join(format!("node-{number}"));
         std::fs::create_dir_all(&node_dir)?;
-        std::fs::write(node_dir.join("myid"), number.to_string())?;
+        std::fs::write(node_dir.join("myid"), format!("{number}"))?;
         let settings = format!(
-            "tickTime={tick}\ninitLimit=20\nsyncLimit=10\ndataDir={}\nclientPort={port}\n\
-             clientPortAddress=127.0.0.1\nadmin.enableServer=false\n4lw.commands.whitelist=srvr\n{members}",
+            "tickTime={tick_ms}\n\
+             initLimit=20\n\
+             syncLimit=10\n\
+             dataDir={}\n\
+             clientPort={client_port}\n\
+             clientPortAddress=127.0.0.1\n\
+             admin.enableServer=false\n\
+             4lw.commands.whitelist=srvr\n\
+             {members}",
             node_dir.display()
         );
         std::fs::write(node_dir.join("zoo.cfg"), settings)?;
+
         let mut command = in_new_session("java");
         command.args(["-Xmx96m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]);
         command.args(["-cp", "/usr/share/java/zookeeper.jar"]);
         command.arg("org.apache.zookeeper.server.quorum.QuorumPeerMain").arg("zoo.cfg");
-        Node::new(format!("127.0.0.1:{port}"), command, &node_dir)
-    };
-    (1..).zip(&ports).map(node).collect()
+        nodes.push(Node::new(format!("127.0.0.1:{client_port}"), command, &node_dir)?);
+    }
+    Ok(nodes)
 }
 
 #[derive(Debug)]
@@ -96,7 +131,7 @@ struct LockClient {
     addresses: Vec<String>,
     session: Option<Session>,
     /// This client's znode.
-    node: Option<String>,
+    znode: Option<String>,
 }
 
 /// A response, or `None` if the session has expired.
@@ -109,10 +144,12 @@ impl LockClient {
         if let Ok(response) = request(session) {
             return Ok(Some(response));
         }
+
+        // The connection failed, but the session may still be alive.
         let resumed = with_failover(&mut self.addresses, |address| session.resume(address))?;
         let Some(mut resumed) = resumed else {
             self.session = None;
-            self.node = None;
+            self.znode = None;
             return Ok(None);
         };
         let response = request(&mut resumed)?;
@@ -127,26 +164,27 @@ impl Client for LockClient {
             self.session =
                 Some(with_failover(&mut self.addresses, |address| Session::open(address, ttl))?);
         }
-        let node = match self.node.clone() {
-            Some(node) => node,
-            None => {
-                let path = format!("{LOCKS}/lock-");
-                let response =
-                    self.request(|session| session.create(&path, "", EPHEMERAL_SEQUENTIAL))?;
-                match response {
-                    Some(Ok(node)) => node,
-                    _ => return Ok(Acquisition::Denied),
-                }
-            }
-        };
-        self.node = Some(node.clone());
+
+        if self.znode.is_none() {
+            let prefix = format!("{LOCKS}/lock-");
+            let created =
+                self.request(|session| session.create(&prefix, "", EPHEMERAL_SEQUENTIAL))?;
+            self.znode = created.and_then(Result::ok);
+        }
+        // An expired session or an error code counts as a denial, here and below.
+        let Some(znode) = self.znode.clone() else { return Ok(Acquisition::Denied) };
+
         let children = self.request(|session| session.children(LOCKS))?;
-        let first = children.and_then(|names| names.ok()?.into_iter().min());
-        if first.is_none_or(|first| format!("{LOCKS}/{first}") != node) {
+        let lowest = children.and_then(Result::ok).and_then(|names| names.into_iter().min());
+        let is_first = lowest.is_some_and(|name| format!("{LOCKS}/{name}") == znode);
+        if !is_first {
             return Ok(Acquisition::Denied);
         }
-        let czxid = self.request(|session| session.czxid(&node))?.and_then(|czxid| czxid.ok());
-        Ok(czxid.map_or(Acquisition::Denied, |id| Acquisition::Granted { token: Some(id as u64) }))
+
+        Ok(match self.request(|session| session.czxid(&znode))? {
+            Some(Ok(czxid)) => Acquisition::Granted { token: Some(czxid as u64) },
+            _ => Acquisition::Denied,
+        })
     }
 
     fn renew(&mut self, _: Duration) -> Result<bool> {
@@ -154,14 +192,14 @@ impl Client for LockClient {
     }
 
     fn release(&mut self) -> Result<bool> {
-        let Some(node) = self.node.take() else { return Ok(false) };
+        let Some(znode) = self.znode.take() else { return Ok(false) };
         // Like the client libraries, ignore a missing znode.
-        self.request(|session| session.delete(&node)).map(|_| true)
+        self.request(|session| session.delete(&znode)).map(|_| true)
     }
 
     fn write_guarded(&mut self, value: &str) -> Result<bool> {
-        let Some(node) = self.node.clone() else { return Ok(false) };
-        let response = self.request(|session| session.set_data(DATA, value, Some(&node)))?;
+        let Some(znode) = self.znode.clone() else { return Ok(false) };
+        let response = self.request(|session| session.set_data_guarded(DATA, value, &znode))?;
         Ok(response.is_some_and(|response| response.is_ok()))
     }
 }
