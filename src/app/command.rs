@@ -10,7 +10,6 @@ use crate::app::route::Theme;
 use crate::app::state::ExerciseCommand;
 use crate::app::{DesignForm, Place, Tool};
 use leaseline::Scenario;
-
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::{Folding, ViewMode};
@@ -76,7 +75,7 @@ pub(crate) enum Command {
     Play(bool),
     /// Advances playback by the elapsed wall-clock time.
     Tick(Duration),
-    /// Advances playback to the next beat at once.
+    /// Jumps to the next beat of the story during playback.
     Skip,
     /// Plays to the next beat and stops there, or jumps back to the previous one.
     GoToBeat(Direction),

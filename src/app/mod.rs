@@ -3,8 +3,8 @@
 //! [`App`] changes only through [`Command`]s, so user input, links and tests share one code path.
 //! An [`Edit`] changes the scenario. The [`Run`] is derived from the scenario and never saved.
 //!
-//! `lesson`, `playground`, `examples` and `report` hold the state of the four places, whose
-//! components have the same names in `ui`. `state` applies the commands.
+//! `state` defines [`App`] and applies the commands. `lesson`, `playground`, `examples` and
+//! `report` support the four places, whose components have the same names in `ui`.
 
 mod command;
 pub(crate) mod control;

@@ -11,7 +11,6 @@ use crate::app::share::snippet::Tool;
 use crate::app::share::standalone::FileContents;
 use crate::app::{DesignForm, MapAxes};
 use leaseline::Scenario;
-use leaseline::scenario::json::pretty_print;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::setting::{SettingType as _, keyword_enums};
 use std::rc::Rc;
@@ -33,8 +32,15 @@ pub(crate) struct Panels {
     pub text: Option<SourceText>,
     /// The names and links to grade. They are never saved.
     pub submissions: Rc<str>,
-    /// Text that was closed without being run, and the version it was based on.
-    stashed_text: Option<(SourceText, Version)>,
+    stashed_text: Option<StashedText>,
+}
+
+/// The contents of the text editor when it was last closed.
+#[derive(Clone, Debug)]
+struct StashedText {
+    text: SourceText,
+    /// The version that was open at the time.
+    base: Version,
 }
 
 /// The text of the design form, which is valid for as long as the document holds `scenario`.
@@ -83,16 +89,17 @@ impl Panels {
     /// Opens the text editor, restoring any unapplied changes to the same version.
     pub(super) fn open_text(&mut self, version: &Version) {
         self.text = Some(match self.stashed_text.take() {
-            Some((text, base)) if base == *version => text,
+            Some(StashedText { text, base }) if base == *version => text,
             _ if version.source.document.lesson.is_some() => {
-                SourceText::new(&pretty_print(&version.to_json(), 0, 0))
+                SourceText::new(&version.compact_text())
             }
             _ => SourceText::new(&version.text()),
         });
     }
 
     pub(super) fn close_text(&mut self, version: &Version) {
-        self.stashed_text = self.text.take().map(|text| (text, version.clone()));
+        self.stashed_text =
+            self.text.take().map(|text| StashedText { text, base: version.clone() });
     }
 }
 

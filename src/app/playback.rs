@@ -36,6 +36,12 @@ impl Speed {
     /// The speeds in the menu.
     pub(crate) const ALL: [Self; 5] = [Self(1), Self(2), Self(4), Self(8), Self(40)];
 
+    /// Converts wall-clock time to the story's playing time.
+    fn scale(self, wall_time: Duration) -> Duration {
+        let Self(quarters) = self;
+        Duration::from_micros(wall_time.micros() * u64::from(quarters) / 4)
+    }
+
     /// Returns the menu label.
     pub(crate) const fn label(self) -> &'static str {
         match self.0 {
@@ -56,10 +62,9 @@ impl Playback {
             Self { playing: true, speed: self.speed, elapsed, now: from, stop, ..Self::default() };
     }
 
-    /// Plays for `elapsed` wall-clock time.
-    pub(super) fn advance(&mut self, story: &Story, elapsed: Duration) {
-        let step = Duration::from_micros(elapsed.micros() * u64::from(self.speed.0) / 4);
-        self.elapsed += step;
+    /// Plays for `wall_time`.
+    pub(super) fn advance(&mut self, story: &Story, wall_time: Duration) {
+        self.elapsed += self.speed.scale(wall_time);
         self.move_to(story.instant_after(self.elapsed));
     }
 

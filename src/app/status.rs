@@ -12,8 +12,8 @@ pub(crate) fn announcement(change: &str, before: &Run, after: &Run) -> String {
     let change = describe::typeset(change);
     let sentence = summary(after);
     // "Unchanged" would be meaningless after switching to a different scenario.
-    let is_same = before.plan.run_info.names == after.plan.run_info.names;
-    if is_same && summary(before) == sentence {
+    let is_same_scenario = before.plan.run_info.names == after.plan.run_info.names;
+    if is_same_scenario && summary(before) == sentence {
         return format!("{change} The outcome is unchanged.");
     }
     format!("{change} {sentence}")

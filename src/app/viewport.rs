@@ -1,6 +1,7 @@
 //! The user's view of a run: playhead, zoom and selection.
 
 use crate::app::command::Direction;
+use crate::app::explanation::event::Events;
 use crate::app::playback::{Playback, Speed};
 use crate::app::playground::selection::Selection;
 use crate::app::playground::tool::Tool;
@@ -32,6 +33,7 @@ pub(crate) struct Viewport {
     pub folding: Folding,
     /// The item whose popover is open.
     pub(super) selection: Option<Selection>,
+    /// The time range that the user has zoomed in on. It can extend past `end`.
     window: Option<TimeRange>,
     /// Whether the playhead is hidden. It then follows the moment that decides the verdict, for the
     /// panels that show one instant.
@@ -100,6 +102,7 @@ impl Viewport {
         self.axis_end = shown.axis_end();
         self.has_seen_ending = false;
         self.story.take();
+        // The edit may have removed what the current tool applies to.
         if !Tool::MAIN.contains(&self.tool) && !Tool::more(shown).contains(&self.tool) {
             self.tool = Tool::Pause;
         }
@@ -122,18 +125,29 @@ impl Viewport {
         self.is_at_rest = false;
     }
 
-    /// Seeks to the next or previous event. With `unfold`, repeated requests that are drawn as one
-    /// bracket count as separate events.
-    pub(super) fn step(&mut self, run: &Run, direction: Direction, unfold: bool) {
-        let events = run.visible_events(unfold || self.is_unfolded());
-        self.seek(match direction {
-            Direction::Back => events
-                .previous(self.visible_playhead().unwrap_or(self.end))
-                .unwrap_or(Instant::ZERO),
-            Direction::Forward => {
-                events.next(self.visible_playhead().unwrap_or(Instant::ZERO)).unwrap_or(self.end)
+    /// Seeks to the next or previous event. Repeated requests that are drawn as one bracket count
+    /// as one event.
+    pub(super) fn step(&mut self, run: &Run, direction: Direction) {
+        self.step_through(run.visible_events(self.is_unfolded()), direction);
+    }
+
+    /// Like [`Self::step`], but stops at every repeated request.
+    pub(super) fn step_unfolded(&mut self, run: &Run, direction: Direction) {
+        self.step_through(run.events(), direction);
+    }
+
+    /// A hidden playhead steps back from the end, and forward from the start.
+    fn step_through(&mut self, events: &Events, direction: Direction) {
+        let playhead = self.visible_playhead();
+        let target = match direction {
+            Direction::Back => {
+                events.previous(playhead.unwrap_or(self.end)).unwrap_or(Instant::ZERO)
             }
-        });
+            Direction::Forward => {
+                events.next(playhead.unwrap_or(Instant::ZERO)).unwrap_or(self.end)
+            }
+        };
+        self.seek(target);
     }
 
     /// Shows the playhead at the instant that playback has reached.

@@ -7,7 +7,7 @@ use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson};
 use crate::app::place::Place;
 use crate::app::route::Route;
 use crate::app::state::App;
-use leaseline::scenario::{self, Document, Scenario};
+use leaseline::scenario::{self, Document, Errors, Scenario};
 use leaseline::sim::setting::Keyword as _;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -28,6 +28,7 @@ pub(crate) struct Draft {
     lesson: Option<String>,
     /// The original document, if it is not from the gallery.
     base: Option<Value>,
+    /// The name of the variant, if the playground shows one.
     variant: Option<String>,
     /// The lesson step, starting at 1.
     step: Option<usize>,
@@ -44,6 +45,7 @@ pub(crate) struct Draft {
 /// The saved form of a [`WorstCase`](crate::app::report::WorstCase).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct Origin {
+    /// What the document demonstrates.
     caption: String,
     /// The user's own scenario.
     draft: Draft,
@@ -69,6 +71,7 @@ impl Draft {
         Self { page, ..Self::of_version(app.document.version(), step, edited) }
     }
 
+    /// Captures a version. `step` is the one-based step number, if a lesson is open.
     fn of_version(version: &Version, step: Option<usize>, edited: Option<&Scenario>) -> Self {
         let Version { source, variant, .. } = version;
         let origin = source.worst_case.as_ref().map(|case| {
@@ -89,19 +92,41 @@ impl Draft {
         }
     }
 
-    /// Opens the draft. Does nothing if its document is missing or invalid.
+    /// Opens as much of the draft as is still valid, and reports the rest in a notice.
     pub(in crate::app) fn open(&self, app: &mut App) {
-        let Some(version) = self.version() else { return };
-        let Some(step) = self.step else {
-            // Back and Forward between the places of one document keep its undo history.
-            let current = Self { page: self.page.clone(), ..Self::new(app) };
-            if current != *self {
-                app.open(version);
+        let original = match self.original() {
+            Ok(original) => original,
+            Err(error) => {
+                return app.panels.notify(format!("Your saved work could not be opened. {error}"));
             }
-            let place = self.page.as_deref().and_then(Place::from_keyword);
-            return app.go_to(place.unwrap_or_default());
         };
-        let index = step.saturating_sub(1);
+        match self.apply_edits(&original) {
+            Ok(version) => self.open_version(version, app),
+            Err(errors) => {
+                self.open_version(original, app);
+                app.panels.notify(format!("Your saved changes could not be restored. {errors}"));
+            }
+        }
+    }
+
+    fn open_version(&self, version: Version, app: &mut App) {
+        match self.step {
+            Some(step) => self.open_lesson_step(version, step.saturating_sub(1), app),
+            None => self.open_place(version, app),
+        }
+    }
+
+    fn open_place(&self, version: Version, app: &mut App) {
+        // Back and Forward between the places of one document keep its undo history.
+        let current = Self { page: self.page.clone(), ..Self::new(app) };
+        if current != *self {
+            app.open(version);
+        }
+        let place = self.page.as_deref().and_then(Place::from_keyword);
+        app.go_to(place.unwrap_or_default());
+    }
+
+    fn open_lesson_step(&self, version: Version, index: usize, app: &mut App) {
         let attempt = version.edited.then(|| version.scenario.clone());
         if app.lesson().is_some_and(|lesson| lesson.source.document == version.source.document) {
             // Reopening the lesson would discard its answers.
@@ -109,36 +134,57 @@ impl Draft {
         } else if app.is_confined_to_lesson() {
             return;
         } else {
+            // A custom lesson has no name, so it is opened through its document.
             if self.lesson.is_none() {
                 app.open(version);
             }
             app.apply(Command::Lesson(LessonCommand::Open(self.lesson.clone(), index)));
         }
+
         // If the lesson has restored its own copy of the user's attempt at the task, keep that
         // copy. It is at least as recent as the attempt in the draft.
-        if let Some(attempt) = attempt.filter(|_| !app.document.is_edited()) {
+        if let Some(attempt) = attempt
+            && !app.document.is_edited()
+        {
             app.apply(Command::Edit(Edit::Replace(attempt, "Restored your changes".to_owned())));
         }
     }
 
-    fn version(&self) -> Option<Version> {
-        let parse = |value: &Option<Value>| Document::from_value(value.clone()?).ok();
-        let original = match (&self.gallery, &self.lesson) {
-            _ if let Some(origin) = &self.origin => {
-                let schedule = parse(&self.base)?.scenario;
-                origin.draft.version()?.worst_case(&schedule, origin.caption.clone()).ok()?
-            }
-            (Some(name), _) => Version::gallery(name).ok()?,
-            (None, Some(name)) => Version::lesson(name).ok()?,
-            (None, None) => Version::from_document(parse(&self.base)?).ok()?,
+    /// Returns the saved version, without its edits if they are invalid.
+    fn version(&self) -> Result<Version, String> {
+        let original = self.original()?;
+        Ok(self.apply_edits(&original).unwrap_or(original))
+    }
+
+    /// Returns the saved version as it was before any edits.
+    fn original(&self) -> Result<Version, String> {
+        let message = |errors: Errors| errors.to_string();
+        let base_document = || {
+            let json = self.base.clone().ok_or("It contains no scenario.")?;
+            Document::from_value(json).map_err(message)
         };
-        let original = Version::new(original.source, self.variant.clone()).ok()?;
-        Some(match parse(&self.scenario) {
-            Some(edited) => {
-                Version { edited: true, scenario: Rc::new(edited.scenario), ..original }
-            }
-            None => original,
-        })
+        let base = if let Some(origin) = &self.origin {
+            let schedule = base_document()?.scenario;
+            origin
+                .draft
+                .version()?
+                .worst_case(&schedule, origin.caption.clone())
+                .map_err(message)?
+        } else if let Some(name) = &self.gallery {
+            Version::gallery(name)?
+        } else if let Some(name) = &self.lesson {
+            Version::lesson(name)?
+        } else {
+            Version::from_document(base_document()?).map_err(message)?
+        };
+        Version::new(base.source, self.variant.clone()).map_err(message)
+    }
+
+    /// Returns `original` with the saved edits, if there are any.
+    fn apply_edits(&self, original: &Version) -> Result<Version, Errors> {
+        let Some(json) = &self.scenario else { return Ok(original.clone()) };
+        let scenario = Rc::new(Document::from_value(json.clone())?.scenario);
+        Ok(Version { edited: true, scenario, ..original.clone() })
     }
 
     /// Returns `true` if the draft holds the scenario that `app` opened from a link.
@@ -147,7 +193,7 @@ impl Draft {
         is_link_valid
             && self.step.is_none()
             && self.page.as_deref() == app.place().parameter()
-            && self.version().is_some_and(|version| version.scenario == *app.scenario())
+            && self.version().is_ok_and(|version| version.scenario == *app.scenario())
     }
 }
 
@@ -187,6 +233,7 @@ impl App {
                 None
             }
         };
+
         if let Some(draft) = draft {
             draft.open(&mut app);
             app.mark_lesson_resumed();
@@ -214,12 +261,13 @@ impl Navigation {
         let step = |app: &App| app.lesson().map(OpenLesson::route);
         let old = before.document.version();
         let new = after.document.version();
-        if !old.has_same_origin(new)
+        let has_moved = !old.has_same_origin(new)
             || step(before) != step(after)
-            || before.place() != after.place()
-        {
+            || before.place() != after.place();
+        if has_moved {
             return Some(Self::Push);
         }
+
         let changed = old != new
             || before.shown() != after.shown()
             || before.settings.view != after.settings.view;
@@ -285,7 +333,8 @@ mod tests {
 
     #[test]
     fn entry_overrides_a_stale_url_and_other_tabs() {
-        let [older, newer] = [3, 4].map(|seconds| after(Command::Edit(pause_for(seconds))));
+        let older = after(Command::Edit(pause_for(3)));
+        let newer = after(Command::Edit(pause_for(4)));
         for route in [
             Route::default(),
             Route { scenario: Some("paused-holder".to_owned()), ..Route::default() },
@@ -299,7 +348,8 @@ mod tests {
 
     #[test]
     fn link_uses_the_latest_draft_only_if_it_matches() {
-        let [linked, other] = [3, 4].map(|seconds| after(Command::Edit(pause_for(seconds))));
+        let linked = after(Command::Edit(pause_for(3)));
+        let other = after(Command::Edit(pause_for(4)));
         let route = Route { link: linked.document.version().link().ok(), ..Route::default() };
         for (latest, original) in [(&linked, Some("paused-holder")), (&other, None)] {
             let app = App::from_page_load(&route, None, Some(&Draft::new(latest)));
@@ -312,10 +362,13 @@ mod tests {
     fn loads_drafts_from_earlier_releases() {
         let app = load(r#"{"draft":1,"lesson":"two-holders","base":null,"step":3}"#);
         assert_eq!(app.lesson().map(OpenLesson::index), Some(2));
+
         let app = load(
-            r#"{"draft":1,"of":"paused-holder","base":null,"variant":"fencing off","scenario":null}"#,
+            r#"{"draft":1,"of":"paused-holder","base":null,
+                "variant":"fencing off","scenario":null}"#,
         );
         assert_eq!(app.document.version().variant.as_deref(), Some("fencing off"));
+
         let mut app = load(
             r#"{"draft":1,"of":null,"variant":null,
                 "base":{"leaseline":1,"title":"Original","clients":[{"name":"A"}]},
@@ -327,10 +380,20 @@ mod tests {
     }
 
     #[test]
-    fn ignores_drafts_without_a_valid_document() {
+    fn a_draft_without_a_valid_document_only_shows_a_notice() {
         for json in [r#"{"draft":1}"#, r#"{"draft":1,"of":"gone"}"#, r#"{"draft":1,"base":7}"#] {
-            assert_eq!(load(json).scenario(), page("paused-holder").scenario(), "{json}");
+            let app = load(json);
+            assert_eq!(app.scenario(), page("paused-holder").scenario(), "{json}");
+            assert!(app.panels.notice.is_some(), "{json}");
         }
+    }
+
+    #[test]
+    fn a_draft_with_invalid_edits_opens_the_original_with_a_notice() {
+        let app = load(r#"{"draft":1,"of":"any-ttl","scenario":{"leaseline":1,"clients":7}}"#);
+        assert_eq!(app.scenario(), page("any-ttl").scenario());
+        let notice = app.panels.notice.expect("the edits were lost");
+        assert!(notice.contains("clients"), "{notice}");
     }
 
     #[test]

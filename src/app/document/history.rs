@@ -64,6 +64,7 @@ impl<T> History<T> {
         !self.redo.is_empty()
     }
 
+    /// Pushes `current` onto `to` and replaces it with the top of `from`, if there is one.
     fn exchange(from: &mut Vec<T>, to: &mut Vec<T>, current: &mut T) -> bool {
         let Some(other) = from.pop() else { return false };
         to.push(std::mem::replace(current, other));

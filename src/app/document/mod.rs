@@ -1,4 +1,4 @@
-//! The scenario being edited, with its undo history.
+//! The scenario being edited: its versions, its undo history, and the drafts that save it.
 
 pub(super) mod draft;
 pub(super) mod history;
@@ -23,7 +23,9 @@ pub(crate) struct OpenDocument {
     preview: Option<Preview>,
     /// `version` with `preview` applied.
     shown: Shared<ShownScenario>,
+    /// A sentence about the latest change.
     last_change: String,
+    /// A description of what else the latest edit had to change.
     side_effect: Option<String>,
 }
 
@@ -31,9 +33,18 @@ pub(crate) struct OpenDocument {
 #[derive(Clone, Debug)]
 struct Preview {
     edit: Edit,
-    is_drag: bool,
+    gesture: Gesture,
     /// The committed scenario with its run.
     before: Shared<ShownScenario>,
+}
+
+/// The kind of input that an edit in progress comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::app) enum Gesture {
+    /// A pointer drag, which is not saved until it ends.
+    Drag,
+    /// Any other input, such as typing.
+    Other,
 }
 
 /// The way the end of the run responds to an edit.
@@ -96,7 +107,7 @@ impl OpenDocument {
 
     /// Returns `true` if the edit in progress is a pointer drag.
     pub(crate) fn is_dragging(&self) -> bool {
-        self.preview.as_ref().is_some_and(|preview| preview.is_drag)
+        self.preview.as_ref().is_some_and(|preview| preview.gesture == Gesture::Drag)
     }
 
     /// Returns `true` if `edit` belongs to the same gesture as the edit in progress.
@@ -131,7 +142,7 @@ impl OpenDocument {
         &mut self,
         edit: Edit,
         scenario: Scenario,
-        is_drag: bool,
+        gesture: Gesture,
         end: RunEnd,
     ) -> Result<(), Errors> {
         let before = self.preview.as_ref().map_or(&self.shown, |preview| &preview.before).clone();
@@ -142,7 +153,7 @@ impl OpenDocument {
             shown = ShownScenario::new(Rc::new(longer))?;
         }
         self.shown = Shared::new(shown);
-        self.preview = Some(Preview { edit, is_drag, before });
+        self.preview = Some(Preview { edit, gesture, before });
         Ok(())
     }
 
@@ -154,6 +165,7 @@ impl OpenDocument {
         if scenario == self.version.scenario {
             return None;
         }
+
         let description = edit.describe(&scenario);
         let side_effect = match edit {
             Edit::Moment(Moment::Takeover(client), _) => {
@@ -193,6 +205,7 @@ impl OpenDocument {
         self.history = Rc::default();
     }
 
+    /// Makes `version` the committed version. If it differs, the old one goes into the history.
     fn record(&mut self, version: Version, description: String) {
         let before = std::mem::replace(&mut self.version, version);
         if before != self.version {
@@ -202,6 +215,7 @@ impl OpenDocument {
         self.side_effect = None;
     }
 
+    /// Takes one `step` through the history. Returns `false` if there is nowhere to go.
     fn traverse(
         &mut self,
         step: fn(&mut History<Version>, &mut Version) -> bool,
@@ -216,6 +230,7 @@ impl OpenDocument {
         moved
     }
 
+    /// Displays the committed version, and discards the edit in progress.
     fn show_version(&mut self) {
         let shown = ShownScenario::new(self.version.scenario.clone());
         self.shown = Shared::new(shown.expect("the version compiled when it was recorded"));

@@ -2,6 +2,8 @@
 
 use crate::app::edit::{Path, ValueEdit};
 use crate::app::report::WorstCase;
+use leaseline::course::gallery::{self, Entry};
+use leaseline::scenario::json::pretty_print;
 use leaseline::scenario::{self, Document, Errors, Scenario};
 use serde_json::Value;
 use std::rc::Rc;
@@ -30,9 +32,8 @@ impl Source {
     /// Returns the name that opens the document as a lesson, if it is part of the course.
     pub(crate) fn lesson_name(&self) -> Option<&'static str> {
         let name = self.name.as_deref()?;
-        let index =
-            leaseline::course::gallery::course().iter().position(|entry| entry.name == name)?;
-        Some(leaseline::course::gallery::LESSONS[index])
+        let index = gallery::course().iter().position(|entry| entry.name == name)?;
+        Some(gallery::LESSONS[index])
     }
 }
 
@@ -93,14 +94,19 @@ impl Version {
         }
         let mut value = scenario::print(&self.scenario);
         let is_custom = self.source.name.is_none() && self.variant.is_none();
-        for key in ["variants", "lesson"] {
-            if let Some(section) =
-                original.get(key).filter(|_| is_custom && original.get("lesson").is_some())
-            {
-                value[key] = section.clone();
+        if is_custom && original.get("lesson").is_some() {
+            for key in ["variants", "lesson"] {
+                if let Some(section) = original.get(key) {
+                    value[key] = section.clone();
+                }
             }
         }
         value
+    }
+
+    /// Formats [`Self::to_json`], wrapping only the lists and objects that do not fit on a line.
+    pub(in crate::app) fn compact_text(&self) -> String {
+        pretty_print(&self.to_json(), 0, 0)
     }
 
     /// Returns the scenario's lesson as JSON.
@@ -116,6 +122,7 @@ impl Version {
     ) -> Result<Self, String> {
         let mut value = self.lesson_document();
         edit.apply_unchecked(path, &mut value).map_err(|error| error.to_string())?;
+        // An edited version becomes the new document's base scenario, so it is no longer a variant.
         let variant = self.variant.clone().filter(|_| !self.edited);
         Document::from_value(value)
             .and_then(|document| Self::new(Source::new(None, document), variant))
@@ -145,14 +152,14 @@ impl Version {
 
     /// Loads a lesson of the course by name.
     pub(crate) fn lesson(name: &str) -> Result<Self, String> {
-        let entry = leaseline::course::gallery::course_lesson(name)
-            .ok_or_else(|| format!("There is no lesson “{name}”."))?;
+        let entry =
+            gallery::course_lesson(name).ok_or_else(|| format!("There is no lesson “{name}”."))?;
         Self::gallery(entry.name)
     }
 
     /// Loads a gallery scenario by name.
     pub(crate) fn gallery(name: &str) -> Result<Self, String> {
-        let entry = leaseline::course::gallery::gallery_entry(name)
+        let entry = gallery::gallery_entry(name)
             .ok_or_else(|| format!("There is no scenario “{name}” in the gallery."))?;
         let document = Document::parse(entry.json).map_err(|errors| errors.to_string())?;
         let source = Source::new(Some(entry.name.to_owned()), document);
@@ -161,7 +168,7 @@ impl Version {
 }
 
 /// Returns the title of a built-in scenario or lesson without validating its file.
-pub(crate) fn entry_title(entry: &leaseline::course::gallery::Entry) -> String {
+pub(crate) fn entry_title(entry: &Entry) -> String {
     #[derive(serde::Deserialize)]
     struct Titled {
         title: String,

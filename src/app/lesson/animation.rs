@@ -33,6 +33,7 @@ impl Animation {
     pub(crate) fn ease(&self, elapsed: f64) -> f64 {
         match self {
             Self::Attack(_) => elapsed,
+            // Smoothstep, which starts and ends slowly.
             Self::Solution { .. } | Self::Sweep(_) => elapsed * elapsed * (3.0 - 2.0 * elapsed),
         }
     }
@@ -51,17 +52,22 @@ impl Animation {
                 scenario
             }
             Self::Attack(reel) => return Some(reel.frame_at(fraction).shown.clone()),
-            Self::Sweep(runs) => runs.get((runs.len() as f64 * fraction) as usize)?.clone(),
+            Self::Sweep(runs) => {
+                let index = (runs.len() as f64 * fraction) as usize;
+                runs.get(index)?.clone()
+            }
         };
         ShownScenario::new(Rc::new(scenario)).ok().map(Shared::new)
     }
 }
 
-/// Interpolates between two times in microseconds. The distance covered is rounded to two or three
-/// digits, so that labels stay short.
+/// Interpolates between two times in microseconds. The distance covered is rounded down to whole
+/// ticks, so that labels stay short.
 pub(in crate::app) fn interpolate(from: u64, to: u64, fraction: f64) -> u64 {
+    const MAX_TICK_MICROS: u64 = 100_000;
     let distance = from.abs_diff(to);
-    let tick = 10_u64.pow((distance / 10).max(1).ilog10()).min(100_000);
+    // The largest power of ten that divides the distance into at least ten ticks.
+    let tick = 10_u64.pow((distance / 10).max(1).ilog10()).min(MAX_TICK_MICROS);
     let covered = (distance as f64 * fraction) as u64 / tick * tick;
     if from < to { from + covered } else { from - covered }
 }

@@ -15,6 +15,7 @@ const FRAME_MS: f64 = 450.0;
 /// The schedules of an attack, and the outcome that is applied after them.
 #[derive(Debug)]
 pub(crate) struct AttackReel {
+    /// The outcome.
     pub(in crate::app) attack: Attack,
     /// The number of simulated schedules that did no harm.
     pub(in crate::app) survived: u64,
@@ -40,17 +41,18 @@ pub(crate) enum FrameOutcome {
     Harmless,
     /// A check rejected a write or ignored a duplicate.
     Stopped,
+    /// The schedule did harm.
     Harmful,
 }
 
 impl AttackReel {
-    /// Lines up the volley and then the harmful schedule, if there is one. `searched` is the number
-    /// of harmless schedules in the search. Returns `None` if there is nothing to show.
+    /// Lines up the harmless schedules of `volley` and then the harmful schedule, if there is one.
+    /// Returns `None` if there is nothing to show.
     pub(in crate::app) fn new(
         attempt: &Scenario,
         attack: Attack,
         volley: Volley,
-        searched: u64,
+        survived_in_search: u64,
     ) -> Option<Self> {
         let mut frames = Vec::new();
         let mut add = |scenario: Scenario, result: &str, outcome| {
@@ -60,6 +62,7 @@ impl AttackReel {
                 frames.push(AttackFrame { shown: Shared::new(shown), caption, fault, outcome });
             }
         };
+
         for Trial { scenario, stopped } in volley.trials {
             match stopped {
                 Some(Outcome::Deduplicated) => add(scenario, "deduplicated", FrameOutcome::Stopped),
@@ -70,7 +73,8 @@ impl AttackReel {
         if let Some(replay) = &attack.replay {
             add(replay.clone(), "got through", FrameOutcome::Harmful);
         }
-        let survived = volley.survived + searched;
+
+        let survived = volley.survived + survived_in_search;
         let last = frames.last_mut()?;
         if attack.passed && last.outcome != FrameOutcome::Harmful {
             last.caption = format!("Survived {}", count_attacks(survived));

@@ -5,6 +5,7 @@ use crate::app::edit::Path;
 use crate::app::form::FieldKind;
 use leaseline::scenario::{Scenario, parse_duration, print};
 use leaseline::sim::time::Duration;
+use serde_json::Value;
 
 /// A field for one value of the scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,7 +21,7 @@ pub(crate) struct TaskField {
 /// The value of a [`TaskField`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum FieldValue {
-    /// A duration.
+    /// A duration, or `None` if the value is missing or is a word such as `never`.
     Time(Option<Duration>),
     /// The selected keyword, and the options as pairs of keyword and label.
     Choice(String, Vec<(String, String)>),
@@ -31,21 +32,23 @@ pub(crate) enum FieldValue {
 impl TaskField {
     /// Creates the field for the value at a JSON Pointer.
     pub(crate) fn new(pointer: &str, scenario: &Scenario) -> Self {
-        let path = pointer.split('/').skip(1).fold(Path::default(), |path, key| {
-            key.parse().map_or_else(|_| path.key(key), |index| path.item(index))
-        });
+        let mut path = Path::default();
+        for key in pointer.split('/').skip(1) {
+            path = match key.parse() {
+                Ok(index) => path.item(index),
+                Err(_) => path.key(key),
+            };
+        }
+        let json = print(scenario);
+        let text = path.get(&json).and_then(Value::as_str).unwrap_or_default().to_owned();
+
         let field = path.field();
-        let value = print(scenario);
-        let text = path.get(&value).and_then(|value| value.as_str()).unwrap_or_default().to_owned();
         let value = match field.kind() {
+            // The key `service` holds the kind of a lock service fault. Only restarts are offered.
             FieldKind::Choice if path.last_key() == "service" => {
-                let faults = scenario.service.system.faults();
-                let is_restart = |fault: &&leaseline::model::service::ServiceFault| {
-                    fault.keyword.starts_with("restart")
-                };
-                let choices =
-                    faults.filter(is_restart).map(|fault| choice(fault.keyword)).collect();
-                FieldValue::Choice(text, choices)
+                let keywords = scenario.service.system.faults().map(|fault| fault.keyword);
+                let restarts = keywords.filter(|keyword| keyword.starts_with("restart"));
+                FieldValue::Choice(text, restarts.map(choice).collect())
             }
             FieldKind::Choice => {
                 FieldValue::Choice(text, field.choices().into_iter().map(choice).collect())
@@ -66,6 +69,7 @@ fn label(key: &str) -> String {
     }
 }
 
+/// Returns a keyword with its label.
 fn choice(keyword: &str) -> (String, String) {
     let label = match keyword {
         "finish" => "Finish it",

@@ -17,7 +17,7 @@ impl Source {
         first_step: usize,
         include_answers: bool,
     ) -> Result<LinkTarget, LinkError> {
-        if let (Some(name), true) = (self.lesson_name(), include_answers) {
+        if include_answers && let Some(name) = self.lesson_name() {
             return Ok(LinkTarget::Lesson((name.to_owned(), first_step + 1)));
         }
         let value = self.lesson_json(first_step, include_answers);
@@ -32,14 +32,13 @@ impl Source {
         {
             if !include_answers {
                 let mut budget = WorkBudget::task();
-                lesson
-                    .steps
-                    .iter()
-                    .zip(&mut *steps)
-                    .for_each(|(step, json)| strip_answers(step, json, &mut budget));
+                for (step, json) in lesson.steps.iter().zip(steps.iter_mut()) {
+                    strip_answers(step, json, &mut budget);
+                }
             }
             drop_steps_before(lesson, steps, first_step);
-            // A question keeps its right answer, and a playhead its target, to judge the student.
+            // Judging needs a question's right answer and a playhead's target, so those stay in the
+            // file. "Show me" must not reveal them.
             if !include_answers {
                 value["lesson"]["show_me"] = false.into();
             }
@@ -48,12 +47,13 @@ impl Source {
     }
 }
 
+/// Removes the steps before index `first_step` from `steps`, the JSON of `lesson`. The last step
+/// always stays.
 fn drop_steps_before(lesson: &Lesson, steps: &mut Vec<Value>, first_step: usize) {
     // Steps inherit the previous step's variant, so make it explicit on the new first step.
-    if let (Some(variant), Some(Value::Object(step))) = (
-        lesson.steps.get(first_step).and_then(|step| step.variant.clone()),
-        steps.get_mut(first_step),
-    ) {
+    if let Some(variant) = lesson.steps.get(first_step).and_then(|step| step.variant.clone())
+        && let Some(Value::Object(step)) = steps.get_mut(first_step)
+    {
         step.insert("variant".to_owned(), variant.into());
     }
     steps.drain(..first_step.min(steps.len() - 1));
@@ -62,8 +62,12 @@ fn drop_steps_before(lesson: &Lesson, steps: &mut Vec<Value>, first_step: usize)
 /// Removes the answers of a step's tasks, and the claims about their outcomes. An answer supplies
 /// the defaults of `change` and `progress`, so those keys are made explicit.
 fn strip_answers(step: &LessonStep, json: &mut Value, budget: &mut WorkBudget) {
-    let pointers = std::iter::once("/task".to_owned()).chain((0..).map(|i| format!("/then/{i}")));
-    for (task, pointer) in step.tasks().zip(pointers).filter(|(task, _)| task.answer.is_some()) {
+    for (index, task) in step.tasks().enumerate() {
+        if task.answer.is_none() {
+            continue;
+        }
+        // The first task is under `task`, and the others are listed under `then`.
+        let pointer = if index == 0 { "/task".to_owned() } else { format!("/then/{}", index - 1) };
         let Some(Value::Object(keys)) = json.pointer_mut(&pointer) else { continue };
         keys.shift_remove("answer");
         keys.shift_remove("claim");

@@ -1,4 +1,5 @@
-//! The state of an open lesson: its current step, answers and tasks.
+//! The state of an open lesson: its current step, answers, tasks and animations. The submodules
+//! also hold the progress in the course and the links to a lesson.
 
 pub(super) mod animation;
 pub(super) mod attack;
@@ -70,6 +71,11 @@ pub(crate) enum TaskCommand {
     Animate(f64),
 }
 
+impl TaskCommand {
+    /// Skips to the end of the animation, if one is playing.
+    pub(in crate::app) const END_ANIMATION: Self = Self::Animate(1.0);
+}
+
 /// A lesson and the user's progress in it.
 #[derive(Clone, Debug)]
 pub(crate) struct OpenLesson {
@@ -85,12 +91,15 @@ pub(crate) struct OpenLesson {
     pub(crate) highlighted: Option<Mark>,
     /// Whether the user has switched to the playground. Progress is kept for their return.
     pub(in crate::app) is_suspended: bool,
+    /// Whether the lesson was restored from an earlier visit and is still at that step.
     pub(in crate::app) is_resumed: bool,
+    /// The index of the current step.
     index: usize,
     /// The index of the step at which the lesson was opened.
     first_index: usize,
     /// The progress at each step when the user last left that step.
     saved_progress: Vec<Option<StepProgress>>,
+    /// The visible part of the run, if the step hides the rest.
     truncated: Option<Shared<ShownScenario>>,
 }
 
@@ -98,6 +107,7 @@ pub(crate) struct OpenLesson {
 pub(crate) type LessonPosition = (String, usize);
 
 impl OpenLesson {
+    /// Opens a document's lesson at a step index. Returns `None` if the document has no lesson.
     pub(crate) fn new(source: Rc<Source>, index: usize) -> Option<Self> {
         let steps = &source.document.lesson.as_ref()?.steps;
         let index = index.min(steps.len() - 1);
@@ -121,6 +131,7 @@ impl OpenLesson {
     pub(in crate::app) fn go_to(&mut self, index: usize) {
         self.saved_progress[self.index] = Some(self.progress.clone());
         self.index = index.min(self.saved_progress.len() - 1);
+
         let previous = self.saved_progress[..self.index].last().and_then(Option::as_ref);
         let solution = previous.and_then(|progress| progress.solution.as_deref());
         let initial = initial_progress(self.step(), solution);
@@ -128,6 +139,7 @@ impl OpenLesson {
             .take()
             .filter(|progress| progress.start == initial.start);
         self.progress = saved_progress.unwrap_or(initial);
+
         self.demo = None;
         self.animation = None;
         self.highlighted = None;
@@ -136,15 +148,19 @@ impl OpenLesson {
     /// Returns the student's work on every step. As in [`Self::go_to`], a step's work no longer
     /// counts if a new solution to the previous step has changed the start state.
     pub(crate) fn solution(&self) -> Solution {
-        let mut previous = None;
-        let steps = self.steps().iter().zip(&self.saved_progress).enumerate();
-        let attempts = steps.map(|(index, (step, saved))| {
-            let progress = if index == self.index { Some(&self.progress) } else { saved.as_ref() };
-            let progress = progress.filter(|progress| *progress.start == step.start(previous));
-            previous = progress.and_then(|progress| progress.solution.as_deref());
-            progress.map(|progress| progress.attempts(step)).unwrap_or_default()
-        });
-        attempts.collect()
+        let mut attempts_by_step = Vec::new();
+        let mut previous_solution = None;
+        for (index, step) in self.steps().iter().enumerate() {
+            let latest = if index == self.index {
+                Some(&self.progress)
+            } else {
+                self.saved_progress[index].as_ref()
+            };
+            let valid = latest.filter(|progress| *progress.start == step.start(previous_solution));
+            previous_solution = valid.and_then(|progress| progress.solution.as_deref());
+            attempts_by_step.push(valid.map_or_else(Vec::new, |progress| progress.attempts(step)));
+        }
+        attempts_by_step
     }
 
     /// Returns all steps.
@@ -165,10 +181,14 @@ impl OpenLesson {
     /// Returns `false` if the step hides tokens, or if a later step is the first to point at them.
     /// Solving a step reveals the tokens if the step's `done` text points at them.
     pub(crate) fn shows_tokens(&self) -> bool {
-        let has_mark = |text: &[Vec<Span>]| marks_in(text.iter().flatten()).contains(&Mark::Tokens);
-        let introduction = self.steps().iter().position(|step| has_mark(&step.say));
-        (self.is_solved() && has_mark(&self.step().done))
-            || (!self.step().hides("tokens") && introduction <= Some(self.index))
+        let points_at_tokens =
+            |text: &[Vec<Span>]| marks_in(text.iter().flatten()).contains(&Mark::Tokens);
+        if self.is_solved() && points_at_tokens(&self.step().done) {
+            return true;
+        }
+        let introduction = self.steps().iter().position(|step| points_at_tokens(&step.say));
+        let are_introduced_later = introduction.is_some_and(|index| index > self.index);
+        !self.step().hides("tokens") && !are_introduced_later
     }
 
     /// Returns the index of the current step.
@@ -304,7 +324,9 @@ impl OpenLesson {
 
     /// Returns `true` if the current task allows this change.
     pub(crate) fn allows(&self, before: &Scenario, after: &Scenario) -> bool {
-        let [mut before, mut after] = [print(before), print(after)];
+        // Without the values that the controls can change, the scenarios must be the same.
+        let mut before = print(before);
+        let mut after = print(after);
         for path in self.controls().iter().flat_map(Control::paths) {
             remove_pointer(&mut before, path);
             remove_pointer(&mut after, path);
@@ -352,7 +374,9 @@ pub(crate) fn plain_text(spans: &[Span]) -> String {
 
 /// Returns the 32-bit FNV-1a hash, which is the same on every platform and in every release.
 pub(in crate::app) fn stable_hash(text: &str) -> u32 {
-    text.bytes().fold(0x811c_9dc5, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193))
+    const OFFSET_BASIS: u32 = 0x811c_9dc5;
+    const PRIME: u32 = 0x0100_0193;
+    text.bytes().fold(OFFSET_BASIS, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(PRIME))
 }
 
 /// Removes the value at a JSON Pointer, along with any parent objects that become empty.
@@ -366,7 +390,10 @@ fn remove_pointer(value: &mut Value, pointer: &str) {
             }
         }
         Some(Value::Array(items)) => {
-            if let Some(item) = key.parse().ok().and_then(|index: usize| items.get_mut(index)) {
+            // Removing the item would shift the items that other pointers refer to.
+            if let Ok(index) = key.parse::<usize>()
+                && let Some(item) = items.get_mut(index)
+            {
                 *item = Value::Null;
             }
         }

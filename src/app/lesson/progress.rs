@@ -99,6 +99,7 @@ impl StepProgress {
         {
             let edits =
                 Changes::copied_from(scenario, task.controls.iter().flat_map(Control::paths));
+            // If the new values do not fit the earlier solution, that solution stays.
             let Ok(rebased) = edits.apply(&earlier.scenario) else { return };
             attempt.scenario = rebased;
         }
@@ -114,11 +115,12 @@ impl StepProgress {
     }
 
     fn to_attempt(&self, step: &LessonStep, scenario: &Scenario) -> Attempt {
-        let target = step.tasks().nth(self.task_index).and_then(|task| task.playhead);
+        let task = step.tasks().nth(self.task_index);
+        let judges_playhead = task.is_some_and(|task| task.playhead.is_some());
         Attempt {
             scenario: scenario.clone(),
             choice: self.chosen_answers.last().copied(),
-            playhead: target.map(|_| self.playhead),
+            playhead: judges_playhead.then_some(self.playhead),
         }
     }
 

@@ -1,11 +1,17 @@
-use crate::app::TaskCommand;
 use crate::app::form::{new_item, new_object};
 use crate::app::lesson::{LESSONS, LessonCommand};
-use crate::app::{App, Command, Draft, Edit, Path, PauseEdit, PauseRef, Route, ValueEdit, page};
+use crate::app::{
+    App, Command, Draft, Edit, Path, PauseEdit, PauseRef, Route, TaskCommand, ValueEdit, page,
+    plain_text,
+};
 use leaseline::Verdict;
 use leaseline::scenario::{ViewMode, link};
 use leaseline::sim::time::Duration;
 
+/// A step number past the end of every lesson, which opens the last step.
+const LAST_STEP: usize = 99;
+
+/// Opens a lesson of the course at a one-based step number.
 fn at_step(name: &str, step: usize) -> App {
     App::new(&Route { lesson: Some((name.to_owned(), step)), ..Route::default() })
 }
@@ -25,13 +31,13 @@ const fn pause_for(seconds: u64) -> Edit {
 
 #[test]
 fn last_step_advances_to_the_next_lesson() {
-    let mut app = at_step("two-holders", 99);
+    let mut app = at_step("two-holders", LAST_STEP);
     send(&mut app, LessonCommand::Next);
     assert_eq!(
         (app.document.version().source.name.as_deref(), step_number(&app)),
         (Some("course/crashed-holder"), 1)
     );
-    let mut app = at_step(LESSONS[LESSONS.len() - 1], 99);
+    let mut app = at_step(LESSONS[LESSONS.len() - 1], LAST_STEP);
     send(&mut app, LessonCommand::Next);
     assert!(app.lesson().is_none(), "no more lessons");
 }
@@ -43,6 +49,7 @@ fn browser_history_restores_a_step() {
     send(&mut app, LessonCommand::Next);
     app.apply(Command::OpenDraft(Box::new(draft.clone())));
     assert_eq!(step_number(&app), 2);
+
     send(&mut app, LessonCommand::Leave);
     let playground = Draft::new(&app);
     app.apply(Command::OpenDraft(Box::new(draft)));
@@ -51,9 +58,13 @@ fn browser_history_restores_a_step() {
     assert!(app.lesson().is_none());
 }
 
-const EXERCISE: &str = r#"{ "leaseline": 1, "title": "Wake A in time", "until": "20s",
-    "clients": [ { "name": "A", "steps": [ { "acquire": {} } ], "pauses": [ { "at": "1s", "for": "3s" } ] } ],
-    "lesson": { "steps": [ { "say": "[A freezes](A.pause#1)." }, { "say": "Then it wakes." } ] } }"#;
+const EXERCISE: &str = r#"{
+    "leaseline": 1, "title": "Wake A in time", "until": "20s",
+    "clients": [
+        { "name": "A", "steps": [{ "acquire": {} }], "pauses": [{ "at": "1s", "for": "3s" }] }
+    ],
+    "lesson": { "steps": [{ "say": "[A freezes](A.pause#1)." }, { "say": "Then it wakes." }] }
+}"#;
 
 /// Loads a custom lesson into the playground.
 fn custom_lesson() -> App {
@@ -72,16 +83,19 @@ fn a_lesson_is_edited_key_by_key() {
     let mut app = page("course/two-holders");
     edit_lesson(&mut app, &step.key("say"), ValueEdit::Put("[A asks](A.acquire#1).".into()));
     let lesson = app.document.version().source.document.lesson.clone().expect("has a lesson");
-    assert_eq!(crate::app::plain_text(&lesson.steps[0].say[0]), "A asks.");
+    assert_eq!(plain_text(&lesson.steps[0].say[0]), "A asks.");
     assert!(
         !app.document.is_edited() && app.document.version().source.name.is_none(),
         "the lesson is now custom"
     );
+
     let document = link::decode(&app.document.version().link().unwrap()).unwrap();
     assert_eq!(document.lesson.as_ref(), Some(&lesson), "links include the lesson");
+
     edit_lesson(&mut app, &step.key("say"), ValueEdit::Put("[Z asks](Z.acquire#1).".into()));
     let error = app.panels.field_error.as_ref().expect("there is no client Z");
     assert!(error.message.starts_with("lesson.steps[0].say: "), "{}", error.message);
+
     app.apply(Command::Undo);
     assert_eq!(
         app.document.version().source.name.as_deref(),
@@ -115,6 +129,7 @@ fn edits_keep_a_custom_lesson_while_it_is_valid() {
     assert_eq!(app.panels.notice, None);
     let shared = |app: &App| link::decode(&app.shared_link().unwrap()).unwrap();
     assert!(shared(&app).lesson.is_some() && shared(&app).scenario == **app.scenario());
+
     app.apply(Command::Edit(Edit::RemovePause(PauseRef { process: 0, index: 0 })));
     let notice = &app.panels.notice.as_ref().expect("the lesson refers to the pause");
     assert!(notice.contains("lesson.steps[0].say"), "{notice}");
@@ -167,9 +182,11 @@ fn solving_a_step_reveals_the_tokens_that_answer_its_question() {
 #[test]
 fn a_question_hides_the_end_of_the_run_until_it_is_answered_correctly() {
     let mut app = at_step("old-leader", 3);
-    app.apply(Command::Task(TaskCommand::Answer(0)));
+    let wrong_answer = TaskCommand::Answer(0);
+    let right_answer = TaskCommand::Answer(2);
+    app.apply(Command::Task(wrong_answer));
     assert!(app.lesson().unwrap().visible_until().is_some());
-    app.apply(Command::Task(TaskCommand::Answer(2)));
+    app.apply(Command::Task(right_answer));
     assert_eq!(app.lesson().unwrap().visible_until(), None);
 }
 
@@ -186,12 +203,13 @@ fn only_solved_steps_count_as_progress() {
     send(&mut other_tab, LessonCommand::Next);
     app.course.merge(other_tab.course);
     let score = app.course.score("check-then-write").expect("two steps are solved");
-    assert_eq!((&score.solved, score.is_complete()), (&[0, 3].into(), false));
+    assert_eq!(score.solved, [0, 3].into(), "the indices of steps 1 and 4");
+    assert!(!score.is_complete());
 }
 
 #[test]
 fn the_course_ends_in_a_playground_where_fencing_works() {
-    let mut app = at_step(LESSONS[LESSONS.len() - 1], 99);
+    let mut app = at_step(LESSONS[LESSONS.len() - 1], LAST_STEP);
     send(&mut app, LessonCommand::Next);
     assert_eq!(app.shown().run().report.verdict, Verdict::Violated);
     app.apply(Command::Edit(Edit::Fencing(true)));

@@ -3,7 +3,7 @@
 use crate::app::command::Command;
 use crate::app::document::history::MAX_UNDO;
 use crate::app::document::version::Version;
-use crate::app::document::{OpenDocument, RunEnd};
+use crate::app::document::{Gesture, OpenDocument, RunEnd};
 use crate::app::edit::{Edit, Path, ValueEdit, fencing};
 use crate::app::playground::selection::Selection;
 use crate::app::playground::source::SourceText;
@@ -46,8 +46,8 @@ impl App {
             Command::Exercise(command) => self.apply_exercise_command(command),
 
             Command::Edit(edit) => self.edit(edit),
-            Command::Preview(edit) => self.preview(edit, false),
-            Command::Drag(edit) => self.preview(edit, true),
+            Command::Preview(edit) => self.preview(edit, Gesture::Other),
+            Command::Drag(edit) => self.preview(edit, Gesture::Drag),
             Command::Commit => self.commit(),
             Command::Cancel => {
                 if document.cancel() {
@@ -64,10 +64,10 @@ impl App {
             Command::SetPlayhead(at) => self.move_playhead(|viewport, _| viewport.seek(at)),
             Command::Rest => viewport.rest(document.shown().run()),
             Command::StepEvent(direction) => {
-                self.move_playhead(|viewport, run| viewport.step(run, direction, false))
+                self.move_playhead(|viewport, run| viewport.step(run, direction))
             }
             Command::StepUnfolded(direction) => {
-                self.move_playhead(|viewport, run| viewport.step(run, direction, true))
+                self.move_playhead(|viewport, run| viewport.step_unfolded(run, direction))
             }
             Command::Play(playing) => self.play(playing),
             Command::GoToBeat(direction) => self.go_to_beat(direction),
@@ -121,6 +121,7 @@ impl App {
     /// Applies an edit as one undo step.
     fn edit(&mut self, edit: Edit) {
         match edit {
+            // A refusal is not a plain error, because it can offer an alternative.
             Edit::Fencing(true)
                 if let Err(refusal) = fencing::turned_on(&self.document.version().scenario) =>
             {
@@ -129,7 +130,7 @@ impl App {
             Edit::Value(path, edit) if path.is_in_lesson() => self.edit_lesson(path, edit),
             edit => {
                 self.commit();
-                self.preview(edit, false);
+                self.preview(edit, Gesture::Other);
                 self.commit();
             }
         }
@@ -206,14 +207,14 @@ impl App {
         }
     }
 
-    fn preview(&mut self, edit: Edit, is_drag: bool) {
-        if let Some(mut runner) = self.task_runner() {
-            runner.finish_animation();
-        }
+    /// Shows the result of an edit without committing it, or reports why the edit is invalid.
+    fn preview(&mut self, edit: Edit, gesture: Gesture) {
+        self.run_task(|runner| runner.finish_animation());
         if !self.document.is_continued_by(&edit) {
             self.commit();
         }
         self.panels.clear_errors();
+
         let committed = &self.document.version().scenario;
         let mut scenario = Scenario::clone(committed);
         if let Err(error) = edit.apply(&mut scenario) {
@@ -222,14 +223,18 @@ impl App {
         if matches!(edit, Edit::System(_)) {
             self.document.restore_token_checks(&mut scenario);
         }
-        if scenario == **self.scenario()
-            || self.lesson().is_some_and(|lesson| !lesson.allows(committed, &scenario))
-        {
+
+        if scenario == **self.scenario() {
             return;
         }
+        // A lesson allows only the changes that the controls of its task can make.
+        if self.lesson().is_some_and(|lesson| !lesson.allows(committed, &scenario)) {
+            return;
+        }
+
         let is_lesson = self.lesson().is_some();
         let end = if is_lesson { RunEnd::Fixed } else { RunEnd::FollowsStory };
-        match self.document.preview(edit.clone(), scenario, is_drag, end) {
+        match self.document.preview(edit.clone(), scenario, gesture, end) {
             Ok(()) => {
                 self.viewport.fit(self.document.shown());
                 // A playhead would hide the result of the edit.
@@ -237,7 +242,7 @@ impl App {
                     self.viewport.rest(self.document.shown().run());
                 }
             }
-            // The toolbar shows an error about the TTL next to its field, which makes the path redundant.
+            // The toolbar shows this error next to the TTL's field, so the path is redundant.
             Err(Errors(errors)) if matches!(edit, Edit::Ttl(_)) && errors.len() == 1 => {
                 self.panels.reject(&edit, errors[0].message.clone());
             }
@@ -252,18 +257,18 @@ impl App {
     }
 
     fn judge_changes(&mut self) {
-        if let Some(mut runner) = self.task_runner() {
-            runner.judge_changes();
-        }
+        self.run_task(|runner| runner.judge_changes());
     }
 
     fn commit_edit(&mut self) {
         let before = self.document.version().scenario.clone();
         let Some(edit) = self.document.commit() else { return };
-        let version = self.document.version();
-        let selection = &mut self.viewport.selection;
-        *selection = Selection::after_edit(*selection, &edit, &before, self.document.shown());
+        self.viewport.selection =
+            Selection::after_edit(self.viewport.selection, &edit, &before, self.document.shown());
         self.viewport.track_verdict(self.document.shown().run());
+
+        // The edit may have removed something that the document's lesson refers to.
+        let version = self.document.version();
         if self.lesson().is_none()
             && version.lesson_value().is_some()
             && let Err(errors) = Document::from_value(version.to_json())
@@ -274,6 +279,7 @@ impl App {
         }
     }
 
+    /// Edits the document's lesson, which is not part of the scenario, as one undo step.
     fn edit_lesson(&mut self, path: Path, edit: ValueEdit) {
         self.commit();
         let result = self.document.version().with_lesson_edit(&path, &edit).and_then(|version| {
@@ -299,6 +305,7 @@ impl App {
         }
     }
 
+    /// Adapts the viewport to a change in the scenario.
     fn sync_viewport(&mut self) {
         self.viewport.fit(self.document.shown());
         self.viewport.track_verdict(self.document.shown().run());

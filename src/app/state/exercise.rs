@@ -1,10 +1,10 @@
 //! Writing, trying and grading an exercise.
 
+use crate::app::document::OpenDocument;
 use crate::app::document::version::{Source, Version};
 use crate::app::{App, Card, Command, LessonCommand, SourceText};
 use leaseline::course::judge::parse_submissions;
 use leaseline::scenario::Document;
-use leaseline::scenario::json::pretty_print;
 use serde_json::Value;
 use std::rc::Rc;
 
@@ -26,6 +26,14 @@ pub(crate) enum ExerciseCommand {
     SetSubmissions(String),
 }
 
+/// The playground as the teacher left it to try an exercise.
+#[derive(Clone, Debug)]
+pub(super) struct SavedEditor {
+    document: OpenDocument,
+    /// The contents of the text editor, if it was open.
+    text: Option<SourceText>,
+}
+
 impl App {
     /// Returns the open exercise, without the edits that were made to solve its tasks.
     pub(crate) fn exercise(&self) -> Option<Rc<Source>> {
@@ -36,7 +44,7 @@ impl App {
     pub(crate) fn is_writing_exercise(&self) -> bool {
         let Version { source, variant, .. } = self.document.version();
         let has_lesson = match &self.panels.text {
-            Some(source) => source.mentions_lesson(),
+            Some(text) => text.mentions_lesson(),
             None => source.name.is_none() && variant.is_none() && source.document.lesson.is_some(),
         };
         self.settings.edit && has_lesson
@@ -44,23 +52,18 @@ impl App {
 
     /// Returns `true` if closing the page would lose changes in the text editor.
     pub(crate) fn has_unsaved_text(&self) -> bool {
-        self.panels.text.as_ref().is_some_and(|source| {
-            let version = self.document.version();
-            let is_saved = |document: Document| {
-                document == version.source.document
-                    || document.scenario == *version.scenario
-                        && document.lesson == version.source.document.lesson
-            };
-            !Document::parse(&source.text).is_ok_and(is_saved)
-        })
+        let Some(editor) = &self.panels.text else { return false };
+        let Ok(typed) = Document::parse(&editor.text) else { return true };
+        let version = self.document.version();
+        let original = &version.source.document;
+        let matches_edits = typed.scenario == *version.scenario && typed.lesson == original.lesson;
+        typed != *original && !matches_edits
     }
 
     /// Returns `true` if the open lesson was started with [`ExerciseCommand::Try`].
     pub(crate) fn is_trying_exercise(&self) -> bool {
-        let pair = self.lesson().zip(self.editor.as_ref());
-        pair.is_some_and(|(lesson, (document, _))| {
-            Rc::ptr_eq(&lesson.source, &document.version().source)
-        })
+        let (Some(lesson), Some(editor)) = (self.lesson(), &self.editor) else { return false };
+        Rc::ptr_eq(&lesson.source, &editor.document.version().source)
     }
 
     pub(super) fn apply_exercise_command(&mut self, command: ExerciseCommand) {
@@ -73,7 +76,10 @@ impl App {
             }
             ExerciseCommand::Try => {
                 self.save_exercise();
-                self.editor = Some((self.document.clone(), self.panels.text.clone()));
+                self.editor = Some(SavedEditor {
+                    document: self.document.clone(),
+                    text: self.panels.text.clone(),
+                });
                 self.panels.layout.card = None;
                 self.apply_lesson_command(LessonCommand::Open(None, 0));
             }
@@ -86,6 +92,8 @@ impl App {
             }
             ExerciseCommand::OpenLink(text) if text.is_empty() => self.panels.notice = None,
             ExerciseCommand::OpenLink(text) => {
+                // The parser of submissions finds a link inside a URL or a snippet. If it finds
+                // none, opening the whole text reports what is wrong with it.
                 let rows = parse_submissions(&text).unwrap_or_default();
                 let link = rows.iter().map(|row| &row.link).find(|link| link.starts_with('#'));
                 self.open_link(link.unwrap_or(&text));
@@ -111,7 +119,7 @@ impl App {
 
     /// Returns from trying an exercise to the editor as the teacher left it.
     pub(super) fn resume_editing(&mut self) {
-        if let Some((document, text)) = self.editor.take() {
+        if let Some(SavedEditor { document, text }) = self.editor.take() {
             self.document = document;
             self.panels.text = text;
             self.lesson = None;
@@ -122,14 +130,15 @@ impl App {
     /// Copies a change in the timeline or the form to the exercise's text, unless that text has
     /// changes of its own. `before` is the version before the change.
     pub(super) fn sync_exercise_text(&mut self, before: &Version) {
+        let Some(editor) = &self.panels.text else { return };
         let version = self.document.version();
-        if let Some(source) = self.panels.text.as_ref().filter(|_| version != before)
-            && self.is_writing_exercise()
-            && let Ok(json) = source.text.parse::<Value>()
-            && json == before.to_json()
-            && json != version.to_json()
-        {
-            self.panels.text = Some(SourceText::new(&pretty_print(&version.to_json(), 0, 0)));
+        if version == before || !self.is_writing_exercise() {
+            return;
+        }
+        // Text that is not even JSON has changes of its own.
+        let Ok(typed) = editor.text.parse::<Value>() else { return };
+        if typed == before.to_json() && typed != version.to_json() {
+            self.panels.text = Some(SourceText::new(&version.compact_text()));
         }
     }
 }

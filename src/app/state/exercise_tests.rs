@@ -1,3 +1,5 @@
+//! Tests of writing, trying and grading an exercise.
+
 use super::exercise::TEMPLATE;
 use crate::app::share::snippet::{LinkTarget, solution_url};
 use crate::app::{
@@ -14,9 +16,12 @@ use std::rc::Rc;
 
 const PAUSE: &str = "/clients/0/pauses/0/for";
 
+/// Returns the JSON code block at `index` in the guide for teachers.
 fn guide_example(index: usize) -> String {
     let guide = files::read("docs/guides/exercises.md");
-    guide.split("```json\n").nth(index + 1).unwrap().split("```").next().unwrap().to_owned()
+    let from_block_start = guide.split("```json\n").nth(index + 1).unwrap();
+    let (block, _) = from_block_start.split_once("```").unwrap();
+    block.to_owned()
 }
 
 fn try_exercise(text: &str) -> App {
@@ -34,7 +39,7 @@ fn set(app: &mut App, pointer: &str, value: &str) {
 
 fn perform(app: &mut App, command: TaskCommand) {
     app.apply(Command::Task(command));
-    app.apply(Command::Task(TaskCommand::Animate(1.0)));
+    app.apply(Command::Task(TaskCommand::END_ANIMATION));
 }
 
 fn solution(app: &App) -> Solution {
@@ -102,6 +107,7 @@ fn grader_agrees_with_the_page_on_the_course() {
         let mut app = App::new(&Route { lesson: Some((name.to_owned(), 1)), ..Route::default() });
         for index in 0..app.lesson().unwrap().steps().len() {
             app.apply(Command::Lesson(LessonCommand::GoTo(index)));
+            // A task takes up to two actions: the gesture, and then the attack.
             for _ in 0..2 * app.lesson().unwrap().step().task_count() {
                 if app.lesson().unwrap().needs_solution() {
                     perform(&mut app, TaskCommand::ShowMe);
@@ -132,6 +138,7 @@ fn design_is_graded_from_an_embed_that_starts_at_a_later_step() {
     let Ok(LinkTarget::Link(link)) = teacher.exercise().unwrap().lesson_target(1, false) else {
         panic!("a custom exercise is encoded in its link");
     };
+
     let mut student = App::new(&Route { link: Some(link), ..Route::default() });
     set(&mut student, "/service/ttl", "26s");
     assert!(grade(&teacher, &solution(&student)).details.contains("at most \"25s\""));
@@ -139,17 +146,19 @@ fn design_is_graded_from_an_embed_that_starts_at_a_later_step() {
     perform(&mut student, TaskCommand::Attack);
     student.apply(Command::Lesson(LessonCommand::Next));
     perform(&mut student, TaskCommand::Attack);
-    for (pointer, value, expected) in [
-        ("/resources/0/check", "none", (GradeStatus::PartlySolved, 1)),
-        ("/resources/0/check", "token", (GradeStatus::PartlySolved, 2)),
-        ("/resources/0/check", "version", (GradeStatus::Tampered, 0)),
-        ("/service/ttl", "22s", (GradeStatus::Tampered, 0)),
+
+    for (pointer, value, status, solved) in [
+        ("/resources/0/check", "none", GradeStatus::PartlySolved, 1),
+        ("/resources/0/check", "token", GradeStatus::PartlySolved, 2),
+        ("/resources/0/check", "version", GradeStatus::Tampered, 0),
+        ("/service/ttl", "22s", GradeStatus::Tampered, 0),
     ] {
         let mut solution = solution(&student);
+        // Alter the attempt at the first task of the student's second step.
         let design = &mut solution[1][0].scenario;
         *design = Changes::single(pointer, value.into()).apply(design).unwrap();
         let grade = grade(&teacher, &solution);
-        assert_eq!((grade.status, grade.solved), expected, "{value}: {}", grade.details);
+        assert_eq!((grade.status, grade.solved), (status, solved), "{value}: {}", grade.details);
     }
 }
 
@@ -169,14 +178,14 @@ fn flipping_the_switches_of_the_course_is_not_tampering() {
             let steps = vec![LessonStep { task: Some(task), then: Vec::new(), ..step }];
             document.lesson = Some(Lesson { steps, ..Lesson::default() });
             let mut grader = Grader::new(document.clone()).unwrap();
+
             for option in [1, 2, 3, 0] {
-                for control in
-                    controls.iter().rev().filter(|control| option < control.options.len())
-                {
-                    let next = control.select(option, &scenario).unwrap();
+                let switches = controls.iter().filter(|control| option < control.options.len());
+                for switch in switches.rev() {
+                    scenario = switch.select(option, &scenario).unwrap();
                     flips += 1;
-                    scenario = next.clone();
-                    let attempt = Attempt { scenario: next, choice: None, playhead: None };
+                    let attempt =
+                        Attempt { scenario: scenario.clone(), choice: None, playhead: None };
                     let link = encode_solution(&vec![vec![attempt]]).unwrap();
                     let grade = grader.grade(&parse_submissions(&link).unwrap()[0]);
                     assert_eq!(grade.solved, 1, "{}: {}", entry.name, grade.details);
@@ -195,7 +204,7 @@ fn text_is_unsaved_until_it_is_applied() {
     assert!(!app.has_unsaved_text());
     app.apply(Command::Exercise(ExerciseCommand::New));
     assert!(!app.has_unsaved_text());
-    for text in ["{".to_owned(), super::exercise::TEMPLATE.replace("from A", "mine")] {
+    for text in ["{".to_owned(), TEMPLATE.replace("from A", "mine")] {
         app.apply(Command::CheckText(text));
         assert!(app.has_unsaved_text());
     }

@@ -16,6 +16,7 @@ use std::rc::Rc;
 #[derive(PartialEq)]
 struct SeenStep {
     scenario: Rc<Scenario>,
+    /// The time after which the step hides the run, if it hides anything.
     until: Option<Instant>,
 }
 
@@ -38,9 +39,9 @@ impl App {
 
     /// Returns the lesson that the user left, if the playground still shows its document.
     pub(crate) fn suspended_lesson(&self) -> Option<&OpenLesson> {
-        let is_same =
-            |lesson: &&OpenLesson| Rc::ptr_eq(&lesson.source, &self.document.version().source);
-        self.lesson.as_ref().filter(|lesson| lesson.is_suspended).filter(is_same)
+        let lesson = self.lesson.as_ref()?;
+        let shows_its_document = Rc::ptr_eq(&lesson.source, &self.document.version().source);
+        (lesson.is_suspended && shows_its_document).then_some(lesson)
     }
 
     /// Returns the scenario to draw, which is a lesson's demo if there is one.
@@ -77,22 +78,25 @@ impl App {
         let Some(lesson) = self.lesson.as_mut().filter(|lesson| !lesson.is_suspended) else {
             return;
         };
+
         let index = lesson.index();
-        let moves_on = matches!(command, LessonCommand::Next | LessonCommand::Advance);
+        let goes_forward = matches!(command, LessonCommand::Next | LessonCommand::Advance);
         let previous = SeenStep::new(lesson);
         let can_demonstrate =
             lesson.has_solution() || lesson.progress.status == TaskStatus::ReadyToAttack;
+        let is_last_step = index + 1 == lesson.steps().len();
+
         match command {
             LessonCommand::Highlight(mark) => lesson.highlighted = mark,
             LessonCommand::Advance if lesson.is_searching() => {}
             LessonCommand::Advance if lesson.animation.is_some() => {
-                self.apply_task_command(TaskCommand::Animate(1.0));
+                self.apply_task_command(TaskCommand::END_ANIMATION);
             }
             LessonCommand::Advance if lesson.needs_solution() && can_demonstrate => {
                 self.apply_task_command(TaskCommand::ShowMe);
             }
-            LessonCommand::Next | LessonCommand::Advance if index + 1 == lesson.steps().len() => {
-                match lesson.gallery_index().and_then(|index| LESSONS.get(index + 1)) {
+            LessonCommand::Next | LessonCommand::Advance if is_last_step => {
+                match lesson.gallery_index().and_then(|current| LESSONS.get(current + 1)) {
                     Some(name) => self.open_lesson(Some((*name).to_owned()), 0),
                     None => self.open_in_playground(),
                 }
@@ -106,7 +110,7 @@ impl App {
             }
             LessonCommand::Leave => self.open_in_playground(),
         }
-        if moves_on {
+        if goes_forward {
             self.play_if_new(&previous);
         }
     }
@@ -120,9 +124,11 @@ impl App {
         if is_busy || !has_drawing || !lesson.progress.is_untouched() || current == *previous {
             return;
         }
+
         if current.scenario != previous.scenario {
             return self.introduce_step(Instant::ZERO);
         }
+        // The run is the same, so play only the part that the previous step hid.
         let end = current.until.unwrap_or(self.viewport.end);
         if let Some(from) = previous.until.filter(|from| *from < end) {
             self.introduce_step(from);
@@ -131,15 +137,15 @@ impl App {
 
     pub(super) fn apply_task_command(&mut self, command: TaskCommand) {
         self.commit();
-        if let Some(mut runner) = self.task_runner() {
-            runner.apply(command);
+        if self.lesson().is_some() {
+            self.run_task(|runner| runner.apply(command));
             self.viewport.fit(self.document.shown());
         }
     }
 
     /// Ends the gesture or animation in progress, so that its outcome is not lost.
     pub(super) fn finish_interaction(&mut self) {
-        self.apply_task_command(TaskCommand::Animate(1.0));
+        self.apply_task_command(TaskCommand::END_ANIMATION);
     }
 
     /// Leaves the lesson and keeps the run on display, in the same view.
@@ -151,6 +157,7 @@ impl App {
             return self.resume_editing();
         }
         self.finish_interaction();
+
         let scenario = self.drawn_scenario().scenario.clone();
         let Version { source, variant, .. } = self.document.version().clone();
         // The playground knows nothing about steps, so a step's own changes count as edits there.
@@ -158,15 +165,23 @@ impl App {
             let edited = scenario != original.scenario;
             OpenDocument::new(Version { edited, scenario, ..original })
         });
-        if let Ok(document) = document {
-            self.document = document;
-        }
+
         if let Some(lesson) = self.lesson() {
             self.settings.view = lesson.view();
         }
         self.leave_lesson();
         self.page = Place::Playground;
-        self.reset_view();
+        // Resetting the view clears the notice, so it has to come first.
+        match document {
+            Ok(document) => {
+                self.document = document;
+                self.reset_view();
+            }
+            Err(errors) => {
+                self.reset_view();
+                self.panels.notify(errors);
+            }
+        }
     }
 
     fn go_to_step(&mut self, index: usize) {
@@ -180,7 +195,8 @@ impl App {
         self.show_step();
     }
 
-    /// Opens a lesson at a step, keeping its progress if it is already open.
+    /// Opens a lesson of the course, or the document's own lesson for `None`, at a step index. A
+    /// lesson of the course keeps its progress if it is already open.
     fn open_lesson(&mut self, name: Option<String>, index: usize) {
         if self.is_confined_to_lesson() {
             return;
@@ -189,13 +205,12 @@ impl App {
         if self.lesson().is_none() {
             self.set_aside = Some(self.document.clone());
         }
-        if self
-            .lesson
-            .as_ref()
-            .is_some_and(|lesson| name.is_some() && lesson.source.lesson_name() == name.as_deref())
-        {
+
+        let open_name = self.lesson.as_ref().and_then(|lesson| lesson.source.lesson_name());
+        if name.is_some() && name.as_deref() == open_name {
             return self.go_to_step(index);
         }
+
         let source = match &name {
             Some(name) => Version::lesson(name).map(|version| version.source),
             None => Ok(self.document.version().source.clone()),
@@ -213,18 +228,22 @@ impl App {
     /// Loads the current step's scenario with an empty undo history.
     fn show_step(&mut self) {
         let Some(version) = self.lesson.as_ref().map(OpenLesson::version) else { return };
-        let Ok(document) = OpenDocument::new(version) else { return };
-        self.document = document;
+        match OpenDocument::new(version) {
+            Ok(document) => self.document = document,
+            Err(errors) => return self.panels.notify(errors),
+        }
         self.panels.text = None;
         self.reset_view();
+
         let Some(lesson) = &mut self.lesson else { return };
         lesson.truncate(self.document.shown());
         self.viewport.selection = None;
         self.viewport.seek(lesson.progress.playhead);
-        if lesson.progress.status == TaskStatus::Unattempted
-            && let Some(mut runner) = self.task_runner()
-        {
-            runner.begin_task();
+        if lesson.progress.status == TaskStatus::Unattempted {
+            self.run_task(|runner| {
+                runner.begin_task();
+                Ok(())
+            });
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The application state.
+//! [`App`], the state of the whole page, and the code that applies each command to it.
 
 mod apply;
 mod exercise;
@@ -23,9 +23,9 @@ use crate::app::panels::Panels;
 use crate::app::place::Place;
 use crate::app::playback::Speed;
 use crate::app::playground::selection::Selection;
-use crate::app::playground::source::SourceText;
 use crate::app::route::{Route, Settings};
 use crate::app::run::ShownScenario;
+use crate::app::state::exercise::SavedEditor;
 use crate::app::viewport::Viewport;
 use leaseline::course::gallery::DEFAULT_SCENARIO;
 use leaseline::scenario::Scenario;
@@ -52,11 +52,12 @@ pub(crate) struct App {
     pub course: CourseProgress,
     /// The place to show while no lesson is open.
     page: Place,
+    /// The latest lesson. It is kept, suspended, while another place is on display.
     lesson: Option<OpenLesson>,
     /// The playground's document, while a lesson has displaced it.
     set_aside: Option<OpenDocument>,
-    /// The document and the text to return to after trying an exercise.
-    editor: Option<(OpenDocument, Option<SourceText>)>,
+    /// The state to return to after trying an exercise.
+    editor: Option<SavedEditor>,
 }
 
 impl App {
@@ -74,6 +75,7 @@ impl App {
                 Err(errors) => panels.notify(errors),
             }
         }
+
         let document = OpenDocument::new(version).expect("gallery scenarios compile");
         let viewport = Viewport::new(document.shown(), Speed::default());
         let mut app = Self {
@@ -87,42 +89,57 @@ impl App {
             set_aside: None,
             editor: None,
         };
-        if let Some(json) = &route.document {
-            app.load(json);
-            if !route.settings.playground {
-                let index = route.step.unwrap_or(1).saturating_sub(1);
-                app.apply_lesson_command(LessonCommand::Open(None, index));
-            }
-            app.document.clear_history();
-        }
-        if let Some(link) = &route.link {
-            app.open_link(link);
-            if let Some(step) = route.step {
-                app.apply_lesson_command(LessonCommand::GoTo(step.saturating_sub(1)));
-            }
-            app.document.clear_history();
-        }
-        if let Some((name, step)) = &route.lesson {
-            app.apply_lesson_command(LessonCommand::Open(
-                Some(name.clone()),
-                step.saturating_sub(1),
-            ));
-        }
-        if route.link.is_none() {
-            app.forget_unseen_document();
-        }
-        match route.place.filter(|_| app.lesson().is_none() && !route.settings.is_embedded()) {
-            Some(Place::Check) if !route.names_document() => {
-                app.answer(Rc::default());
-                app.document.clear_history();
-            }
-            Some(place) => app.go_to(place),
-            None => {}
-        }
+        app.open_route_target(route);
+        app.go_to_route_place(route);
         if let Some(at) = route.at {
             app.viewport.seek(at);
         }
         app
+    }
+
+    /// Opens the document, link and lesson that a URL names, in rising order of precedence. None
+    /// of this can be undone.
+    fn open_route_target(&mut self, route: &Route) {
+        // Step numbers in a URL start at 1.
+        let step_index = |number: usize| number.saturating_sub(1);
+
+        if let Some(json) = &route.document {
+            self.load(json);
+            if !route.settings.playground {
+                let index = route.step.map_or(0, step_index);
+                self.apply_lesson_command(LessonCommand::Open(None, index));
+            }
+            self.document.clear_history();
+        }
+        if let Some(link) = &route.link {
+            self.open_link(link);
+            if let Some(step) = route.step {
+                self.apply_lesson_command(LessonCommand::GoTo(step_index(step)));
+            }
+            self.document.clear_history();
+        }
+        if let Some((name, step)) = &route.lesson {
+            self.apply_lesson_command(LessonCommand::Open(Some(name.clone()), step_index(*step)));
+        }
+        if route.link.is_none() {
+            self.forget_unseen_document();
+        }
+    }
+
+    /// Goes to the place that a URL names, unless a lesson is open or the page is embedded.
+    fn go_to_route_place(&mut self, route: &Route) {
+        if self.lesson().is_some() || route.settings.is_embedded() {
+            return;
+        }
+        match route.place {
+            // With no design to report on, start from the form's default answers.
+            Some(Place::Check) if !route.names_document() => {
+                self.answer(Rc::default());
+                self.document.clear_history();
+            }
+            Some(place) => self.go_to(place),
+            None => {}
+        }
     }
 
     /// Forgets the default scenario that a lesson displaced during the page load.

@@ -41,6 +41,7 @@ impl App {
         if place == Place::Learn {
             return self.resume_course();
         }
+
         if self.lesson().is_some() {
             self.finish_interaction();
             let has_document = self.restore_playground();
@@ -60,18 +61,25 @@ impl App {
 
     /// Brings back the document that an open lesson displaced. Returns `false` if there is none.
     pub(super) fn restore_playground(&mut self) -> bool {
-        let document = self.set_aside.take().filter(|_| self.lesson().is_some());
-        document.map(|document| self.document = document).is_some()
+        match self.set_aside.take() {
+            Some(document) if self.lesson().is_some() => {
+                self.document = document;
+                true
+            }
+            _ => false,
+        }
     }
 
     /// Opens the course at the step where the user left it.
     fn resume_course(&mut self) {
-        let left = self
-            .lesson
-            .as_ref()
-            .and_then(|lesson| Some((lesson.source.lesson_name()?, lesson.index())));
-        let (name, index) = left.unwrap_or((LESSONS[0], 0));
-        self.apply_lesson_command(LessonCommand::Open(Some(name.to_owned()), index));
+        let command = if let Some(lesson) = &self.lesson
+            && let Some(name) = lesson.source.lesson_name()
+        {
+            LessonCommand::Open(Some(name.to_owned()), lesson.index())
+        } else {
+            LessonCommand::Open(Some(LESSONS[0].to_owned()), 0)
+        };
+        self.apply_lesson_command(command);
     }
 
     /// Returns whether the document is the schedule behind an availability figure, without the
@@ -108,16 +116,16 @@ impl App {
     /// Returns the command that opens a harmful schedule without losing the user's own schedule.
     pub(crate) fn opening_of(&self, harmful: &Scenario) -> Command {
         let own = self.scenario();
-        let harmful = &self.with_own_needs(harmful);
-        if (Scenario { until: own.until, ..Scenario::clone(harmful) }) == **own {
+        let harmful = self.with_own_needs(harmful);
+        let is_own_schedule = Scenario { until: own.until, ..Scenario::clone(&harmful) } == **own;
+        if is_own_schedule {
             Command::GoTo(Place::Playground)
         } else if self.is_calm() {
-            Command::ShowSchedule(harmful.clone(), "The nearest harmful schedule".to_owned())
+            // There are no pauses or faults to lose, so the schedule can be an ordinary edit.
+            Command::ShowSchedule(harmful, "The nearest harmful schedule".to_owned())
         } else {
-            Command::OpenWorstCase(
-                harmful.clone(),
-                "This is the nearest schedule that does harm.".to_owned(),
-            )
+            let caption = "This is the nearest schedule that does harm.".to_owned();
+            Command::OpenWorstCase(harmful, caption)
         }
     }
 
@@ -156,8 +164,8 @@ impl App {
 fn with_schedule_of(mut design: Scenario, old: &Scenario) -> Scenario {
     design.needs = old.needs;
     let mut scheduled = Scenario { faults: old.faults.clone(), ..design.clone() };
-    for (client, old) in scheduled.clients.iter_mut().zip(&old.clients) {
-        client.pauses.clone_from(&old.pauses);
+    for (client, old_client) in scheduled.clients.iter_mut().zip(&old.clients) {
+        client.pauses.clone_from(&old_client.pauses);
     }
     if leaseline::run::compile(&scheduled).is_ok() { scheduled } else { design }
 }

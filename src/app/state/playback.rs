@@ -31,11 +31,12 @@ impl App {
         self.now() == Some(playback.now) && playback.now < playback.stop
     }
 
+    /// Returns the story of the run on display: its captions and the pace at which it plays.
     fn story(&self) -> Rc<Story> {
         self.viewport.story.get_or_init(|| self.tell_story(Instant::ZERO)).clone()
     }
 
-    /// Tells the run on display, starting no earlier than `from`.
+    /// Builds the story of the run on display, starting no earlier than `from`.
     fn tell_story(&self, from: Instant) -> Rc<Story> {
         let shown = self.drawn_scenario();
         let Some(lesson) = self.lesson() else {
@@ -44,10 +45,13 @@ impl App {
             let tell = if hides_tokens { Story::without_tokens } else { Story::new };
             return Rc::new(tell(shown.run(), range));
         };
-        let end = lesson.visible_until().unwrap_or(shown.plan().until());
-        let [start, window_end] = lesson.step().window.unwrap_or([Instant::ZERO, end]);
-        let end = end.min(window_end);
-        let range = TimeRange::new(start.max(from).min(end), end);
+
+        let visible_end = lesson.visible_until().unwrap_or(shown.plan().until());
+        let [window_start, window_end] =
+            lesson.step().window.unwrap_or([Instant::ZERO, visible_end]);
+        let end = visible_end.min(window_end);
+        let start = window_start.max(from).min(end);
+        let range = TimeRange::new(start, end);
         Rc::new(match lesson.shows_tokens() {
             true => Story::new(shown.run(), range),
             false => Story::without_tokens(shown.run(), range),
@@ -63,9 +67,9 @@ impl App {
         if self.lesson().is_some() {
             self.finish_interaction();
         }
-        let TimeRange { from, to } = self.story().range();
-        let from = self.now().filter(|now| *now < to).unwrap_or(from);
-        self.change_playback(|playback, story| playback.start(story, from, to));
+        let range = self.story().range();
+        let from = self.now().filter(|now| *now < range.to).unwrap_or(range.from);
+        self.change_playback(|playback, story| playback.start(story, from, range.to));
     }
 
     /// Plays a lesson step from the instant `from`, at which the previous step ended.

@@ -25,6 +25,7 @@ fn new_scenario() -> App {
     app
 }
 
+/// Drags `tool` along a lane between two times in milliseconds. Equal times make a click.
 fn draw(app: &mut App, tool: Tool, process: ProcessId, from: u64, to: u64) {
     let stroke = Stroke { from: at(from), to: at(to) };
     app.apply(Command::Edit(Edit::Insert(Insertion::new(app.shown(), tool, process, stroke))));
@@ -91,7 +92,8 @@ fn the_axis_follows_the_story_both_ways() {
     assert!(app.shown().axis_end() > at(30_000));
     let removal = app.selection().and_then(|pause| pause.removal(app.scenario()));
     app.apply(Command::Edit(removal.unwrap()));
-    assert!(app.shown().axis_end() <= at(original.micros() / 1000 * 5 / 4));
+    let a_quarter_longer = at(original.micros() / 1000 * 5 / 4);
+    assert!(app.shown().axis_end() <= a_quarter_longer);
 }
 
 #[test]
@@ -179,14 +181,15 @@ fn clients_can_be_added_and_removed_throughout_the_gallery() {
 fn every_tool_adds_something_removable_throughout_the_gallery() {
     for entry in gallery() {
         let original = page(entry.name);
-        let time = original.shown().axis_end().micros() / 1000 / 8;
+        let axis_millis = original.shown().axis_end().micros() / 1000;
+        let start = axis_millis / 8;
         let last_process = ProcessId(editable_processes(original.scenario()).end as u8 - 1);
         for tool in Tool::MAIN.into_iter().chain(Tool::more(original.shown())) {
             let context = format!("{}: {tool:?}", entry.name);
             let mut app = original.clone();
             match tool {
                 Tool::Write | Tool::Read => draw(&mut app, tool, A, 0, 0),
-                _ => draw(&mut app, tool, last_process, time, 2 * time),
+                _ => draw(&mut app, tool, last_process, start, 2 * start),
             }
             assert_eq!(app.panels.notice, None, "{context}");
             assert!(app.document.is_edited(), "{context}");
@@ -242,7 +245,8 @@ fn the_checklist_agrees_with_the_guarantee() {
         let path = Path::default().key("resources").item(0).key("check");
         app.apply(Command::Edit(Edit::Value(path, ValueEdit::Put(check.into()))));
         assert_eq!(app.panels.notice, None);
-        app.shown().checklist()[0].followed
+        let checklist = app.shown().checklist();
+        checklist.iter().any(|item| item.advice == "Fence every write" && item.followed)
     };
     assert!(is_fenced("lock-key"));
     assert!(!is_fenced("token-equal"));

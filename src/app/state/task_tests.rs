@@ -1,7 +1,10 @@
+//! Tests of a lesson's tasks: judging, answers, attacks and demonstrations.
+
 use crate::app::{
     App, Command, Draft, Edit, FrameOutcome, LessonCommand, OpenLesson, PauseEdit, PauseRef, Route,
     TaskCommand, TaskStatus,
 };
+use leaseline::course::gallery::gallery_entry;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Answer, Scenario, Verdict};
@@ -9,6 +12,7 @@ use leaseline_worker::DesignState;
 use serde_json::{Value, json};
 use std::rc::Rc;
 
+/// The pointer to the duration of A's pause.
 const PAUSE: &str = "/clients/0/pauses/0/for";
 
 /// Opens a lesson in which A pauses for 3 s. Extending the pause to 13 s causes harm.
@@ -31,8 +35,13 @@ fn open(steps: Value) -> App {
 }
 
 fn harm_step() -> Value {
-    json!({ "say": "Break it.", "task": { "expect": { "verdict": "violated" }, "answer": { PAUSE: "13s" } } })
+    let task = json!({ "expect": { "verdict": "violated" }, "answer": { PAUSE: "13s" } });
+    json!({ "say": "Break it.", "task": task })
 }
+
+/// The positions of the switch in [`protection_task`].
+const FENCE_OFF: TaskCommand = TaskCommand::Switch { control: 0, option: 0 };
+const FENCE_ON: TaskCommand = TaskCommand::Switch { control: 0, option: 1 };
 
 fn protection_task() -> Value {
     let options = json!([{ "label": "off", "value": "none" }, { "label": "on", "value": "token" }]);
@@ -54,9 +63,10 @@ fn navigate(app: &mut App, command: LessonCommand) {
 /// Sends a command and lets its animation end.
 fn perform(app: &mut App, command: TaskCommand) {
     app.apply(Command::Task(command));
-    app.apply(Command::Task(TaskCommand::Animate(1.0)));
+    app.apply(Command::Task(TaskCommand::END_ANIMATION));
 }
 
+/// Returns the command that delivers a search in which 2,000 schedules did no harm.
 fn search_finished(answer: Answer) -> TaskCommand {
     TaskCommand::SearchFinished(Some(Rc::new(DesignState {
         answer: Some(answer),
@@ -70,10 +80,18 @@ const fn pause_for(seconds: u64) -> Edit {
     Edit::Pause(pause, PauseEdit::Duration(Duration::from_seconds(seconds)))
 }
 
-/// Returns the seconds that A is paused in the attempt and in the run on display.
-fn pause_seconds(app: &App) -> (u64, u64) {
-    let seconds = |scenario: &Scenario| scenario.pauses(0)[0].duration.micros() / 1_000_000;
-    (seconds(app.scenario()), seconds(&app.drawn_scenario().scenario))
+/// Returns the seconds that A is paused in the student's attempt.
+fn attempted_pause(app: &App) -> u64 {
+    pause_seconds(app.scenario())
+}
+
+/// Returns the seconds that A is paused in the run on display.
+fn drawn_pause(app: &App) -> u64 {
+    pause_seconds(&app.drawn_scenario().scenario)
+}
+
+fn pause_seconds(scenario: &Scenario) -> u64 {
+    scenario.pauses(0)[0].duration.micros() / 1_000_000
 }
 
 #[test]
@@ -94,7 +112,8 @@ fn progress_survives_leaving_and_reloading_but_not_restarting() {
     let mut app = open(json!([harm_step(), { "say": "Done." }]));
     app.apply(Command::Edit(pause_for(14)));
     navigate(&mut app, LessonCommand::Next);
-    assert_eq!(pause_seconds(&app), (3, 3));
+    assert_eq!(attempted_pause(&app), 3);
+    assert_eq!(drawn_pause(&app), 3);
     navigate(&mut app, LessonCommand::Back);
     assert!(lesson(&app).is_solved());
     let reloaded = App::from_page_load(&Route::default(), None, Some(&Draft::new(&app)));
@@ -108,9 +127,14 @@ fn show_me_moves_the_handle_before_the_task_is_solved() {
     let mut app = open(json!([harm_step()]));
     app.apply(Command::Task(TaskCommand::ShowMe));
     app.apply(Command::Task(TaskCommand::Animate(0.5)));
-    assert_eq!((pause_seconds(&app), lesson(&app).is_solved()), ((3, 8), false));
-    app.apply(Command::Task(TaskCommand::Animate(1.0)));
-    assert_eq!((pause_seconds(&app), lesson(&app).is_solved()), ((13, 13), true));
+    assert_eq!(attempted_pause(&app), 3);
+    assert_eq!(drawn_pause(&app), 8);
+    assert!(!lesson(&app).is_solved());
+
+    app.apply(Command::Task(TaskCommand::END_ANIMATION));
+    assert_eq!(attempted_pause(&app), 13);
+    assert_eq!(drawn_pause(&app), 13);
+    assert!(lesson(&app).is_solved());
 }
 
 #[test]
@@ -129,7 +153,8 @@ fn a_step_starts_from_the_latest_solution_of_the_step_before() {
         navigate(&mut app, LessonCommand::GoTo(0));
         app.apply(Command::Edit(pause_for(seconds)));
         navigate(&mut app, LessonCommand::Next);
-        assert_eq!(pause_seconds(&app), (seconds, seconds));
+        assert_eq!(attempted_pause(&app), seconds);
+        assert_eq!(drawn_pause(&app), seconds);
     }
     navigate(&mut app, LessonCommand::Leave);
     assert!(app.document.is_edited(), "a link from the playground must include the pause");
@@ -144,9 +169,12 @@ fn a_wrong_answer_runs_its_counterexample() {
     let mut app = open(json!([{ "say": "What helps?", "task": { "ask": ask } }]));
     perform(&mut app, TaskCommand::Answer(0));
     assert_eq!(lesson(&app).progress.status, TaskStatus::failed("Too long."));
-    assert_eq!(pause_seconds(&app), (13, 13));
+    assert_eq!(attempted_pause(&app), 13);
+    assert_eq!(drawn_pause(&app), 13);
     perform(&mut app, TaskCommand::Answer(1));
-    assert_eq!((pause_seconds(&app), lesson(&app).is_solved()), ((3, 3), true));
+    assert_eq!(attempted_pause(&app), 3);
+    assert_eq!(drawn_pause(&app), 3);
+    assert!(lesson(&app).is_solved());
 }
 
 #[test]
@@ -168,18 +196,20 @@ fn only_a_finished_search_of_the_attempt_proves_protection() {
     let mut app = open(json!([{ "say": "Protect it.", "task": protection_task() }]));
     assert!(!lesson(&app).offers_help());
     perform(&mut app, TaskCommand::Attack);
-    assert_eq!((pause_seconds(&app), lesson(&app).offers_help()), ((3, 13), true));
-    assert!(
-        lesson(&app).is_attack_run(&app.drawn_scenario().scenario)
-            && !lesson(&app).is_attack_run(app.scenario())
-    );
-    perform(&mut app, TaskCommand::Switch { control: 0, option: 1 });
+    assert_eq!(attempted_pause(&app), 3);
+    assert_eq!(drawn_pause(&app), 13);
+    assert!(lesson(&app).offers_help());
+    assert!(lesson(&app).is_attack_run(&app.drawn_scenario().scenario));
+    assert!(!lesson(&app).is_attack_run(app.scenario()));
+
+    perform(&mut app, FENCE_ON);
     perform(&mut app, search_finished(Answer::Protected));
     assert_eq!(
         lesson(&app).progress.status,
         TaskStatus::ReadyToAttack,
         "nothing has asked for that search"
     );
+
     for (result, is_solved) in [
         (TaskCommand::SearchFinished(None), false),
         (search_finished(Answer::NotKnown), false),
@@ -190,7 +220,7 @@ fn only_a_finished_search_of_the_attempt_proves_protection() {
         perform(&mut app, result);
         assert_eq!(lesson(&app).is_solved(), is_solved);
     }
-    perform(&mut app, TaskCommand::Switch { control: 0, option: 0 });
+    perform(&mut app, FENCE_OFF);
     assert!(!lesson(&app).progress.is_protected);
 }
 
@@ -203,7 +233,10 @@ fn a_clicker_demonstrates_every_task_before_advancing() {
     for _ in ["attack", "skip the replay", "switch", "attack"] {
         navigate(&mut app, LessonCommand::Advance);
     }
-    assert_eq!((lesson(&app).progress.task_index, pause_seconds(&app)), (1, (13, 13)));
+    assert_eq!(lesson(&app).progress.task_index, 1);
+    assert_eq!(attempted_pause(&app), 13);
+    assert_eq!(drawn_pause(&app), 13);
+
     perform(&mut app, search_finished(Answer::Protected));
     navigate(&mut app, LessonCommand::Advance);
     assert_eq!(lesson(&app).index(), 1);
@@ -234,7 +267,8 @@ fn watch_attack(app: &mut App) -> Vec<Seen> {
         let scenario = shown.scenario.clone();
         seen.push(Seen { caption: frame.caption.clone(), scenario, outcome: frame.outcome });
     }
-    app.apply(Command::Task(TaskCommand::Animate(1.0)));
+    app.apply(Command::Task(TaskCommand::END_ANIMATION));
+
     seen.dedup();
     assert!((6..=10).contains(&seen.len()), "{} frames", seen.len());
     for (index, frame) in seen.iter().enumerate() {
@@ -262,7 +296,7 @@ fn a_lost_attack_shows_harmless_schedules_and_stops_on_the_harmful_one() {
 #[test]
 fn a_won_attack_ends_on_a_rejected_write_and_counts_the_schedules() {
     let mut app = open(json!([{ "say": "Protect it.", "task": protection_task() }]));
-    perform(&mut app, TaskCommand::Switch { control: 0, option: 1 });
+    perform(&mut app, FENCE_ON);
     perform(&mut app, TaskCommand::Attack);
     app.apply(Command::Task(search_finished(Answer::Protected)));
     let seen = watch_attack(&mut app);
@@ -276,14 +310,13 @@ fn a_won_attack_ends_on_a_rejected_write_and_counts_the_schedules() {
     assert_eq!(last.caption, format!("Survived 2,{:03} attacks", survived - 2000));
     assert!(lesson(&app).is_solved());
 
-    perform(&mut app, TaskCommand::Switch { control: 0, option: 0 });
+    perform(&mut app, FENCE_OFF);
     assert_eq!(lesson(&app).progress.survived, None);
 }
 
 #[test]
 fn an_attack_on_a_raft_group_shows_several_schedules() {
-    let entry =
-        leaseline::course::gallery::gallery().iter().find(|entry| entry.name == "leader-paused");
+    let entry = gallery_entry("leader-paused");
     let mut file: Value = serde_json::from_str(entry.unwrap().json).unwrap();
     file["lesson"] = json!({ "steps": [{ "say": "Attack it.", "task": { "attack": [] } }] });
     let mut app = App::new(&Route::default());
@@ -309,10 +342,67 @@ fn an_attack_on_a_harmful_run_ends_on_that_run_with_the_feedback_of_its_goal() {
 #[test]
 fn a_successful_attack_is_not_held_against_later_attempts() {
     let task = json!({
-        "controls": [{ "path": PAUSE }], "expect": { "verdict": "safe" }, "attack": [{ PAUSE: "13s" }]
+        "controls": [{ "path": PAUSE }],
+        "expect": { "verdict": "safe" },
+        "attack": [{ PAUSE: "13s" }]
     });
     let mut app = open(json!([{ "say": "Attack it.", "task": task }]));
     perform(&mut app, TaskCommand::Attack);
     app.apply(Command::Edit(pause_for(14)));
     assert!(lesson(&app).is_solved());
+}
+
+/// Opens a task with two switches. Option 1 of the first removes the pause that the second resizes.
+fn open_conflicting_switches() -> App {
+    let pauses = json!([
+        { "label": "one", "value": [{ "at": "1s", "for": "3s" }] },
+        { "label": "none", "value": [] }
+    ]);
+    let lengths = json!([{ "label": "short", "value": "3s" }, { "label": "long", "value": "13s" }]);
+    let task = json!({
+        "controls": [
+            { "label": "Pauses", "path": "/clients/0/pauses", "options": pauses },
+            { "label": "Length", "path": PAUSE, "options": lengths }
+        ],
+        "expect": { "verdict": "violated" },
+        "answer": { PAUSE: "13s" }
+    });
+    open(json!([{ "say": "Break it.", "task": task }]))
+}
+
+#[test]
+fn a_switch_that_fails_shows_its_error_until_the_next_change() {
+    let mut app = open_conflicting_switches();
+    let add_pause = TaskCommand::Switch { control: 0, option: 0 };
+    let remove_pause = TaskCommand::Switch { control: 0, option: 1 };
+    let lengthen_pause = TaskCommand::Switch { control: 1, option: 1 };
+
+    perform(&mut app, remove_pause);
+    assert_eq!(app.panels.notice, None);
+    let attempt = app.scenario().clone();
+
+    perform(&mut app, lengthen_pause);
+    let notice = app.panels.notice.as_ref().expect("there is no pause to resize");
+    assert!(notice.contains("pauses"), "{notice}");
+    assert_eq!(*app.scenario(), attempt);
+
+    perform(&mut app, add_pause);
+    assert_eq!(app.panels.notice, None);
+}
+
+#[test]
+fn a_command_that_does_not_apply_is_ignored_without_a_notice() {
+    let mut app = open_conflicting_switches();
+    for command in [
+        TaskCommand::Answer(0),
+        TaskCommand::Switch { control: 9, option: 0 },
+        TaskCommand::Switch { control: 0, option: 9 },
+        TaskCommand::Attack,
+        TaskCommand::SearchFinished(None),
+        TaskCommand::Animate(0.5),
+    ] {
+        perform(&mut app, command.clone());
+        assert_eq!(app.panels.notice, None, "{command:?}");
+        assert!(lesson(&app).progress.is_untouched(), "{command:?}");
+    }
 }

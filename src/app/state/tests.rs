@@ -8,7 +8,6 @@ use leaseline::check::Verdict;
 use leaseline::model::resource::Check;
 use leaseline::sim::id::{ProcessId, ResourceId};
 use leaseline::sim::protocol::Ttl;
-
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::Stroke;
 use proptest::prelude::*;
@@ -23,6 +22,7 @@ fn page() -> App {
     App::new(&Route { scenario: Some("paused-holder".to_owned()), ..Default::default() })
 }
 
+/// Opens the scenario `paused-holder` and applies the commands.
 fn after(commands: impl IntoIterator<Item = Command>) -> App {
     let mut app = page();
     for command in commands {
@@ -116,6 +116,7 @@ fn canceled_gesture_changes_nothing() {
 fn gesture_without_net_change_is_not_an_edit() {
     let app = after([
         Command::Preview(pause_for(100)),
+        // The original duration.
         Command::Preview(pause_for(11_000)),
         Command::Commit,
     ]);
@@ -266,10 +267,12 @@ fn page_load_prefers_url_then_draft_then_first_lesson() {
     let bare = Route::default();
     let mut first = App::from_page_load(&bare, None, None);
     assert_eq!(step(&first), Some((Some("two-holders".to_owned()), 1)));
+
     first.apply(Command::Lesson(LessonCommand::Next));
     let later = App::from_page_load(&bare, None, Some(&Draft::new(&first)));
     assert_eq!(step(&later), Some((Some("two-holders".to_owned()), 2)));
     assert!(later.lesson().unwrap().is_resumed() && !first.lesson().unwrap().is_resumed());
+
     first.apply(Command::Lesson(LessonCommand::Leave));
     let later = App::from_page_load(&bare, None, Some(&Draft::new(&first)));
     assert_eq!((step(&later), later.scenario()), (None, first.scenario()));
@@ -282,9 +285,12 @@ fn page_load_prefers_url_then_draft_then_first_lesson() {
             (None, Some("any-ttl"))
         );
     }
-    let frame = Settings { ui: Ui::Minimal, ..Settings::default() };
-    let frame = App::from_page_load(&Route { settings: frame, ..Route::default() }, None, None);
-    assert_eq!((step(&frame), frame.scenario()), (None, page().scenario()));
+
+    // An embed never falls back to the first lesson.
+    let settings = Settings { ui: Ui::Minimal, ..Settings::default() };
+    let embed = App::from_page_load(&Route { settings, ..Route::default() }, None, None);
+    assert_eq!(step(&embed), None);
+    assert_eq!(embed.scenario(), page().scenario());
 }
 
 /// A broken link falls back to the default scenario. A draft of that same scenario must not count
@@ -349,6 +355,7 @@ proptest! {
         while app.document.can_redo() {
             app.apply(Command::Redo);
         }
+
         let last = app.document.version().clone();
         while app.document.can_undo() {
             app.apply(Command::Undo);
