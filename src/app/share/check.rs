@@ -1,4 +1,4 @@
-//! Exports a scenario as a check for `leaseline check`.
+//! Exports a scenario as a check for `leaseline check`, and names exported files.
 
 use crate::app::Version;
 use crate::app::edit::fencing::is_fenced;
@@ -6,44 +6,48 @@ use crate::app::lesson::stable_hash;
 use leaseline::report::Protection;
 use leaseline::run::write_outcome;
 use leaseline::scenario::json::pretty_print;
-use leaseline::scenario::print;
+use leaseline::scenario::{Errors, print};
 use leaseline::sim::sort::SortCompact as _;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 impl Version {
     /// Serializes the scenario with its current outcome in `expect`, in addition to the
     /// [requirements on its design](Self::to_design_check).
-    pub(crate) fn to_regression_check(&self, is_protected: bool) -> Option<String> {
-        let value = self.with_requirements(self.to_json(), is_protected)?;
-        // The scenario is known to run, so this fails only if the file exceeds the size limit.
-        write_outcome(&serde_json::to_string_pretty(&value).ok()?).ok()
+    ///
+    /// Fails if the result exceeds the size limit of a file.
+    pub(crate) fn to_regression_check(&self, is_protected: bool) -> Result<String, Errors> {
+        let file = self.with_requirements(self.to_json(), is_protected)?;
+        write_outcome(&format!("{file:#}"))
     }
 
     /// Serializes the scenario with its needs as limits on its availability. With `is_protected`,
     /// the design must also stay protected without any new assumption. The check allows every other
     /// change, so without either requirement it falls back to the current outcome.
-    pub(crate) fn to_design_check(&self, is_protected: bool) -> Option<String> {
+    pub(crate) fn to_design_check(&self, is_protected: bool) -> Result<String, Errors> {
         if !is_protected && self.scenario.needs.is_empty() {
-            return self.to_regression_check(false);
+            return self.to_regression_check(is_protected);
         }
-        let value = self.with_requirements(print(&self.scenario), is_protected)?;
-        Some(pretty_print(&value, 0, 0) + "\n")
+        let file = self.with_requirements(print(&self.scenario), is_protected)?;
+        Ok(pretty_print(&file, 0, 0) + "\n")
     }
 
-    fn with_requirements(&self, mut file: Value, is_protected: bool) -> Option<Value> {
+    /// Adds the scenario's needs to the `expect` section of `file`, and with `is_protected` the
+    /// assumptions that its protection may rely on.
+    fn with_requirements(&self, mut file: Value, is_protected: bool) -> Result<Value, Errors> {
         if is_protected {
-            let assumptions = self.scenario.guarantee().ok()?.assumptions;
+            let assumptions = self.scenario.guarantee()?.assumptions;
             let mut ids: Vec<_> = assumptions.iter().map(|assumption| assumption.id).collect();
             ids.sort_compact();
             ids.dedup();
             let assumes = Some(ids.into_iter().map(str::to_owned).collect());
-            let protection = Protection { assumes, ..Protection::default() };
-            file["expect"]["protected"] = serde_json::to_value(protection).ok()?;
+            file["expect"]["protected"] = json!(Protection { assumes, ..Protection::default() });
         }
-        for (key, limit) in serde_json::to_value(self.scenario.needs).ok()?.as_object()? {
-            file["expect"]["availability"][key] = limit.clone();
+
+        let needs = json!(self.scenario.needs);
+        for (metric, limit) in needs.as_object().into_iter().flatten() {
+            file["expect"]["availability"][metric] = limit.clone();
         }
-        Some(file)
+        Ok(file)
     }
 
     /// Returns the file name without an extension.
@@ -62,7 +66,9 @@ impl Version {
         if self.edited || self.source.name.is_none() {
             let fencing = if is_fenced(&self.scenario) { "fenced" } else { "unfenced" };
             let hash = stable_hash(&print(&self.scenario).to_string());
-            parts.extend([fencing.to_owned(), format!("{:06x}", hash >> 8)]);
+            // The top 24 bits make six hexadecimal digits.
+            let short_hash = format!("{:06x}", hash >> 8);
+            parts.extend([fencing.to_owned(), short_hash]);
         } else {
             parts.extend(self.variant.as_deref().map(slug));
         }
@@ -88,11 +94,12 @@ fn slug(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::app::{Command, DesignForm, Edit, page};
+    use crate::app::{Command, DesignForm, Edit, Version, page};
     use leaseline::analysis::availability::AvailabilityMetric;
     use leaseline::analysis::questionnaire::Work;
     use leaseline::scenario::{Changes, Document};
     use leaseline::sim::time::Duration;
+    use serde_json::json;
     use std::rc::Rc;
 
     #[test]
@@ -139,6 +146,21 @@ mod tests {
         let expect = Document::parse(&text).expect("valid scenario").expect.expect("has `expect`");
         assert_eq!(expect.availability.outage_tolerance, minute);
         assert_eq!(expect.grants, None, "other settings may change the run");
+    }
+
+    #[test]
+    fn a_check_that_is_too_large_is_an_error() {
+        // The file fits the size limit only as long as it is not indented.
+        let mut steps = vec![json!({ "acquire": {} })];
+        steps.extend(vec![json!({ "write": "x".repeat(245) }); 990]);
+        let file = json!({
+            "leaseline": 1,
+            "resources": [{ "name": "storage" }],
+            "clients": [{ "name": "A", "steps": steps }]
+        });
+        let document = Document::parse(&file.to_string()).unwrap();
+        let version = Version::from_document(document).unwrap();
+        assert!(version.to_regression_check(false).is_err());
     }
 
     #[test]

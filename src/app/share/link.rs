@@ -7,6 +7,7 @@ use crate::app::lesson::LessonCommand;
 use crate::app::place::Place;
 use crate::app::share::snippet::LinkTarget;
 use crate::app::state::App;
+use leaseline::course::gallery::gallery;
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{Document, Errors};
 use std::rc::Rc;
@@ -18,21 +19,18 @@ impl Version {
         if document.lesson.is_some() {
             return Self::from_document(document);
         }
-        // Parsing and running the whole gallery would delay the first render.
-        let title = serde_json::Value::from(document.scenario.title.as_str()).to_string();
-        for entry in
-            leaseline::course::gallery::gallery().iter().filter(|entry| entry.json.contains(&title))
-        {
-            let Ok(version) = Self::gallery(entry.name) else { continue };
-            let source = version.source;
+
+        // Parsing and running the whole gallery would delay the first render, so consider only the
+        // files that contain the title.
+        let quoted_title = serde_json::Value::from(document.scenario.title.as_str()).to_string();
+        for entry in gallery().iter().filter(|entry| entry.json.contains(&quoted_title)) {
+            let Ok(Self { source, .. }) = Self::gallery(entry.name) else { continue };
             if source.document.scenario == document.scenario {
                 return Self::new(source, None);
             }
             let mut variants = source.document.variants.iter();
-            if let Some(matching_variant) =
-                variants.find(|variant| variant.scenario == document.scenario)
-            {
-                let name = matching_variant.name.clone();
+            if let Some(variant) = variants.find(|variant| variant.scenario == document.scenario) {
+                let name = variant.name.clone();
                 return Self::new(source, Some(name));
             }
         }
@@ -92,12 +90,10 @@ impl App {
     /// Returns the link for the Share card.
     pub(crate) fn shared_link(&self) -> Result<String, LinkError> {
         let version = self.document.version();
-        match self.shares_lesson() {
-            None => version.link(),
-            Some(false) => link::encode(&version.scenario),
-            Some(true) => version
-                .custom_lesson()
-                .map_or_else(|| version.link(), |source| link::encode_lesson(&source.document)),
+        match (self.shares_lesson(), version.custom_lesson()) {
+            (Some(true), Some(source)) => link::encode_lesson(&source.document),
+            (Some(false), _) => link::encode(&version.scenario),
+            _ => version.link(),
         }
     }
 
@@ -134,6 +130,7 @@ impl App {
 mod tests {
     use super::*;
     use crate::app::{Command, Edit, Route};
+    use leaseline::sim::protocol::Ttl;
 
     fn open(link: &str) -> App {
         App::new(&Route {
@@ -146,7 +143,7 @@ mod tests {
     fn edited() -> App {
         let mut app = App::new(&Route::default());
         app.apply(Command::Edit(Edit::Fencing(false)));
-        app.apply(Command::Edit(Edit::Ttl(leaseline::sim::protocol::Ttl::Never)));
+        app.apply(Command::Edit(Edit::Ttl(Ttl::Never)));
         app
     }
 
@@ -176,8 +173,11 @@ mod tests {
 
     #[test]
     fn link_opens_a_custom_lesson() {
-        const EXERCISE: &str = r#"{ "leaseline": 1, "title": "Wake A in time", "clients": [ { "name": "A",
-            "steps": [ { "acquire": {} } ] } ], "lesson": { "steps": [ { "say": "[A](A) asks." } ] } }"#;
+        const EXERCISE: &str = r#"{
+            "leaseline": 1, "title": "Wake A in time",
+            "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }],
+            "lesson": { "steps": [{ "say": "[A](A) asks." }] }
+        }"#;
         let document = Document::parse(EXERCISE).unwrap();
         let app = open(&link::encode_lesson(&document).unwrap());
         assert_eq!(app.panels.notice, None);
@@ -208,6 +208,7 @@ mod tests {
             );
             let notice = app.panels.notice.as_ref().expect("a notice");
             assert!(notice.starts_with("This link could not be opened. "), "{notice}");
+
             let mut app = edited();
             let before = app.scenario().clone();
             app.apply(Command::OpenLink(link.to_owned()));

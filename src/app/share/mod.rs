@@ -1,4 +1,4 @@
-//! What leaves the page: links, embed snippets, checks and the single HTML file.
+//! Sharing a scenario: links, embed snippets, checks for CI and the single HTML file.
 
 pub(super) mod check;
 pub(super) mod link;

@@ -8,7 +8,6 @@ use leaseline::course::gallery::picture_name;
 use leaseline::sim::setting::keyword_enums;
 use leaseline_draw::view::{Layout, Scene};
 use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, utf8_percent_encode};
-use std::fmt::Write as _;
 
 keyword_enums! {
     /// A publishing tool. Its keyword is the menu label.
@@ -171,6 +170,7 @@ impl Snippet {
         format!("style=\"display: block; height: {}px\"", self.height)
     }
 
+    /// Renders an `<iframe>`. `style` is the whole attribute, whose syntax differs in JSX.
     fn frame(&self, style: &str) -> String {
         // An exercise has no playground, and needs the clipboard for "Copy my solution".
         let allow = if self.settings.playground { "" } else { "allow=\"clipboard-write\" " };
@@ -183,33 +183,14 @@ impl Snippet {
         )
     }
 
+    /// Renders the `<lease-timeline>` element with its script. The link inside the element is for
+    /// readers without scripts.
     fn element(&self) -> String {
         let base_url = escape_html(&self.base_url);
-        let mut text =
-            format!("<script src=\"{base_url}embed.js\" async></script>\n<lease-timeline");
-        match &self.target {
-            LinkTarget::Gallery { name, variant } => {
-                let _ = write!(text, " scenario=\"{}\"", escape_html(name));
-                if let Some(variant) = variant {
-                    let _ = write!(text, " variant=\"{}\"", escape_html(variant));
-                }
-            }
-            LinkTarget::Lesson((name, step)) => {
-                let _ = write!(text, " lesson=\"{}\" step=\"{step}\"", escape_html(name));
-            }
-            LinkTarget::Link(link) => {
-                let _ = write!(text, " src=\"#{}\"", escape_html(link));
-            }
-        }
-        for (name, value) in self.settings() {
-            let _ = write!(text, " {name}=\"{value}\"");
-        }
-        if !self.settings.playground {
-            text.push_str(" workbench=\"0\"");
-        }
+        let attributes = self.element_attributes().join(" ");
         let title = escape_text(&self.title);
-        let url = escape_html(&self.full_url());
         let style = self.element_style();
+        let url = escape_html(&self.full_url());
         let fallback = match self.picture_url() {
             Some(picture) => format!(
                 "<img src=\"{}\" alt=\"{title}\" loading=\"lazy\" \
@@ -218,11 +199,34 @@ impl Snippet {
             ),
             None => title.clone(),
         };
-        let _ = writeln!(
-            text,
-            " label=\"{title}\" {style}>\n<a href=\"{url}\">{fallback}</a>\n</lease-timeline>"
-        );
-        text
+        format!(
+            "<script src=\"{base_url}embed.js\" async></script>\n\
+             <lease-timeline {attributes} label=\"{title}\" {style}>\n\
+             <a href=\"{url}\">{fallback}</a>\n\
+             </lease-timeline>\n"
+        )
+    }
+
+    /// Returns the element's attributes for the target and the display options.
+    fn element_attributes(&self) -> Vec<String> {
+        let attribute = |name: &str, value: &str| format!("{name}=\"{}\"", escape_html(value));
+        let mut attributes = Vec::new();
+        match &self.target {
+            LinkTarget::Gallery { name, variant } => {
+                attributes.push(attribute("scenario", name));
+                attributes.extend(variant.iter().map(|variant| attribute("variant", variant)));
+            }
+            LinkTarget::Lesson((name, step)) => {
+                attributes.push(attribute("lesson", name));
+                attributes.push(attribute("step", &step.to_string()));
+            }
+            LinkTarget::Link(link) => attributes.push(attribute("src", &format!("#{link}"))),
+        }
+        attributes.extend(self.settings().map(|(name, value)| attribute(name, value)));
+        if !self.settings.playground {
+            attributes.push(attribute("workbench", "0"));
+        }
+        attributes
     }
 
     fn myst(&self) -> String {
@@ -282,7 +286,7 @@ fn escape_text(text: &str) -> String {
         match character {
             '&' | '<' | '>' | '"' => escaped.push_str(&escape_html(&character.to_string())),
             _ if character.is_ascii_punctuation() && !is_prose => {
-                let _ = write!(escaped, "&#{};", u32::from(character));
+                escaped.push_str(&format!("&#{};", u32::from(character)));
             }
             _ => escaped.push(character),
         }

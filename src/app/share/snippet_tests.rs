@@ -2,7 +2,6 @@
 
 use crate::app::share::snippet::{HEIGHT, LinkTarget, Snippet, Tool};
 use crate::app::{Settings, Ui};
-
 use leaseline_verify::files;
 
 #[test]

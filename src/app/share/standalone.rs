@@ -53,11 +53,11 @@ impl StandaloneFile {
     pub(crate) fn scenario(app: &App) -> Self {
         let version = app.document.version();
         let settings = app.settings.shared_query();
-        let (query, scenario) = match version.link_target() {
-            Ok(target @ LinkTarget::Gallery { .. }) => (target.url("", &settings), None),
-            _ => (settings.join("&"), Some(version.to_json().to_string())),
-        };
-        Self { title: version.scenario.title.clone(), query, scenario }
+        let title = version.scenario.title.clone();
+        if let Ok(target @ LinkTarget::Gallery { .. }) = version.link_target() {
+            return Self { title, query: target.url("", &settings), scenario: None };
+        }
+        Self { title, query: settings.join("&"), scenario: Some(version.to_json().to_string()) }
     }
 }
 

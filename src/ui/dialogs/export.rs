@@ -7,6 +7,7 @@ use crate::ui::widgets::dialog;
 use crate::web;
 use leaseline::analysis::availability::AvailabilityMetric;
 use leaseline::analysis::explore::Answer;
+use leaseline::scenario::Errors;
 use leaseline::trace::describe::short_duration;
 use yew::prelude::*;
 
@@ -79,11 +80,15 @@ fn check_file_name(app: &App) -> String {
     format!("{}-check.json", app.document.version().file_name())
 }
 
-fn check_link(app: &App, check: Option<String>, label: &'static str) -> Html {
-    let link = check.map(|text| html! {
-        <a class="button" data-testid="export-check" download={check_file_name(app)} href={data_url(&text)}>{ label }</a>
-    });
-    link.unwrap_or_default()
+fn check_link(app: &App, check: Result<String, Errors>, label: &'static str) -> Html {
+    match check {
+        Ok(text) => html! {
+            <a class="button" data-testid="export-check" download={check_file_name(app)} href={data_url(&text)}>{ label }</a>
+        },
+        Err(errors) => html! {
+            <span class="warnings">{ format!("The check cannot be exported: {errors}") }</span>
+        },
+    }
 }
 
 /// Says what makes the exported check fail.
