@@ -12,8 +12,7 @@ use crate::app::{Command, Edit, Path, Selection, ShownScenario, ValueEdit};
 use leaseline::model::resource::Check;
 use leaseline::scenario::{Changes, Control, Keyword, Scenario, parse_duration};
 use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{ClockKind, InFlight, LossDetection, OnLoss};
-use leaseline::sim::protocol::{GrantEnd, Note};
+use leaseline::sim::protocol::{ClockKind, GrantEnd, InFlight, LossDetection, Note, OnLoss};
 use leaseline::sim::time::{HORIZON, Offset};
 use leaseline_draw::view::control::{ENDLESS, Slider, Target};
 use leaseline_draw::view::gesture::Precision;
@@ -47,6 +46,7 @@ pub(crate) fn sliders(controls: &[Control], shown: &ShownScenario) -> Vec<Slider
     for slider in controls.iter().filter_map(|control| declared_slider(control, shown)) {
         match sliders.last_mut().filter(|last| surround_a_step(last, &slider)) {
             Some(first) => {
+                // The sum stays the same, so the limits of the second value also limit the first.
                 let sum = first.value + slider.value;
                 first.min = first.min.max(sum - slider.max.unwrap_or(sum));
                 first.max = Some(first.max.unwrap_or(sum).min(sum - slider.min));
@@ -58,34 +58,46 @@ pub(crate) fn sliders(controls: &[Control], shown: &ShownScenario) -> Vec<Slider
     sliders
 }
 
+/// Returns `true` if two sliders set the work right before and right after the same step.
 fn surround_a_step(first: &Slider, second: &Slider) -> bool {
-    matches!((first.target, second.target),
-        (Target::WorkBefore(client, step), Target::WorkBefore(other, next))
-            if client == other && step.index() + 2 == next.index())
+    match (first.target, second.target) {
+        // The program reads: first work, `step`, second work, `later_step`.
+        (Target::WorkBefore(client, step), Target::WorkBefore(other_client, later_step)) => {
+            client == other_client && step.index() + 2 == later_step.index()
+        }
+        _ => false,
+    }
 }
 
+/// Returns the slider of a task's control, with the label and the limits that the control declares.
 fn declared_slider(control: &Control, shown: &ShownScenario) -> Option<Slider> {
-    let slider = slider(control.path.as_ref().filter(|_| !control.is_switch())?, shown)?;
-    let [min, max, step] =
-        [&control.min, &control.max, &control.step].map(|limit| parse_limit(limit.as_ref()?));
-    let step = step.filter(|step| *step > 0).unwrap_or(slider.step);
+    if control.is_switch() {
+        return None;
+    }
+    let default = slider(control.path.as_ref()?, shown)?;
+    let declared = |limit: &Option<Value>| limit.as_ref().and_then(parse_limit);
+    let step = declared(&control.step).filter(|step| *step > 0).unwrap_or(default.step);
+
+    // Default limits are rounded inward, so that every value is a multiple of the step.
+    let round_up = |value: i64| -(-value).div_euclid(step) * step;
+    let round_down = |value: i64| value / step * step;
     Some(Slider {
-        name: control.label.clone().unwrap_or(slider.name),
-        // Default limits are rounded inward, so that every value is a multiple of the step.
-        min: min.unwrap_or(-(-slider.min).div_euclid(step) * step),
-        max: max.or(slider.max.map(|max| max / step * step)),
+        name: control.label.clone().unwrap_or(default.name),
+        min: declared(&control.min).unwrap_or(round_up(default.min)),
+        max: declared(&control.max).or(default.max.map(round_down)),
         step,
-        ..slider
+        ..default
     })
 }
 
-/// Converts a rate, or a duration that may be negative, to a slider's unit.
+/// Converts a rate, or a duration that may be negative, to a slider's unit. Returns `None` for any
+/// other value, such as `"never"`.
 fn parse_limit(value: &Value) -> Option<i64> {
     let Some(text) = value.as_str() else {
         return i32::try_from(value.as_i64()?).ok().map(i64::from);
     };
-    let (sign, text) = text.strip_prefix('-').map_or((1, text), |rest| (-1, rest));
-    Some(sign * parse_duration(text).ok()?.micros() as i64)
+    let magnitude = parse_duration(text.strip_prefix('-').unwrap_or(text)).ok()?.micros() as i64;
+    Some(if text.starts_with('-') { -magnitude } else { magnitude })
 }
 
 /// Returns the playground's sliders: the ends of leases and clock jumps, and the settings of the
@@ -94,36 +106,55 @@ pub(crate) fn playground_sliders(
     shown: &ShownScenario,
     selected: Option<Selection>,
 ) -> Vec<Slider> {
-    let scenario = &shown.scenario;
-    let mut pointers = Vec::from_iter(shows_ttl(shown).then(|| "/service/ttl".to_owned()));
-    pointers.push("/group/drift_allowance_ppm".to_owned());
-    let replicas = 0..scenario.group.as_ref().map_or(0, |group| group.replicas.len());
-    pointers.extend(replicas.map(|n| format!("/group/replicas/{n}/clock/rate_ppm")));
-    for (n, client) in scenario.clients.iter().enumerate() {
-        let mut keys = Vec::from_iter(client.lease.ttl.map(|_| "ttl"));
-        if selected == Some(Selection::Process(n)) {
-            keys.extend(lease_keys_in_use(shown, n));
-        }
-        pointers.extend(keys.iter().map(|key| format!("/clients/{n}/lease/{key}")));
-        let steps = 0..client.clock.steps.len();
-        pointers.extend(steps.map(|step| format!("/clients/{n}/clock/steps/{step}/by")));
-    }
-    for (n, resource) in shown.plan().resources.iter().enumerate() {
-        let is_selected = selected == Some(Selection::Resource(n));
-        if is_selected {
-            pointers.push(format!("/resources/{n}/fence_on"));
-        }
-        if resource.checks.contains(Check::IdempotencyKey)
-            && (is_selected || resource.retention.is_some())
-        {
-            pointers.push(format!("/resources/{n}/retention"));
-        }
-    }
+    // A pointer that does not apply to this scenario yields no slider.
+    let pointers = playground_pointers(shown, selected);
     let mut sliders: Vec<_> =
         pointers.iter().filter_map(|pointer| slider(pointer, shown)).collect();
-    let shared_ttl = sliders.first().filter(|slider| slider.pointer == "/service/ttl").cloned();
-    sliders.extend(shared_ttl.iter().flat_map(|first| other_lease_ends(shown, first)));
+    if let Some(shared_ttl) = sliders.first().filter(|slider| slider.pointer == "/service/ttl") {
+        sliders.extend(other_lease_ends(shown, shared_ttl));
+    }
     sliders
+}
+
+/// Returns the JSON Pointers of the values that can have a slider. The service's TTL comes first.
+fn playground_pointers(shown: &ShownScenario, selected: Option<Selection>) -> Vec<String> {
+    let scenario = &shown.scenario;
+    let mut pointers = Vec::new();
+    if shows_ttl(shown) {
+        pointers.push("/service/ttl".to_owned());
+    }
+
+    pointers.push("/group/drift_allowance_ppm".to_owned());
+    let replica_count = scenario.group.as_ref().map_or(0, |group| group.replicas.len());
+    for index in 0..replica_count {
+        pointers.push(format!("/group/replicas/{index}/clock/rate_ppm"));
+    }
+
+    for (index, client) in scenario.clients.iter().enumerate() {
+        if client.lease.ttl.is_some() {
+            pointers.push(format!("/clients/{index}/lease/ttl"));
+        }
+        if selected == Some(Selection::Process(index)) {
+            for key in lease_keys_in_use(shown, index) {
+                pointers.push(format!("/clients/{index}/lease/{key}"));
+            }
+        }
+        for step in 0..client.clock.steps.len() {
+            pointers.push(format!("/clients/{index}/clock/steps/{step}/by"));
+        }
+    }
+
+    for (index, resource) in shown.plan().resources.iter().enumerate() {
+        let is_selected = selected == Some(Selection::Resource(index));
+        if is_selected {
+            pointers.push(format!("/resources/{index}/fence_on"));
+        }
+        let remembers_keys = resource.checks.contains(Check::IdempotencyKey);
+        if remembers_keys && (is_selected || resource.retention.is_some()) {
+            pointers.push(format!("/resources/{index}/retention"));
+        }
+    }
+    pointers
 }
 
 /// Returns whether the drawing shows where the first lease's TTL ends. If a fault cuts the lease
@@ -140,8 +171,10 @@ fn lease_keys_in_use(shown: &ShownScenario, client: usize) -> Vec<&'static str> 
     let lease = shown.plan().clients[client].lease;
     let overrides = &shown.scenario.clients[client].lease;
     let history = &shown.run().report.history.clients[client];
+
     let hold_time = history.beliefs.first().map(|belief| belief.range.duration());
     let renews = overrides.renew_every.is_some() || lease.renew_every < hold_time;
+
     // A client that never notices a loss has no deadline mark for the knob to sit on.
     let loses_lease =
         history.notes.iter().any(|entry| matches!(entry.note, Note::LossDetected { .. }));
@@ -149,10 +182,15 @@ fn lease_keys_in_use(shown: &ShownScenario, client: usize) -> Vec<&'static str> 
         && lease.loss.loss_detection >= LossDetection::Deadline
         && lease.deadline.renew_deadline.is_none();
     let has_margin = has_deadline || overrides.safety_margin.is_some();
-    [renews.then_some("renew_every"), has_margin.then_some("safety_margin")]
-        .into_iter()
-        .flatten()
-        .collect()
+
+    let mut keys = Vec::new();
+    if renews {
+        keys.push("renew_every");
+    }
+    if has_margin {
+        keys.push("safety_margin");
+    }
+    keys
 }
 
 /// Returns a copy of the shared TTL's slider for each other client whose first lease expires.
@@ -180,12 +218,14 @@ pub(crate) fn interpolate_controls(
     fraction: f64,
 ) -> Edit {
     let starts = sliders(controls, from);
+    // The knob of an endless value moves as if it were at the end of the run.
     let until = from.plan().until().micros() as i64;
+    let position = |slider: &Slider| if slider.value == ENDLESS { until } else { slider.value };
+
     let moved = sliders(controls, to).into_iter().filter_map(|end| {
         let start = starts.iter().find(|start| start.pointer == end.pointer)?;
-        let [a, b] =
-            [start.value, end.value].map(|value| if value == ENDLESS { until } else { value });
-        let partway = end.snapped(a + ((b - a) as f64 * fraction) as i64, Precision::Normal);
+        let covered = ((position(&end) - position(start)) as f64 * fraction) as i64;
+        let partway = end.snapped(position(start) + covered, Precision::Normal);
         (start.value != end.value).then_some(if fraction < 1.0 { partway } else { end })
     });
     Edit::Sliders(moved.collect())
@@ -193,19 +233,21 @@ pub(crate) fn interpolate_controls(
 
 /// Writes a slider's value into the scenario.
 pub(super) fn apply(slider: &Slider, scenario: &mut Scenario) -> Result<(), EditError> {
+    if let Some((pointer, sum)) = &slider.complement {
+        let remainder = Offset::from_micros(sum - slider.value);
+        set_value(scenario, pointer, remainder.to_string().into())?;
+    }
     let value = match slider.target {
         Target::ClockRate(_) | Target::Allowance => Value::from(slider.value),
         _ => slider.file_value().into(),
     };
-    let complement = slider.complement.iter().map(|(pointer, sum)| {
-        (pointer, Offset::from_micros(sum - slider.value).to_string().into())
-    });
-    for (pointer, value) in complement.chain([(&slider.pointer, value)]) {
-        let changed = Changes::single(pointer, value).apply(scenario);
-        let mut changed = changed.map_err(|errors| EditError(errors.to_string()))?;
-        changed.fold_into_preset(scenario);
-        *scenario = changed;
-    }
+    set_value(scenario, &slider.pointer, value)
+}
+
+fn set_value(scenario: &mut Scenario, pointer: &str, value: Value) -> Result<(), EditError> {
+    let mut changed = Changes::single(pointer, value).apply(scenario)?;
+    changed.fold_into_preset(scenario);
+    *scenario = changed;
     Ok(())
 }
 
@@ -230,6 +272,7 @@ pub(crate) fn client_switches(shown: &ShownScenario, client: usize) -> Vec<Switc
     ]
 }
 
+/// Creates a switch for the keyword at `path`. Each option is a label and the keyword that it sets.
 fn keyword_switch<K: Keyword + PartialEq>(
     label: &str,
     path: &Path,

@@ -1,6 +1,6 @@
 //! Resolves a JSON Pointer to a value that has a handle in the drawing.
 
-use crate::app::edit::{fault_time, is_same_message};
+use crate::app::edit::{FaultTime, fault_time, is_same_message};
 use crate::app::{PPM_PER_PERCENT, RateSetting, ShownScenario};
 use leaseline::scenario::{Action, Fault, step_path};
 use leaseline::sim::id::{ProcessId, StepId};
@@ -16,20 +16,23 @@ pub(super) fn slider(pointer: &str, shown: &ShownScenario) -> Option<Slider> {
     let keys: Vec<_> = pointer.strip_prefix('/')?.split('/').collect();
     match keys.as_slice() {
         ["service", "ttl"] => {
+            // The knob sits at the end of the first lease that has the service's TTL.
             let mut holders = shown.run().report.history.grants.iter().map(|grant| grant.client);
             let inherits = |id: &ProcessId| shown.scenario.clients[id.index()].lease.ttl.is_none();
             let target = Target::Ttl(holders.find(inherits)?);
             let name = shown.scenario.service.setting_name("ttl").unwrap_or("Lease end");
             Some(resolver.duration_slider(name.to_owned(), target, shown.ttl().duration()))
         }
-        ["clients", n, rest @ ..] => resolver.client(info.clients().nth(n.parse().ok()?)?, rest),
+        ["clients", client, rest @ ..] => {
+            resolver.client(info.clients().nth(parse_index(client)?)?, rest)
+        }
         ["group", "drift_allowance_ppm"] => {
             let ppm = info.group.as_ref()?.drift_allowance_ppm.into();
             let name = "Lease end".to_owned();
             Some(resolver.rate_slider(name, Target::Allowance, RateSetting::Allowance, ppm))
         }
-        ["group", "replicas", n, "clock", "rate_ppm"] => {
-            let index: usize = n.parse().ok()?;
+        ["group", "replicas", replica, "clock", "rate_ppm"] => {
+            let index = parse_index(replica)?;
             let ppm = *info.group.as_ref()?.rates_ppm.get(index)?;
             let id = info.nodes().nth(index)?;
             let name = format!("Clock rate of {}", info.name(id));
@@ -40,15 +43,23 @@ pub(super) fn slider(pointer: &str, shown: &ShownScenario) -> Option<Slider> {
                 ppm.into(),
             ))
         }
-        ["group", "replicas", n, "pauses", index, key] => {
-            resolver.pause(info.nodes().nth(n.parse().ok()?)?, index.parse().ok()?, key)
+        ["group", "replicas", replica, "pauses", pause, key] => {
+            let replica = info.nodes().nth(parse_index(replica)?)?;
+            resolver.pause(replica, parse_index(pause)?, key)
         }
-        ["faults", n, rest @ ..] => resolver.fault(n.parse().ok()?, rest),
-        ["resources", n, key] => resolver.resource(n.parse().ok()?, key),
+        ["faults", fault, rest @ ..] => resolver.fault(parse_index(fault)?, rest),
+        ["resources", resource, key] => resolver.resource(parse_index(resource)?, key),
         _ => None,
     }
 }
 
+/// Returns the list index that a key of a pointer stands for, or `None` if the key is no number.
+fn parse_index(key: &str) -> Option<usize> {
+    key.parse().ok()
+}
+
+/// Builds the slider for `pointer`. The methods that take keys handle the rest of the pointer,
+/// below a client, pause, fault or resource.
 struct Resolver<'a> {
     pointer: &'a str,
     shown: &'a ShownScenario,
@@ -70,10 +81,10 @@ impl Resolver<'_> {
     }
 
     fn rate_slider(&self, name: String, target: Target, setting: RateSetting, ppm: i64) -> Slider {
-        let (min, max) = setting.bounds();
+        let (min_percent, max_percent) = setting.bounds();
         let step = i64::from(PPM_PER_PERCENT);
-        let min = i64::from(min) * step;
-        let max = Some(i64::from(max) * step);
+        let min = i64::from(min_percent) * step;
+        let max = Some(i64::from(max_percent) * step);
         Slider { value: ppm, min, max, step, ..self.time_slider(name, target, 0) }
     }
 
@@ -83,7 +94,7 @@ impl Resolver<'_> {
         let lease = plan.clients.get(id.index())?.lease;
         let name = |noun: &str| format!("{noun} of {}", client.name);
         Some(match keys {
-            ["pauses", index, key] => self.pause(id, index.parse().ok()?, key)?,
+            ["pauses", index, key] => self.pause(id, parse_index(index)?, key)?,
             ["lease", "ttl"] => {
                 self.duration_slider(name("Lease end"), Target::Ttl(id), lease.ttl.duration())
             }
@@ -99,15 +110,17 @@ impl Resolver<'_> {
                 Slider { max: Some(max), ..slider }
             }
             ["clock", "steps", index, "by"] => {
-                let step = client.clock.steps.get(index.parse::<usize>().ok()?)?;
+                let step = client.clock.steps.get(parse_index(index)?)?;
                 let slider =
                     self.time_slider(name("Clock step"), Target::ClockStep(id, step.at), 0);
                 let value = step.by.micros();
+                // A drag can set the clock back as far as the start of the run.
                 Slider { value, min: value.min(-(step.at.micros() as i64)), ..slider }
             }
             ["steps", index, "work"] => {
-                let index: usize = index.parse().ok()?;
+                let index = parse_index(index)?;
                 let Action::Work(work) = client.steps.get(index)?.action else { return None };
+                // The knob sits on the first step after the work, and is named after it.
                 let mut steps = plan.run_info.steps[id.index()].iter().zip((0..).map(StepId));
                 let (info, next) = steps.find(|(_, step)| {
                     step_path(client, *step).is_some_and(|path| path[0] > index)
@@ -147,12 +160,13 @@ impl Resolver<'_> {
                 by.micros(),
             ));
         }
-        let (at, duration) = fault_time(fault)?;
+
+        let FaultTime { start, duration } = fault_time(fault)?;
         let item = TimelineItem::Fault(index);
         let name =
             capitalized(&info.faults.iter().rfind(|fault| fault.index == index)?.description);
         match keys {
-            ["at"] => Some(self.time_slider(name, Target::Start(item), at.micros())),
+            ["at"] => Some(self.time_slider(name, Target::Start(item), start.micros())),
             ["for"] | ["crash" | "shutdown", "restart_after"] => {
                 Some(self.duration_slider(name + ", end", Target::Length(item), Some(duration?)))
             }
@@ -169,6 +183,7 @@ impl Resolver<'_> {
             "retention" => {
                 Some(self.duration_slider(name("Keys"), Target::Retention(id), settings.retention))
             }
+            // A slider with two positions: 0 if only writes raise the fence, and 1 if reads do too.
             "fence_on" if plan.run_info.compares_tokens(id) => {
                 let slider = self.time_slider(
                     name("Fence"),

@@ -81,14 +81,19 @@ fn a_drag_sets_the_value_and_the_knob_follows_the_pointer() {
         ("/clients/1/lease/renew_every", -6.0, "3s"),
         ("/clients/0/lease/safety_margin", -2.0, "2s"),
         ("/clients/0/clock/steps/0/by", -1.9, "-1.9s"),
+        // The knob has to cross A's pause of 12 s, which is not work.
         ("/clients/0/steps/2/work", 12.0 + 1.5, "3.9s"),
         ("/resources/0/fence_on", -3.0, "reads-and-writes"),
     ] {
         let controls = [control(pointer)];
         let after = drag(&shown, &controls, seconds);
         assert_eq!(value(&after, pointer), expected, "{pointer}");
-        let [from, to] = [&shown, &after].map(|shown| knob(shown, &controls).at.micros() as i64);
-        assert_eq!(to - from, (seconds * 1e6).round() as i64, "{pointer}");
+        let knob_micros = |shown| knob(shown, &controls).at.micros() as i64;
+        assert_eq!(
+            knob_micros(&after) - knob_micros(&shown),
+            (seconds * 1e6).round() as i64,
+            "{pointer}"
+        );
     }
 }
 
@@ -102,9 +107,11 @@ fn the_far_end_is_endless_unless_there_is_a_maximum() {
         let after = drag(&shown, &controls, 99.0);
         assert_eq!(value(&after, pointer), endless);
         assert_eq!(value(&drag(&after, &controls, -4.0), pointer), trimmed);
+
         let longest = edited(&after, &Edit::Sliders(vec![knob(&after, &controls).stepped(-1)]));
         assert_ne!(value(&longest, pointer), endless);
         assert_eq!(knob(&longest, &controls).stepped(1).value, ENDLESS);
+
         let limited = [Control { max: Some(json!("8s")), ..control(pointer) }];
         assert_eq!(value(&drag(&shown, &limited, 99.0), pointer), "8s");
     }
@@ -145,10 +152,12 @@ fn a_shorter_bar_means_a_higher_rate() {
 #[test]
 fn an_animation_passes_through_the_values_in_between() {
     let pointer = "/service/ttl";
-    let [from, to] = ["never", "4s"].map(|ttl| bank(&[(pointer, json!(ttl))]));
+    let from = bank(&[(pointer, json!("never"))]);
+    let to = bank(&[(pointer, json!("4s"))]);
     let at =
         |fraction| edited(&from, &interpolate_controls(&[control(pointer)], &from, &to, fraction));
-    assert_eq!([0.5, 1.0].map(|fraction| value(&at(fraction), pointer)), ["14s", "4s"]);
+    assert_eq!(value(&at(0.5), pointer), "14s", "halfway from the end of the run at 24 s");
+    assert_eq!(value(&at(1.0), pointer), "4s");
 }
 
 #[test]
@@ -185,13 +194,12 @@ fn a_switch_finds_room_on_each_lane_except_on_a_phone() {
     let shown = bank(&[("/faults", json!([]))]);
     for lane in ["service", "A", "storage"] {
         let options = SceneOptions { switch: Some((lane, px(200))), ..SceneOptions::default() };
-        let [laptop, phone] = [868, 390].map(|width| {
-            Scene::with_options(
-                shown.run(),
-                &Layout::full(width).with_view(ViewMode::Simple),
-                options,
-            )
-        });
+        let scene_at = |width| {
+            let layout = Layout::full(width).with_view(ViewMode::Simple);
+            Scene::with_options(shown.run(), &layout, options)
+        };
+        let laptop = scene_at(868);
+        let phone = scene_at(390);
         let area = laptop.switch_area.expect(lane);
         assert!(laptop.labels().all(|label| !label.area().overlaps(area)), "{lane}");
         assert_eq!(phone.switch_area, None);
@@ -221,5 +229,6 @@ fn only_a_client_that_loses_its_lease_gets_a_deadline_knob() {
         let sliders = playground_sliders(&shown, Some(Selection::Process(0)));
         sliders.iter().any(|slider| slider.pointer == "/clients/0/lease/safety_margin")
     };
-    assert_eq!(["1s", "12s"].map(has_knob), [false, true]);
+    assert!(!has_knob("1s"));
+    assert!(has_knob("12s"));
 }

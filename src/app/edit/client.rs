@@ -10,6 +10,11 @@ use crate::app::edit::program::message_mut;
 use crate::app::edit::{EditError, not_found};
 use crate::app::form::process_names;
 
+/// The time between the start of the last client and that of a new one, with a lock service.
+const LOCK_START_GAP: Duration = Duration::from_seconds(1);
+/// The same time with a Raft group.
+const RAFT_START_GAP: Duration = Duration::from_millis(100);
+
 /// Returns a client that does the same kind of work as the scenario's last writer, a little later.
 pub(crate) fn new_client(scenario: &Scenario) -> Client {
     let name = next_name(scenario);
@@ -20,29 +25,27 @@ pub(crate) fn new_client(scenario: &Scenario) -> Client {
     steps.retain(|step| !matches!(step.action, Action::FenceOut { .. }));
 
     // Clients that write the same thing do the same job. Otherwise each has data of its own.
-    let others: Vec<_> =
-        scenario.clients.iter().filter(|client| client.name != model.name).collect();
-    let other_writes: Vec<&Write> =
-        others.iter().flat_map(|client| writes(&client.steps)).collect();
+    let others = scenario.clients.iter().filter(|client| client.name != model.name);
+    let other_writes: Vec<&Write> = others.flat_map(|client| writes(&client.steps)).collect();
+    let personalize = |text: &mut String, is_shared: bool| {
+        let was_renamed = replace_name(text, &model.name, &name);
+        if !was_renamed && !is_shared && !text.is_empty() {
+            *text = format!("{text} ({name})");
+        }
+    };
+    let is_only_writer = other_writes.is_empty();
     for_each_write(&mut steps, &mut |write| {
-        let is_shared = |matches: &dyn Fn(&Write) -> bool| {
-            other_writes.is_empty() || other_writes.iter().any(|other| matches(other))
-        };
-        let has_shared_value = is_shared(&|other| other.value == write.value);
-        let has_shared_key = is_shared(&|other| other.idempotency_key == write.idempotency_key);
-        let personalize = |text: &mut String, is_shared: bool| {
-            if !replace_name(text, &model.name, &name) && !is_shared && !text.is_empty() {
-                *text = format!("{text} ({name})");
-            }
-        };
-        personalize(&mut write.value, has_shared_value);
+        let shares_value = other_writes.iter().any(|other| other.value == write.value);
+        let shares_key =
+            other_writes.iter().any(|other| other.idempotency_key == write.idempotency_key);
+        personalize(&mut write.value, is_only_writer || shares_value);
         if let Some(key) = &mut write.idempotency_key {
-            personalize(key, has_shared_key);
+            personalize(key, is_only_writer || shares_key);
         }
     });
 
     let last_start = scenario.clients.iter().filter_map(|client| client.starts).max();
-    let gap = Duration::from_millis(if scenario.group.is_some() { 100 } else { 1000 });
+    let gap = if scenario.group.is_some() { RAFT_START_GAP } else { LOCK_START_GAP };
     Client {
         name: name.into(),
         identity: None,
@@ -59,10 +62,12 @@ pub(crate) fn new_client(scenario: &Scenario) -> Client {
 fn model(scenario: &Scenario) -> Option<&Client> {
     let acquires =
         |step: &Step| matches!(step.action, Action::Acquire { .. } | Action::TryAcquire { .. });
-    let clients = scenario.clients.iter();
-    // The last of several equally good clients wins.
-    clients
-        .max_by_key(|client| (client.steps.iter().any(acquires), !writes(&client.steps).is_empty()))
+    // Taking the lock counts for more than writing. The last of several equally good clients wins.
+    scenario.clients.iter().max_by_key(|client| {
+        let takes_lock = client.steps.iter().any(acquires);
+        let has_writes = !writes(&client.steps).is_empty();
+        (takes_lock, has_writes)
+    })
 }
 
 /// Adds [`new_client`], with the same network links as its model.
@@ -87,30 +92,32 @@ fn next_name(scenario: &Scenario) -> String {
     let last = scenario.clients.last().map_or("", |client| client.name.as_str());
     let stem = last.trim_end_matches(|character: char| character.is_ascii_digit());
     let last_number = last[stem.len()..].parse::<u32>().ok();
-    let counted = last_number
-        .into_iter()
-        .flat_map(|last| u64::from(last)..)
-        .map(|number| format!("{stem}{number}"));
+
+    // The candidates, best first. `continued` is empty unless the last name ends in a number.
+    let numbers = last_number.into_iter().flat_map(|number| u64::from(number)..);
+    let continued = numbers.map(|number| format!("{stem}{number}"));
     let letters = ('A'..='Z').skip(scenario.clients.len()).map(String::from);
-    let numbered = (scenario.clients.len() + 1..).map(|number| format!("client-{number}"));
-    counted.chain(letters).chain(numbered).find(|name| !taken.contains(name)).unwrap_or_default()
+    let generic = (scenario.clients.len() + 1..).map(|number| format!("client-{number}"));
+    let mut candidates = continued.chain(letters).chain(generic);
+    candidates.find(|name| !taken.contains(name)).unwrap_or_default()
 }
 
 /// Replaces `old` with `new` if `text` starts or ends with that name, as "A's data" and "from A"
 /// do. Returns whether it did.
 pub(super) fn replace_name(text: &mut String, old: &str, new: &str) -> bool {
-    if text
-        .strip_prefix(old)
-        .is_some_and(|rest| rest.is_empty() || rest.starts_with([':', '\'', '’']))
+    if let Some(rest) = text.strip_prefix(old)
+        && (rest.is_empty() || rest.starts_with([':', '\'', '’']))
     {
-        text.replace_range(..old.len(), new);
+        *text = format!("{new}{rest}");
         return true;
     }
-    match text.strip_suffix(old).filter(|rest| rest.ends_with("from ") || rest.ends_with("by ")) {
-        Some(rest) => *text = format!("{rest}{new}"),
-        None => return false,
+    if let Some(rest) = text.strip_suffix(old)
+        && (rest.ends_with("from ") || rest.ends_with("by "))
+    {
+        *text = format!("{rest}{new}");
+        return true;
     }
-    true
+    false
 }
 
 /// Removes a client, and everything that refers to it.
@@ -121,6 +128,7 @@ pub(super) fn remove(scenario: &mut Scenario, index: usize) -> Result<(), EditEr
     if scenario.clients.len() == 1 {
         return Err(EditError("A scenario needs at least one client.".to_owned()));
     }
+
     let name = scenario.clients.remove(index).name;
     let message_prefix = format!("{name}.");
     scenario.network.links.retain(|link| !link.between.contains(&name));
@@ -135,8 +143,10 @@ pub(super) fn remove(scenario: &mut Scenario, index: usize) -> Result<(), EditEr
         _ => message_mut(fault).is_none_or(|message| !message.starts_with(&message_prefix)),
     });
     for client in &mut scenario.clients {
-        let fences_out = |step: &Step| matches!(&step.action, Action::FenceOut { client, .. } if *client == name);
-        client.steps.retain(|step| !fences_out(step));
+        client.steps.retain(|step| match &step.action {
+            Action::FenceOut { client: target, .. } => *target != name,
+            _ => true,
+        });
     }
     Ok(())
 }

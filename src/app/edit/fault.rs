@@ -18,17 +18,26 @@ pub(crate) enum FaultEdit {
     Clean(bool),
 }
 
-/// Returns a fault's start and duration, or `None` for a message fault.
-pub(crate) fn fault_time(fault: &Fault) -> Option<(Instant, Option<Duration>)> {
-    match fault {
+/// When a fault happens.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct FaultTime {
+    pub start: Instant,
+    /// The time until the fault ends or the process restarts. `None` if the fault has no end.
+    pub duration: Option<Duration>,
+}
+
+/// Returns a fault's timing, or `None` for a message fault.
+pub(crate) fn fault_time(fault: &Fault) -> Option<FaultTime> {
+    match *fault {
         Fault::Delay { .. } | Fault::Drop { .. } | Fault::Duplicate { .. } => None,
         Fault::Partition { at, duration, .. }
         | Fault::Slow { at, duration, .. }
-        | Fault::Service { at, duration, .. } => Some((*at, *duration)),
-        Fault::Crash { at, restart_after, .. } | Fault::Shutdown { at, restart_after, .. } => {
-            Some((*at, *restart_after))
+        | Fault::Service { at, duration, .. }
+        | Fault::Crash { at, restart_after: duration, .. }
+        | Fault::Shutdown { at, restart_after: duration, .. } => {
+            Some(FaultTime { start: at, duration })
         }
-        Fault::ForgetFence { at, .. } => Some((*at, None)),
+        Fault::ForgetFence { at, .. } => Some(FaultTime { start: at, duration: None }),
     }
 }
 
@@ -43,6 +52,7 @@ impl FaultEdit {
             Fault::Crash { at, restart_after, .. } | Fault::Shutdown { at, restart_after, .. } => {
                 (at, restart_after)
             }
+            // This fault has no duration, so a new one is discarded.
             Fault::ForgetFence { at, .. } => (at, &mut None),
         };
         match self {
@@ -98,10 +108,16 @@ mod tests {
         let range = TimeRange::new(seconds(3), seconds(8));
         FaultEdit::Range(range).apply(&mut scenario, 0).expect("applies");
         let timing = fault_time(&scenario.faults[0]);
-        assert_eq!(timing, Some((seconds(3), Some(Duration::from_seconds(5)))));
+        assert_eq!(
+            timing,
+            Some(FaultTime { start: seconds(3), duration: Some(Duration::from_seconds(5)) })
+        );
         FaultEdit::Move(seconds(4)).apply(&mut scenario, 0).expect("applies");
         FaultEdit::Duration(None).apply(&mut scenario, 0).expect("applies");
-        assert_eq!(fault_time(&scenario.faults[0]), Some((seconds(4), None)));
+        assert_eq!(
+            fault_time(&scenario.faults[0]),
+            Some(FaultTime { start: seconds(4), duration: None })
+        );
         assert!(FaultEdit::Move(seconds(4)).apply(&mut scenario, 1).is_err());
     }
 }

@@ -7,7 +7,6 @@ use std::rc::Rc;
 
 use leaseline::Verdict;
 use leaseline::model::client::TokenChoice;
-
 use leaseline::model::resource::{Check, Checks, ResourceKind};
 use leaseline::scenario::{FenceOn, Resource, Scenario, Service, Write};
 use leaseline::sim::protocol::{Outcome, ReadMode};
@@ -51,7 +50,7 @@ pub(crate) fn is_fenced(scenario: &Scenario) -> bool {
 }
 
 /// Removes every token check.
-pub(super) fn turn_off(scenario: &mut Scenario) {
+pub(in crate::app) fn turn_off(scenario: &mut Scenario) {
     for resource in scenario.resources.iter_mut().filter(|resource| compares_tokens(resource)) {
         let others: Vec<_> =
             checks(resource).iter().copied().filter(|check| !check.compares_tokens()).collect();
@@ -68,9 +67,11 @@ pub(crate) fn turned_on(scenario: &Scenario) -> Result<Scenario, Refusal> {
     if targets.is_empty() && resources.iter().any(compares_tokens) {
         return Ok(scenario.clone());
     }
+    // Every resource has some other check, so add the token check to all of them.
     if targets.is_empty() && !resources.iter().any(|resource| is_external(scenario, resource)) {
         targets.extend(0..resources.len());
     }
+
     let fenced = if targets.is_empty() {
         Err(why_no_target(scenario))
     } else {
@@ -88,17 +89,26 @@ fn is_external(scenario: &Scenario, resource: &Resource) -> bool {
         || has_effects && checks(resource) == [Check::IdempotencyKey]
 }
 
+/// Explains why no resource can be given a token check.
 fn why_no_target(scenario: &Scenario) -> String {
-    match scenario.resources.iter().find(|resource| is_external(scenario, resource)) {
-        Some(resource) if checks(resource).contains(&Check::IdempotencyKey) => {
-            format!("{} cannot check a token. It recognizes repeats by their idempotency key instead.", resource.name)
-        }
-        Some(resource) => format!("{} is an external API, so it cannot check a token.", resource.name),
-        None if scenario.group.is_some() => {
-            "The replicas already reject writes from an old term, and there is no other storage to fence.".to_owned()
-        }
-        None => "No client writes, so there is nothing to fence. Add a write under More.".to_owned(),
+    if let Some(api) = scenario.resources.iter().find(|resource| is_external(scenario, resource)) {
+        let name = &api.name;
+        return if checks(api).contains(&Check::IdempotencyKey) {
+            format!(
+                "{name} cannot check a token. It recognizes repeats by their idempotency key \
+                 instead."
+            )
+        } else {
+            format!("{name} is an external API, so it cannot check a token.")
+        };
     }
+    let reason = if scenario.group.is_some() {
+        "The replicas already reject writes from an old term, and there is no other storage to \
+         fence."
+    } else {
+        "No client writes, so there is nothing to fence. Add a write under More."
+    };
+    reason.to_owned()
 }
 
 /// Makes the resources at `targets` check tokens, and gives the clients tokens that work.
@@ -113,20 +123,25 @@ fn with_fences(scenario: &Scenario, targets: &[usize]) -> Result<Scenario, Strin
         }
         fenced.service.use_best_token();
     }
+
     for &index in targets {
         add_check(&mut fenced, index, Check::Token);
-        // Otherwise an old holder can write between a new holder's read and its write.
+        // If a write depends on a read, the read must raise the fence too. Otherwise an old holder
+        // can write between a new holder's read and its write.
         let is_computed = |write: &Write| write.depends_on_read.unwrap_or(write.add.is_some());
         let mut all_writes = scenario.clients.iter().flat_map(|client| writes(&client.steps));
         if all_writes.any(|write| is_computed(write) && goes_to(scenario, write, index)) {
             fenced.resources[index].fence_on = Some(FenceOn::ReadsAndWrites);
         }
     }
+
+    // Make every write carry its client's own token, which is the default.
     for client in &mut fenced.clients {
         for_each_write(&mut client.steps, &mut |write| {
             write.token.take_if(|token| *token != TokenChoice::Own);
         });
     }
+
     if rejects_every_write(&fenced) {
         // The fence may start above the tokens of a lock service that was chosen later.
         targets.iter().for_each(|index| fenced.resources[*index].highest_token = None);
@@ -139,6 +154,7 @@ fn with_fences(scenario: &Scenario, targets: &[usize]) -> Result<Scenario, Strin
     Ok(fenced)
 }
 
+/// Returns whether a write targets the resource at an index. The default target is the first one.
 fn goes_to(scenario: &Scenario, write: &Write, resource: usize) -> bool {
     write.to.as_ref().map_or(resource == 0, |name| *name == scenario.resources[resource].name)
 }
@@ -205,72 +221,83 @@ fn send_keys(scenario: &mut Scenario, index: usize) {
 
 /// Returns the smallest change that protects the design or, failing that, stops this run's harm.
 fn alternative(scenario: &Scenario, targets: &[usize]) -> Option<Alternative> {
-    let changed = |change: &dyn Fn(&mut Scenario)| {
-        let mut scenario = scenario.clone();
-        change(&mut scenario);
-        scenario
-    };
-    let with_check = |check| {
-        changed(&|scenario| targets.iter().for_each(|index| add_check(scenario, *index, check)))
-    };
-    let with_keys = changed(&|scenario| {
-        for index in 0..scenario.resources.len() {
-            if scenario.resource_kind(index) == ResourceKind::Effects {
-                add_check(scenario, index, Check::IdempotencyKey);
-                send_keys(scenario, index);
-                scenario.resources[index].retention = None;
-            }
-        }
-    });
-    let with_read_index = changed(&|scenario| {
-        scenario.group.iter_mut().for_each(|group| group.reads = Some(ReadMode::ReadIndex));
-    });
-    let with_other_lock = changed(&|scenario| {
-        if scenario.group.is_none() {
-            system::set(scenario, Service::default().system);
-        }
-    });
-    let candidates = [
-        ("Use idempotency keys", Some(with_keys)),
-        ("Read with ReadIndex", Some(with_read_index)),
-        ("Use compare-and-set", Some(with_check(Check::Version))),
-        ("Check the lock with each write", Some(with_check(Check::LockKey))),
-        (
-            "Use a lock that issues tokens",
-            with_fences(&with_other_lock, targets).ok().filter(|_| !targets.is_empty()),
-        ),
-    ];
     let is_covered =
         |scenario: &Scenario| scenario.guarantee().is_ok_and(|guarantee| guarantee.is_covered());
     let is_harmless = |scenario: &Scenario| {
         scenario.run().is_ok_and(|run| run.report.verdict != Verdict::Violated)
     };
-    let candidates =
-        candidates.into_iter().filter_map(|(label, candidate)| Some((label, candidate?)));
-    let working: Vec<_> = candidates
-        .filter(|(_, candidate)| {
-            candidate != scenario && is_harmless(candidate) && !rejects_every_write(candidate)
-        })
-        .collect();
-    let protecting = working.iter().find(|(_, candidate)| is_covered(candidate));
-    let (label, scenario) =
-        protecting.or(working.first().filter(|_| !is_harmless(scenario)))?.clone();
-    Some(Alternative { label, scenario: Rc::new(scenario) })
+
+    let mut working = candidates(scenario, targets);
+    working.retain(|candidate| {
+        let changed = &*candidate.scenario;
+        changed != scenario && is_harmless(changed) && !rejects_every_write(changed)
+    });
+    if let Some(protecting) = working.iter().find(|candidate| is_covered(&candidate.scenario)) {
+        return Some(protecting.clone());
+    }
+    // A change that protects nothing is worth offering only if there is harm to stop.
+    working.into_iter().next().filter(|_| !is_harmless(scenario))
+}
+
+/// Returns the changes that could take the place of a token check at `targets`, smallest first.
+fn candidates(scenario: &Scenario, targets: &[usize]) -> Vec<Alternative> {
+    let mut with_keys = scenario.clone();
+    for index in 0..with_keys.resources.len() {
+        if with_keys.resource_kind(index) == ResourceKind::Effects {
+            add_check(&mut with_keys, index, Check::IdempotencyKey);
+            send_keys(&mut with_keys, index);
+            with_keys.resources[index].retention = None;
+        }
+    }
+
+    let mut with_read_index = scenario.clone();
+    if let Some(group) = &mut with_read_index.group {
+        group.reads = Some(ReadMode::ReadIndex);
+    }
+
+    let with_check = |check| {
+        let mut checked = scenario.clone();
+        for &index in targets {
+            add_check(&mut checked, index, check);
+        }
+        checked
+    };
+
+    let mut with_default_lock = scenario.clone();
+    if scenario.group.is_none() {
+        system::set(&mut with_default_lock, Service::default().system);
+    }
+
+    let candidate = |label, scenario| Alternative { label, scenario: Rc::new(scenario) };
+    let mut candidates = vec![
+        candidate("Use idempotency keys", with_keys),
+        candidate("Read with ReadIndex", with_read_index),
+        candidate("Use compare-and-set", with_check(Check::Version)),
+        candidate("Check the lock with each write", with_check(Check::LockKey)),
+    ];
+    if !targets.is_empty()
+        && let Ok(fenced) = with_fences(&with_default_lock, targets)
+    {
+        candidates.push(candidate("Use a lock that issues tokens", fenced));
+    }
+    candidates
 }
 
 /// Describes what else had to change for a token check to work.
 pub(crate) fn side_effects(before: &Scenario, after: &Scenario) -> Option<String> {
     let mut sentences = Vec::new();
     if before.service != after.service {
+        // Repeat the change on a copy to learn the token's name.
         let token = before.service.clone().use_best_token();
         sentences.extend(token.map(|token| format!("The token is now {token}.")));
     }
+
+    let fences_reads = |resource: &Resource| resource.fence_on == Some(FenceOn::ReadsAndWrites);
     let mut pairs = before.resources.iter().zip(&after.resources);
-    if pairs.any(|(old, new)| {
-        new.fence_on == Some(FenceOn::ReadsAndWrites) && old.fence_on != new.fence_on
-    }) {
+    if pairs.any(|(old, new)| !fences_reads(old) && fences_reads(new)) {
         sentences.push("Reads raise the fence too, because the writes depend on them.".to_owned());
     }
+
     let external =
         after.resources.iter().filter(|resource| checks(resource).contains(&Check::External));
     let external: Vec<_> = external.map(|resource| resource.name.as_str()).collect();

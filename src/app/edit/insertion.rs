@@ -25,14 +25,14 @@ pub(crate) struct Insertion {
     pub stroke: Stroke,
     /// The length that a click gives to a pause or fault.
     default_duration: Duration,
-    /// The resource whose lane was hit, or else the first one with a fence.
+    /// The resource whose lane was hit if it has a fence, or else the first one that does.
     resource: Option<ProcessName>,
     /// The tool's name, for the description.
     label: String,
 }
 
 impl Insertion {
-    /// Describes a drag or click with `tool` on the lane of `process`.
+    /// Creates the insertion for a drag or click with `tool` on the lane of `process`.
     pub(crate) fn new(
         shown: &ShownScenario,
         tool: Tool,
@@ -57,6 +57,7 @@ impl Insertion {
         let name = ProcessName::from(process_name(scenario, process));
         let at = clamp_instant(self.stroke.range().from);
         let duration = self.drawn_duration().unwrap_or(self.default_duration);
+
         let fault = match self.tool {
             Tool::Pause => {
                 let start = PauseStart::At(at);
@@ -155,6 +156,7 @@ impl Insertion {
         let Selection::Message(name) = self.selection(shown)? else { return None };
         let mut messages = shown.run().report.history.messages.iter();
         let sent_at = messages.find(|message| message.name == name)?.sent_at;
+        // A difference below 2% of the time axis is not worth a message.
         let tolerance = shown.axis_end().since(Instant::ZERO).divided_by(50);
         let client = process_name(&shown.scenario, self.process.index());
         let time = shown.plan().run_info.time.instant(sent_at);
@@ -202,12 +204,15 @@ impl Insertion {
 /// the time axis.
 fn useful_duration(shown: &ShownScenario) -> Duration {
     let plan = shown.plan();
-    let longest = shown.axis_end().since(Instant::ZERO).times(3).divided_by(5);
-    let wanted = match plan.coordinator.raft() {
-        Some(group) => group.election_timeout.times(2),
-        None => plan.ttl.map_or(longest.divided_by(2), |ttl| ttl + ttl.divided_by(5)),
+    let axis_length = shown.axis_end().since(Instant::ZERO);
+    let limit = axis_length.times(3).divided_by(5);
+    let wanted = match (plan.coordinator.raft(), plan.ttl) {
+        (Some(group), _) => group.election_timeout.times(2),
+        (None, Some(ttl)) => ttl + ttl.divided_by(5),
+        // No duration outlasts a lease that never expires.
+        (None, None) => limit.divided_by(2),
     };
-    let rounded = snap(Instant::ZERO + wanted.min(longest), default_tick(plan.until()));
+    let rounded = snap(Instant::ZERO + wanted.min(limit), default_tick(plan.until()));
     clamp_duration(rounded.since(Instant::ZERO))
 }
 
@@ -226,11 +231,16 @@ fn usual_peer(scenario: &Scenario, process: usize) -> ProcessName {
     if scenario.group.is_none() {
         return "service".into();
     }
-    let connects_to = scenario.clients.get(process).and_then(|client| client.connects_to.clone());
-    let replicas = editable_processes(scenario).skip(scenario.clients.len());
-    let other = replicas.into_iter().find(|replica| *replica != process).unwrap_or(process);
-    let leader = leader_other_than(scenario, process).ok();
-    connects_to.or(leader).unwrap_or_else(|| process_name(scenario, other).into())
+    let client = scenario.clients.get(process);
+    if let Some(replica) = client.and_then(|client| client.connects_to.clone()) {
+        return replica;
+    }
+    // A follower talks to the leader. For anyone else, take the first other replica.
+    leader_other_than(scenario, process).unwrap_or_else(|_| {
+        let mut replicas = editable_processes(scenario).skip(scenario.clients.len());
+        let other = replicas.find(|replica| *replica != process).unwrap_or(process);
+        process_name(scenario, other).into()
+    })
 }
 
 fn add_transfer(scenario: &mut Scenario, follower: usize, at: Instant) -> Result<(), EditError> {

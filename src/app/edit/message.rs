@@ -65,9 +65,11 @@ impl MessageEdit {
             }
             _ => false,
         };
+
         // An updated fault keeps its position in the list.
         let index = scenario.faults.iter().position(is_replaced).unwrap_or(scenario.faults.len());
         scenario.faults.retain(|fault| !is_replaced(fault));
+
         let new = match self {
             Self::Delay(by) if by > Duration::ZERO => {
                 Some(Fault::Delay { message, by: by.min(HORIZON) })
@@ -89,11 +91,11 @@ impl MessageEdit {
 /// Returns `true` if two names refer to the same message. A first attempt can be named with or
 /// without `.try1`.
 pub(crate) fn is_same_message(one: &str, other: &str) -> bool {
-    let normalize = |name: &str| match name.strip_suffix(".reply") {
-        Some(name) => (name.strip_suffix(".try1").unwrap_or(name).to_owned(), true),
-        None => (name.strip_suffix(".try1").unwrap_or(name).to_owned(), false),
-    };
-    normalize(one) == normalize(other)
+    fn request(name: &str) -> &str {
+        let request = name.strip_suffix(".reply").unwrap_or(name);
+        request.strip_suffix(".try1").unwrap_or(request)
+    }
+    one.ends_with(".reply") == other.ends_with(".reply") && request(one) == request(other)
 }
 
 #[cfg(test)]

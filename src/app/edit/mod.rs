@@ -14,11 +14,11 @@ mod pause;
 pub(crate) mod program;
 mod rename;
 mod step;
-mod system;
+pub(super) mod system;
 mod value;
 
 pub(crate) use client::new_client;
-pub(crate) use fault::{FaultEdit, fault_time};
+pub(crate) use fault::{FaultEdit, FaultTime, fault_time};
 pub(crate) use insertion::Insertion;
 pub(crate) use message::{MessageEdit, is_same_message, message_faults};
 pub(crate) use moment::{Moment, Period, TypedTime, takeover_notice};
@@ -121,10 +121,7 @@ impl Edit {
                 operation::move_step(scenario, *client, *step, *to)?
             }
             Self::RemoveStep { client, step } => program::remove(scenario, *client, *step)?,
-            Self::RemovePause(target) => {
-                target.get_mut(scenario)?;
-                scenario.pauses_mut(target.process).map(|pauses| pauses.remove(target.index));
-            }
+            Self::RemovePause(target) => target.remove(scenario)?,
             Self::Message(message, edit) => edit.apply(scenario, *message)?,
             Self::Fault(index, edit) => edit.apply(scenario, *index)?,
             Self::Moment(moment, time) => moment.set(scenario, *time)?,
@@ -172,8 +169,8 @@ impl Edit {
             Self::RemoveClient(_) => "Removed a client.".to_owned(),
             Self::MoveStep { client, step, to } => {
                 let at = scenario.time_format().instant(*to);
-                match step.0 {
-                    0 => format!("{} starts at {at}.", name_of(*client)),
+                match step {
+                    StepId(0) => format!("{} starts at {at}.", name_of(*client)),
                     _ => format!("Moved {}'s step toward {at}.", name_of(*client)),
                 }
             }
@@ -187,17 +184,7 @@ impl Edit {
             ),
             Self::Fault(_, FaultEdit::Clean(true)) => "The client shuts down cleanly.".to_owned(),
             Self::Fault(_, FaultEdit::Clean(false)) => "The client crashes.".to_owned(),
-            Self::Fault(index, _) => match scenario.faults.get(*index).and_then(fault_time) {
-                Some((at, Some(duration))) => format!(
-                    "The fault lasts from {} to {}.",
-                    scenario.time_format().instant(at),
-                    scenario.time_format().instant(at + duration)
-                ),
-                Some((at, None)) => {
-                    format!("The fault starts at {}.", scenario.time_format().instant(at))
-                }
-                None => String::new(),
-            },
+            Self::Fault(index, _) => describe_fault_time(scenario, *index),
             Self::Moment(moment, time) => moment.describe(scenario, *time),
             Self::RemoveFault(_) => "Removed a fault.".to_owned(),
             Self::Ttl(Ttl::After(ttl)) => format!("The TTL is {}.", describe::duration(*ttl)),
@@ -246,13 +233,28 @@ impl Edit {
             (Self::Fault(one, _), Self::Fault(other, _)) => one == other,
             (Self::Moment(one, _), Self::Moment(other, _)) => one == other,
             (Self::Value(one, _), Self::Value(other, _)) => one == other,
-            (Self::Sliders(one), Self::Sliders(other)) => one
-                .iter()
-                .map(|slider| &slider.pointer)
-                .eq(other.iter().map(|slider| &slider.pointer)),
+            (Self::Sliders(one), Self::Sliders(other)) => {
+                let pointers = one.iter().map(|slider| &slider.pointer);
+                pointers.eq(other.iter().map(|slider| &slider.pointer))
+            }
             (Self::Ttl(_), Self::Ttl(_)) | (Self::Replace(..), Self::Replace(..)) => true,
             _ => false,
         }
+    }
+}
+
+/// Says when the fault at `index` happens. The result is empty for a fault without a time.
+fn describe_fault_time(scenario: &Scenario, index: usize) -> String {
+    let Some(FaultTime { start, duration }) = scenario.faults.get(index).and_then(fault_time)
+    else {
+        return String::new();
+    };
+    let time = |at| scenario.time_format().instant(at);
+    match duration {
+        Some(duration) => {
+            format!("The fault lasts from {} to {}.", time(start), time(start + duration))
+        }
+        None => format!("The fault starts at {}.", time(start)),
     }
 }
 

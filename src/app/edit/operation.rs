@@ -2,7 +2,7 @@
 
 use leaseline::Run;
 use leaseline::model::resource::ResourceKind;
-use leaseline::scenario::{Action, Resource, Scenario, Step, Write, step_path};
+use leaseline::scenario::{Action, Client, Resource, Scenario, Step, Write, step_path};
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::kernel::Thread;
 use leaseline::sim::protocol::RequestKind;
@@ -30,25 +30,25 @@ pub(super) fn add(
     if scenario.resources.is_empty() && scenario.group.is_none() {
         scenario.resources.push(Resource { name: "storage".into(), ..Resource::default() });
     }
+
     let run = scenario.run()?;
     let operation = new_operation(scenario, client, kind);
     let Slot { path, before, after } = make_room(scenario, &run, client, at)?;
-    let first_index = usize::from(before.is_some());
-    let operation_indices = first_index..first_index + operation.len();
+    let operation_start = later_sibling(&path, usize::from(before.is_some()));
+    let after_operation = later_sibling(&operation_start, operation.len());
+
     let actions = before.into_iter().chain(operation).chain(after).collect();
     program::insert(scenario, client, &path, actions)?;
+    make_up_for(scenario, client, &operation_start, &after_operation)
+}
 
-    let sibling = |offset: usize| {
-        let mut sibling = path.clone();
-        *sibling.last_mut()? += offset;
-        Some(sibling)
-    };
-    if let Some((first, next)) =
-        sibling(operation_indices.start).zip(sibling(operation_indices.end))
-    {
-        make_up_for(scenario, client, &first, &next)?;
+/// Returns the path that is `offset` steps after `path` in the same list.
+fn later_sibling(path: &[usize], offset: usize) -> StepPath {
+    let mut sibling = path.to_vec();
+    if let Some(index) = sibling.last_mut() {
+        *index += offset;
     }
-    Ok(())
+    sibling
 }
 
 /// Shortens the work or wait at `next` by the time that the steps from `first` to there take, so
@@ -67,6 +67,7 @@ fn make_up_for(
         });
         start.map(|start| start.at)
     };
+
     let (Some(from), Some(to)) = (start_of(first), start_of(next)) else { return Ok(()) };
     let spent = running_time(&run, ProcessId(client as u8), TimeRange::new(from, to));
     let (steps, index) = siblings_mut(&mut scenario.clients[client], next)?;
@@ -79,12 +80,15 @@ fn make_up_for(
 /// The position of a new operation in a program, and the steps that keep the timing around it.
 struct Slot {
     path: StepPath,
+    /// The step to insert in front of the operation.
     before: Option<Action>,
+    /// The step to insert behind the operation.
     after: Option<Action>,
 }
 
 impl Slot {
-    /// Creates a slot in front of the step at `path`. `lead` is the time to spend first.
+    /// Creates a slot in front of the step at `path`. `lead` is the time to spend first, in a step
+    /// that `spend` creates.
     fn new(path: StepPath, lead: Duration, spend: fn(Duration) -> Action) -> Self {
         Self { path, before: (lead > Duration::ZERO).then(|| spend(lead)), after: None }
     }
@@ -101,29 +105,28 @@ fn make_room(
     let history = &run.report.history.clients[client];
     let client = &mut scenario.clients[client];
     let Some(current) = history.steps.iter().rfind(|step| step.at <= at) else {
-        let first = client.steps.first().map(|step| &step.action);
-        if matches!(first, Some(Action::Acquire { .. } | Action::TryAcquire { .. })) {
-            return Ok(Slot::new(vec![1], Duration::ZERO, Action::Work));
-        }
-        let old_start = client.starts.replace(at).filter(|_| first.is_some());
-        return Ok(Slot { path: vec![0], before: None, after: old_start.map(Action::WaitUntil) });
+        return Ok(slot_before_start(client, at));
     };
+
     let ended_at = history.program_end.filter(|end| *end <= at);
     let program_length = run.plan.clients[id.index()].program.len();
     let has_quit = ended_at.is_some() && current.step.index() + 1 < program_length;
-    if has_quit || run.report.history.outages_of(id).any(|outage| outage.range.contains(at)) {
+    let is_down = run.report.history.outages_of(id).any(|outage| outage.range.contains(at));
+    if has_quit || is_down {
         let time = run.plan.run_info.time.instant(at);
         return Err(EditError(format!(
             "{} is not running at {time}. Choose an earlier time.",
             client.name
         )));
     }
-    // The pause between two rounds of a repeat is not a step of the file, so use the step before it.
+
+    // The wait between two rounds of a repeat is not a step of the file, so use the step before it.
     let path = (0..=current.step.0).rev().find_map(|step| step_path(client, StepId(step)));
-    let mut path = path.ok_or_else(|| not_found("step"))?;
+    let path = path.ok_or_else(|| not_found("step"))?;
     let worked = running_time(run, id, TimeRange::new(current.at, at));
     let (steps, index) = siblings_mut(client, &path)?;
     Ok(match (&mut steps[index].action, ended_at) {
+        // Split the work or wait that is in progress.
         (Action::Work(work), None) => Slot::new(path, take(work, worked), Action::Work),
         (Action::Wait(wait), None) => {
             Slot::new(path, take(wait, at.since(current.at)), Action::Wait)
@@ -131,17 +134,28 @@ fn make_room(
         (Action::WaitUntil(_), None) => {
             Slot { path, before: Some(Action::WaitUntil(at)), after: None }
         }
+        // Postpone the release or exit until after the operation.
         (Action::Release | Action::Exit, _) => Slot::new(path, worked, Action::Work),
+        // Extend a program that has already ended.
         (_, Some(end)) => {
             let worked = running_time(run, id, TimeRange::new(end, at));
             Slot::new(vec![client.steps.len()], worked, Action::Work)
         }
-        (_, None) => {
-            path.pop();
-            path.push(index + 1);
-            Slot::new(path, Duration::ZERO, Action::Work)
-        }
+        // Any other step cannot be split, so the operation follows it.
+        (_, None) => Slot::new(later_sibling(&path, 1), Duration::ZERO, Action::Work),
     })
+}
+
+/// Returns the slot for an operation at `at`, which is before the client starts.
+fn slot_before_start(client: &mut Client, at: Instant) -> Slot {
+    let first_action = client.steps.first().map(|step| &step.action);
+    // If the program begins by taking the lock, the operation comes right after that.
+    if matches!(first_action, Some(Action::Acquire { .. } | Action::TryAcquire { .. })) {
+        return Slot { path: vec![1], before: None, after: None };
+    }
+    // Otherwise the client starts earlier, and the rest of its program waits for the old start.
+    let old_start = client.starts.replace(at).filter(|_| first_action.is_some());
+    Slot { path: vec![0], before: None, after: old_start.map(Action::WaitUntil) }
 }
 
 /// Shortens `duration` by up to `wanted`, and returns the amount taken.
@@ -168,6 +182,7 @@ fn new_operation(scenario: &Scenario, client: usize, kind: RequestKind) -> Vec<A
     let is_number = target.is_some_and(|index| scenario.resources[index].initial.is_some());
     let has_effects =
         target.is_some_and(|index| scenario.resource_kind(index) == ResourceKind::Effects);
+
     let name = &scenario.clients[client].name;
     let noun = if has_effects { "request" } else { "data" };
     write.value = match own_writes.len() {
@@ -179,6 +194,7 @@ fn new_operation(scenario: &Scenario, client: usize, kind: RequestKind) -> Vec<A
         write.value.clear();
         write.add = write.add.or(Some(DEFAULT_AMOUNT));
     }
+
     let needs_read = is_number || write.depends_on_read == Some(true);
     needs_read.then_some(read).into_iter().chain([Action::Write(write)]).collect()
 }
@@ -214,32 +230,38 @@ pub(super) fn move_step(
     step: StepId,
     target: Instant,
 ) -> Result<(), EditError> {
-    let program = scenario.clients.get(client).ok_or_else(|| not_found("client"))?;
-    let path = step_path(program, step).ok_or_else(|| not_found("step"))?;
+    let owner = scenario.clients.get(client).ok_or_else(|| not_found("client"))?;
+    let path = step_path(owner, step).ok_or_else(|| not_found("step"))?;
     if step == StepId(0) {
         scenario.clients[client].starts = Some(target);
         return Ok(());
     }
+
+    // Find when the step and its predecessor start now.
     let run = scenario.run()?;
     let id = ProcessId(client as u8);
     let starts = &run.report.history.clients[client].steps;
-    let index = starts.iter().position(|start| start.step == step);
-    let index = index.filter(|index| *index > 0).ok_or_else(|| not_found("step"))?;
-    let current = starts[index].at;
-    let target = outside_pauses(&run, id, target, target > current);
-    let previous = starts[index - 1];
-    let since_previous = TimeRange::new(previous.at, target.max(previous.at));
+    let Some(position @ 1..) = starts.iter().position(|start| start.step == step) else {
+        return Err(not_found("step"));
+    };
+    let current_start = starts[position].at;
+    let previous = starts[position - 1];
 
-    let extra = TimeRange::new(current, target.max(current));
-    let Some(previous_path) = step_path(program, previous.step) else {
-        return delay_step(scenario, &run, id, &path, extra);
+    let is_moving_later = target > current_start;
+    let target = outside_pauses(&run, id, target, is_moving_later);
+    let since_previous = TimeRange::new(previous.at, target.max(previous.at));
+    let delay = TimeRange::new(current_start, target.max(current_start));
+
+    // Without work or a wait to resize, the step can only move later, behind new work.
+    let Some(previous_path) = step_path(owner, previous.step) else {
+        return delay_step(scenario, &run, id, &path, delay);
     };
     let (steps, index) = siblings_mut(&mut scenario.clients[client], &previous_path)?;
     match &mut steps[index].action {
         Action::Work(work) => *work = running_time(&run, id, since_previous),
         Action::Wait(wait) => *wait = since_previous.duration(),
         Action::WaitUntil(until) => *until = target,
-        _ => return delay_step(scenario, &run, id, &path, extra),
+        _ => return delay_step(scenario, &run, id, &path, delay),
     }
     Ok(())
 }
@@ -276,7 +298,8 @@ fn pauses(run: &Run, client: ProcessId) -> Vec<TimeRange> {
 /// Returns the part of `range` in which a client is not paused.
 fn running_time(run: &Run, client: ProcessId, range: TimeRange) -> Duration {
     pauses(run, client).iter().fold(range.duration(), |rest, pause| {
-        rest.saturating_sub(pause.to.min(range.to).since(pause.from.max(range.from)))
+        let overlap = pause.to.min(range.to).since(pause.from.max(range.from));
+        rest.saturating_sub(overlap)
     })
 }
 

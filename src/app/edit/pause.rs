@@ -43,6 +43,12 @@ impl PauseRef {
         pauses.and_then(|pauses| pauses.get_mut(self.index)).ok_or_else(|| not_found("pause"))
     }
 
+    pub(super) fn remove(self, scenario: &mut Scenario) -> Result<(), EditError> {
+        let pauses = scenario.pauses_mut(self.process).filter(|pauses| self.index < pauses.len());
+        pauses.ok_or_else(|| not_found("pause"))?.remove(self.index);
+        Ok(())
+    }
+
     /// Returns the pause, if it exists.
     pub(crate) fn get(self, scenario: &Scenario) -> Option<&Pause> {
         scenario.pauses(self.process).get(self.index)

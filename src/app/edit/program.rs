@@ -62,9 +62,14 @@ pub(super) fn insert(
     let (steps, index) = siblings_mut(&mut scenario.clients[client], path)?;
     let inserted = index..index + actions.len();
     steps.splice(index..index, actions.into_iter().map(|action| Step { action, label: None }));
+
     let parents = &path[..path.len() - 1];
-    let is_new = |path: &[usize]| matches!(path.strip_prefix(parents), Some([index]) if inserted.contains(index));
-    renumber(scenario, client, &before, |_| false, is_new);
+    let is_new = |other: &[usize]| match other.strip_prefix(parents) {
+        Some([index]) => inserted.contains(index),
+        _ => false,
+    };
+    let is_removed = |_: &[usize]| false;
+    renumber(scenario, client, &before, is_removed, is_new);
     Ok(())
 }
 
@@ -85,7 +90,10 @@ pub(super) fn remove(
         }
         path.pop();
     }
-    renumber(scenario, client, &before, |old| old.starts_with(&path), |_| false);
+
+    let is_removed = |other: &[usize]| other.starts_with(&path);
+    let is_new = |_: &[usize]| false;
+    renumber(scenario, client, &before, is_removed, is_new);
     Ok(())
 }
 
@@ -101,24 +109,31 @@ pub(crate) struct UnrolledStep {
 
 /// Lists a client's steps in the order in which they run.
 pub(crate) fn unroll(client: &Client) -> Vec<UnrolledStep> {
-    let mut sent = Vec::new();
+    let mut write_count = 0;
+    let mut read_count = 0;
     let mut steps = Vec::new();
     for (name, id) in step_names(client).into_iter().zip((0..).map(StepId)) {
         let Some(path) = step_path(client, id) else { continue };
-        let kind = match step_at(client, &path).map(|step| &step.action) {
-            Some(Action::Write(_)) => Some("write"),
-            Some(Action::Read { served_by: None | Some(ServedBy::Resource), .. }) => Some("read"),
+        let request = match step_at(client, &path).map(|step| &step.action) {
+            Some(Action::Write(_)) => {
+                write_count += 1;
+                Some(format!("write#{write_count}"))
+            }
+            Some(Action::Read { served_by: None | Some(ServedBy::Resource), .. }) => {
+                read_count += 1;
+                Some(format!("read#{read_count}"))
+            }
             _ => None,
         };
-        sent.extend(kind);
-        let request = kind
-            .map(|kind| format!("{kind}#{}", sent.iter().filter(|other| **other == kind).count()));
         steps.push(UnrolledStep { id, path, name, request });
     }
     steps
 }
 
 /// Updates the references to a client's steps after its program was changed from `before`.
+///
+/// `is_removed` takes a path in the old program, and `is_new` a path in the new one. A pause or
+/// fault that refers to a removed step is removed too.
 fn renumber(
     scenario: &mut Scenario,
     client: usize,
@@ -128,9 +143,12 @@ fn renumber(
 ) {
     let old_steps = unroll(before);
     let new_steps = unroll(&scenario.clients[client]);
-    let kept = old_steps.iter().filter(|step| !is_removed(&step.path));
-    let pairs: Vec<_> = kept.zip(new_steps.iter().filter(|step| !is_new(&step.path))).collect();
-    let successor =
+
+    // Without the removed and the new steps, both programs have the same steps in the same order.
+    let old_kept = old_steps.iter().filter(|step| !is_removed(&step.path));
+    let new_kept = new_steps.iter().filter(|step| !is_new(&step.path));
+    let pairs: Vec<_> = old_kept.zip(new_kept).collect();
+    let counterpart =
         |old: &UnrolledStep| pairs.iter().find(|(kept, _)| kept.id == old.id).map(|(_, new)| *new);
 
     scenario.clients[client].pauses.retain_mut(|pause| {
@@ -141,13 +159,14 @@ fn renumber(
             step.name.as_ref().is_some_and(|own| own == name || *own == numbered)
         };
         let Some(old) = old_steps.iter().find(is_named) else { return true };
-        let Some(new) = successor(old) else { return false };
+        let Some(new) = counterpart(old) else { return false };
         if let Some(new_name) = new.name.as_ref().filter(|_| new.name != old.name) {
             name.clone_from(new_name);
         }
         true
     });
 
+    // In a message name such as `A.write#2.reply`, only the request `write#2` changes.
     let prefix = format!("{}.", before.name);
     scenario.faults.retain_mut(|fault| {
         let Some(message) = message_mut(fault) else { return true };
@@ -155,7 +174,7 @@ fn renumber(
         let request = rest.split('.').next().unwrap_or(rest);
         let is_sender = |step: &&UnrolledStep| step.request.as_deref() == Some(request);
         let Some(old) = old_steps.iter().find(is_sender) else { return true };
-        let Some(new_request) = successor(old).and_then(|new| new.request.as_ref()) else {
+        let Some(new_request) = counterpart(old).and_then(|new| new.request.as_ref()) else {
             return false;
         };
         let range = prefix.len()..prefix.len() + request.len();

@@ -14,21 +14,25 @@ pub(super) fn rename(scenario: &Scenario, old: &str, new: &str) -> Value {
     // Rename the shared identity too, so that those clients still match the renamed one.
     if scenario.clients.iter().any(|client| client.name == old && client.identity.is_none()) {
         let identities = scenario.clients.iter_mut().flat_map(|client| &mut client.identity);
-        identities
-            .filter(|identity| *identity == old)
-            .for_each(|identity| new.clone_into(identity));
+        for identity in identities.filter(|identity| *identity == old) {
+            new.clone_into(identity);
+        }
     }
+
     // A value such as "A's data" should go on naming its writer.
     for client in scenario.clients.iter_mut().filter(|client| client.name == old) {
         for_each_write(&mut client.steps, &mut |write| {
             replace_name(&mut write.value, old, new);
         });
     }
+
     let mut value = print(&scenario);
     replace(&mut value, Field::root(), old, new);
     value
 }
 
+/// Renames the process in every string within `value` that its schema, `field`, marks as a process
+/// name or a message name.
 fn replace(value: &mut Value, field: Field, old: &str, new: &str) {
     match value {
         Value::Array(items) => {
@@ -63,7 +67,9 @@ mod tests {
         "clients": [
             { "name": "A", "steps": [
                 { "acquire": {} },
-                { "repeat": { "times": 2, "steps": [{ "write": { "value": "plan A", "to": "storage" } }] } },
+                { "repeat": { "times": 2, "steps": [
+                    { "write": { "value": "plan A", "to": "storage" } }
+                ] } },
                 { "read": { "from": "storage" } }
             ] },
             { "name": "B", "identity": "A", "steps": [

@@ -33,6 +33,7 @@ pub(crate) fn work_before(client: &Client, step: StepId) -> Option<WorkBefore> {
     if path == [0] {
         return Some(WorkBefore::Start(client.starts.unwrap_or_default().since(Instant::ZERO)));
     }
+
     let (last, parents) = path.split_last()?;
     let mut steps = &client.steps;
     for outer in parents {
@@ -60,11 +61,12 @@ pub(super) fn set_work_before(
         client.starts = Some(Instant::ZERO + duration);
         return Ok(());
     }
+
     let path = step_path(client, step).ok_or_else(|| not_found("step"))?;
     let (steps, index) = siblings_mut(client, &path)?;
     match current {
         WorkBefore::Work(_) => match &mut steps[index - 1].action {
-            Action::Work(current) | Action::Wait(current) => *current = duration,
+            Action::Work(old) | Action::Wait(old) => *old = duration,
             _ => return Err(not_found("step")),
         },
         _ if duration == Duration::ZERO => {}
@@ -78,7 +80,8 @@ pub(super) fn set_work_before(
 
 /// Returns the number that `step` has after [`set_work_before`] changed `before` into `after`.
 pub(crate) fn moved_step(before: &Client, after: &Client, step: StepId) -> StepId {
-    if work_before(before, step) != Some(WorkBefore::Nothing) || before.steps == after.steps {
+    let had_work = work_before(before, step) != Some(WorkBefore::Nothing);
+    if had_work || before.steps == after.steps {
         return step;
     }
     let path = step_path(before, step);
@@ -105,16 +108,16 @@ mod tests {
         Document::from_value(value).expect("valid").scenario
     }
 
-    fn edited_client(mut scenario: Scenario, step: u16, duration: u64) -> serde_json::Value {
-        set_work_before(&mut scenario, 0, StepId(step), Duration::from_seconds(duration))
-            .expect("applies");
+    /// Sets the work before a step, and returns the client's JSON.
+    fn edited_client(mut scenario: Scenario, step: StepId, seconds: u64) -> serde_json::Value {
+        set_work_before(&mut scenario, 0, step, Duration::from_seconds(seconds)).expect("applies");
         print(&scenario)["clients"][0].clone()
     }
 
     #[test]
     fn the_work_before_a_step_grows() {
         let steps = json!([{ "acquire": {} }, { "work": "2s" }, { "write": "x" }]);
-        let client = edited_client(program(steps.clone()), 2, 5);
+        let client = edited_client(program(steps.clone()), StepId(2), 5);
         assert_eq!(client["steps"][1], json!({ "work": "5s" }));
         assert_eq!(
             work_before(&program(steps).clients[0], StepId(2)).map(WorkBefore::duration),
@@ -125,9 +128,9 @@ mod tests {
     #[test]
     fn inserts_missing_work_or_delays_the_start() {
         let steps = json!([{ "acquire": {} }, { "write": "x" }]);
-        let client = edited_client(program(steps.clone()), 1, 3);
+        let client = edited_client(program(steps.clone()), StepId(1), 3);
         assert_eq!(client["steps"][1], json!({ "work": "3s" }));
-        assert_eq!(edited_client(program(steps), 0, 3)["starts"], json!("3s"));
+        assert_eq!(edited_client(program(steps), StepId(0), 3)["starts"], json!("3s"));
     }
 
     #[test]
@@ -135,7 +138,7 @@ mod tests {
         let repeat = json!({ "times": 3, "steps": [{ "work": "1s" }, { "write": "x" }] });
         let scenario = program(json!([{ "acquire": {} }, { "repeat": repeat }]));
         // acquire, work, write, work, write: step 4 is the write in the second iteration.
-        let client = edited_client(scenario, 4, 4);
+        let client = edited_client(scenario, StepId(4), 4);
         assert_eq!(client["steps"][1]["repeat"]["steps"][0], json!({ "work": "4s" }));
     }
 

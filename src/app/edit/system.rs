@@ -11,8 +11,9 @@ use leaseline::sim::setting::{SettingKind, SettingValue};
 
 /// Switches to `system` and drops the settings and faults that it does not support. If `system`
 /// issues no tokens, fencing is turned off, because fenced resources would reject every write.
-pub(super) fn set(scenario: &mut Scenario, system: System) {
+pub(in crate::app) fn set(scenario: &mut Scenario, system: System) {
     let service = &mut scenario.service;
+    // A preset belongs to one system. Only its TTL carries over.
     if service.preset.as_ref().is_some_and(|library| library.preset.system != system) {
         service.ttl = Some(service.effective_ttl());
         service.preset = None;
@@ -23,6 +24,7 @@ pub(super) fn set(scenario: &mut Scenario, system: System) {
         service.nodes.clear();
         scenario.clients.iter_mut().for_each(|client| client.connects_to = None);
     }
+
     if !system.supports_lock_key {
         scenario.resources.iter_mut().for_each(remove_lock_key_check);
     }
@@ -31,18 +33,26 @@ pub(super) fn set(scenario: &mut Scenario, system: System) {
         _ => true,
     });
     for client in 0..scenario.clients.len() {
-        while let Some((key, _)) = settings_error(scenario, client) {
-            match key {
-                Some(key) => scenario.clients[client].lease.clear(key),
-                None if scenario.service.ttl.take().is_some() => {}
-                // Reached only if a system rejects its own defaults, which none does.
-                None => scenario.clients[client].lease = LeaseOverrides::default(),
-            }
-        }
+        drop_invalid_lease_settings(scenario, client);
     }
     drop_invalid_faults(scenario);
+
     if Run::from_scenario(scenario).is_ok_and(|run| issues_tokens(&run) == Some(false)) {
         fencing::turn_off(scenario);
+    }
+}
+
+/// Resets one setting after another until the lock service accepts the client's lease settings.
+fn drop_invalid_lease_settings(scenario: &mut Scenario, client: usize) {
+    while let Some((invalid_key, _)) = settings_error(scenario, client) {
+        if let Some(key) = invalid_key {
+            scenario.clients[client].lease.clear(key);
+        } else if scenario.service.ttl.is_some() {
+            scenario.service.ttl = None;
+        } else {
+            // Reached only if a system rejects its own defaults, which none does.
+            scenario.clients[client].lease = LeaseOverrides::default();
+        }
     }
 }
 
@@ -62,6 +72,7 @@ fn drop_invalid_faults(scenario: &mut Scenario) {
     if compile(scenario).is_ok() {
         return;
     }
+    // If the scenario is invalid even without faults, they are not to blame.
     let base = Scenario { faults: Vec::new(), ..scenario.clone() };
     if compile(&base).is_ok() {
         scenario.faults.retain(|fault| {
@@ -73,10 +84,11 @@ fn drop_invalid_faults(scenario: &mut Scenario) {
 fn remove_lock_key_check(resource: &mut Resource) {
     let Some(checks) = resource.check.take() else { return };
     let others = checks.as_slice().iter().copied().filter(|check| *check != Check::LockKey);
-    resource.check =
-        Some(others.collect::<Vec<_>>()).filter(|checks| !checks.is_empty()).map(Into::into);
+    let others: Vec<_> = others.collect();
+    resource.check = (!others.is_empty()).then(|| others.into());
 }
 
+/// Returns `true` if `system` has a setting called `key` that takes this kind of value.
 fn has_setting(system: System, key: &str, value: SettingValue) -> bool {
     let setting =
         system.settings.iter().map(|(setting, _)| setting).find(|setting| setting.key == key);

@@ -88,12 +88,15 @@ impl Path {
 
     /// Returns the event whose time this path holds. The path must point to an instant.
     fn moment(&self, scenario: &Scenario) -> Option<Moment> {
+        // The path has the form `<owner>.<list>[<index>].<key>`, as in `clients[0].pauses[1].at`.
         let [owner @ .., Key::Name(list), Key::Item(index), _] = &self.0[..] else { return None };
         let pause = |process| Period::Pause(PauseRef { process, index: *index });
         let period = match (owner, list.as_str()) {
             ([], "clients") => return Some(Moment::ClientStart(*index)),
             ([], "faults") => Period::Fault(*index),
+            // The owner is `clients[client]`.
             ([_, Key::Item(client)], "pauses") => pause(*client),
+            // The owner is `group.replicas[node]` or `service.nodes[node]`.
             ([_, _, Key::Item(node)], "pauses") => pause(scenario.clients.len() + node),
             _ => return None,
         };
@@ -129,10 +132,11 @@ impl ValueEdit {
         {
             return put_timestamp(path, timestamp, scenario);
         }
+
         let mut value = print(scenario);
         if path.field().kind() == FieldKind::Name
-            && let (Some(Value::String(old)), Self::Put(Value::String(new))) =
-                (path.get(&value), self)
+            && let Self::Put(Value::String(new)) = self
+            && let Some(Value::String(old)) = path.get(&value)
         {
             if new != old && process_names(scenario).contains(new) {
                 return Err(EditError(format!("The name “{new}” is taken. Choose another one.")));
@@ -149,6 +153,7 @@ impl ValueEdit {
             // A preset belongs to one system.
             Self::Remove.apply_unchecked(&service.key("preset"), &mut value)?;
         }
+
         self.apply_unchecked(path, &mut value)?;
         let document = Document::from_value(value).map_err(|errors| match &errors.0[..] {
             // The error appears next to its field, which makes the path redundant.
@@ -170,15 +175,20 @@ impl ValueEdit {
             node = get_or_insert(node, key, field)?;
             field = child(field, key);
         }
-        if let (Self::Put(_), Some(object)) = (self, node.as_object_mut())
+
+        if matches!(self, Self::Put(_))
+            && let Some(object) = node.as_object_mut()
             && let Some(alternative) = alternative_key(field, path.last_key())
         {
             object.shift_remove(alternative);
         }
+
         match (self, last) {
             (Self::Put(new), key) => *get_or_insert(node, key, field)? = new.clone(),
             (Self::Remove, Key::Name(key)) => {
-                make_object(node, field).and_then(|object| object.shift_remove(key));
+                if let Some(object) = make_object(node, field) {
+                    object.shift_remove(key);
+                }
             }
             (_, Key::Name(_)) => return Err(not_found("item")),
             (Self::Remove, Key::Item(index)) => {
@@ -208,13 +218,16 @@ fn put_timestamp(
     if let Some(moment) = path.moment(scenario) {
         return moment.set(scenario, TypedTime::Timestamp(timestamp));
     }
+
+    // Without a start time, the instant is serialized as an offset from the start of the run.
     let value = print(&Scenario { start_time: None, ..scenario.clone() });
     let anchor = match path.get(&value).and_then(|text| parse_duration(text.as_str()?).ok()) {
         Some(elapsed) => Instant::ZERO + elapsed,
         // The only other instant that may be omitted is the end of the run.
         None => scenario.run()?.plan.until(),
     };
-    let at = scenario.place_timestamp(timestamp, anchor, true)?;
+    let moves_first_client = true;
+    let at = scenario.place_timestamp(timestamp, anchor, moves_first_client)?;
     ValueEdit::Put(at.to_string().into()).apply(path, scenario)
 }
 

@@ -32,18 +32,19 @@ impl OpenDocument {
         if self.history().can_undo() {
             options.push((Compare::Previous, "the previous run".to_owned()));
         }
-        let variants = version.source.document.variants.iter().map(|variant| {
-            (
-                Some(variant.name.clone()),
-                format!("variant: {}", variant.title.as_ref().unwrap_or(&variant.name)),
-            )
-        });
-        for (name, label) in [(None, "the base scenario".to_owned())].into_iter().chain(variants) {
-            match (name == version.variant, version.edited) {
-                (true, false) => {}
-                (true, true) => options.push((Compare::Variant(name), "the original".to_owned())),
-                (false, _) => options.push((Compare::Variant(name), label)),
+
+        let mut add_variant = |name: Option<String>, label: String| {
+            if name != version.variant {
+                options.push((Compare::Variant(name), label));
+            } else if version.edited {
+                // The open variant differs from the run on display only after an edit.
+                options.push((Compare::Variant(name), "the original".to_owned()));
             }
+        };
+        add_variant(None, "the base scenario".to_owned());
+        for variant in &version.source.document.variants {
+            let title = variant.title.as_ref().unwrap_or(&variant.name);
+            add_variant(Some(variant.name.clone()), format!("variant: {title}"));
         }
         options
     }
@@ -71,10 +72,12 @@ impl OpenDocument {
 
 /// Returns, for each report, the indices of the writes that differ or are missing in the other.
 pub(crate) fn differing_writes(one: &Report, other: &Report) -> (Vec<usize>, Vec<usize>) {
-    let [one, other] = [one, other].map(|report| &report.history.writes[..]);
+    let one = &one.history.writes;
+    let other = &other.history.writes;
     (only_in(one, other), only_in(other, one))
 }
 
+/// Returns the indices of the writes in `one` that have no equal counterpart in `other`.
 fn only_in(one: &[Operation], other: &[Operation]) -> Vec<usize> {
     // Writes are paired by client and by position among that client's writes.
     let mut unpaired: BTreeMap<_, VecDeque<_>> = BTreeMap::new();

@@ -3,7 +3,7 @@
 use crate::app::run::{Run, ShownScenario};
 use crate::app::{Edit, Path, ValueEdit};
 use leaseline::check::Verdict;
-use leaseline::scenario::Scenario;
+use leaseline::scenario::{Scenario, Transfer};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{ReadMode, RequestKind};
 use leaseline::sim::time::{Duration, HORIZON, Instant};
@@ -26,6 +26,7 @@ pub(crate) fn summarize_reads(run: &Run) -> (Verdict, String) {
         return (Verdict::Violated, if is_stale { "stale" } else { "harm" }.to_owned());
     }
     let reads = report.history.group.iter().flat_map(|group| group.reads());
+    // This is `None` if any read has no response.
     let latencies: Option<Vec<_>> =
         reads.map(|read| Some(read.completed_at?.since(read.sent_at))).collect();
     match latencies.as_deref() {
@@ -59,9 +60,8 @@ pub(crate) fn with_election_timeout(shown: &ShownScenario, new: Duration) -> Sce
     let old = shown.plan().coordinator.raft().map_or(new, |group| group.election_timeout);
     if let Some(group) = &mut scenario.group {
         group.election_timeout = Some(new);
-        for timeout in
-            group.start.followers.iter_mut().filter_map(|follower| follower.first_timeout.as_mut())
-        {
+        for follower in &mut group.start.followers {
+            let Some(timeout) = &mut follower.first_timeout else { continue };
             let product = u128::from(timeout.micros()) * u128::from(new.micros());
             let scaled = product.div_ceil(u128::from(old.micros().max(1)));
             *timeout = Duration::from_micros(u64::try_from(scaled).unwrap_or(u64::MAX));
@@ -132,23 +132,21 @@ pub(in crate::app) fn describe_group_edit(
     value: &Value,
 ) -> Option<String> {
     let group = scenario.group.as_ref()?;
-    let mut transfers = group.transfers.iter().enumerate();
-    let edited_transfer = transfers.find(|(index, _)| {
-        let candidate = transfer_path(*index);
-        *path == candidate || *path == candidate.key("at")
-    });
-    if let Some((_, transfer)) = edited_transfer {
-        let at = scenario.time_format().instant(transfer.at);
-        return Some(format!("{} transfers leadership to {} at {at}.", transfer.from, transfer.to));
+    for (index, transfer) in group.transfers.iter().enumerate() {
+        if *path == transfer_path(index) || *path == transfer_path(index).key("at") {
+            let at = scenario.time_format().instant(transfer.at);
+            let Transfer { from, to, .. } = transfer;
+            return Some(format!("{from} transfers leadership to {to} at {at}."));
+        }
     }
-    let replicas = &group.replicas;
+
     let percent = value.as_i64()? / i64::from(PPM_PER_PERCENT);
     if *path == rate_path(RateSetting::Allowance) {
         return Some(format!("The lease allows for clocks that differ by {percent}%."));
     }
-    let mut candidates = replicas.iter().enumerate();
-    let (_, replica) =
-        candidates.find(|(index, _)| *path == rate_path(RateSetting::Clock(*index)))?;
+
+    let is_edited = |index: &usize| *path == rate_path(RateSetting::Clock(*index));
+    let replica = &group.replicas[(0..group.replicas.len()).find(is_edited)?];
     let drift = match percent {
         0 => "exact".to_owned(),
         1.. => format!("{percent}% fast"),
@@ -187,7 +185,6 @@ pub(crate) const fn describe_read_mode(mode: ReadMode) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-
     use crate::app::{App, Command, Edit, PauseEdit, PauseRef};
 
     fn page(text: &str) -> App {
@@ -202,30 +199,31 @@ mod tests {
     fn each_read_mode_has_its_own_run() {
         let app = page(PAUSED);
         let runs = read_mode_runs(app.shown());
-        let verdicts: Vec<_> = runs.iter().map(|(_, run)| run.report.verdict).collect();
-        use Verdict::{Safe, Violated};
-        assert_eq!(verdicts, [Safe, Violated, Violated, Violated, Safe]);
-        let costs: Vec<_> = runs.iter().filter_map(|(_, run)| describe_read_cost(run)).collect();
-        let rounds = [
-            "1 quorum round",
-            "no quorum round",
-            "no quorum round",
-            "no quorum round",
-            "1 quorum round",
-        ];
-        for (cost, rounds) in costs.iter().zip(rounds) {
-            assert!(cost.ends_with(&format!(" and {rounds}.")), "{costs:?}");
+        assert_eq!(runs.len(), ReadMode::ALL.len());
+        for (mode, run) in runs {
+            let asks_a_quorum = matches!(mode, ReadMode::ReadIndex | ReadMode::Log);
+            let verdict = if asks_a_quorum { Verdict::Safe } else { Verdict::Violated };
+            assert_eq!(run.report.verdict, verdict, "{mode:?}");
+
+            let rounds = if asks_a_quorum { "1 quorum round" } else { "no quorum round" };
+            let cost = describe_read_cost(&run).expect("the scenario has a read");
+            assert!(cost.ends_with(&format!(" and {rounds}.")), "{mode:?}: {cost}");
         }
     }
 
     #[test]
     fn summary_tells_stale_unanswered_and_fresh_reads_apart() {
-        let summary = |name, mode: usize| {
-            summarize_reads(&read_mode_runs(crate::app::page(name).shown())[mode].1)
+        let summary = |name, wanted: ReadMode| {
+            let runs = read_mode_runs(crate::app::page(name).shown());
+            let (_, run) = runs.iter().find(|(mode, _)| *mode == wanted).expect("every mode runs");
+            summarize_reads(run)
         };
-        assert_eq!(summary("fast-follower-clock", 0), (Verdict::Degraded, "no answer".to_owned()));
-        assert_eq!(summary("fast-follower-clock", 1), (Verdict::Violated, "stale".to_owned()));
-        assert!(summary("read-index-waits", 0).1.starts_with("fresh, 83"));
+        let unanswered = summary("fast-follower-clock", ReadMode::ReadIndex);
+        assert_eq!(unanswered, (Verdict::Degraded, "no answer".to_owned()));
+        let stale = summary("fast-follower-clock", ReadMode::Lease);
+        assert_eq!(stale, (Verdict::Violated, "stale".to_owned()));
+        let (_, text) = summary("read-index-waits", ReadMode::ReadIndex);
+        assert!(text.starts_with("fresh, 83"), "{text}");
     }
 
     #[test]

@@ -1,4 +1,5 @@
-//! The state behind the playground: the selection, the tools, and what the panels list.
+//! The model behind the playground: the selection, the tools, the text editor, the list of writes,
+//! edits to a Raft group, and comparisons with other runs and lock services.
 
 pub(super) mod compare;
 pub(super) mod group;

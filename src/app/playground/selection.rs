@@ -95,15 +95,13 @@ impl Selection {
         before: &Scenario,
         after: &ShownScenario,
     ) -> Option<Self> {
-        match *edit {
-            Edit::Insert(ref insertion) => insertion.selection(after),
-            // The item's index may now belong to its successor.
-            _ if selection.and_then(|selection| selection.removal(before)).as_ref()
-                == Some(edit) =>
-            {
-                None
-            }
+        let removes_selection =
+            || selection.and_then(|item| item.removal(before)).as_ref() == Some(edit);
+        match edit {
+            Edit::Insert(insertion) => insertion.selection(after),
+            // The item's index may now belong to another item.
             Edit::RemovePause(_) | Edit::RemoveFault(_) | Edit::AddClient => None,
+            _ if removes_selection() => None,
             _ => selection,
         }
     }
@@ -114,7 +112,6 @@ impl Selection {
             Self::Pause(pause) => Some(Edit::RemovePause(pause)),
             Self::Fault(index) => Some(Edit::RemoveFault(index)),
             Self::Transfer(index) => Some(remove_transfer(index)),
-
             Self::Message(name) => Some(Edit::RemoveStep {
                 client: name.client.index(),
                 step: sending_step(scenario, name)?,
@@ -288,8 +285,7 @@ pub(crate) fn gesture_edit(part: Part, change: Change) -> Edit {
 }
 
 /// Returns the start and duration of the span that dragging an item edits, such as a message's
-/// delay. `at` is the start of a pause or step in the run, or the arrival
-/// time of a message.
+/// delay. `at` is the start of a pause or step in the run, or the arrival time of a message.
 pub(crate) fn item_span(
     scenario: &Scenario,
     item: TimelineItem,
@@ -308,8 +304,8 @@ pub(crate) fn item_span(
         TimelineItem::Message(_) => None,
         TimelineItem::Step { .. } => Some((Instant::ZERO, at.since(Instant::ZERO))),
         TimelineItem::Fault(index) => {
-            let (at, duration) = edit::fault_time(scenario.faults.get(index)?)?;
-            Some((at, duration.unwrap_or_default()))
+            let time = edit::fault_time(scenario.faults.get(index)?)?;
+            Some((time.start, time.duration.unwrap_or_default()))
         }
         TimelineItem::Transfer(_) => {
             Some((Selection::from(item).transfer(scenario)?.at, Duration::ZERO))
@@ -321,15 +317,11 @@ pub(crate) fn item_span(
 mod tests {
     use super::*;
     use crate::app::{App, Command, page};
-    use leaseline::sim::protocol::Outcome;
 
-    fn write_of(app: &App, client: u8) -> (Instant, Outcome) {
-        let writes = &app.shown().run().report.history.writes;
-        let write = writes
-            .iter()
-            .find(|write| write.client == ProcessId(client))
-            .expect("the client writes");
-        (write.decided_at, write.outcome)
+    /// Returns the time at which A's write reaches the storage.
+    fn write_arrival(app: &App) -> Instant {
+        let mut writes = app.shown().run().report.history.writes.iter();
+        writes.find(|write| write.client == WRITE.client).expect("A writes").decided_at
     }
 
     const WRITE: MessageName = MessageName {
@@ -343,20 +335,22 @@ mod tests {
     #[test]
     fn dragging_an_arrowhead_delays_the_message_until_undone() {
         let mut app = page("paused-holder");
-        let (arrival, _) = write_of(&app, 0);
+        let arrival = write_arrival(&app);
         let (start, duration) = item_span(app.scenario(), TimelineItem::Message(WRITE), arrival)
             .expect("writes can be delayed");
         assert_eq!((start, duration), (arrival, Duration::ZERO));
+
         let by = Duration::from_seconds(2);
         let change = Change { item: TimelineItem::Message(WRITE), start, duration: by };
         app.apply(Command::Preview(gesture_edit(Part::End, change)));
         app.apply(Command::Commit);
-        assert_eq!(write_of(&app, 0).0, arrival + by);
+        assert_eq!(write_arrival(&app), arrival + by);
         assert_eq!(app.document.last_change(), "A’s write is delayed by 2.0\u{a0}s.");
         let span = item_span(app.scenario(), TimelineItem::Message(WRITE), arrival + by);
         assert_eq!(span, Some((arrival, by)), "same start, new delay");
+
         app.apply(Command::Undo);
-        assert_eq!(write_of(&app, 0).0, arrival);
+        assert_eq!(write_arrival(&app), arrival);
     }
 
     #[test]

@@ -52,6 +52,7 @@ fn problem(text: &str, error: &Error) -> Problem {
     problem_at(text, error.range.clone().unwrap_or_default(), error.without_line_number())
 }
 
+/// Creates a problem for a `range` of bytes in `text`.
 fn problem_at(text: &str, range: Range<usize>, message: String) -> Problem {
     let utf16_offset = |end: usize| text[..end].encode_utf16().count();
     Problem {
@@ -72,6 +73,7 @@ mod tests {
   "variants": { "no pause": { "patch": [{ "op": "remove", "path": "x" }] } }
 }"#;
 
+    /// Returns the line number and the offending text of each error.
     fn error_locations(text: &str) -> Vec<(usize, String)> {
         let units: Vec<u16> = text.encode_utf16().collect();
         let locate = |problem: &Problem| {
@@ -87,8 +89,8 @@ mod tests {
     fn every_error_has_a_source_range() {
         let errors = error_locations(TEXT);
         assert!(errors.is_sorted_by_key(|(line, _)| *line), "{errors:?}");
-        for expected in [(3, "[]"), (4, "\"disk\""), (5, "\"x\"")] {
-            let expected = (expected.0, expected.1.to_owned());
+        for (line, excerpt) in [(3, "[]"), (4, "\"disk\""), (5, "\"x\"")] {
+            let expected = (line, excerpt.to_owned());
             assert!(errors.contains(&expected), "{expected:?} in {errors:?}");
         }
     }

@@ -2,7 +2,7 @@
 
 use crate::app::describe;
 use crate::app::document::OpenDocument;
-use crate::app::edit::{Edit, issues_tokens};
+use crate::app::edit::{self, fencing, issues_tokens};
 use crate::app::run::Run;
 use leaseline::model::resource::Check;
 use leaseline::model::service::System;
@@ -27,7 +27,7 @@ impl SystemRun {
     pub(crate) fn new(scenario: &Scenario, system: System) -> Self {
         let mut scenario = scenario.clone();
         if scenario.service.system != system {
-            let _ = Edit::System(system).apply(&mut scenario);
+            edit::system::set(&mut scenario, system);
         }
         let run =
             Run::from_scenario(&scenario).map(Shared::new).map_err(|errors| errors.to_string());
@@ -44,14 +44,16 @@ impl OpenDocument {
         if has_tokens(&self.version().scenario) || !has_tokens(scenario) {
             return;
         }
+
         let mut past = self.history().past().map(|version| &version.scenario);
-        let Some(old) = past.find(|scenario| has_tokens(scenario)) else { return };
-        let mut unfenced = Scenario::clone(old);
-        let _ = Edit::Fencing(false).apply(&mut unfenced);
-        let resources = scenario.resources.iter_mut().zip(&unfenced.resources).zip(&old.resources);
-        for ((current, unfenced), old) in resources {
-            if current == unfenced {
-                current.clone_from(old);
+        let Some(last_with_tokens) = past.find(|scenario| has_tokens(scenario)) else { return };
+        let mut unfenced = Scenario::clone(last_with_tokens);
+        fencing::turn_off(&mut unfenced);
+
+        // Restore only the resources that have not changed since, apart from losing their fence.
+        for (index, resource) in scenario.resources.iter_mut().enumerate() {
+            if unfenced.resources.get(index) == Some(resource) {
+                resource.clone_from(&last_with_tokens.resources[index]);
             }
         }
     }
@@ -60,15 +62,17 @@ impl OpenDocument {
     pub(in crate::app) fn system_change_summary(&self) -> Option<String> {
         let before = &self.history().previous()?.scenario;
         let after = &self.version().scenario;
-        let is_change = before.service.system != after.service.system
-            && before
-                .clients
-                .iter()
-                .map(|client| &client.steps)
-                .eq(after.clients.iter().map(|client| &client.steps));
-        let summary =
-            (is_change && !self.is_previewing()).then(|| describe_side_effects(before, after));
-        summary.filter(|summary| !summary.is_empty())
+        if before.service.system == after.service.system || self.is_previewing() {
+            return None;
+        }
+        // Switching keeps the programs. If they differ, another scenario was opened instead.
+        let programs_before = before.clients.iter().map(|client| &client.steps);
+        let programs_after = after.clients.iter().map(|client| &client.steps);
+        if !programs_before.eq(programs_after) {
+            return None;
+        }
+        let summary = describe_side_effects(before, after);
+        (!summary.is_empty()).then_some(summary)
     }
 }
 
@@ -78,32 +82,10 @@ fn describe_side_effects(before: &Scenario, after: &Scenario) -> String {
     let (Ok(old), Ok(new)) = (Run::from_scenario(before), Run::from_scenario(after)) else {
         return String::new();
     };
+
     let mut sentences = Vec::new();
-    let has_tokens = |run: &Run| issues_tokens(run).unwrap_or(true);
-    match (has_tokens(&old), has_tokens(&new)) {
-        (true, false) => {
-            let storage = after.resources.first().map_or("storage", |resource| &resource.name);
-            sentences.push(format!("{name} issues no tokens, so {storage} has nothing to check."));
-        }
-        (false, true) => {
-            let checks = &new.plan.run_info.checks;
-            let unchecked = after
-                .resources
-                .iter()
-                .zip(checks)
-                .find(|(_, checks)| !checks.contains(&Check::Token));
-            sentences.push(match (unchecked, after.resources.first()) {
-                (Some((resource, _)), _) => {
-                    format!("{name} issues tokens, but {} does not check them.", resource.name)
-                }
-                (None, Some(resource)) => {
-                    format!("{name} issues tokens, and {} checks them.", resource.name)
-                }
-                (None, None) => format!("{name} issues tokens."),
-            });
-        }
-        _ => {}
-    }
+    sentences.extend(describe_token_change(after, &old, &new));
+
     let faults = dropped_faults(before, after).join(", ");
     if !faults.is_empty() {
         sentences.push(format!("Removed faults that {name} does not support: {faults}."));
@@ -112,6 +94,7 @@ fn describe_side_effects(before: &Scenario, after: &Scenario) -> String {
     if !settings.is_empty() {
         sentences.push(format!("Reset settings that {name} does not support: {settings}."));
     }
+
     if old.plan.ttl != new.plan.ttl {
         let ttl = new.plan.ttl.map_or_else(
             || "never expires".to_owned(),
@@ -119,10 +102,11 @@ fn describe_side_effects(before: &Scenario, after: &Scenario) -> String {
         );
         sentences.push(format!("With {name}, a lease that is not renewed {ttl}."));
     }
+
     let renew_interval =
         |run: &Run| run.plan.clients.first().and_then(|client| client.lease.renew_every);
     match (renew_interval(&old), renew_interval(&new)) {
-        (before, Some(interval)) if before != Some(interval) => {
+        (old_interval, Some(interval)) if old_interval != Some(interval) => {
             let interval = describe::duration(interval);
             sentences.push(format!("The default client for {name} renews every {interval}."));
         }
@@ -130,6 +114,32 @@ fn describe_side_effects(before: &Scenario, after: &Scenario) -> String {
         _ => {}
     }
     sentences.join(" ")
+}
+
+/// Says that the lock service of `after` issues tokens, or does not, if that is a change.
+fn describe_token_change(after: &Scenario, old: &Run, new: &Run) -> Option<String> {
+    // A run without a grant counts as having tokens.
+    let has_tokens = |run: &Run| issues_tokens(run).unwrap_or(true);
+    if has_tokens(old) == has_tokens(new) {
+        return None;
+    }
+
+    let name = after.service.system.name;
+    let first_resource = after.resources.first();
+    if !has_tokens(new) {
+        let storage = first_resource.map_or("storage", |resource| &resource.name);
+        return Some(format!("{name} issues no tokens, so {storage} has nothing to check."));
+    }
+
+    let mut resources = after.resources.iter().zip(&new.plan.run_info.checks);
+    let unchecked = resources.find(|(_, checks)| !checks.contains(&Check::Token));
+    Some(if let Some((resource, _)) = unchecked {
+        format!("{name} issues tokens, but {} does not check them.", resource.name)
+    } else if let Some(resource) = first_resource {
+        format!("{name} issues tokens, and {} checks them.", resource.name)
+    } else {
+        format!("{name} issues tokens.")
+    })
 }
 
 /// Returns the titles of the faults that the new lock service does not support.
@@ -142,7 +152,11 @@ fn dropped_faults(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
             }
             _ => Some("faults of individual nodes"),
         };
-        titles.extend(title.filter(|title| !titles.contains(title)));
+        if let Some(title) = title
+            && !titles.contains(&title)
+        {
+            titles.push(title);
+        }
     }
     titles
 }
@@ -152,13 +166,21 @@ fn dropped_settings(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
     let old = &before.service;
     let new = &after.service;
     let mut keys = Vec::new();
-    keys.extend((old.ttl.is_some() && new.ttl.is_none()).then_some("TTL"));
-    keys.extend((old.preset.is_some() && new.preset.is_none()).then_some("preset"));
-    keys.extend((old.nodes.len() > new.nodes.len()).then_some("nodes"));
+    if old.ttl.is_some() && new.ttl.is_none() {
+        keys.push("TTL");
+    }
+    if old.preset.is_some() && new.preset.is_none() {
+        keys.push("preset");
+    }
+    if old.nodes.len() > new.nodes.len() {
+        keys.push("nodes");
+    }
     let is_kept = |key: &str| new.settings.iter().any(|(other, _)| *other == key);
     keys.extend(old.settings.iter().map(|(key, _)| *key).filter(|key| !is_kept(key)));
-    for (old, new) in before.clients.iter().zip(&after.clients) {
-        let is_dropped = |key: &&str| old.lease.get(key).is_some() && new.lease.get(key).is_none();
+
+    for (old_client, new_client) in before.clients.iter().zip(&after.clients) {
+        let is_dropped =
+            |key: &&str| old_client.lease.get(key).is_some() && new_client.lease.get(key).is_none();
         for key in LeaseOverrides::KEYS.iter().copied().filter(is_dropped) {
             if !keys.contains(&key) {
                 keys.push(key);
@@ -171,12 +193,13 @@ fn dropped_settings(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{Command, page};
+    use crate::app::{Command, Edit, page};
     use leaseline::course::gallery::gallery;
     use leaseline::scenario::Document;
     use leaseline::sim::setting::SettingValue;
     use leaseline_draw::view::{Layout, Scene};
 
+    /// Returns the first lock service after the default whose run of `paused-holder` matches.
     fn find_system(predicate: impl Fn(&Run) -> bool) -> System {
         let scenario = page("paused-holder").scenario().clone();
         let first_match = System::ALL.iter().skip(1).find(|system| {
@@ -235,13 +258,14 @@ mod tests {
     fn summarize(from: System, settings: &str, lease: &str, to: System) -> String {
         let text = format!(
             r#"{{ "leaseline": 1, "until": "1m", "service": {{ "system": "{}" {settings} }},
-                "clients": [ {{ "name": "A", "lease": {{ {lease} }}, "steps": [ {{ "acquire": {{}} }} ] }} ],
+                "clients": [ {{ "name": "A", "lease": {{ {lease} }},
+                               "steps": [ {{ "acquire": {{}} }} ] }} ],
                 "faults": [ {{ "at": "5s", "service": "leader-change" }} ] }}"#,
             from.keyword
         );
         let before = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}")).scenario;
         let mut after = before.clone();
-        let _ = Edit::System(to).apply(&mut after);
+        edit::system::set(&mut after, to);
         describe_side_effects(&before, &after)
     }
 

@@ -40,6 +40,8 @@ pub(crate) fn write_entries(run: &Run) -> Vec<WriteEntry> {
     let history = &run.report.history;
     let mut entries: Vec<_> =
         history.writes.iter().filter_map(|write| decided(run, write)).collect();
+
+    // Add the writes that no resource decided: those to a Raft group, and those that never arrived.
     let requests = history.messages.iter().filter(|message| {
         let name = message.name;
         name.kind == RequestKind::Write && !name.reply && message.from == name.client

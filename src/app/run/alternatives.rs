@@ -37,39 +37,51 @@ impl ShownScenario {
     /// Returns this scenario with a later end, if the edit that turned `before` into it pushed a
     /// read, a write, a pause or a fault past the end of the run.
     pub(in crate::app) fn extended_after_edit(&self, before: &Self) -> Option<Scenario> {
-        let until = self.scenario.until.filter(|until| Some(*until) == before.scenario.until)?;
+        // An open end needs no help, and an end that the edit itself has set must stay.
+        let until = self.scenario.until?;
+        if before.scenario.until != Some(until) {
+            return None;
+        }
+
         let mut longer = Scenario::clone(&self.scenario);
         let was_complete = before.run().report.cut_off_clause.is_none();
-        if let Some(cut_off) = self.cut_off().filter(|_| was_complete) {
-            cut_off.edit.apply(&mut longer).ok()?;
-            return Some(longer);
+        if was_complete && let Some(cut_off) = self.cut_off() {
+            // `find_cut_off` has already applied this edit successfully.
+            return cut_off.edit.apply(&mut longer).is_ok().then_some(longer);
         }
-        let last = self
-            .last_scheduled_end()
-            .filter(|last| *last >= until && Some(*last) > before.last_scheduled_end())?;
-        let with_margin = last + last.since(Instant::ZERO).divided_by(10);
+
+        let last_end = self.last_scheduled_end()?;
+        let has_moved_later = Some(last_end) > before.last_scheduled_end();
+        if last_end < until || !has_moved_later {
+            return None;
+        }
+        let with_margin = last_end + last_end.since(Instant::ZERO).divided_by(10);
         longer.until = Some(with_margin.min(Instant::ZERO + HORIZON));
-        // Without `until`, the axis shrinks again when the pause does.
+
+        // Prefer a run without `until`, because its axis shrinks again when the pause does.
         let open_ended = Scenario { until: None, ..longer.clone() };
-        let fits =
-            was_complete && compile(&open_ended).is_ok_and(|compiled| compiled.plan.until() > last);
-        Some(if fits { open_ended } else { longer })
+        let is_long_enough = was_complete
+            && compile(&open_ended).is_ok_and(|compiled| compiled.plan.until() > last_end);
+        Some(if is_long_enough { open_ended } else { longer })
     }
 
-    /// Returns the latest end of a pause or fault, or of the room that a write needs to show its data.
+    /// Returns the latest end of a pause, a fault or a write.
     fn last_scheduled_end(&self) -> Option<Instant> {
-        let pauses = self.run().report.history.pauses.iter().map(|pause| pause.ends_at);
-        let faults = self.scenario.faults.iter().filter_map(fault_time);
-        let faults = faults.map(|(at, duration)| at + duration.unwrap_or_default());
-        let writes = self.run().report.history.writes.iter().map(|write| write.decided_at);
-        let writes = writes.map(|at| at + at.since(Instant::ZERO).divided_by(20));
-        pauses.chain(faults).chain(writes).max()
+        let history = &self.run().report.history;
+        let pause_ends = history.pauses.iter().map(|pause| pause.ends_at);
+        let fault_times = self.scenario.faults.iter().filter_map(fault_time);
+        let fault_ends = fault_times.map(|time| time.start + time.duration.unwrap_or_default());
+        // The drawing needs some room after a write to show its data.
+        let with_room = |at: Instant| at + at.since(Instant::ZERO).divided_by(20);
+        let write_ends = history.writes.iter().map(|write| with_room(write.decided_at));
+        pause_ends.chain(fault_ends).chain(write_ends).max()
     }
 
     fn find_cut_off(&self) -> Option<CutOff> {
         let sentence =
             describe::sentence(&self.plan().run_info, self.run().report.cut_off_clause.as_ref()?);
         let end = self.plan().until();
+
         // Without `until`, the run lasts until the last program ends. If the programs never end,
         // double the length of the run instead.
         let doubled = Instant::ZERO + end.since(Instant::ZERO).times(2).min(HORIZON);
@@ -78,8 +90,8 @@ impl ShownScenario {
         edits.into_iter().find_map(|edit| {
             let edit = Edit::Value(path.clone(), edit);
             let mut longer = Scenario::clone(&self.scenario);
-            edit.apply(&mut longer).ok()?;
-            let is_longer = compile(&longer).ok()?.plan.until() > end;
+            let is_longer = edit.apply(&mut longer).is_ok()
+                && compile(&longer).is_ok_and(|compiled| compiled.plan.until() > end);
             is_longer.then(|| CutOff { sentence: sentence.clone(), edit })
         })
     }

@@ -1,4 +1,4 @@
-//! A scenario's run, with everything computed from it.
+//! A compiled scenario and its run, with the values that are computed from them on first use.
 
 pub(super) mod alternatives;
 #[cfg(test)]
@@ -22,6 +22,7 @@ use std::rc::Rc;
 pub(crate) struct Run {
     inner: leaseline::Run,
     events: OnceCell<Events>,
+    /// `events` with repeated requests folded.
     folded: OnceCell<Events>,
     has_gaps: OnceCell<bool>,
 }
@@ -34,8 +35,8 @@ pub(crate) struct ShownScenario {
     plan: Plan,
     warnings: Vec<String>,
     run: OnceCell<Shared<Run>>,
-    pub(in crate::app) toggled_fencing_run: OnceCell<Option<Shared<Run>>>,
-    pub(in crate::app) cut_off: OnceCell<Option<CutOff>>,
+    toggled_fencing_run: OnceCell<Option<Shared<Run>>>,
+    cut_off: OnceCell<Option<CutOff>>,
 }
 
 impl From<leaseline::Run> for Run {
@@ -124,15 +125,16 @@ impl ShownScenario {
     /// lock and writing, or else early in the story.
     pub(crate) fn busy_instant(&self, process: ProcessId) -> Instant {
         let history = &self.run().report.history;
-        let Some(belief) =
-            history.clients.get(process.index()).and_then(|client| client.beliefs.first())
-        else {
-            return Instant::ZERO + self.axis_end().since(Instant::ZERO).divided_by(4);
+        let a_quarter_into = |from: Instant, to: Instant| from + to.since(from).divided_by(4);
+        let client = history.clients.get(process.index());
+        let Some(belief) = client.and_then(|client| client.beliefs.first()) else {
+            return a_quarter_into(Instant::ZERO, self.axis_end());
         };
+
         let mut sent = history.messages.iter().filter(|message| message.from == process);
         let write = sent.find(|message| message.name.kind == RequestKind::Write);
         let end = write.map_or(belief.range.to, |write| write.sent_at.min(belief.range.to));
-        belief.range.from + end.since(belief.range.from).divided_by(4)
+        a_quarter_into(belief.range.from, end)
     }
 
     /// Returns the lock service's TTL.

@@ -8,9 +8,8 @@ use leaseline::sim::kernel::Thread;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::{ClientStatus, Operation};
-use proptest::prelude::*;
-
 use leaseline_verify::strategy::lock_scenarios;
+use proptest::prelude::*;
 
 /// Returns the intervals in which `predicate` holds, sampling it at the time of each record.
 fn intervals(run: &Run, predicate: impl Fn(Instant) -> bool) -> Vec<TimeRange> {
@@ -48,15 +47,21 @@ proptest! {
     fn history_and_monitors_agree(scenario in lock_scenarios()) {
         let run = Run::from_scenario(&scenario).expect("random scenarios are valid");
         let report = &run.report;
-        let history = &run.report.history;
+        let history = &report.history;
         let clients = || run.plan.run_info.clients();
-        let is_finished = |client, at| history.activity_at(client, at).status == ClientStatus::Finished;
+
+        // An overlap is a time at which several clients believe that they hold the lock. A wrong
+        // belief no longer counts once the client's program has finished.
+        let is_finished =
+            |client, at| history.activity_at(client, at).status == ClientStatus::Finished;
         let believes = |client, at| history.belief_at(client, at).is_some_and(|belief| {
             history.wrong_since(belief, at).is_none() || !is_finished(client, at)
         });
         let believer_count = |at| clients().filter(|client| believes(*client, at)).count();
         let overlaps: Vec<_> = report.overlaps.iter().map(|overlap| overlap.range).collect();
         prop_assert_eq!(intervals(&run, |at| believer_count(at) > 1), overlaps);
+
+        // The lock is unavailable while a client waits for it and no holder can work.
         let unavailable = intervals(&run, |at| {
             let mut holding = history.grants.iter().filter(|grant| grant.holds_at(at));
             let works = holding.any(|grant| can_work(&run, grant.client, at));
@@ -68,14 +73,16 @@ proptest! {
             let covers = |outer: &TimeRange| outer.from <= range.from && range.to <= outer.to;
             prop_assert!(report.unavailable.iter().any(covers), "{:?}", range);
         }
+
+        // The metric adds up the time for which beliefs outlasted their leases.
         let parts = history.beliefs().flat_map(|belief| history.belief_parts(belief));
         let stale = parts.filter(|(_, is_valid)| !is_valid).map(|(range, _)| range.duration());
         let total = stale.fold(Duration::ZERO, |sum, duration| sum + duration);
         prop_assert_eq!(total, report.metrics.believed_after_expiry);
     }
 
-    /// Grants do not overlap even with `renewal_mode: overwrite`, which ends the holder's grant before
-    /// taking the lease. Only the clients' beliefs that they hold the lock can overlap.
+    /// Grants do not overlap even with `renewal_mode: overwrite`, which ends the holder's grant
+    /// before taking the lease. Only the clients' beliefs that they hold the lock can overlap.
     #[test]
     fn no_two_grants_hold_at_the_same_time(scenario in lock_scenarios()) {
         let run = Run::from_scenario(&scenario).expect("random scenarios are valid");
@@ -98,6 +105,8 @@ proptest! {
             let mut now = rows.iter().take_while(|row| row.at == at);
             now.any(|row| row.process == process && row.text.contains(&text))
         };
+
+        // The start and the end of every grant have a row.
         for grant in &history.grants {
             let name = run_info.name(grant.client);
             let granted = run.events().row_of(grant.record).expect("a grant has a row");
@@ -113,6 +122,8 @@ proptest! {
                 prop_assert!(is_listed, "{} at {}", name, end);
             }
         }
+
+        // So does every read and write that reached a resource.
         let at_resource = |operation: &&Operation| operation.sent_record.is_some();
         for operation in history.writes.iter().chain(&history.reads).filter(at_resource) {
             let verb = match operation.outcome {
@@ -121,8 +132,10 @@ proptest! {
                 Outcome::Deduplicated => "recognizes",
             };
             let client = run_info.name(operation.client);
-            let text = format!("{verb} {client}'s {}", if operation.is_write { "write" } else { "read" });
+            let noun = if operation.is_write { "write" } else { "read" };
+            let text = format!("{verb} {client}'s {noun}");
             prop_assert!(has_row(operation.decided_at, operation.resource, text));
+
             // The state panel shows the resource's last operation at that instant.
             let last = history.last_operation_at(operation.resource, operation.decided_at);
             prop_assert_eq!(last.map(|last| last.decided_at), Some(operation.decided_at));
@@ -133,9 +146,12 @@ proptest! {
                     && run_info.faults[usize::from(span.fault)].at == operation.decided_at
             });
             if !is_forgotten {
-                prop_assert_eq!(fence.map(|entry| entry.highest), last.map(|entry| entry.highest_after));
+                let highest = fence.map(|fence| fence.highest);
+                prop_assert_eq!(highest, last.map(|last| last.highest_after));
             }
         }
+
+        // At every step, the holder is the latest grant that still holds.
         for step in &run.events().steps {
             let expected = history.grants.iter().rev().find(|grant| grant.holds_at(step.at));
             let actual = history.holder_at(step.at);

@@ -22,7 +22,9 @@ const MIN_TAIL: Duration = Duration::from_seconds(2);
 /// An instant as the user typed it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum TypedTime {
+    /// The time since the start of the run.
     Elapsed(Instant),
+    /// A time of day, as in a log.
     Timestamp(Timestamp),
 }
 
@@ -42,9 +44,11 @@ pub(crate) enum Moment {
     Start(Period),
     End(Period),
     ClientStart(usize),
+    /// The start of a leader transfer.
     Transfer(usize),
     /// The start of a client's step.
     Step(usize, StepId),
+    /// The arrival of a message.
     Arrival(MessageName),
     /// The first grant to a client that follows a grant to another client.
     Takeover(usize),
@@ -85,12 +89,13 @@ impl Moment {
             }
             Self::Transfer(index) => Some(Selection::Transfer(index).transfer(scenario)?.at),
             Self::Step(client, step) => {
-                Some(history.clients.get(client)?.steps.iter().find(|start| start.step == step)?.at)
+                let starts = &history.clients.get(client)?.steps;
+                starts.iter().find(|start| start.step == step).map(|start| start.at)
             }
             Self::Arrival(name) => {
                 history.messages.iter().find(|message| message.name == name)?.arrives_at
             }
-            Self::Takeover(client) => solve::handover(run, client).map(|(_, new)| new.at),
+            Self::Takeover(client) => solve::handover(run, client).map(|handover| handover.new.at),
         }
     }
 
@@ -108,10 +113,12 @@ impl Moment {
                 let anchor = self.time(scenario, &run).unwrap_or(run.plan.until());
                 let moves_first_client = !matches!(self, Self::ClientStart(_));
                 let at = scenario.place_timestamp(timestamp, anchor, moves_first_client)?;
+                // Placing the timestamp may have moved the start of the run.
                 run = scenario.run()?;
                 at
             }
         };
+
         let current = self.time(scenario, &run);
         if current == Some(at) {
             return Ok(());
@@ -120,6 +127,7 @@ impl Moment {
         if scenario.until.is_some() || matches!(self, Self::End(Period::Fault(_))) {
             extend_run(scenario, run.plan.until(), current, at);
         }
+
         match self {
             Self::Start(period) => {
                 // A log gives both ends of a period, and they may be typed in either order.
@@ -185,7 +193,8 @@ fn extend_run(scenario: &mut Scenario, until: Instant, old: Option<Instant>, new
 impl Period {
     fn start(self, scenario: &Scenario, run: &Run) -> Option<Instant> {
         match self {
-            Self::Fault(index) => Some(fault_time(scenario.faults.get(index)?)?.0),
+            Self::Fault(index) => Some(fault_time(scenario.faults.get(index)?)?.start),
+            // A pause that is pinned to a step has a start time only in the run.
             Self::Pause(pause) => pause.get(scenario)?.start.at().or_else(|| {
                 run.report.history.pauses.iter().find_map(|span| {
                     let info = &run.plan.run_info.pauses[usize::from(span.pause)];
@@ -198,7 +207,7 @@ impl Period {
 
     fn duration(self, scenario: &Scenario) -> Option<Duration> {
         match self {
-            Self::Fault(index) => fault_time(scenario.faults.get(index)?)?.1,
+            Self::Fault(index) => fault_time(scenario.faults.get(index)?)?.duration,
             Self::Pause(pause) => Some(pause.get(scenario)?.duration),
         }
     }

@@ -12,7 +12,7 @@ use leaseline::trace::history::{Grant, LockBlocker};
 use leaseline::{Run, Scenario};
 
 /// The largest distance from the target that counts as a match, in microseconds.
-const TOLERANCE: u64 = 500;
+const TOLERANCE_MICROS: u64 = 500;
 /// The number of records after which a search gives up.
 const MAX_RECORDS: usize = 1_000_000;
 /// The number of intervals between the start times that are tried for a takeover. A prime keeps
@@ -24,9 +24,23 @@ const SEEDS: u64 = 8;
 /// The state of a search for an event at `target`.
 struct Search {
     target: Instant,
-    /// The best candidate so far, with the time of its event.
-    nearest: Option<(Instant, Scenario)>,
+    /// The best candidate so far.
+    nearest: Option<Candidate>,
+    /// The number of records in all runs so far.
     records: usize,
+}
+
+/// A scenario that was tried.
+struct Candidate {
+    scenario: Scenario,
+    /// The time of the event in this scenario's run.
+    at: Instant,
+}
+
+/// Two consecutive grants to different clients.
+pub(super) struct Handover<'a> {
+    pub old: &'a Grant,
+    pub new: &'a Grant,
 }
 
 impl Search {
@@ -34,7 +48,8 @@ impl Search {
         Self { target, nearest: None, records: 0 }
     }
 
-    /// Runs a candidate and returns the time of `moment`, unless the search is over.
+    /// Runs a candidate and returns the time of `moment`. Returns `None` if the search is over, the
+    /// candidate is invalid, or the event does not happen.
     fn attempt(&mut self, candidate: Scenario, moment: Moment) -> Option<Instant> {
         if self.is_over() {
             return None;
@@ -42,18 +57,19 @@ impl Search {
         let run = candidate.run().ok()?;
         self.records += run.trace.records.len();
         let at = moment.time(&candidate, &run)?;
-        if distance(at, self.target) < self.error() {
-            self.nearest = Some((at, candidate));
+        if distance(at, self.target) < self.best_distance() {
+            self.nearest = Some(Candidate { scenario: candidate, at });
         }
         Some(at)
     }
 
-    fn error(&self) -> u64 {
-        self.nearest.as_ref().map_or(u64::MAX, |(at, _)| distance(*at, self.target))
+    /// Returns how far the best candidate is from the target, in microseconds.
+    fn best_distance(&self) -> u64 {
+        self.nearest.as_ref().map_or(u64::MAX, |nearest| distance(nearest.at, self.target))
     }
 
     fn is_over(&self) -> bool {
-        self.error() == 0 || self.records > MAX_RECORDS
+        self.best_distance() == 0 || self.records > MAX_RECORDS
     }
 
     /// Returns the matching scenario. Without a match, the error says that `client` does not
@@ -63,33 +79,44 @@ impl Search {
         run: &Run,
         client: usize,
         action: &str,
-        reason: Option<String>,
+        reason: &str,
     ) -> Result<Scenario, EditError> {
+        let nearest_time = match self.nearest {
+            Some(nearest) if distance(nearest.at, self.target) <= TOLERANCE_MICROS => {
+                return Ok(nearest.scenario);
+            }
+            nearest => nearest.map(|nearest| nearest.at),
+        };
+        if self.records > MAX_RECORDS {
+            return Err(EditError("The run is too long to search for that time.".to_owned()));
+        }
+
         let info = &run.plan.run_info;
         let client = ProcessId(client as u8);
         let name = info.name(client);
-        let time = |at| info.time.exact(at);
-        let nearest = match self.nearest {
-            Some((at, scenario)) if distance(at, self.target) <= TOLERANCE => return Ok(scenario),
-            _ if self.records > MAX_RECORDS => {
-                return Err(EditError("The run is too long to search for that time.".to_owned()));
-            }
-            nearest => nearest.map(|(at, _)| format!("The nearest time found is {}.", time(at))),
-        };
-        let history = &run.report.history;
-        let pauses = history.pauses_of(client).map(|pause| ("paused", pause.range));
-        let outages = history.outages_of(client).map(|outage| ("down", outage.range));
-        let stopped = pauses.chain(outages).find(|(_, range)| range.contains(self.target));
-        let stopped = stopped.map(|(state, range)| {
-            format!("It is {state} from {} to {}.", time(range.from), time(range.to))
-        });
-        let mut sentences = vec![format!("{name} cannot {action} at {}.", time(self.target))];
-        sentences.extend(stopped.or(reason));
-        sentences.extend(nearest);
-        Err(EditError(sentences.join(" ")))
+        let target = info.time.exact(self.target);
+        // A client that is not running at the target needs no other reason.
+        let downtime = describe_downtime(run, client, self.target);
+        let reason = downtime.as_deref().unwrap_or(reason);
+        let mut message = format!("{name} cannot {action} at {target}. {reason}");
+        if let Some(at) = nearest_time {
+            message += &format!(" The nearest time found is {}.", info.time.exact(at));
+        }
+        Err(EditError(message))
     }
 }
 
+/// Describes the pause or outage that a client is in at an instant, if any.
+fn describe_downtime(run: &Run, client: ProcessId, at: Instant) -> Option<String> {
+    let history = &run.report.history;
+    let time = |at| run.plan.run_info.time.exact(at);
+    let pauses = history.pauses_of(client).map(|pause| ("paused", pause.range));
+    let outages = history.outages_of(client).map(|outage| ("down", outage.range));
+    let (state, range) = pauses.chain(outages).find(|(_, range)| range.contains(at))?;
+    Some(format!("It is {state} from {} to {}.", time(range.from), time(range.to)))
+}
+
+/// Returns the time between two instants, in microseconds.
 const fn distance(one: Instant, other: Instant) -> u64 {
     one.micros().abs_diff(other.micros())
 }
@@ -106,16 +133,20 @@ pub(super) fn step(
     let work = work.ok_or_else(|| not_found("step"))?;
     let current = Moment::Step(client, step).time(scenario, &run);
     let previous = Moment::Step(client, StepId(step.0.saturating_sub(1))).time(scenario, &run);
+
     // A pause that is pinned to the resized work would move along, so give it a fixed time.
     for index in 0..scenario.pauses(client).len() {
         let pause = Period::Pause(PauseRef { process: client, index });
-        if let (WorkBefore::Work(_), Some(start)) = (work, pause.start(scenario, &run))
+        if matches!(work, WorkBefore::Work(_))
+            && let Some(start) = pause.start(scenario, &run)
             && previous < Some(start)
             && Some(start) <= current
         {
             pause.set(scenario, start, None)?;
         }
     }
+
+    // Tries one duration for the work or wait, and returns when the step then starts.
     let attempt = |search: &mut Search, micros| {
         let mut candidate = scenario.clone();
         let duration = Duration::from_micros(micros);
@@ -127,10 +158,13 @@ pub(super) fn step(
         let step = moved_step(&scenario.clients[client], &candidate.clients[client], step);
         search.attempt(candidate, Moment::Step(client, step))
     };
+
     // Unless a pause or a loop interferes, the step moves by as much as the work grows.
     let mut search = Search::new(target);
-    attempt(&mut search, (target + work.duration()).since(current.unwrap_or(target)).micros());
-    // The upper bound leaves room for a wait on a fast clock.
+    let first_guess = (target + work.duration()).since(current.unwrap_or(target));
+    attempt(&mut search, first_guess.micros());
+
+    // Otherwise, bisect. The upper bound leaves room for a wait on a fast clock.
     let mut low = 0;
     let mut high = 2 * target.micros() + 1;
     while low < high && !search.is_over() {
@@ -140,11 +174,12 @@ pub(super) fn step(
             _ => high = middle,
         }
     }
-    let reason = match search.nearest {
-        Some((at, _)) if at > target => "Its earlier steps have not finished by then.",
+
+    let reason = match &search.nearest {
+        Some(nearest) if nearest.at > target => "Its earlier steps have not finished by then.",
         _ => "Its program stops before then, for example because it gives up the lease.",
     };
-    *scenario = search.finish(&run, client, "start this step", Some(reason.to_owned()))?;
+    *scenario = search.finish(&run, client, "start this step", reason)?;
     Ok(())
 }
 
@@ -158,10 +193,11 @@ fn wait_until_before(scenario: &mut Scenario, client: usize, step: StepId) -> Op
     }
 }
 
-/// Returns the old and the new grant of a client's first takeover.
-pub(super) fn handover(run: &Run, client: usize) -> Option<(&Grant, &Grant)> {
-    let mut pairs = run.report.history.grants.windows(2).map(|pair| (&pair[0], &pair[1]));
-    pairs.find(|(old, new)| new.client.index() == client && old.client != new.client)
+/// Returns the grants of a client's first takeover.
+pub(super) fn handover(run: &Run, client: usize) -> Option<Handover<'_>> {
+    let pairs = run.report.history.grants.windows(2);
+    let mut handovers = pairs.map(|pair| Handover { old: &pair[0], new: &pair[1] });
+    handovers.find(|Handover { old, new }| new.client.index() == client && old.client != new.client)
 }
 
 /// Makes a client take over at `target` by changing when it asks for the lock. Only its start time
@@ -174,24 +210,31 @@ pub(super) fn takeover(
     let run = scenario.run()?;
     let current = Moment::ClientStart(client).time(scenario, &run);
     let current = current.ok_or_else(|| not_found("client"))?;
-    let first = run.report.history.grants.first().map_or(Instant::ZERO, |grant| grant.at);
-    let spread = |n| first + target.since(first).times(n).divided_by(START_INTERVALS);
-    let mut search = Search::new(target);
+
+    // Try the current start time first, and then times spread from the first grant to the target.
+    let first_grant = run.report.history.grants.first().map_or(Instant::ZERO, |grant| grant.at);
+    let span = target.since(first_grant);
+    let mut starts = vec![current];
+    starts.extend(
+        (0..=START_INTERVALS).map(|n| first_grant + span.times(n).divided_by(START_INTERVALS)),
+    );
     let other_seeds = (1..SEEDS).map(|n| Some(scenario.seed.unwrap_or(0) ^ n));
+
+    let mut search = Search::new(target);
     for seed in [scenario.seed].into_iter().chain(other_seeds) {
         let mut attempt = |start| {
             let mut candidate = Scenario { seed, ..scenario.clone() };
             candidate.clients[client].starts = Some(start);
             search.attempt(candidate, Moment::Takeover(client))
         };
-        for start in [current].into_iter().chain((0..=START_INTERVALS).map(spread)) {
+        for &start in &starts {
             // Shift all of the client's requests, so that the successful one falls on the target.
             if let Some(at) = attempt(start) {
                 attempt(target - at.since(start));
             }
         }
     }
-    *scenario = search.finish(&run, client, "take over", Some(obstacle(&run, client, target)))?;
+    *scenario = search.finish(&run, client, "take over", &obstacle(&run, client, target))?;
     Ok(())
 }
 
@@ -232,10 +275,11 @@ pub(crate) fn takeover_notice(
     run: &Run,
     client: usize,
 ) -> Option<String> {
-    let (old, new) = handover(run, client)?;
+    let Handover { old, new } = handover(run, client)?;
     let info = &run.plan.run_info;
     let starts = after.clients[client].starts;
     let start = starts.filter(|_| starts != before.clients[client].starts)?;
+
     let name = info.name(new.client);
     let time = |at| info.time.exact(at);
     let jitter = if before.seed == after.seed { "" } else { ", with another seed for its jitter" };
@@ -243,7 +287,8 @@ pub(crate) fn takeover_notice(
         format!("To take over at {}, {name} now starts at {}{jitter}.", time(new.at), time(start));
     if let Some(expiry) = old.expires_at.filter(|expiry| *expiry < start) {
         notice += &format!(
-            " The old lease was over by {}. If {name} was already waiting, look for what delayed it.",
+            " The old lease was over by {}. If {name} was already waiting, look for what delayed \
+             it.",
             time(expiry)
         );
     }

@@ -14,6 +14,7 @@ fn enter(app: &mut App, moment: Moment, text: &str) -> String {
     app.panels.notice.take().unwrap_or_default()
 }
 
+/// Returns the time of an event as the page shows it.
 fn shown(app: &App, moment: Moment) -> String {
     app.scenario().time_format().exact(moment.time(app.scenario(), app.shown().run()).unwrap())
 }
@@ -22,7 +23,8 @@ fn shown(app: &App, moment: Moment) -> String {
 #[track_caller]
 fn incident(times: &[(Moment, &str)]) -> App {
     let mut app = page("kubernetes-split-brain");
-    let notices: Vec<_> = times.iter().map(|(at, text)| enter(&mut app, *at, text)).collect();
+    let notices: Vec<_> =
+        times.iter().map(|(moment, text)| enter(&mut app, *moment, text)).collect();
     for (moment, text) in times {
         assert_eq!(shown(&app, *moment), *text, "{notices:?}");
     }

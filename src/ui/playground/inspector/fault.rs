@@ -9,7 +9,9 @@ use yew::prelude::*;
 
 pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index: usize) -> Fields {
     let fault = shown.scenario.faults.get(index);
-    let Some((_, duration)) = fault.and_then(fault_time) else { return Fields::default() };
+    let Some(duration) = fault.and_then(fault_time).map(|time| time.duration) else {
+        return Fields::default();
+    };
     let period = Period::Fault(index);
     let start =
         |label| moment::field(shown, dispatch, (label, "fault-start"), Moment::Start(period));
