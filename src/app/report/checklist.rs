@@ -1,4 +1,7 @@
 //! Checks the current scenario against best practices for leases.
+//!
+//! The two items about fencing follow from the guarantee analysis. The other three are rules of
+//! thumb about the lease settings and this run's pauses, and prove nothing about safety.
 
 use crate::app::describe;
 use crate::app::run::ShownScenario;
@@ -8,9 +11,7 @@ use leaseline::sim::id::RecordId;
 use leaseline::sim::protocol::{
     ClockKind, InFlight, LeaseSettings, LossDetection, OnLoss, Outcome,
 };
-
 use leaseline::sim::time::{Duration, Instant};
-
 use leaseline::trace::history::{Operation, PauseSpan};
 
 /// A best practice and the scenario's result for it.
@@ -57,7 +58,7 @@ impl ShownScenario {
             Outcome::Rejected => "rejected",
             Outcome::Deduplicated => "deduplicated",
         };
-        let at = self.plan().run_info.time.instant(write.decided_at);
+        let at = run_info.time.instant(write.decided_at);
         describe::sentence_case(run_info, &format!("{resource} {verb} {client}'s write at {at}"))
     }
 
@@ -66,6 +67,7 @@ impl ShownScenario {
         let is_write =
             |access: &Access| !matches!(access.pattern, Pattern::Read | Pattern::CachedRead);
         let followed = !guarantee.gaps().any(|(access, _)| is_write(access));
+
         let mut writes = self.run().report.history.writes.iter();
         let rejected = writes.find(|write| write.outcome == Outcome::Rejected);
         let example = if followed { rejected } else { self.first_late_write() };
@@ -78,44 +80,38 @@ impl ShownScenario {
     }
 
     fn check_ttl(&self) -> Advice {
-        let history = &self.run().report.history;
-        let pause_duration = |pause: &PauseSpan| pause.ends_at.since(pause.range.from);
-        let longest = history.pauses.iter().max_by_key(|pause| pause_duration(pause));
-        let renew_interval = self.leases().filter_map(|lease| lease.renew_every).max();
-        let ttl = self.ttl().duration();
-        let pause_duration = longest.map(pause_duration);
-        let (followed, evidence) = match (ttl, renew_interval, pause_duration) {
-            (None, ..) => (false, "Leases never expire".to_owned()),
-            (Some(ttl), _, Some(pause)) if pause >= ttl => {
-                let ttl = describe::duration(ttl);
-                let pause = describe::duration(pause);
-                (
-                    false,
-                    format!(
-                        "The TTL is {ttl}, and a pause lasts {pause}. No TTL outlasts every pause"
-                    ),
-                )
-            }
-            (Some(ttl), Some(renew_interval), _) => {
-                let text = format!(
-                    "The TTL is {}, renewed every {}",
-                    describe::duration(ttl),
-                    describe::duration(renew_interval)
-                );
-                (renew_interval.times(2) < ttl, text)
-            }
-            (Some(ttl), None, _) => {
-                (false, format!("The TTL is {}, and no client renews", describe::duration(ttl)))
-            }
-        };
-        let event =
-            longest.filter(|_| !followed).map(|pause| (pause.range.from, pause.start_record));
-        Advice {
+        let length = |pause: &PauseSpan| pause.ends_at.since(pause.range.from);
+        let pauses = &self.run().report.history.pauses;
+        let longest_pause = pauses.iter().max_by_key(|pause| length(pause));
+        let advice = |followed: bool, evidence: String| Advice {
             advice: "Choose a TTL well above the renewal interval and typical pauses",
             followed,
-            evidence: evidence + ".",
-            event,
+            evidence,
+            event: longest_pause
+                .filter(|_| !followed)
+                .map(|pause| (pause.range.from, pause.start_record)),
+        };
+        let not_followed = |evidence| advice(false, evidence);
+
+        let Some(ttl) = self.ttl().duration() else {
+            return not_followed("Leases never expire.".to_owned());
+        };
+        let ttl_text = describe::duration(ttl);
+        if let Some(pause) = longest_pause.map(length)
+            && pause >= ttl
+        {
+            let pause = describe::duration(pause);
+            return not_followed(format!(
+                "The TTL is {ttl_text}, and a pause lasts {pause}. No TTL outlasts every pause."
+            ));
         }
+        let Some(interval) = self.leases().filter_map(|lease| lease.renew_every).max() else {
+            return not_followed(format!("The TTL is {ttl_text}, and no client renews."));
+        };
+
+        let survives_a_lost_renewal = interval.times(2) < ttl;
+        let interval = describe::duration(interval);
+        advice(survives_a_lost_renewal, format!("The TTL is {ttl_text}, renewed every {interval}."))
     }
 
     fn check_stops_in_time(&self) -> Advice {
@@ -187,30 +183,38 @@ impl ShownScenario {
 mod tests {
     use crate::app::{App, Route};
 
-    fn followed(scenario: &str, variant: Option<&str>) -> Vec<bool> {
+    // The indices of the checklist's items.
+    const FENCES_WRITES: usize = 0;
+    const LONG_TTL: usize = 1;
+    const RELIES_ON_FENCE: usize = 4;
+
+    /// Returns the indices of the items that a gallery scenario follows.
+    fn followed(scenario: &str, variant: Option<&str>) -> Vec<usize> {
         let app = App::new(&Route {
             scenario: Some(scenario.to_owned()),
             variant: variant.map(str::to_owned),
             ..Route::default()
         });
-        app.shown().checklist().iter().map(|advice| advice.followed).collect()
+        let checklist = app.shown().checklist();
+        (0..checklist.len()).filter(|index| checklist[*index].followed).collect()
     }
 
     #[test]
     fn reports_which_advice_a_scenario_follows() {
-        assert_eq!(followed("paused-holder", None), [true, false, false, false, true]);
-        assert_eq!(
-            followed("paused-holder", Some("fencing off")),
-            [false, false, false, false, false]
-        );
-        assert_eq!(followed("stop-before-expiry", None), [false, true, false, false, false]);
-        let keys = followed("external-api", Some("idempotent"));
-        assert_eq!((keys[0], keys[4]), (true, true), "the API recognizes the key");
+        assert_eq!(followed("paused-holder", None), [FENCES_WRITES, RELIES_ON_FENCE]);
+        assert!(followed("paused-holder", Some("fencing off")).is_empty());
+        assert_eq!(followed("stop-before-expiry", None), [LONG_TTL]);
+    }
+
+    #[test]
+    fn an_idempotency_key_counts_as_a_fence() {
+        let items = followed("external-api", Some("idempotent"));
+        assert!(items.contains(&FENCES_WRITES) && items.contains(&RELIES_ON_FENCE));
     }
 
     #[test]
     fn a_fence_that_lets_harm_through_gets_no_credit() {
-        let advice = followed("fence-not-yet-raised", None);
-        assert_eq!((advice[0], advice[4]), (false, false));
+        let items = followed("fence-not-yet-raised", None);
+        assert!(!items.contains(&FENCES_WRITES) && !items.contains(&RELIES_ON_FENCE));
     }
 }

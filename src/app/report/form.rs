@@ -3,9 +3,8 @@
 use crate::app::describe::parse_seconds;
 use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::model::service::System;
-use leaseline::sim::protocol::Ttl;
-
 use leaseline::scenario::{Library, Preset, Scenario, Service, parse_duration};
+use leaseline::sim::protocol::Ttl;
 use leaseline::sim::setting::{SettingType as _, SettingValue};
 use leaseline::sim::time::Duration;
 
@@ -79,6 +78,7 @@ pub(crate) struct InvalidAnswer {
 }
 
 impl InvalidAnswer {
+    /// Returns a function that turns a message into an error at `field`.
     fn at(field: &'static str) -> impl Fn(String) -> Self {
         move |message| Self { field: Some(field), message: format!("{field}: {message}") }
     }
@@ -113,6 +113,7 @@ impl DesignForm {
             Some(value) => value.to_string(),
             None => String::new(),
         };
+
         let mut form =
             Self { work, duration: duration.to_string(), chosen_guard: guard, ..Self::default() };
         form.lock_check_settings.clone_from(&service.settings);
@@ -157,15 +158,17 @@ impl DesignForm {
         }
         let duration = match self.duration.trim() {
             "" => Questionnaire::DEFAULT_DURATION,
-            text => duration(text).map_err(InvalidAnswer::at(Self::DURATION))?,
+            text => parse_time(text).map_err(InvalidAnswer::at(Self::DURATION))?,
         };
+
         let answers = Questionnaire { service, work: self.work, duration, guard: self.guard() };
         answers.design().map_err(|errors| {
-            let first = errors.0.first();
-            match first.and_then(|error| Some((self.field_at(&error.path)?, &error.message))) {
-                Some((field, message)) => InvalidAnswer::at(field)(message.clone()),
-                None => InvalidAnswer { field: None, message: errors.to_string() },
+            if let Some(error) = errors.0.first()
+                && let Some(field) = self.field_at(&error.path)
+            {
+                return InvalidAnswer::at(field)(error.message.clone());
             }
+            InvalidAnswer { field: None, message: errors.to_string() }
         })
     }
 
@@ -197,10 +200,13 @@ impl DesignForm {
                 Ok(library.into())
             }
             Lock::Service(system) => {
+                // The TTL is the only setting.
                 let ttl = match self.settings[0].trim() {
                     "" => None,
                     "never" => Some(Ttl::Never),
-                    text => Some(Ttl::After(duration(text).map_err(InvalidAnswer::at(Self::TTL))?)),
+                    text => {
+                        Some(Ttl::After(parse_time(text).map_err(InvalidAnswer::at(Self::TTL))?))
+                    }
                 };
                 Ok(Service { system, ttl, ..Service::default() })
             }
@@ -209,7 +215,7 @@ impl DesignForm {
 }
 
 /// Parses a number of seconds, or a duration with units.
-fn duration(text: &str) -> Result<Duration, String> {
+fn parse_time(text: &str) -> Result<Duration, String> {
     parse_seconds(text).map_or_else(|| parse_duration(&text.replace(' ', "")), Ok)
 }
 

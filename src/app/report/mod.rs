@@ -1,4 +1,6 @@
-//! Relates the results of the explorer, which runs in a web worker, to the scenario on display.
+//! The model behind "Check my design": its form, checklist, safety map and worst cases.
+//!
+//! The explorer runs in a web worker. This module relates its results to the scenario on display.
 
 pub(super) mod checklist;
 mod form;
@@ -30,16 +32,22 @@ pub(crate) fn pause_limit(
     design: &DesignState,
     scenario: &Scenario,
 ) -> Option<(PauseRef, Duration)> {
-    let example =
-        design.counterexample.as_ref().filter(|_| design.answer == Some(Answer::Lucky))?;
+    if design.answer != Some(Answer::Lucky) {
+        return None;
+    }
+    let example = design.counterexample.as_ref()?;
+
     let processes = 0..example.clients.len() + example.nodes().len();
     let mut pauses = processes.flat_map(|process| {
         (0..example.pauses(process).len()).map(move |index| PauseRef { process, index })
     });
-    let (pause, limit) = pauses.find_map(|pause| {
-        let limit = pause.get(example)?.duration;
-        (pause.get(scenario)?.duration < limit).then_some((pause, limit))
+    let pause = pauses.find(|pause| match (pause.get(scenario), pause.get(example)) {
+        (Some(own), Some(harmful)) => own.duration < harmful.duration,
+        _ => false,
     })?;
+    let limit = pause.get(example)?.duration;
+
+    // Apart from that pause, only the end of the run may differ.
     let mut extended = Scenario { until: example.until, ..scenario.clone() };
     extended.pauses_mut(pause.process)?.get_mut(pause.index)?.duration = limit;
     (extended == **example).then_some((pause, limit))
@@ -57,12 +65,13 @@ mod tests {
         let document = Document::parse(gallery_entry("paused-holder").unwrap().json).unwrap();
         let mut scenario = document.variant("fencing off").unwrap().scenario;
         scenario.clients[0].pauses[0].duration = Duration::from_seconds(7);
-        let options = Options { ..Options::default() };
-        let mut explorer = Explorer::new(&scenario, options).unwrap();
+        let mut explorer = Explorer::new(&scenario, Options::default()).unwrap();
         while explorer.step(u64::MAX) {}
         let design = DesignState::from(&explorer);
         let (pause, limit) = pause_limit(&design, &scenario).unwrap();
-        assert_eq!((pause.process, pause.index, limit.micros() / 100_000), (0, 0, 77));
+        assert_eq!(pause, PauseRef { process: 0, index: 0 });
+        assert!((Duration::from_millis(7700)..Duration::from_millis(7800)).contains(&limit));
+
         scenario.clients[0].pauses[0].duration = limit;
         assert_eq!(scenario.run().unwrap().report.verdict, Verdict::Violated);
         assert_eq!(pause_limit(&design, &scenario), None);

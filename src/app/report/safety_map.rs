@@ -28,12 +28,22 @@ keyword_enums! {
     }
 }
 
-/// The number of columns and rows. A map of writes has at most one column per write.
-const GRID_SIZE: (usize, usize) = (24, 16);
+/// The number of columns. A map of writes has fewer if there are fewer writes.
+const COLUMNS: usize = 24;
+/// The number of rows.
+const ROWS: usize = 16;
 /// The cell sizes that an axis can use.
 const CELL_SIZES_MS: [u64; 14] = [
     50, 100, 250, 500, 1000, 2000, 4000, 5000, 10_000, 20_000, 60_000, 300_000, 600_000, 3_600_000,
 ];
+/// How far the axis of start times reaches, as a percentage of the run.
+const START_RANGE_PERCENT: u64 = 55;
+/// How far an axis of durations reaches at least, as a percentage of the TTL.
+const TTL_RANGE_PERCENT: u64 = 160;
+/// How far the vertical axis reaches at least, as a percentage of the current pause or delay.
+const DURATION_RANGE_PERCENT: u64 = 140;
+/// The multiple to which a drag rounds its values.
+const DRAG_STEP: Duration = Duration::from_millis(100);
 /// The shortest duration that a drag can set.
 const MIN_DURATION: Duration = Duration::from_millis(100);
 
@@ -50,6 +60,7 @@ pub(crate) struct MapPosition {
     pub request: MapRequest,
     /// A description of the position.
     pub label: String,
+    /// The scenario at this position.
     scenario: Rc<Scenario>,
 }
 
@@ -66,7 +77,10 @@ impl MapPosition {
         if pause.is_some() {
             choices.extend([MapAxes::Start, MapAxes::Ttl]);
         }
-        choices.extend(writer.is_some().then_some(MapAxes::SendTime));
+        if writer.is_some() {
+            choices.push(MapAxes::SendTime);
+        }
+
         let preferred_axes = app.panels.layout.map_axes.filter(|axes| choices.contains(axes));
         let axes = preferred_axes.or(choices.first().copied())?;
         match axes {
@@ -75,53 +89,59 @@ impl MapPosition {
         }
     }
 
-    /// Returns the edit that moves the scenario to `(x, y)`, rounded to 100 ms.
+    /// Returns the edit that moves the scenario to `(x, y)`, in the coordinates of `fraction`.
     pub(crate) fn moved_to(&self, (x, y): (f64, f64)) -> Edit {
-        let scale = |fraction: f64, total: Duration| {
-            let tenths = (fraction.clamp(0.0, 1.0) * total.micros() as f64 / 1e5).round();
-            Duration::from_millis(tenths as u64 * 100)
-        };
         let (max_x, max_y) = self.request.max;
-        let duration = scale(y, max_y);
+        let duration = axis_value(y, max_y);
         match &self.request.target {
-            MapTarget::Pause { pause: (client, index), over_ttl: false } => {
-                let start = Instant::ZERO + scale(x, max_x);
-                let range = TimeRange::new(start, start + duration.max(MIN_DURATION));
-                Edit::Pause(PauseRef { process: *client, index: *index }, PauseEdit::Range(range))
-            }
-            MapTarget::Pause { pause: (client, index), over_ttl: true } => {
-                let ttl = scale(x, max_x).max(MIN_DURATION);
+            &MapTarget::Pause { pause: (process, index), over_ttl } => {
+                let pause = PauseRef { process, index };
                 let duration = duration.max(MIN_DURATION);
-                let mut new = Scenario::clone(&self.scenario);
-                new.set_ttl(Ttl::After(ttl));
-                new.fold_into_preset(&self.scenario);
-                new.clients[*client].pauses[*index].duration = duration;
-                let ttl = describe::duration(ttl);
-                let duration = describe::duration(duration);
-                Edit::Replace(
-                    Rc::new(new),
-                    format!("The TTL is {ttl}, and the pause lasts {duration}"),
-                )
+                if over_ttl {
+                    let ttl = axis_value(x, max_x).max(MIN_DURATION);
+                    return self.set_ttl_and_pause(ttl, pause, duration);
+                }
+                let start = Instant::ZERO + axis_value(x, max_x);
+                Edit::Pause(pause, PauseEdit::Range(TimeRange::new(start, start + duration)))
             }
-            MapTarget::Writes(writes) => {
-                let column = (x.clamp(0.0, 1.0) * writes.len() as f64) as usize;
-                let column = column.min(writes.len() - 1);
-                let write = writes[column];
-                // The current column is found by looking for the delayed write. A move to another
-                // column would therefore be lost if the delay were zero.
-                let changes_column = (self.fraction.0 * writes.len() as f64) as usize != column;
-                let duration = if changes_column { duration.max(MIN_DURATION) } else { duration };
-                // The request's scenario has this client's write delays removed.
-                let mut new = Scenario::clone(&self.request.scenario);
-                let delay = MessageEdit::Delay(duration);
-                // If the scenario has no room for another fault, the write stays undelayed.
-                let _ = Edit::Message(write, delay).apply(&mut new);
-                let client =
-                    new.clients.get(write.client.index()).map_or("", |client| &client.name);
-                let description = describe::message_edit(&write.format(client), delay);
-                Edit::Replace(Rc::new(new), description.trim_end_matches('.').to_owned())
-            }
+            MapTarget::Writes(writes) => self.delay_write(writes, x, duration),
         }
+    }
+
+    fn set_ttl_and_pause(&self, ttl: Duration, pause: PauseRef, duration: Duration) -> Edit {
+        let mut scenario = Scenario::clone(&self.scenario);
+        scenario.set_ttl(Ttl::After(ttl));
+        scenario.fold_into_preset(&self.scenario);
+        scenario.clients[pause.process].pauses[pause.index].duration = duration;
+        let description = format!(
+            "The TTL is {}, and the pause lasts {}",
+            describe::duration(ttl),
+            describe::duration(duration)
+        );
+        Edit::Replace(Rc::new(scenario), description)
+    }
+
+    /// Returns the edit that delays the write in the column at `x`, and none of the other `writes`.
+    fn delay_write(&self, writes: &[MessageName], x: f64, delay: Duration) -> Edit {
+        let column_at = |x: f64| (x.clamp(0.0, 1.0) * writes.len() as f64) as usize;
+        let column = column_at(x).min(writes.len() - 1);
+        let write = writes[column];
+
+        // The current column is found by looking for the delayed write. A move to another column
+        // would therefore be lost if the delay were zero.
+        let (current_x, _) = self.fraction;
+        let changes_column = column != column_at(current_x);
+        let edit = MessageEdit::Delay(if changes_column { delay.max(MIN_DURATION) } else { delay });
+
+        // The request's scenario has this client's write delays removed.
+        let mut scenario = Scenario::clone(&self.request.scenario);
+        // This fails only at the limit on faults. Like any drag past a limit, it then has no
+        // effect, and the write stays undelayed.
+        let _ = edit.apply(&mut scenario, write);
+
+        let client = scenario.clients.get(write.client.index()).map_or("", |client| &client.name);
+        let description = describe::message_edit(&write.format(client), edit);
+        Edit::Replace(Rc::new(scenario), description.trim_end_matches('.').to_owned())
     }
 
     /// Returns the edit that moves the scenario by a number of cells.
@@ -140,7 +160,9 @@ fn movable_pause(app: &App) -> Option<PauseRef> {
         Some(PauseRef { process: client, index: 0 })
     };
     let pause = app.selection().and_then(Selection::pause).or_else(first)?;
-    pause.get(scenario)?.start.at().and(app.shown().ttl().duration()).map(|_| pause)
+    let has_fixed_start = pause.get(scenario)?.start.at().is_some();
+    let leases_expire = app.shown().ttl().duration().is_some();
+    (has_fixed_start && leases_expire).then_some(pause)
 }
 
 fn pause_position(
@@ -154,8 +176,10 @@ fn pause_position(
     let start = pause.start.at()?;
     let ttl = app.shown().ttl().duration()?;
     let over_ttl = axes == MapAxes::Ttl;
-    let max = axis_limits(&app.document.version().scenario, pause_ref, over_ttl)?;
+    let (max_x, max_y) = axis_limits(&app.document.version().scenario, pause_ref, over_ttl)?;
     let x = if over_ttl { ttl } else { start.since(Instant::ZERO) };
+
+    // Reset the two values that the map varies, so that a drag needs no new request.
     let mut base = Scenario::clone(scenario);
     let base_pause = &mut base.clients[pause_ref.process].pauses[pause_ref.index];
     base_pause.duration = Duration::from_seconds(1);
@@ -164,6 +188,7 @@ fn pause_position(
     } else {
         base_pause.start = PauseStart::default();
     }
+
     let label = format!(
         "Pause of {}: starts at {}, lasts {}; the TTL is {}. Drag it or use the arrow keys.",
         scenario.clients[pause_ref.process].name,
@@ -174,21 +199,21 @@ fn pause_position(
     Some(MapPosition {
         axes,
         choices,
-        fraction: (fraction(x, max.0), fraction(pause.duration, max.1)),
+        fraction: (fraction(x, max_x), fraction(pause.duration, max_y)),
         request: MapRequest {
             scenario: Rc::new(base),
             target: MapTarget::Pause { pause: (pause_ref.process, pause_ref.index), over_ttl },
             send_times: Vec::new(),
-            max,
-            size: GRID_SIZE,
+            max: (max_x, max_y),
+            size: (COLUMNS, ROWS),
         },
         label,
         scenario: scenario.clone(),
     })
 }
 
-/// Returns the maximum of each axis. `before` is the scenario at the start of the drag, so that
-/// the map does not rescale under the pointer.
+/// Returns the maximum of the horizontal and the vertical axis. `before` is the scenario at the
+/// start of the drag, so that the map does not rescale under the pointer.
 fn axis_limits(
     before: &Scenario,
     pause_ref: PauseRef,
@@ -197,36 +222,51 @@ fn axis_limits(
     let plan = compile(before).ok()?.plan;
     let duration = pause_ref.get(before).map_or(Duration::ZERO, |pause| pause.duration);
     let ttl = plan.ttl.unwrap_or_default();
-    let x = match over_ttl {
-        false => plan.until().since(Instant::ZERO).micros() * 11 / 20,
-        true => ttl.max(duration).micros() * 8 / 5,
+    let max_x = if over_ttl {
+        percent_of(ttl.max(duration), TTL_RANGE_PERCENT)
+    } else {
+        percent_of(plan.until().since(Instant::ZERO), START_RANGE_PERCENT)
     };
-    Some((round_to_cells(x, GRID_SIZE.0), max_duration(ttl, duration)))
+    Some((round_to_cells(max_x, COLUMNS), max_duration(ttl, duration)))
 }
 
-/// Returns the longest pause or delay on the map.
+/// Returns the longest pause or delay on the map, given the `current` one.
 fn max_duration(ttl: Duration, current: Duration) -> Duration {
-    round_to_cells((ttl.micros() * 8 / 5).max(current.micros() * 7 / 5), GRID_SIZE.1)
+    let past_ttl = percent_of(ttl, TTL_RANGE_PERCENT);
+    let past_current = percent_of(current, DURATION_RANGE_PERCENT);
+    round_to_cells(past_ttl.max(past_current), ROWS)
 }
 
-/// Rounds `total` microseconds to `cell_count` cells of a size from [`CELL_SIZES_MS`].
-fn round_to_cells(total: u64, cell_count: usize) -> Duration {
-    let min_step = total / 1000 / cell_count as u64 * 9 / 10;
-    let step = CELL_SIZES_MS
-        .into_iter()
-        .find(|step| *step >= min_step)
-        .unwrap_or(CELL_SIZES_MS[CELL_SIZES_MS.len() - 1]);
-    Duration::from_millis(step * cell_count as u64)
+fn percent_of(duration: Duration, percent: u64) -> Duration {
+    Duration::from_micros(duration.micros() * percent / 100)
 }
 
-/// One client's writes and their send times. The times come from `undelayed`, a copy of the
-/// scenario in which none of these writes is delayed.
+/// Rounds the length of an axis to `cell_count` cells of a size from [`CELL_SIZES_MS`].
+fn round_to_cells(length: Duration, cell_count: usize) -> Duration {
+    let exact_ms = length.micros() / 1000 / cell_count as u64;
+    // A cell may be up to 10% too small before the next larger size is used.
+    let min_ms = exact_ms * 9 / 10;
+    let [.., largest_ms] = CELL_SIZES_MS;
+    let cell_ms = CELL_SIZES_MS.into_iter().find(|size| *size >= min_ms).unwrap_or(largest_ms);
+    Duration::from_millis(cell_ms * cell_count as u64)
+}
+
+/// The writes of one client that have a column on the map.
 #[derive(Debug)]
 struct ClientWrites {
-    writes: Vec<(MessageName, Instant)>,
+    /// The writes, as they are sent in `undelayed`. There is at least one.
+    writes: Vec<SentWrite>,
+    /// A copy of the scenario in which none of the client's writes is delayed.
     undelayed: Scenario,
 }
 
+#[derive(Clone, Copy, Debug)]
+struct SentWrite {
+    name: MessageName,
+    sent_at: Instant,
+}
+
+/// Returns a predicate that matches the first attempt of each of a client's writes.
 fn is_write_of(client: ProcessId) -> impl Fn(&Message) -> bool {
     move |message| {
         let MessageName { attempt, reply, kind, .. } = message.name;
@@ -245,68 +285,89 @@ fn writer(app: &App) -> Option<ProcessId> {
 
 fn client_writes(app: &App, client: ProcessId) -> Option<ClientWrites> {
     let scenario = app.scenario();
-    let writes_in = |run: &Run| {
+    let writes_in = |run: &Run| -> Vec<SentWrite> {
         let is_write = is_write_of(client);
         let writes = run.report.history.messages.iter().filter(|message| is_write(message));
-        writes.map(|message| (message.name, message.sent_at)).collect::<Vec<_>>()
+        writes.map(|message| SentWrite { name: message.name, sent_at: message.sent_at }).collect()
     };
     let mut writes = writes_in(app.shown().run());
+
+    // Removing a delay keeps a valid scenario valid, so neither `ok()` hides an error.
     let mut undelayed = Scenario::clone(scenario);
-    for (write, _) in &writes {
-        if message_faults(scenario, *write).delay > Duration::ZERO {
-            Edit::Message(*write, MessageEdit::Delay(Duration::ZERO)).apply(&mut undelayed).ok()?;
+    for write in &writes {
+        if message_faults(scenario, write.name).delay > Duration::ZERO {
+            MessageEdit::Delay(Duration::ZERO).apply(&mut undelayed, write.name).ok()?;
         }
     }
     if undelayed != **scenario {
         writes = writes_in(&Run::from_scenario(&undelayed).ok()?);
     }
+    if writes.is_empty() {
+        return None;
+    }
+
     // If there are more writes than columns, sample them evenly and keep the last.
-    let stride = writes.len().div_ceil(GRID_SIZE.0).max(1);
-    let last = writes.len().checked_sub(1)?;
-    let mut indices = 0..;
-    writes.retain(|_| {
-        indices.next().is_some_and(|index: usize| (last - index).is_multiple_of(stride))
-    });
+    let stride = writes.len().div_ceil(COLUMNS);
+    let first = (writes.len() - 1) % stride;
+    let writes = writes.into_iter().skip(first).step_by(stride).collect();
     Some(ClientWrites { writes, undelayed })
 }
 
 fn write_position(app: &App, source: ClientWrites, choices: Vec<MapAxes>) -> Option<MapPosition> {
     let scenario = app.scenario();
     let ClientWrites { writes, undelayed } = source;
-    let delay = |scenario: &Scenario, write: MessageName| message_faults(scenario, write).delay;
-    let is_late = |(write, _): &(MessageName, Instant)| delay(scenario, *write) > Duration::ZERO;
-    let is_selected =
-        |(write, _): &(MessageName, Instant)| app.selection() == Some(Selection::Message(*write));
-    let column = writes.iter().position(is_late).or_else(|| writes.iter().position(is_selected));
-    let column = column.unwrap_or(writes.len() - 1);
-    let (write, sent) = writes[column];
-    let before = &app.document.version().scenario;
-    let max_delay = writes.iter().map(|(write, _)| delay(before, *write)).max()?;
-    let max = (Duration::ZERO, max_duration(compile(before).ok()?.plan.ttl?, max_delay));
-    let write_delay = delay(scenario, write);
+    let delay_in =
+        |scenario: &Scenario, write: &SentWrite| message_faults(scenario, write.name).delay;
+
+    // The position is at the delayed write, or else the selected one, or else the last one.
+    let is_delayed = |write: &SentWrite| delay_in(scenario, write) > Duration::ZERO;
+    let is_selected = |write: &SentWrite| app.selection() == Some(Selection::Message(write.name));
+    let column = writes
+        .iter()
+        .position(is_delayed)
+        .or_else(|| writes.iter().position(is_selected))
+        .unwrap_or(writes.len() - 1);
+    let write = writes[column];
+    let delay = delay_in(scenario, &write);
+
+    // The scale comes from the committed scenario, so that it does not change during a drag.
+    let committed = &app.document.version().scenario;
+    let longest_delay = writes.iter().map(|write| delay_in(committed, write)).max()?;
+    let ttl = compile(committed).ok()?.plan.ttl?;
+    let max_y = max_duration(ttl, longest_delay);
+
     let label = format!(
         "{}, sent at {}, arrives {} late. Drag it or use the arrow keys.",
-        write.format(&scenario.clients.get(write.client.index())?.name),
-        app.shown().plan().run_info.time.instant(sent),
-        describe::duration(write_delay)
+        write.name.format(&scenario.clients.get(write.name.client.index())?.name),
+        app.shown().plan().run_info.time.instant(write.sent_at),
+        describe::duration(delay)
     );
-    let (names, send_times): (Vec<_>, Vec<_>) = writes.into_iter().unzip();
+    let column_center = (column as f64 + 0.5) / writes.len() as f64;
     Some(MapPosition {
         axes: MapAxes::SendTime,
         choices,
-        fraction: ((column as f64 + 0.5) / names.len() as f64, fraction(write_delay, max.1)),
+        fraction: (column_center, fraction(delay, max_y)),
         request: MapRequest {
             scenario: Rc::new(undelayed),
-            size: (names.len(), GRID_SIZE.1),
-            target: MapTarget::Writes(names),
-            send_times,
-            max,
+            size: (writes.len(), ROWS),
+            target: MapTarget::Writes(writes.iter().map(|write| write.name).collect()),
+            send_times: writes.iter().map(|write| write.sent_at).collect(),
+            // The columns are writes, so the horizontal axis has no scale.
+            max: (Duration::ZERO, max_y),
         },
         label,
         scenario: scenario.clone(),
     })
 }
 
+/// Returns the value at `fraction` (0 to 1) of an axis that ends at `max`.
+fn axis_value(fraction: f64, max: Duration) -> Duration {
+    let micros = fraction.clamp(0.0, 1.0) * max.micros() as f64;
+    let steps = (micros / DRAG_STEP.micros() as f64).round();
+    DRAG_STEP.times(steps as u64)
+}
+
+/// Returns the position of `part` on an axis that ends at `total`, from 0 to 1.
 fn fraction(part: Duration, total: Duration) -> f64 {
     (part.micros() as f64 / total.micros().max(1) as f64).clamp(0.0, 1.0)
 }
@@ -317,12 +378,22 @@ mod tests {
     use crate::app::{Command, page};
     use leaseline::check::Verdict;
 
+    fn x(position: &MapPosition) -> f64 {
+        position.fraction.0
+    }
+
+    fn y(position: &MapPosition) -> f64 {
+        position.fraction.1
+    }
+
     #[test]
     fn maps_write_delays_if_there_is_no_pause() {
         let mut app = page("stop-before-expiry");
         let position = MapPosition::new(&app).expect("A writes");
-        assert_eq!((position.axes, position.request.size.0), (MapAxes::SendTime, 11));
-        assert_eq!(position.fraction.1, 0.0, "{}", position.label);
+        assert_eq!(position.axes, MapAxes::SendTime);
+        assert_eq!(position.request.size, (11, ROWS), "one column per write");
+        assert_eq!(y(&position), 0.0, "{}", position.label);
+
         app.apply(Command::Edit(position.moved_to((0.99, 0.5))));
         assert_eq!(
             app.shown().run().report.verdict,
@@ -331,16 +402,13 @@ mod tests {
             app.document.last_change()
         );
         let late = MapPosition::new(&app).expect("A still writes");
-        assert!((late.fraction.1 - 0.5).abs() < 0.01, "{}", late.label);
+        assert!((y(&late) - 0.5).abs() < 0.01, "{}", late.label);
         assert_eq!(late.request.scenario, position.request.scenario, "the cells are unchanged");
+
         // Move the delay to the previous write.
         app.apply(Command::Edit(late.moved_by((-1.0, 0.0))));
         let other = MapPosition::new(&app).expect("A still writes");
-        assert!(
-            other.fraction.0 < late.fraction.0 && other.fraction.1 == late.fraction.1,
-            "{}",
-            other.label
-        );
+        assert!(x(&other) < x(&late) && y(&other) == y(&late), "{}", other.label);
         assert_eq!(
             app.scenario().faults.len(),
             page("stop-before-expiry").scenario().faults.len() + 1
@@ -353,9 +421,9 @@ mod tests {
         let position = MapPosition::new(&app).expect("A is paused");
         assert_eq!(position.choices, MapAxes::ALL);
         app.apply(Command::Edit(position.moved_by((0.0, -4.0))));
-        assert!(
-            MapPosition::new(&app).expect("A is still paused").fraction.1 < position.fraction.1
-        );
+        let shorter = MapPosition::new(&app).expect("A is still paused");
+        assert!(y(&shorter) < y(&position));
+
         let panels = app.panels.layout.clone();
         app.apply(panels.update(|panels| panels.map_axes = Some(MapAxes::Ttl)));
         let position = MapPosition::new(&app).expect("A is still paused");

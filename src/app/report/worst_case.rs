@@ -21,6 +21,7 @@ impl Version {
         caption: String,
     ) -> Result<Self, Errors> {
         let document = Document::from_value(scenario::print(schedule))?;
+        // A worst case that is opened from another one still leads back to the user's scenario.
         let origin = self.source.worst_case.as_ref().map_or(self, |case| &case.origin).clone();
         let worst_case = Some(WorstCase { caption, origin });
         Self::new(Rc::new(Source { name: None, document, worst_case }), None)
@@ -66,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn the_report_is_about_the_own_scenario_again_after_a_demonstration() {
+    fn the_report_is_about_the_users_scenario_again_after_a_demonstration() {
         let mut app = page("paused-holder");
         let origin = app.document.version().clone();
         app.apply(Command::OpenWorstCase(
