@@ -1,4 +1,4 @@
-//! Formats numbers, names and edits for display.
+//! Formats numbers, names and edits for display, and parses the durations that the user types.
 
 use crate::app::edit::{MessageEdit, PauseEdit};
 use leaseline::Run;
@@ -6,21 +6,23 @@ use leaseline::model::resource::Check;
 use leaseline::scenario::PauseCause;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Thread;
+use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::setting::SettingValue;
 use leaseline::sim::time::{Duration, Instant, LocalTime};
-
-use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::trace::describe::pause_cause;
 pub(crate) use leaseline::trace::describe::{
     TimeFormat, activity, capitalized, duration, heading, leading_name, list, process,
     sentence_case, service_heading, session, time_of_day, token_of, typeset,
 };
 
+const MICROS_PER_SECOND: u64 = 1_000_000;
+
 /// Formats a clock reading and its offset from true time, if any.
 pub(crate) fn clock_reading(local: LocalTime, at: Instant) -> (String, Option<String>) {
     let micros = local.micros();
     let sign = if micros < 0 { "−" } else { "" };
     let text = format!("{sign}{}", duration(Duration::from_micros(micros.unsigned_abs())));
+
     let ahead = micros - LocalTime::from_micros(at.micros() as i64).micros();
     let distance = duration(Duration::from_micros(ahead.unsigned_abs()));
     let offset =
@@ -30,11 +32,11 @@ pub(crate) fn clock_reading(local: LocalTime, at: Instant) -> (String, Option<St
 
 /// Formats a duration in seconds without a unit, for input fields.
 pub(crate) fn format_seconds(duration: Duration) -> String {
-    let micros = duration.micros();
-    let fraction = format!("{:06}", micros % 1_000_000);
+    let seconds = duration.micros() / MICROS_PER_SECOND;
+    let fraction = format!("{:06}", duration.micros() % MICROS_PER_SECOND);
     match fraction.trim_end_matches('0') {
-        "" => (micros / 1_000_000).to_string(),
-        fraction => format!("{}.{fraction}", micros / 1_000_000),
+        "" => seconds.to_string(),
+        fraction => format!("{seconds}.{fraction}"),
     }
 }
 
@@ -48,6 +50,9 @@ pub(crate) fn default_value(value: SettingValue) -> String {
 
 /// Parses a number of seconds with a decimal point or comma, truncating to microseconds.
 pub(crate) fn parse_seconds(text: &str) -> Option<Duration> {
+    /// Keeps the number of microseconds far from overflowing.
+    const MAX_WHOLE_DIGITS: usize = 9;
+
     let (whole, fraction) = text.trim().split_once(['.', ',']).unwrap_or((text.trim(), ""));
     // "1,500" is ambiguous: it means 1500 or 1.5 depending on the locale.
     if text.contains(',') && fraction.len() == 3 {
@@ -57,13 +62,15 @@ pub(crate) fn parse_seconds(text: &str) -> Option<Duration> {
         return None;
     }
     let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
-    if !is_digits(whole) || !is_digits(fraction) || whole.len() > 9 {
+    if !is_digits(whole) || !is_digits(fraction) || whole.len() > MAX_WHOLE_DIGITS {
         return None;
     }
+
     let seconds: u64 = if whole.is_empty() { 0 } else { whole.parse().ok()? };
-    let micros = fraction.bytes().chain(*b"000000").take(6);
-    let micros = micros.fold(0, |sum, digit| sum * 10 + u64::from(digit - b'0'));
-    Some(Duration::from_micros(seconds * 1_000_000 + micros))
+    // Pad or cut the fraction to exactly six digits.
+    let micro_digits = fraction.bytes().chain(*b"000000").take(6);
+    let micros = micro_digits.fold(0, |sum, digit| sum * 10 + u64::from(digit - b'0'));
+    Some(Duration::from_micros(seconds * MICROS_PER_SECOND + micros))
 }
 
 /// Returns the display name of a pause's cause.
@@ -113,19 +120,24 @@ pub(crate) fn checks(checks: &[Check]) -> String {
 pub(crate) fn contents(run: &Run, resource: ProcessId, at: Instant) -> String {
     const MAX_VALUES: usize = 50;
     let history = &run.report.history;
-    let Some((numeric, balance)) =
-        run.plan.run_info.numeric(resource).zip(history.balance_at(resource, at))
-    else {
-        let values = history.data_at(resource, at);
-        let listed = &values[..values.len().min(MAX_VALUES)];
-        return match values.len() - listed.len() {
-            0 => format!("{listed:?}"),
-            omitted => format!("{listed:?} and {omitted} more"),
+    if let Some(numeric) = run.plan.run_info.numeric(resource)
+        && let Some(balance) = history.balance_at(resource, at)
+    {
+        let actual = numeric.format(balance.actual);
+        let expected = numeric.format(balance.expected);
+        return if actual == expected {
+            actual
+        } else {
+            format!("{actual} (should be {expected})")
         };
-    };
-    let [actual, expected] =
-        [balance.actual, balance.expected].map(|amount| numeric.format(amount));
-    if actual == expected { actual } else { format!("{actual} (should be {expected})") }
+    }
+
+    let values = history.data_at(resource, at);
+    let listed = &values[..values.len().min(MAX_VALUES)];
+    match values.len() - listed.len() {
+        0 => format!("{listed:?}"),
+        omitted => format!("{listed:?} and {omitted} more"),
+    }
 }
 
 /// Describes a pause edit as a verb phrase for the status line.
@@ -180,7 +192,8 @@ mod tests {
         let at = Instant::from_micros(2_000_000);
         let reading = |micros| clock_reading(LocalTime::from_micros(micros), at);
         assert_eq!(reading(2_000_000), ("2.0\u{a0}s".to_owned(), None));
-        assert_eq!(reading(2_250_000).1.as_deref(), Some("0.25\u{a0}s ahead"));
+        let (_, offset) = reading(2_250_000);
+        assert_eq!(offset.as_deref(), Some("0.25\u{a0}s ahead"));
         let behind = ("−1.0\u{a0}s".to_owned(), Some("3.0\u{a0}s behind".to_owned()));
         assert_eq!(reading(-1_000_000), behind);
     }

@@ -27,6 +27,7 @@ impl Example {
     /// Returns the gallery's scenarios in their order.
     pub(crate) fn gallery() -> Vec<Rc<Self>> {
         let examples = gallery().iter().filter_map(|entry| {
+            // A test checks that every entry is valid.
             let document = Document::parse(entry.json).ok()?;
             Some(Rc::new(Self {
                 group: entry.group.to_owned(),
@@ -99,10 +100,12 @@ mod tests {
     fn incidents_are_grouped_by_lock_service() {
         let file = |system: &str| {
             format!(
-                r#"{{"leaseline":1,"service":{{"system":"{system}"}},"clients":[{{"name":"A","steps":[]}}]}}"#
+                r#"{{"leaseline":1,"service":{{"system":"{system}"}},
+                    "clients":[{{"name":"A","steps":[]}}]}}"#
             )
         };
-        let [one, other] = [System::ALL[1], System::ALL[2]];
+        let one = System::ALL[1];
+        let other = System::ALL[2];
         let json = format!("[{}]", [one.keyword, other.keyword, one.keyword].map(file).join(","));
         let incidents = Example::incidents(&json).unwrap();
         assert_eq!(incidents.chunk_by(|first, next| first.group == next.group).count(), 2);

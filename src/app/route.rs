@@ -134,6 +134,8 @@ impl Route {
     pub(crate) fn in_file(self, saved: Self) -> Self {
         let playground = saved.settings.playground && self.settings.playground;
         let settings = Settings { playground, ..self.settings };
+
+        // The playhead and the step always come from the URL, and do not count as a target here.
         let at = self.at;
         let step = self.step;
         let url = Self { at: None, ..self };
@@ -241,9 +243,8 @@ mod tests {
     #[test]
     fn every_ui_except_full_is_embedded() {
         let is_embedded = |ui| Settings { ui, ..Default::default() }.is_embedded();
-        assert_eq!(
-            (is_embedded(Ui::Full), is_embedded(Ui::Minimal), is_embedded(Ui::Bare)),
-            (false, true, true)
-        );
+        assert!(!is_embedded(Ui::Full));
+        assert!(is_embedded(Ui::Minimal));
+        assert!(is_embedded(Ui::Bare));
     }
 }

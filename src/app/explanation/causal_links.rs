@@ -17,41 +17,62 @@ pub(crate) struct CausalLinks {
 impl CausalLinks {
     /// Finds the causes and effects of a record.
     pub(crate) fn new(trace: &Trace, origin: RecordId) -> Self {
-        let mut links = Self::default();
-        let causes = causes(trace);
-        let mut pending: Vec<RecordId> = causes
-            .get(origin.index())
-            .map_or(Vec::new(), |direct| direct.iter().flatten().copied().collect());
-        let mut is_cause = vec![false; trace.records.len()];
-        while let Some(record) = pending.pop() {
-            if !std::mem::replace(&mut is_cause[record.index()], true) {
-                links.causes.push(record);
-                pending.extend(causes[record.index()].into_iter().flatten());
-            }
-        }
-        links.causes.sort_compact();
-        // A cause comes before its effects, so one pass finds them all.
-        let mut affected = vec![false; trace.records.len()];
-        for (index, record) in trace.records.iter().enumerate().skip(origin.index()) {
-            let is_affected = |cause: &RecordId| affected[cause.index()];
-            affected[index] =
-                record.number == origin || causes[index].iter().flatten().any(is_affected);
-            if affected[index] && record.number != origin {
-                links.effects.push(record.number);
-            }
-        }
-        links
+        let direct = direct_causes(trace);
+        Self { causes: all_causes(&direct, origin), effects: all_effects(trace, &direct, origin) }
     }
 }
 
-/// Returns up to two direct causes of each record: the cause in the trace, and an implicit cause.
-///
-/// The end of a pause implicitly depends on the start of that pause. A read or write implicitly
-/// depends on the grant whose token it carries.
-fn causes(trace: &Trace) -> Vec<[Option<RecordId>; 2]> {
+/// The direct causes of one record.
+#[derive(Clone, Copy)]
+struct DirectCauses {
+    /// The cause that the trace records.
+    recorded: Option<RecordId>,
+    /// For the end of a pause, its start. For a read or write, the grant whose token it carries.
+    implicit: Option<RecordId>,
+}
+
+impl DirectCauses {
+    fn iter(self) -> impl Iterator<Item = RecordId> {
+        self.recorded.into_iter().chain(self.implicit)
+    }
+}
+
+/// Follows the direct causes backward from `origin`.
+fn all_causes(direct: &[DirectCauses], origin: RecordId) -> Vec<RecordId> {
+    let Some(first) = direct.get(origin.index()) else { return Vec::new() };
+    let mut pending: Vec<RecordId> = first.iter().collect();
+    let mut is_visited = vec![false; direct.len()];
+    let mut causes = Vec::new();
+    while let Some(record) = pending.pop() {
+        if !is_visited[record.index()] {
+            is_visited[record.index()] = true;
+            causes.push(record);
+            pending.extend(direct[record.index()].iter());
+        }
+    }
+    causes.sort_compact();
+    causes
+}
+
+/// Finds the effects of `origin`. A cause comes before its effects, so one pass finds them all.
+fn all_effects(trace: &Trace, direct: &[DirectCauses], origin: RecordId) -> Vec<RecordId> {
+    let mut is_effect = vec![false; direct.len()];
+    let mut effects = Vec::new();
+    for (index, record) in trace.records.iter().enumerate().skip(origin.index() + 1) {
+        if direct[index].iter().any(|cause| cause == origin || is_effect[cause.index()]) {
+            is_effect[index] = true;
+            effects.push(record.number);
+        }
+    }
+    effects
+}
+
+/// Returns the direct causes of each record, by index.
+fn direct_causes(trace: &Trace) -> Vec<DirectCauses> {
+    // The record at which each pause started, and at which each grant was made.
     let mut pauses: Vec<(u16, RecordId)> = Vec::new();
     let mut grants: Vec<(GrantId, RecordId)> = Vec::new();
-    let direct_causes = |record: &Record| {
+    let causes_of = |record: &Record| {
         let implicit = match record.kind {
             RecordKind::PauseStarted { pause, .. } => {
                 pauses.push((pause, record.number));
@@ -70,13 +91,13 @@ fn causes(trace: &Trace) -> Vec<[Option<RecordId>; 2]> {
             }
             _ => None,
         };
-        [record.cause, implicit]
+        DirectCauses { recorded: record.cause, implicit }
     };
-    trace.records.iter().map(direct_causes).collect()
+    trace.records.iter().map(causes_of).collect()
 }
 
 fn find_last<T: PartialEq>(entries: &[(T, RecordId)], key: T) -> Option<RecordId> {
-    entries.iter().rev().find(|entry| entry.0 == key).map(|entry| entry.1)
+    entries.iter().rev().find(|(other, _)| *other == key).map(|(_, record)| *record)
 }
 
 #[cfg(test)]
@@ -92,6 +113,7 @@ mod tests {
         let report = &run.report;
         let write = report.history.writes.iter().find(|write| write.stale).expect("A's write");
         let links = CausalLinks::new(trace, write.record);
+
         let pause_end = trace
             .records
             .iter()
@@ -108,6 +130,7 @@ mod tests {
         );
         assert!(!links.causes.contains(&report.history.grants[1].record), "B's grant is unrelated");
         assert!(links.causes.iter().all(|id| *id < write.record));
+
         let delivered =
             |id: &&RecordId| matches!(trace.get(**id).kind, RecordKind::Delivered { .. });
         assert_eq!(links.effects.iter().filter(delivered).count(), 1, "the response reaches A");

@@ -6,7 +6,7 @@ use crate::app::run::Run;
 use leaseline::model::client::{Op, OpKind, TokenChoice};
 use leaseline::model::resource::Check;
 use leaseline::model::service::{CodeLine, CodeValue};
-use leaseline::sim::id::ProcessId;
+use leaseline::sim::id::{FencingToken, ProcessId};
 use leaseline::sim::protocol::{MessageName, Note, Outcome, Reason, RenewedBy, RequestKind};
 use leaseline::sim::time::Instant;
 use leaseline::trace::history::Operation;
@@ -37,33 +37,41 @@ pub(crate) struct Line {
 pub(crate) fn code(run: &Run, at: Instant) -> Vec<Code> {
     let run_info = &run.plan.run_info;
     let events = run.events();
-    let now = events.steps_until(at).checked_sub(1).map(|index| &events.steps[index]);
-    let recent_rows = events.rows[..now.map_or(0, |step| step.rows.end)].iter().rev();
-    let mut processes = recent_rows.map(|row| row.process);
-    let active_client =
-        processes.find(|process| run_info.role(*process) == Role::Client).unwrap_or(ProcessId(0));
+    let current_step = events.step_at(at);
+
+    let rows_so_far = &events.rows[..current_step.map_or(0, |step| step.rows.end)];
+    let last_client_row =
+        rows_so_far.iter().rfind(|row| run_info.role(row.process) == Role::Client);
+    let active_client = last_client_row.map_or(ProcessId(0), |row| row.process);
+
     let mut listings = vec![service(run, at), client(run, active_client, at)];
-    listings.extend(
-        run_info.resources().map(|process| resource(run, process, at, now.map(|step| step.at))),
-    );
+    listings.extend(run_info.resources().map(|process| resource(run, process, at)));
     listings
+}
+
+/// Returns the time of the latest event at or before `at`.
+fn current_event_time(run: &Run, at: Instant) -> Option<Instant> {
+    run.events().step_at(at).map(|step| step.at)
 }
 
 fn plain_lines(texts: &[&str]) -> Vec<Line> {
     texts.iter().map(|text| Line { text: (*text).to_owned(), values: None }).collect()
 }
 
+/// Returns the lock service's code for acquiring and, if any client renews, for renewing.
 fn service(run: &Run, at: Instant) -> Code {
     let run_info = &run.plan.run_info;
     let system = run.plan.coordinator.lock().map(|service| service.system).unwrap_or_default();
+
+    // Collect the values of the current event, each with the annotation that displays it.
     let mut values: Vec<(CodeValue, String)> = Vec::new();
     let mut is_renewal = false;
     let records =
         current_records(run, at).filter(|record| run_info.role(record.process) == Role::Service);
     for record in records {
         let RecordKind::Note { note, refers_to } = record.kind else { continue };
-        let expires = refers_to.map(|at| {
-            (CodeValue::Expires, format!("expires {}", run.plan.run_info.time.instant(at)))
+        let expires = refers_to.map(|expiry| {
+            (CodeValue::Expires, format!("expires {}", run_info.time.instant(expiry)))
         });
         match note {
             Note::Granted { client, token, .. } => {
@@ -87,9 +95,10 @@ fn service(run: &Run, at: Instant) -> Code {
             _ => {}
         }
     }
+
     let annotate = |code: &[CodeLine], is_active: bool| -> Vec<Line> {
         let line = |&CodeLine(text, annotation): &CodeLine| {
-            let value = values.iter().find(|(value, _)| is_active && Some(*value) == annotation);
+            let value = values.iter().find(|(kind, _)| is_active && Some(*kind) == annotation);
             Line { text: text.to_owned(), values: value.map(|(_, text)| text.clone()) }
         };
         code.iter().map(line).collect()
@@ -98,9 +107,10 @@ fn service(run: &Run, at: Instant) -> Code {
     if run.plan.clients.iter().any(|client| client.lease.renew_every.is_some()) {
         lines.extend(annotate(system.renew_code, is_renewal));
     }
-    Code { title: describe::service_heading(&run.plan.run_info), lines }
+    Code { title: describe::service_heading(run_info), lines }
 }
 
+/// Says who holds the lock at an instant, and until when.
 fn held_by(run: &Run, at: Instant) -> Option<String> {
     let grant = run.report.history.holder_at(at)?;
     let until = run.report.history.service_at(at).expires_at.map_or_else(
@@ -112,11 +122,11 @@ fn held_by(run: &Run, at: Instant) -> Option<String> {
 
 /// Returns the records of the latest event at or before `at`.
 fn current_records(run: &Run, at: Instant) -> impl Iterator<Item = &Record> {
-    let events = run.events();
-    let step = events.steps_until(at).checked_sub(1).map(|index| events.steps[index].at);
+    let now = current_event_time(run, at);
     let records = &run.trace.records;
-    let from = records.partition_point(|record| Some(record.at) < step);
-    records[from..].iter().take_while(move |record| Some(record.at) == step)
+    // Before the first event, `now` is `None` and no record matches.
+    let first = records.partition_point(|record| Some(record.at) < now);
+    records[first..].iter().take_while(move |record| Some(record.at) == now)
 }
 
 /// Returns the part of a client's program around its current step.
@@ -125,12 +135,14 @@ fn client(run: &Run, client: ProcessId, at: Instant) -> Code {
     let Some(settings) = run.plan.clients.get(client.index()) else {
         return Code { title, lines: Vec::new() };
     };
+
     let history = &run.report.history;
     let started_steps =
         history.clients[client.index()].steps.iter().take_while(|step| step.at <= at);
     let step = started_steps.last().map(|start| start.step.index());
     let activity = history.activity_at(client, at);
     let status = describe::activity(&run.plan.run_info, client, activity);
+
     let first = step.unwrap_or(0).saturating_sub(MAX_PROGRAM_LINES / 2);
     let ops = settings.program.iter().enumerate().skip(first).take(MAX_PROGRAM_LINES);
     let lines = ops.map(|(index, op)| Line {
@@ -164,6 +176,7 @@ fn keep_alive(run: &Run, client: ProcessId, at: Instant) -> Option<Line> {
     Some(Line { text, values: values.map(str::to_owned) })
 }
 
+/// Returns the pseudocode for one step of a client's program.
 fn statement(run: &Run, client: ProcessId, op: &Op) -> String {
     let run_info = &run.plan.run_info;
     let resource = |id| run_info.name(run_info.resource(id)).replace(char::is_whitespace, "_");
@@ -207,63 +220,78 @@ fn statement(run: &Run, client: ProcessId, op: &Op) -> String {
     }
 }
 
-fn resource(run: &Run, process: ProcessId, at: Instant, now: Option<Instant>) -> Code {
+/// Returns a resource's code for a write. If the current event is a decision of this resource, the
+/// line that decided is annotated.
+fn resource(run: &Run, process: ProcessId, at: Instant) -> Code {
     let run_info = &run.plan.run_info;
     let index = process.index() - run_info.client_count - run_info.node_count;
     let checks =
         run.plan.resources.get(index).map_or(&[][..], |settings| settings.checks.as_slice());
-    let (guards, updates): (Vec<&str>, Vec<&str>) =
-        checks.iter().map(|check| check_lines(*check)).unzip();
+
     let mut texts = vec!["fn write(request) {"];
-    texts.extend(guards.into_iter().chain(updates).filter(|text| !text.is_empty()));
+    let first_guard_line = texts.len();
+    texts.extend(checks.iter().filter_map(|check| guard_line(*check)));
+    texts.extend(checks.iter().filter_map(|check| update_line(*check)));
+    let accept_line = texts.len();
     texts.extend(["    data.push(request.value); return Accepted", "}"]);
     let mut lines = plain_lines(&texts);
+
     let history = &run.report.history;
-    let current_operation = history
-        .last_operation_at(process, at)
-        .filter(|operation| Some(operation.decided_at) == now);
-    if let Some(decision) = current_operation {
-        let highest = history.fence_at(process, at).map(|fence| fence.highest);
-        let is_rejected = decision.outcome != Outcome::Accepted;
-        let accept_line = lines.len() - 2;
-        let active_checks = checks.iter().filter(|check| !check.is_noop());
-        let failed_check = active_checks.clone().position(|check| is_stopped_by(*check, decision));
-        let line = failed_check.filter(|_| is_rejected).map_or(accept_line, |index| index + 1);
-        let is_fenced = checks.iter().any(|check| check.is_fence());
-        let values = match (is_fenced, decision.token, highest) {
-            _ if decision.outcome == Outcome::Deduplicated => "key already seen".to_owned(),
-            (true, Some(token), Some(highest)) if is_rejected && token < highest => {
-                format!("{token} < {highest}")
-            }
-            (true, Some(token), _) if !is_rejected => format!("token {token} passes"),
-            (_, Some(token), _) => format!("token {token}"),
-            _ => decision.outcome.keyword().to_owned(),
+    if let Some(operation) = history.last_operation_at(process, at)
+        && Some(operation.decided_at) == current_event_time(run, at)
+    {
+        let mut guarded_checks = checks.iter().filter(|check| !check.is_noop());
+        let line = match guarded_checks.position(|check| is_stopped_by(*check, operation)) {
+            Some(guard) if operation.outcome != Outcome::Accepted => first_guard_line + guard,
+            _ => accept_line,
         };
-        lines[line].values = Some(values);
+        let fence = history.fence_at(process, at).map(|fence| fence.highest);
+        lines[line].values = Some(decision_values(operation, checks, fence));
     }
     Code { title: describe::heading(run_info, process), lines }
 }
 
-/// Returns two lines for a check: its guard, and its state update for accepted writes.
-const fn check_lines(check: Check) -> (&'static str, &'static str) {
+/// Returns the values behind a resource's decision. `fence` is the highest token that it has seen.
+fn decision_values(operation: &Operation, checks: &[Check], fence: Option<FencingToken>) -> String {
+    if operation.outcome == Outcome::Deduplicated {
+        return "key already seen".to_owned();
+    }
+    let Some(token) = operation.token else { return operation.outcome.keyword().to_owned() };
+    if checks.iter().any(|check| check.is_fence()) {
+        if operation.outcome == Outcome::Accepted {
+            return format!("token {token} passes");
+        }
+        if let Some(highest) = fence.filter(|highest| token < *highest) {
+            return format!("{token} < {highest}");
+        }
+    }
+    format!("token {token}")
+}
+
+/// Returns the line with which a check stops a write.
+const fn guard_line(check: Check) -> Option<&'static str> {
+    Some(match check {
+        Check::None | Check::External => return None,
+        Check::Token => "    if request.token < highest { return Rejected }",
+        Check::TokenOneWriter => {
+            "    if request.token < highest || other_writer { return Rejected }"
+        }
+        Check::TokenEqual => "    if request.token != first_token { return Rejected }",
+        Check::Version => "    if request.version != version { return Rejected }",
+        Check::IdempotencyKey => {
+            "    if let Some(result) = results.get(request.key) { return result }"
+        }
+        Check::LockKey => "    if lock.holder != request.client { return Rejected }",
+    })
+}
+
+/// Returns the line with which a check remembers an accepted write.
+const fn update_line(check: Check) -> Option<&'static str> {
     match check {
-        Check::None | Check::External => ("", ""),
-        Check::Token => {
-            ("    if request.token < highest { return Rejected }", "    highest = request.token;")
-        }
-        Check::TokenOneWriter => (
-            "    if request.token < highest || other_writer { return Rejected }",
-            "    highest = request.token;",
-        ),
-        Check::TokenEqual => ("    if request.token != first_token { return Rejected }", ""),
-        Check::Version => {
-            ("    if request.version != version { return Rejected }", "    version += 1;")
-        }
-        Check::IdempotencyKey => (
-            "    if let Some(result) = results.get(request.key) { return result }",
-            "    results.insert(request.key, Accepted);",
-        ),
-        Check::LockKey => ("    if lock.holder != request.client { return Rejected }", ""),
+        Check::None | Check::External | Check::TokenEqual | Check::LockKey => None,
+        Check::Token | Check::TokenOneWriter => Some("    highest = request.token;"),
+        Check::Version => Some("    version += 1;"),
+        Check::IdempotencyKey => Some("    results.insert(request.key, Accepted);"),
     }
 }
 
@@ -280,31 +308,45 @@ fn is_stopped_by(check: Check, operation: &Operation) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{App, Route, page};
+    use crate::app::{App, Command, Edit, Route, page};
 
-    fn highlighted(at: u64) -> Vec<(String, String)> {
-        highlighted_in(&App::new(&Route::default()), Instant::from_micros(at * 1000))
+    /// A line that is executing.
+    #[derive(Debug, PartialEq)]
+    struct Highlight {
+        code: String,
+        values: String,
     }
 
-    fn highlighted_in(app: &App, at: Instant) -> Vec<(String, String)> {
+    fn highlight(code: &str, values: &str) -> Highlight {
+        Highlight { code: code.to_owned(), values: values.to_owned() }
+    }
+
+    /// Returns the lines that are executing in the default scenario.
+    fn highlighted(millis: u64) -> Vec<Highlight> {
+        highlighted_in(&App::new(&Route::default()), Instant::from_micros(millis * 1000))
+    }
+
+    fn highlighted_in(app: &App, at: Instant) -> Vec<Highlight> {
         let cards = code(app.shown().run(), at);
         let lines = cards.into_iter().flat_map(|card| card.lines);
-        lines.filter_map(|line| Some((line.text.trim().to_owned(), line.values?))).collect()
+        lines.filter_map(|line| Some(highlight(line.text.trim(), &line.values?))).collect()
     }
 
     #[test]
     fn highlights_the_current_line_with_its_values() {
         let granted = highlighted(500);
-        assert!(
-            granted.contains(&("token += 1; holder = client;".into(), "token 33, holder A".into()))
-        );
+        let grant = highlight("token += 1; holder = client;", "token 33, holder A");
+        assert!(granted.contains(&grant), "{granted:?}");
+
         let denied = highlighted(2000);
-        let held = ("if held && now < expires { return Denied }", "held by A until 10.5\u{a0}s");
-        assert!(denied.contains(&(held.0.into(), held.1.into())), "{denied:?}");
+        let held =
+            highlight("if held && now < expires { return Denied }", "held by A until 10.5\u{a0}s");
+        assert!(denied.contains(&held), "{denied:?}");
+
         let late = highlighted(15_300);
-        let fence = ("if request.token < highest { return Rejected }", "33 < 34");
-        assert!(late.contains(&(fence.0.into(), fence.1.into())), "{late:?}");
-        assert!(late.iter().any(|(line, _)| line.starts_with("storage.write(")), "{late:?}");
+        let fence = highlight("if request.token < highest { return Rejected }", "33 < 34");
+        assert!(late.contains(&fence), "{late:?}");
+        assert!(late.iter().any(|line| line.code.starts_with("storage.write(")), "{late:?}");
     }
 
     #[test]
@@ -316,7 +358,8 @@ mod tests {
         };
         let at = records.find(renewed).expect("a renewal").at;
         let lines = highlighted_in(&app, at);
-        assert!(lines.iter().any(|(_, values)| values.starts_with("expires ")), "{lines:?}");
+        assert!(lines.iter().any(|line| line.values.starts_with("expires ")), "{lines:?}");
+
         let without_renewal = code(App::new(&Route::default()).shown().run(), at);
         assert!(
             without_renewal
@@ -329,8 +372,8 @@ mod tests {
     #[test]
     fn write_includes_the_version_if_storage_checks_it() {
         let mut app = page("paused-holder");
-        let check = crate::app::Edit::Check { resource: 0, check: Check::Version };
-        app.apply(crate::app::Command::Edit(check));
+        let check = Edit::Check { resource: 0, check: Check::Version };
+        app.apply(Command::Edit(check));
         let mut lines =
             code(app.shown().run(), Instant::ZERO).into_iter().flat_map(|card| card.lines);
         assert!(lines.any(|line| line.text.contains(", lease.token, data.version);")));
@@ -339,12 +382,12 @@ mod tests {
     #[test]
     fn deduplicated_write_is_attributed_to_its_key() {
         let mut app = page("external-api");
-        let check = crate::app::Edit::Check { resource: 0, check: Check::IdempotencyKey };
-        app.apply(crate::app::Command::Edit(check));
+        let check = Edit::Check { resource: 0, check: Check::IdempotencyKey };
+        app.apply(Command::Edit(check));
         let at = app.shown().run().report.history.writes[1].decided_at;
         let lines = highlighted_in(&app, at);
-        let lookup = lines.iter().find(|(line, _)| line.contains("results.get"));
-        assert_eq!(lookup.expect("the lookup is highlighted").1, "key already seen");
+        let lookup = lines.iter().find(|line| line.code.contains("results.get"));
+        assert_eq!(lookup.expect("the lookup is highlighted").values, "key already seen");
     }
 
     #[test]

@@ -93,7 +93,8 @@ impl Events {
             history: &report.history,
             time: describe::TimeFormat::instant,
         };
-        let groups = trace.records.chunk_by(|a, b| a.at == b.at && a.process == b.process);
+        let groups =
+            trace.records.chunk_by(|one, next| one.at == next.at && one.process == next.process);
         let skips_heartbeats = run_info.group.is_some();
         let groups = groups.filter(|group| !skips_heartbeats || !group.iter().all(is_heartbeat));
         let rows: Vec<Row> = groups.flat_map(|group| rows(&formatter, group)).collect();
@@ -114,42 +115,39 @@ impl Events {
     /// Returns a copy in which repeated requests are folded into one row, as in the timeline.
     pub(crate) fn folded(&self, run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
         let folds = Folds::new(trace, report, Folding::Repeats);
-        let mut seen = BTreeSet::new();
-        let fold = |row: &Row| {
-            let records = &trace.records[row.records.0.index()..=row.records.1.index()];
-            let memberships = records.iter().map(|record| folds.find(request_of(trace, record)?));
-            let memberships: Vec<_> = memberships.collect();
-            let first = memberships.iter().flatten().next().copied()?;
-            // When a renewal is lost, the client also records notes that belong to no request.
-            // Those notes must not keep the row from being folded.
-            let allows_notes = first.1.bracket.result == FoldKind::RenewalLost;
-            memberships
-                .iter()
-                .all(|membership| {
-                    *membership == Some(first) || allows_notes && membership.is_none()
-                })
-                .then_some(first)
-        };
-        let rows = self.rows.iter().filter_map(|row| {
-            let Some((index, folded)) = fold(row) else { return Some(row.clone()) };
-            if !seen.insert(index) {
-                return None;
+        let mut listed_folds = BTreeSet::new();
+        let mut rows = Vec::new();
+        for row in &self.rows {
+            let Some((fold_index, fold)) = fold_of(row, trace, &folds) else {
+                rows.push(row.clone());
+                continue;
+            };
+            // The first row of a fold stands for all of them.
+            if listed_folds.insert(fold_index) {
+                let (text, decision) = describe_repeats(run_info, &fold);
+                let decision = decision.or(row.decision);
+                rows.push(Row { text: describe::typeset(&text), decision, ..row.clone() });
             }
-            let (text, decision) = describe_repeats(run_info, &folded);
-            let decision = decision.or(row.decision);
-            Some(Row { text: describe::typeset(&text), decision, ..row.clone() })
-        });
-        Self::from_rows(rows.collect())
+        }
+        Self::from_rows(rows)
     }
 
     /// Returns the row that covers a record.
     pub(crate) fn row_of(&self, record: RecordId) -> Option<&Row> {
-        self.rows.iter().find(|row| row.records.0 <= record && record <= row.records.1)
+        self.rows.iter().find(|row| {
+            let (first, last) = row.records;
+            (first..=last).contains(&record)
+        })
     }
 
     /// Returns the number of steps at or before `at`.
     pub(crate) fn steps_until(&self, at: Instant) -> usize {
         self.steps.partition_point(|step| step.at <= at)
+    }
+
+    /// Returns the latest step at or before `at`.
+    pub(super) fn step_at(&self, at: Instant) -> Option<&Event> {
+        self.steps[..self.steps_until(at)].last()
     }
 
     /// Returns the time of the first step after `at`.
@@ -165,7 +163,7 @@ impl Events {
 
     /// Describes the latest step at or before `at`.
     pub(crate) fn describe_step(&self, at: Instant) -> String {
-        let Some(step) = self.steps_until(at).checked_sub(1).map(|index| &self.steps[index]) else {
+        let Some(step) = self.step_at(at) else {
             return "Nothing has happened yet".to_owned();
         };
         let texts: Vec<_> =
@@ -175,6 +173,23 @@ impl Events {
             omitted => format!("{}; and {omitted} more", texts[..MAX_DESCRIBED_ROWS].join("; ")),
         }
     }
+}
+
+/// Returns the fold that hides all of a row's records, with its index among `folds`.
+fn fold_of(row: &Row, trace: &Trace, folds: &Folds) -> Option<(usize, Fold)> {
+    let (first, last) = row.records;
+    let records = &trace.records[first.index()..=last.index()];
+    let fold_of_record = |record| folds.find(request_of(trace, record)?);
+    let (index, fold) = records.iter().find_map(fold_of_record)?;
+
+    // When a renewal is lost, the client also records notes that belong to no request. Those notes
+    // must not keep the row from being folded.
+    let allows_notes = fold.bracket.result == FoldKind::RenewalLost;
+    let is_hidden = records.iter().all(|record| match fold_of_record(record) {
+        Some((other_index, _)) => other_index == index,
+        None => allows_notes,
+    });
+    is_hidden.then_some((index, fold))
 }
 
 /// Returns the description and outcome of a series of folded requests.
@@ -197,11 +212,15 @@ fn describe_repeats(run_info: &RunInfo, fold: &Fold) -> (String, Option<EventOut
 
 /// Returns the `Sent` record of the request that `record` belongs to.
 fn request_of<'a>(trace: &'a Trace, record: &'a Record) -> Option<&'a Record> {
-    let is_response = |record: &Record| matches!(record.kind, RecordKind::Sent { label, .. } if MessageName::from_label(label).reply);
+    let is_response = |record: &Record| match record.kind {
+        RecordKind::Sent { label, .. } => MessageName::from_label(label).reply,
+        _ => false,
+    };
     let sent = match record.kind {
         RecordKind::Sent { .. } if !is_response(record) => return Some(record),
         _ => trace.originating_request(record)?,
     };
+    // A record that a response caused is one more step away from the request.
     if is_response(sent) { trace.originating_request(sent) } else { Some(sent) }
 }
 
@@ -258,10 +277,12 @@ fn rows<'a>(
     formatter: &'a EventFormatter<'a>,
     group: &'a [Record],
 ) -> impl Iterator<Item = Row> + 'a {
-    let max =
-        group.iter().map(importance).max().filter(|importance| *importance > Importance::Redundant);
-    let is_visible = move |record: &Record| Some(importance(record)) == max;
+    // Only the group's most important records are described.
+    let highest = group.iter().map(importance).max().unwrap_or(Importance::Redundant);
+    let is_visible =
+        move |record: &Record| highest > Importance::Redundant && importance(record) == highest;
     let is_decision = move |record: &Record| is_visible(record) && decision(record).is_some();
+
     let mut has_decision = is_decision(&group[0]);
     // Each decision after the first starts a new row.
     let parts = group.chunk_by(move |_, next| {
@@ -272,6 +293,7 @@ fn rows<'a>(
     parts.filter_map(move |part| row(formatter, part, is_visible))
 }
 
+/// Builds the row for consecutive records, or returns `None` if none of them is visible.
 fn row(
     formatter: &EventFormatter<'_>,
     part: &[Record],
@@ -286,14 +308,19 @@ fn row(
             texts.push(text);
         }
     }
-    let first_decision = part.iter().find_map(|record| Some((record, decision(record)?)));
-    let token_sources = first_decision.into_iter().map(|(record, _)| record).chain(part);
-    (!texts.is_empty()).then(|| Row {
+    if texts.is_empty() {
+        return None;
+    }
+
+    // The token of the decision takes precedence over any other token in the row.
+    let deciding_record = part.iter().find(|record| decision(record).is_some());
+    let mut token_sources = deciding_record.into_iter().chain(part);
+    Some(Row {
         at: part[0].at,
         process,
         text: texts.join("; "),
-        token: token_sources.filter_map(|record| token(formatter, record)).next(),
-        decision: first_decision.map(|(_, decision)| decision),
+        token: token_sources.find_map(|record| token(formatter, record)),
+        decision: deciding_record.and_then(decision),
         kinds: kinds(part),
         records: (part[0].number, part[part.len() - 1].number),
     })
@@ -420,9 +447,15 @@ mod tests {
     #[test]
     fn an_expiry_stays_in_the_table_when_the_lease_is_revived() {
         let texts = texts(
-            r#"{"leaseline":1,"title":"","service":{"ttl":"2s"},"until":"9s","clients":[{"name":"A",
-            "lease":{"renew_every":"1s","renewal_mode":"overwrite"},"steps":[{"acquire":{}},{"work":"8s"}],
-            "pauses":[{"at":"500ms","for":"4s"}]}]}"#,
+            r#"{
+                "leaseline": 1, "title": "", "service": { "ttl": "2s" }, "until": "9s",
+                "clients": [{
+                    "name": "A",
+                    "lease": { "renew_every": "1s", "renewal_mode": "overwrite" },
+                    "steps": [{ "acquire": {} }, { "work": "8s" }],
+                    "pauses": [{ "at": "500ms", "for": "4s" }]
+                }]
+            }"#,
         );
         let expires = texts.iter().position(|text| text == "A’s lease expires");
         let revived = texts.iter().position(|text| text.contains("revives"));
@@ -434,7 +467,8 @@ mod tests {
         let mut app = page("stop-before-expiry");
         let run = app.shown().run().clone();
         let all = run.events();
-        let folded = run.visible_events(false);
+        let unfold = false;
+        let folded = run.visible_events(unfold);
         let is_fold = |row: &&Row| row.text.contains(" more times and is denied");
         let rows: Vec<_> = folded.rows.iter().filter(is_fold).collect();
         assert!(
@@ -446,6 +480,8 @@ mod tests {
             folded.rows.iter().any(|row| row.decision == Some(EventOutcome::Accepted)),
             "other rows are kept"
         );
+
+        // Counts the commands that take the playhead from the first event to the last.
         let count_steps = |app: &mut App, step: fn(Direction) -> Command| {
             app.apply(Command::SetPlayhead(folded.steps[0].at));
             (1..).find(|_| {

@@ -1,4 +1,5 @@
-//! What explains a run: its events, their causal links, and the pseudocode.
+//! The data that explains a run: its event table, the causal links between its records, and
+//! pseudocode.
 
 pub(super) mod causal_links;
 pub(crate) mod code;

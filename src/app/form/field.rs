@@ -76,16 +76,20 @@ impl Field {
         self.get("anyOf").get(0).map(Self)
     }
 
+    /// Returns the unabbreviated list or object. The schema lists it after the short form.
     fn long_form(self) -> Self {
         self.get("anyOf").get(1).map_or(self, Self)
     }
 
-    /// Returns the key that this object's short form stands for: its required key, or else a leading
-    /// string, such as the value of a write.
+    /// Returns the key that this object's short form stands for: its required key, or else a
+    /// leading string, such as the value of a write.
     pub(crate) fn short_key(self) -> Option<&'static str> {
-        let required = self.long_form().get("required")[0].as_str();
-        let first = self.properties().next().filter(|(_, field)| field.kind() == FieldKind::String);
-        self.short_form().and(required.or(first.map(|(key, _)| key)))
+        self.short_form()?;
+        if let Some(required) = self.long_form().get("required")[0].as_str() {
+            return Some(required);
+        }
+        let (first_key, first_field) = self.properties().next()?;
+        (first_field.kind() == FieldKind::String).then_some(first_key)
     }
 
     /// Returns the keys of an object, in the order of the format.

@@ -26,36 +26,49 @@ pub(crate) fn item_title(kind: &str, index: usize, value: &Value) -> String {
     if let Some(prose) = text("say").or(text("answer")) {
         return format!("{}. {}", index + 1, excerpt(prose));
     }
-    let mut keys = value.as_object().into_iter().flatten();
-    let entry = match kind {
-        "Step" => keys.find(|(key, _)| *key != "label"),
-        "Fault" => keys.find(|(key, _)| !["at", "for", "by"].contains(&key.as_str())),
+
+    // One key of a step or fault says what it does. The other keys only modify it.
+    let mut entries = value.as_object().into_iter().flatten();
+    let action = match kind {
+        "Step" => entries.find(|(key, _)| *key != "label"),
+        "Fault" => entries.find(|(key, _)| !["at", "for", "by"].contains(&key.as_str())),
         _ => None,
     };
-    let title = match entry {
-        Some((key, Value::String(short))) => format!("{}: {short}", key.replace('_', " ")),
-        Some((key, inner)) => {
-            let detail_keys = ["value", "add", "message", "process", "resource", "how", "times"];
-            let detail = detail_keys.iter().find_map(|key| inner.get(key));
-            let detail = detail
-                .map(|detail| detail.as_str().map_or_else(|| detail.to_string(), str::to_owned));
-            let detail = detail.map_or_else(String::new, |detail| format!(": {detail}"));
-            format!("{}{detail}", key.replace('_', " "))
-        }
-        None => match (text("at"), text("after")) {
-            (Some(at), _) => format!("{} at {at}", noun(kind)),
-            (_, Some(step)) => format!("{} after {step}", noun(kind)),
-            _ => format!("{} {}", noun(kind), index + 1),
-        },
+    let title = if let Some((key, argument)) = action {
+        action_title(key, argument)
+    } else if let Some(at) = text("at") {
+        format!("{} at {at}", noun(kind))
+    } else if let Some(step) = text("after") {
+        format!("{} after {step}", noun(kind))
+    } else {
+        format!("{} {}", noun(kind), index + 1)
     };
     describe::capitalized(&title)
 }
 
-/// Returns the first seven words of `text`.
+/// Returns the title of a step or fault with its most telling detail, as in "work: 3s".
+fn action_title(key: &str, argument: &Value) -> String {
+    const DETAIL_KEYS: [&str; 7] =
+        ["value", "add", "message", "process", "resource", "how", "times"];
+    let action = key.replace('_', " ");
+    let detail = match argument {
+        Value::String(_) => Some(argument),
+        _ => DETAIL_KEYS.iter().find_map(|key| argument.get(key)),
+    };
+    match detail {
+        Some(Value::String(text)) => format!("{action}: {text}"),
+        Some(other) => format!("{action}: {other}"),
+        None => action,
+    }
+}
+
+/// Returns the first few words of `text`.
 fn excerpt(text: &str) -> String {
-    let words: Vec<_> = text.split_whitespace().take(7).collect();
-    let ellipsis = if text.split_whitespace().nth(7).is_some() { " …" } else { "" };
-    format!("{}{ellipsis}", words.join(" "))
+    const MAX_WORDS: usize = 7;
+    let mut words = text.split_whitespace();
+    let shown: Vec<_> = words.by_ref().take(MAX_WORDS).collect();
+    let ellipsis = if words.next().is_some() { " …" } else { "" };
+    format!("{}{ellipsis}", shown.join(" "))
 }
 
 /// Returns the initial value of an object that needs several keys to be valid.
@@ -80,24 +93,26 @@ pub(crate) fn new_item(kind: &str, scenario: &Scenario) -> Value {
     let client = names.first().map_or("A", String::as_str);
     let replicas = scenario.group.iter().flat_map(|group| &group.replicas);
     let mut replicas = replicas.map(|replica| replica.name.as_str());
-    let first = replicas.next();
-    let last = replicas.next_back();
-    let new_process = |template| from_template(template, &unused_name(&names, ""));
+    let first_replica = replicas.next();
+    let last_replica = replicas.next_back();
+
     match kind {
         "Step" => from_template(r#"{"work":"1s"}"#, ""),
         "Pause" => from_template(r#"{"at":"1s","for":"2s","cause":"gc"}"#, ""),
         "Fault" if scenario.group.is_some() => new_fault("isolation", client),
         "Fault" => new_fault("partition", client),
-        "Link" => json!({ "between": [client, last.unwrap_or("service")], "one_way": "100ms" }),
-        "Transfer" => json!({ "at": "1s", "from": first, "to": last }),
-        "FollowerStart" => json!({ "name": last }),
+        "Link" => {
+            json!({ "between": [client, last_replica.unwrap_or("service")], "one_way": "100ms" })
+        }
+        "Transfer" => json!({ "at": "1s", "from": first_replica, "to": last_replica }),
+        "FollowerStart" => json!({ "name": last_replica }),
         "ClockStep" => from_template(r#"{"at":"1s","by":"1s"}"#, ""),
         "LessonStep" => from_template(r#"{"say":"What happens here?"}"#, ""),
         "TaskAnswer" => from_template(r#"{"answer":"This","right":true}"#, ""),
         "Resource" => {
             from_template(r#"{"name":"$","check":"token"}"#, &unused_name(&names, "storage"))
         }
-        "Node" => new_process(r#"{"name":"$"}"#),
+        "Node" => from_template(r#"{"name":"$"}"#, &unused_name(&names, "")),
         "Client" => {
             let alone = Scenario { clients: vec![new_client(scenario)], ..Scenario::default() };
             leaseline::scenario::print(&alone)["clients"][0].take()
@@ -127,11 +142,13 @@ pub(crate) fn copy_item(kind: &str, item: &Value, processes: &[String]) -> Value
 /// is returned as is, or with a number appended if it is taken.
 fn unused_name(processes: &[String], stem: &str) -> String {
     let is_free = |name: &String| !processes.contains(name);
-    let letters = ('A'..='Z').map(String::from).filter(|_| stem.is_empty());
-    let plain = [stem.to_owned()].into_iter().filter(|_| !stem.is_empty());
-    let stem = if stem.is_empty() { "client-" } else { stem };
-    let numbered = (2..).map(|n| format!("{stem}{n}"));
-    letters.chain(plain).chain(numbered).find(is_free).unwrap_or_default()
+    let numbered = |prefix: &str| (2..).map(|number| format!("{prefix}{number}")).find(is_free);
+    let name = if stem.is_empty() {
+        ('A'..='Z').map(String::from).find(is_free).or_else(|| numbered("client-"))
+    } else {
+        Some(stem.to_owned()).filter(is_free).or_else(|| numbered(stem))
+    };
+    name.unwrap_or_default()
 }
 
 /// Returns a new step with default values.
@@ -211,11 +228,13 @@ mod tests {
     fn every_new_item_is_valid() {
         let client = new_item("Client", &gallery("paused-holder"));
         assert_valid(&client, None);
+
         for action in Field::root().property("clients").item().property("steps").item().variants() {
             // A step that needs a lease comes after one that acquires it.
             let steps = json!([{ "acquire": {} }, new_step(action, "A")]);
             assert_valid(&json!({ "name": "C", "steps": steps }), None);
         }
+
         for fault in Field::root().property("faults").item().variants() {
             let value = new_fault(fault, if fault == "forget_fence" { "storage" } else { "A" });
             assert!(value.get(fault).is_some(), "{fault} has no template");
@@ -224,6 +243,7 @@ mod tests {
         for fault in System::default().faults() {
             assert_valid(&client, Some(new_service_fault(fault.keyword)));
         }
+
         let pause = new_item("Pause", &gallery("paused-holder"));
         assert_valid(
             &json!({ "name": "C", "pauses": [pause] , "steps": [{ "work": "1s" }] }),

@@ -20,7 +20,8 @@ pub(crate) fn keys(object: Field, system: System) -> impl Iterator<Item = (&'sta
     object.properties().filter(move |(key, _)| {
         let has_key =
             |system: &System| system.settings.iter().any(|(setting, _)| setting.key == *key);
-        object.type_name() != "Service" || has_key(&system) || !System::ALL.iter().any(has_key)
+        let is_system_setting = object.type_name() == "Service" && System::ALL.iter().any(has_key);
+        !is_system_setting || has_key(&system)
     })
 }
 
@@ -68,7 +69,8 @@ mod tests {
             let text = format!(
                 r#"{{ "leaseline": 1, "service": {{ "system": "{}" }},
                     "resources": [{{ "name": "data", "check": "lock-key" }}],
-                    "clients": [{{ "name": "A", "steps": [{{ "acquire": {{}} }}, {{ "write": "a" }}] }}] }}"#,
+                    "clients": [{{ "name": "A",
+                                  "steps": [{{ "acquire": {{}} }}, {{ "write": "a" }}] }}] }}"#,
                 system.keyword
             );
             let is_allowed = leaseline::Document::parse(&text).is_ok();
