@@ -5,6 +5,7 @@ pub mod brute_force;
 pub mod conformance;
 pub mod files;
 pub mod fingerprints;
+pub mod fixtures;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod fuzz;
 pub mod guarantees;
