@@ -16,20 +16,23 @@ use leaseline_verify::fuzz::{Progress, check};
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
+/// The flag that makes this program act as the child process.
 const WORKER: &str = "--worker";
 
 fn main() -> Result<ExitCode> {
     let numbers = env::args().skip(1).filter(|arg| arg != WORKER).map(|arg| Ok(arg.parse()?));
     let numbers: Vec<u64> = numbers.collect::<Result<_>>()?;
     let arg = |index: usize, default| numbers.get(index).copied().unwrap_or(default);
-    let first = arg(0, 0);
+    let first_seed = arg(0, 0);
     let count = arg(1, 100_000);
     let timeout = Duration::from_secs(arg(2, 10));
-    let mut seeds = first..first + count;
+    let mut seeds = first_seed..first_seed + count;
+
     if env::args().any(|arg| arg == WORKER) {
         seeds.for_each(check_seed);
         return Ok(ExitCode::SUCCESS);
     }
+
     let mut failures = 0;
     while let Some(failed_seed) = supervise(&seeds, timeout)? {
         failures += 1;
@@ -58,6 +61,7 @@ fn supervise(seeds: &Range<u64>, timeout: Duration) -> Result<Option<u64>> {
         .stdout(Stdio::piped())
         .spawn()?;
     let mut lines = BufReader::new(worker.stdout.take().ok_or("no pipe")?).lines();
+    // Reading a pipe has no timeout, so a thread forwards the lines to a channel.
     let (sender, receiver) = channel();
     thread::Builder::new().spawn(move || lines.try_for_each(|line| sender.send(line)))?;
 
@@ -81,10 +85,12 @@ fn supervise(seeds: &Range<u64>, timeout: Duration) -> Result<Option<u64>> {
             Err(RecvTimeoutError::Disconnected) => break "crashed",
         }
     };
+
     worker.kill()?;
     worker.wait()?;
-    let path =
-        format!("target/fuzz/{seed}.{}", if input.starts_with('#') { "link" } else { "json" });
+
+    let extension = if input.starts_with('#') { "link" } else { "json" };
+    let path = format!("target/fuzz/{seed}.{extension}");
     fs::create_dir_all(files::root().join("target/fuzz"))?;
     fs::write(files::root().join(&path), input)?;
     println!("{path}: {stage} {failure}; reproduce with `./dev fuzz {seed} 1`");

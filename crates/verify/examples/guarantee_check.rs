@@ -4,6 +4,7 @@
 //! 1000 0, and every check but `thorough`).
 
 use std::num::ParseIntError;
+use std::ops::Range;
 use std::process::ExitCode;
 
 use leaseline_verify::guarantees::{
@@ -17,17 +18,20 @@ fn main() -> Result<ExitCode, ParseIntError> {
     let argument = |index, default| std::env::args().nth(index).map_or(Ok(default), |n| n.parse());
     let designs: u64 = argument(1, 2000)?;
     let schedules = argument(2, 1000)? as usize;
-    let first = argument(3, 0)?;
+    let first_seed = argument(3, 0)?;
     let mut checks: Vec<_> = std::env::args().skip(4).collect();
     if checks.is_empty() {
         checks = DEFAULT_CHECKS.map(str::to_owned).into();
     }
+
+    // Runs a check on every design, and returns the number of failures.
     let run = |title: &str, check: &dyn Fn(u64) -> Result<(), String>| {
-        let failures = (first..first + designs).filter_map(|seed| check(seed).err());
+        let failures = (first_seed..first_seed + designs).filter_map(|seed| check(seed).err());
         let count = failures.inspect(|failure| println!("{failure}\n")).count();
         println!("{title}: {count} of {designs} designs failed");
         count
     };
+
     let mut failure_count = 0;
     for check in checks {
         failure_count += match check.as_str() {
@@ -42,14 +46,7 @@ fn main() -> Result<ExitCode, ParseIntError> {
             }),
             "thorough" => run("Same with --thorough", &check_thorough_answer),
             "control" => {
-                let seeds = first..first + designs / 4;
-                let results: Vec<_> =
-                    seeds.filter_map(|seed| harms_uncovered_design(seed, schedules)).collect();
-                let harmed = results.iter().filter(|is_harmed| **is_harmed).count();
-                println!(
-                    "For comparison, {harmed} of {} uncovered designs were harmed",
-                    results.len()
-                );
+                print_control(first_seed..first_seed + designs / 4, schedules);
                 0
             }
             other => {
@@ -59,4 +56,12 @@ fn main() -> Result<ExitCode, ParseIntError> {
         };
     }
     Ok(ExitCode::from(u8::from(failure_count > 0)))
+}
+
+/// Prints how many uncovered designs are harmed, which shows how effective the schedules are.
+fn print_control(seeds: Range<u64>, schedules: usize) {
+    let results: Vec<bool> =
+        seeds.filter_map(|seed| harms_uncovered_design(seed, schedules)).collect();
+    let harmed = results.iter().filter(|is_harmed| **is_harmed).count();
+    println!("For comparison, {harmed} of {} uncovered designs were harmed", results.len());
 }

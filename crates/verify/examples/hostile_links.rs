@@ -3,7 +3,6 @@
 //!     cargo run --example hostile_links
 
 use leaseline_verify::hostile_links;
-
 use serde_json::{Value, json};
 
 fn main() {

@@ -2,11 +2,12 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use leaseline::course::gallery::{DEFAULT_SCENARIO, gallery_entry};
-use leaseline::scenario::Document;
+use leaseline::course::gallery::DEFAULT_SCENARIO;
 use leaseline::scenario::link::encode;
 use miniz_oxide::deflate::compress_to_vec;
 use serde_json::{Value, json};
+
+use crate::fixtures::gallery_document;
 
 /// A link that must be rejected.
 pub struct HostileLink {
@@ -18,13 +19,16 @@ pub struct HostileLink {
     pub expected_error: &'static str,
 }
 
+impl HostileLink {
+    /// Returns a correctly encoded link whose content must be rejected.
+    fn packed(name: &'static str, content: Vec<u8>, expected_error: &'static str) -> Self {
+        Self { name, link: pack(&content), expected_error }
+    }
+}
+
 /// Returns all test cases.
 pub fn all() -> Vec<HostileLink> {
-    let mut all = invalid_encodings();
-    all.extend(invalid_payloads().into_iter().chain(oversized_payloads()).map(
-        |(name, json, expected_error)| HostileLink { name, link: pack(&json), expected_error },
-    ));
-    all
+    [invalid_encodings(), invalid_payloads(), oversized_payloads()].into_iter().flatten().collect()
 }
 
 /// A valid file that fits into a link, but asks for more work than the page can do.
@@ -45,54 +49,68 @@ impl ExpensiveFile {
 /// Returns scenarios whose runs are too long to draw. To keep the tests fast, they end soon
 /// after the limit.
 pub fn long_runs() -> Vec<ExpensiveFile> {
-    let rejected: Value =
+    let replicas = json!([{ "name": "A" }, { "name": "B" }, { "name": "C" }]);
+    let raft_group = json!({
+        "until": "7s",
+        "group": { "replicas": replicas, "writes_to": "db" },
+        // The fence is ahead of every term, so it rejects every write.
+        "resources": [{ "name": "db", "check": "token", "highest_token": 1000 }],
+    });
+    vec![
+        long_run("rejected writes", &json!({})),
+        long_run("no latency", &json!({ "network": { "one_way": "0s" } })),
+        long_run("long values", &long_values()),
+        long_run("restarts", &restarts()),
+        long_run("a Raft group", &raft_group),
+    ]
+}
+
+/// Returns a scenario with endless rejected writes, in which `overrides` replace top-level keys.
+fn long_run(name: &'static str, overrides: &Value) -> ExpensiveFile {
+    let mut json: Value =
         serde_json::from_str(include_str!("../hostile/endless-rejected-writes.json"))
             .expect("valid JSON");
-    let clients = |count: usize, steps: Value| -> Value {
-        (0..count).map(|i| json!({ "name": format!("C{i}"), "steps": steps })).collect()
-    };
-    let again = json!({ "write": { "to": "fenced", "value": "x", "else": "again" } });
-    let long_write = json!({ "write": { "to": "data", "value": "long ".repeat(800) } });
-    let resources =
-        json!([{ "name": "data", "kind": "effects" }, { "name": "fenced", "check": "token" }]);
-    let read = json!({ "read": { "from": "fenced" } });
-    let long_values =
-        json!({ "resources": resources, "clients": clients(2, json!([read, long_write, again])) });
-    let mut restarting = clients(
-        8,
-        json!([{ "acquire": {} }, { "work": "80ms" }, { "write": "a" }, { "work": "1s" }]),
-    );
-    for client in restarting.as_array_mut().into_iter().flatten() {
+    json["until"] = "2s".into();
+    for (key, value) in overrides.as_object().into_iter().flatten() {
+        json[key] = value.clone();
+    }
+    ExpensiveFile { name, json }
+}
+
+/// Returns overrides with which two clients repeat an effect of 4,000 bytes forever.
+fn long_values() -> Value {
+    let steps = json!([
+        { "read": { "from": "fenced" } },
+        { "write": { "to": "data", "value": "long ".repeat(800) } },
+        { "write": { "to": "fenced", "value": "x", "else": "again" } },
+    ]);
+    json!({
+        "resources": [
+            { "name": "data", "kind": "effects" },
+            { "name": "fenced", "check": "token" },
+        ],
+        "clients": identical_clients(2, &steps),
+    })
+}
+
+/// Returns overrides with which each lease expires before its renewal, and its holder starts over.
+fn restarts() -> Value {
+    let steps = json!([{ "acquire": {} }, { "work": "80ms" }, { "write": "a" }, { "work": "1s" }]);
+    let mut clients = identical_clients(8, &steps);
+    for client in &mut clients {
         client["lease"] =
             json!({ "on_loss": "restart", "renew_every": "100ms", "retry_every": "50ms" });
     }
-    let replicas = json!([{ "name": "A" }, { "name": "B" }, { "name": "C" }]);
-    let group = json!({ "replicas": replicas, "writes_to": "db" });
-    let ahead = json!([{ "name": "db", "check": "token", "highest_token": 1000 }]);
-    let cases = [
-        ("rejected writes", json!({})),
-        ("no latency", json!({ "network": { "one_way": "0s" } })),
-        ("long values", long_values),
-        (
-            "restarts",
-            json!({
-                "until": "40s",
-                "service": { "ttl": "60ms" },
-                "resources": [{ "name": "db" }],
-                "clients": restarting,
-            }),
-        ),
-        ("a Raft group", json!({ "until": "7s", "group": group, "resources": ahead })),
-    ];
-    let file = |(name, keys): (&'static str, Value)| {
-        let mut json = rejected.clone();
-        json["until"] = "2s".into();
-        for (key, value) in keys.as_object().into_iter().flatten() {
-            json[key] = value.clone();
-        }
-        ExpensiveFile { name, json }
-    };
-    cases.into_iter().map(file).collect()
+    json!({
+        "until": "40s",
+        "service": { "ttl": "60ms" },
+        "resources": [{ "name": "db" }],
+        "clients": clients,
+    })
+}
+
+fn identical_clients(count: usize, steps: &Value) -> Vec<Value> {
+    (0..count).map(|i| json!({ "name": format!("C{i}"), "steps": steps })).collect()
 }
 
 /// Returns lessons whose first task takes too long to judge.
@@ -100,9 +118,11 @@ pub fn long_tasks() -> Vec<ExpensiveFile> {
     let long_runs: Value =
         serde_json::from_str(include_str!("../hostile/thousands-of-long-goal-runs.json"))
             .expect("valid JSON");
+
     // Each run is short, but the simulator looks past its end to see whether work was cut off.
     let mut long_lookahead = long_runs.clone();
     long_lookahead["until"] = "1ms".into();
+
     let mut large_scenario = long_lookahead.clone();
     large_scenario["summary"] = "x".repeat(4_000).into();
     for client in large_scenario["clients"].as_array_mut().into_iter().flatten() {
@@ -122,10 +142,7 @@ pub(crate) fn pack(content: &[u8]) -> String {
 
 /// Returns links that cannot be decoded.
 fn invalid_encodings() -> Vec<HostileLink> {
-    let valid = gallery_entry(DEFAULT_SCENARIO)
-        .and_then(|entry| Document::parse(entry.json).ok())
-        .and_then(|document| encode(&document.scenario).ok());
-    let valid = valid.unwrap_or_default();
+    let valid = encode(&gallery_document(DEFAULT_SCENARIO).scenario).expect("a short scenario");
     let hostile = |name, link, expected_error| HostileLink { name, link, expected_error };
     let truncated = |eighths: usize| format!("#{}", &valid[..valid.len() * eighths / 8]);
     vec![
@@ -151,8 +168,9 @@ fn invalid_encodings() -> Vec<HostileLink> {
     ]
 }
 
-/// Returns invalid payloads as `(name, payload, expected error)`.
-fn invalid_payloads() -> Vec<(&'static str, Vec<u8>, &'static str)> {
+/// Returns links that decode, but not to a valid scenario file.
+fn invalid_payloads() -> Vec<HostileLink> {
+    let hostile = HostileLink::packed;
     let nested_arrays = |n| [vec![b'['; n], vec![b']'; n]].concat();
     let client = |fields: &str| {
         let text = format!(
@@ -165,35 +183,40 @@ fn invalid_payloads() -> Vec<(&'static str, Vec<u8>, &'static str)> {
         format!(r#"{{"leaseline":1,"clients":[{}]}}"#, clients.join(",")).into_bytes()
     };
     vec![
-        ("a zip bomb of zeros", vec![0; 5_000_000], "unpacks to more"),
-        ("a zip bomb of spaces", vec![b' '; 262_145], "unpacks to more"),
-        ("a zip bomb of brackets", vec![b'['; 4_000_000], "unpacks to more"),
-        ("deep nesting", nested_arrays(100_000), "too deep"),
-        ("deep nesting, never closed", vec![b'['; 200_000], "too deep"),
-        ("nested objects", br#"{"a":"#.repeat(40_000), "too deep"),
-        ("invalid UTF-8", vec![0xff, 0xfe, 0xfd], "unpacked"),
-        ("nothing", Vec::new(), "invalid scenario"),
-        ("not JSON", b"hello".to_vec(), "invalid JSON"),
-        ("an empty object", b"{}".to_vec(), "leaseline"),
-        ("a list", b"[1,2,3]".to_vec(), "object"),
-        ("a huge number", br#"{"leaseline":1e999}"#.to_vec(), "invalid scenario"),
-        (
+        hostile("a zip bomb of zeros", vec![0; 5_000_000], "unpacks to more"),
+        // One byte more than the 256 KiB that a file may have.
+        hostile("a zip bomb of spaces", vec![b' '; 262_145], "unpacks to more"),
+        hostile("a zip bomb of brackets", vec![b'['; 4_000_000], "unpacks to more"),
+        hostile("deep nesting", nested_arrays(100_000), "too deep"),
+        hostile("deep nesting, never closed", vec![b'['; 200_000], "too deep"),
+        hostile("nested objects", br#"{"a":"#.repeat(40_000), "too deep"),
+        hostile("invalid UTF-8", vec![0xff, 0xfe, 0xfd], "unpacked"),
+        hostile("nothing", Vec::new(), "invalid scenario"),
+        hostile("not JSON", b"hello".to_vec(), "invalid JSON"),
+        hostile("an empty object", b"{}".to_vec(), "leaseline"),
+        hostile("a list", b"[1,2,3]".to_vec(), "object"),
+        hostile("a huge number", br#"{"leaseline":1e999}"#.to_vec(), "invalid scenario"),
+        hostile(
             "a huge version",
             br#"{"leaseline":18446744073709551615,"clients":[]}"#.to_vec(),
             "leaseline",
         ),
-        ("a huge duration", client(r#""starts":"99999999999999999999999h","#), "starts"),
-        ("a bare number", client(r#""starts":5,"#), "starts"),
-        ("many digits", client(&format!(r#""starts":"{}s","#, "9".repeat(200_000))), "starts"),
-        ("many clients", many_clients(200), "64"),
-        (
+        hostile("a huge duration", client(r#""starts":"99999999999999999999999h","#), "starts"),
+        hostile("a bare number", client(r#""starts":5,"#), "starts"),
+        hostile(
+            "many digits",
+            client(&format!(r#""starts":"{}s","#, "9".repeat(200_000))),
+            "starts",
+        ),
+        hostile("many clients", many_clients(200), "64"),
+        hostile(
             "many keys",
             client(&(0..1_000).map(|i| format!(r#""k{i}":1,"#)).collect::<String>()),
             "k0",
         ),
-        ("a duplicate key", client(r#""name":"B","#), "duplicate key"),
-        ("nested repeats", nested_repeats(), "1000"),
-        (
+        hostile("a duplicate key", client(r#""name":"B","#), "duplicate key"),
+        hostile("nested repeats", nested_repeats(), "1000"),
+        hostile(
             "control characters in a name",
             br#"{"leaseline":1,"clients":[{"name":"\u0000\u001b[31m","steps":[]}]}"#.to_vec(),
             "name",
@@ -201,8 +224,10 @@ fn invalid_payloads() -> Vec<(&'static str, Vec<u8>, &'static str)> {
     ]
 }
 
-/// Returns short files that would multiply their size, as `(name, payload, expected error)`.
-fn oversized_payloads() -> Vec<(&'static str, Vec<u8>, &'static str)> {
+/// Returns links to short files that would multiply their size.
+fn oversized_payloads() -> Vec<HostileLink> {
+    let hostile = HostileLink::packed;
+    // Returns a file of about 48 kB, with `value` at `key`.
     let file = |key: &str, value: Value| {
         let steps = vec![json!({ "write": "x".repeat(4_000) }); 12];
         let mut file = json!({
@@ -215,27 +240,27 @@ fn oversized_payloads() -> Vec<(&'static str, Vec<u8>, &'static str)> {
     };
     let lesson = |step: Value, count| file("lesson", json!({ "steps": vec![step; count] }));
     let variants = (0..64).map(|i| (format!("v{i}"), json!({ "patch": [] }))).collect();
-    let switch =
+    let large_switch =
         json!({ "path": "/title", "options": vec![json!({ "label": "", "value": "" }); 16] });
     let copy = json!([{ "op": "copy", "from": "/clients/0/steps", "path": "/clients/0/pauses" }]);
     let clock = json!({ "steps": vec![json!({ "at": "1s", "by": "1s" }); 300] });
     let answers = vec![json!({ "answer": "a", "right": true }); 500];
     vec![
-        ("large variants", file("variants", variants), "for each variant"),
-        ("large lesson steps", lesson(json!({ "say": "" }), 100), "for each step"),
-        (
+        hostile("large variants", file("variants", variants), "for each variant"),
+        hostile("large lesson steps", lesson(json!({ "say": "" }), 100), "for each step"),
+        hostile(
             "large switches",
-            lesson(json!({ "say": "", "task": { "controls": [switch] } }), 1),
+            lesson(json!({ "say": "", "task": { "controls": [large_switch] } }), 1),
             "handles and options",
         ),
-        ("a large copy", lesson(json!({ "say": "", "set": copy }), 1), "too large"),
-        ("many answers", lesson(json!({ "say": "", "ask": answers }), 1), "at most 16"),
-        (
+        hostile("a large copy", lesson(json!({ "say": "", "set": copy }), 1), "too large"),
+        hostile("many answers", lesson(json!({ "say": "", "ask": answers }), 1), "at most 16"),
+        hostile(
             "many hidden names",
             lesson(json!({ "say": "", "hide": vec!["A"; 500] }), 1),
             "at most 100",
         ),
-        ("many clock steps", file("service", json!({ "clock": clock })), "256 clock steps"),
+        hostile("many clock steps", file("service", json!({ "clock": clock })), "256 clock steps"),
     ]
 }
 

@@ -5,7 +5,7 @@
 
 use leaseline::Document;
 use leaseline::model::client::{Else, TokenChoice, WriteElse};
-use leaseline::model::resource::{self, Check};
+use leaseline::model::resource::{Check, ResourceKind};
 use leaseline::model::service::{FaultEffect, System};
 use leaseline::scenario::PauseCause;
 use leaseline::sim::protocol::{LeaseOverrides, ReadMode, SafetyRule};
@@ -41,6 +41,21 @@ pub fn document(coordinator: Coordinator, choices: &[u32]) -> Document {
     })
 }
 
+/// Returns names by which a pause can refer to `steps`: labels, and kinds as in `write#1`.
+fn step_references(steps: &[Value]) -> Vec<String> {
+    let mut names = Vec::new();
+    for step in steps.iter().filter(|step| step["repeat"].is_null()) {
+        for (key, value) in step.as_object().into_iter().flatten() {
+            if key == "label" {
+                names.extend(value.as_str().map(str::to_owned));
+            } else {
+                names.push(format!("{key}#1"));
+            }
+        }
+    }
+    names
+}
+
 /// Removes keys with a `null` value, which is how the generator marks an omitted key.
 pub(crate) fn remove_nulls(value: &mut Value) {
     match value {
@@ -53,13 +68,18 @@ pub(crate) fn remove_nulls(value: &mut Value) {
     }
 }
 
+/// Builds a scenario file. Each decision consumes a choice, so the order of the calls matters.
 #[derive(Default)]
 struct Generator<'a> {
+    /// The choices that have not been used yet.
     choices: std::slice::Iter<'a, u32>,
     is_group: bool,
     system: System,
+    /// The names of the clients.
     clients: &'static [&'static str],
+    /// The names of the replicas, or of the lock service.
     nodes: &'static [&'static str],
+    /// The names of the resources.
     resources: &'static [&'static str],
     /// The resource that holds a number, if any.
     numeric: Option<&'static str>,
@@ -68,23 +88,26 @@ struct Generator<'a> {
 impl<'a> Generator<'a> {
     fn new(coordinator: Coordinator, choices: &'a [u32]) -> Self {
         let is_group = coordinator == Coordinator::Raft;
-        let mut g = Self { choices: choices.iter(), is_group, ..Self::default() };
+        let mut generator = Self { choices: choices.iter(), is_group, ..Self::default() };
         if is_group {
-            g.nodes = &REPLICAS[..3 + g.below(3)];
+            generator.nodes = &REPLICAS[..3 + generator.below(3)];
         } else {
-            g.system = g.pick(System::ALL);
-            g.nodes = &["service"];
+            generator.system = generator.pick(System::ALL);
+            generator.nodes = &["service"];
         }
-        g.clients = &CLIENTS[..=g.below(4)];
-        g.resources = if g.one_in(8) { &[] } else { &RESOURCES[..=g.below(3)] };
-        g.numeric = g.maybe_pick(g.resources);
-        g
+        generator.clients = &CLIENTS[..=generator.below(4)];
+        generator.resources =
+            if generator.one_in(8) { &[] } else { &RESOURCES[..=generator.below(3)] };
+        generator.numeric = generator.maybe_pick(generator.resources);
+        generator
     }
 
+    /// Consumes a choice, and returns a number less than `n`.
     fn below(&mut self, n: usize) -> usize {
         self.choices.next().map_or(0, |choice| *choice as usize % n)
     }
 
+    /// Returns true for one in `n` choices, and false once the choices have run out.
     fn one_in(&mut self, n: usize) -> bool {
         self.below(n) == n - 1
     }
@@ -93,6 +116,7 @@ impl<'a> Generator<'a> {
         options[self.below(options.len())].clone()
     }
 
+    /// Generates a value for one in three choices.
     fn maybe<T>(&mut self, generate: impl FnOnce(&mut Self) -> T) -> Option<T> {
         self.one_in(3).then(|| generate(self))
     }
@@ -105,6 +129,7 @@ impl<'a> Generator<'a> {
         self.maybe_pick(&T::keywords())
     }
 
+    /// Generates at most `max` values.
     fn up_to<T>(&mut self, max: usize, mut generate: impl FnMut(&mut Self) -> T) -> Vec<T> {
         (0..self.below(max + 1)).map(|_| generate(self)).collect()
     }
@@ -113,7 +138,8 @@ impl<'a> Generator<'a> {
     fn micros(&mut self) -> usize {
         let millis = [1000, 500, 100, 2000, 3000, 5000, 10_000, 250, 15_000, 60, 20_000, 1];
         let fraction = if self.one_in(4) { self.below(1_000_000) } else { 0 };
-        (self.pick(&millis) * 1000 + fraction) / if self.is_group { 10 } else { 1 }
+        let micros = self.pick(&millis) * 1000 + fraction;
+        if self.is_group { micros / 10 } else { micros }
     }
 
     fn micros_or_zero(&mut self) -> usize {
@@ -138,12 +164,16 @@ impl<'a> Generator<'a> {
     }
 
     fn offset(&mut self) -> String {
-        format!("{}{}us", self.pick(&["", "-"]), self.micros_or_zero() * self.pick(&[1, 1, 600]))
+        let sign = self.pick(&["", "-"]);
+        let micros = self.micros_or_zero() * self.pick(&[1, 1, 600]);
+        format!("{sign}{micros}us")
     }
 
+    /// Picks two different processes.
     fn two_processes(&mut self) -> [&'static str; 2] {
         let mut all = [self.nodes, self.clients, self.resources].concat();
-        [all.remove(self.below(all.len())), self.pick(&all)]
+        let first = all.remove(self.below(all.len()));
+        [first, self.pick(&all)]
     }
 
     fn scenario(&mut self) -> Value {
@@ -210,6 +240,7 @@ impl<'a> Generator<'a> {
         })
     }
 
+    /// Returns an object with values for about half of the settings in `table`.
     fn settings(&mut self, table: impl IntoIterator<Item = &'static Setting>) -> Value {
         let entry = |row: &Setting| (row.key, self.one_in(2).then(|| self.setting(row.kind)));
         table.into_iter().map(entry).collect()
@@ -238,7 +269,7 @@ impl<'a> Generator<'a> {
         json!({
             "name": name,
             "check": self.maybe(Self::checks),
-            "kind": self.maybe_keyword::<resource::ResourceKind>().filter(|_| !is_numeric),
+            "kind": self.maybe_keyword::<ResourceKind>().filter(|_| !is_numeric),
             "initial": is_numeric.then_some(100),
             "unit": self.maybe_pick(&["$", "seats"]).filter(|_| is_numeric),
             "highest_token": self.maybe(|g| g.below(50)),
@@ -251,10 +282,11 @@ impl<'a> Generator<'a> {
     /// Returns one check, or two compatible ones.
     fn checks(&mut self) -> Value {
         let has_lock_key = self.system.supports_lock_key && !self.is_group;
-        let second = self.pick(&[Check::Version, Check::IdempotencyKey, Check::LockKey]);
-        let [first, second] = [self.pick(Check::VALUES), second].map(|check| {
+        let supported = |check| {
             if check == Check::LockKey && !has_lock_key { Check::Version } else { check }
-        });
+        };
+        let second = supported(self.pick(&[Check::Version, Check::IdempotencyKey, Check::LockKey]));
+        let first = supported(self.pick(Check::VALUES));
         if self.one_in(3) && !first.is_noop() && first != second {
             json!([first.as_keyword(), second.as_keyword()])
         } else {
@@ -263,6 +295,7 @@ impl<'a> Generator<'a> {
     }
 
     fn network(&mut self) -> Value {
+        // The format allows only one link per pair, in either direction.
         let mut pairs = self.up_to(3, Self::two_processes);
         pairs.iter_mut().for_each(|pair| pair.sort_unstable());
         pairs.sort_unstable();
@@ -285,6 +318,7 @@ impl<'a> Generator<'a> {
         })
     }
 
+    /// Generates a step that contains at most `depth` levels of `repeat`.
     fn step(&mut self, depth: usize) -> Value {
         let has_storage = self.is_group || !self.resources.is_empty();
         // The first seven options need a lock service.
@@ -340,16 +374,9 @@ impl<'a> Generator<'a> {
         })
     }
 
+    /// Generates a pause that starts at an instant, or after one of `steps`.
     fn pause(&mut self, steps: &[Value]) -> Value {
-        let steps = steps.iter().filter(|step| step["repeat"].is_null());
-        let names = steps.filter_map(Value::as_object).flatten().filter_map(|(key, value)| {
-            if key == "label" {
-                value.as_str().map(str::to_owned)
-            } else {
-                Some(format!("{key}#1"))
-            }
-        });
-        let after = self.maybe_pick(&names.collect::<Vec<_>>());
+        let after = self.maybe_pick(&step_references(steps));
         json!({
             "at": after.is_none().then(|| self.instant()),
             "after": after,
@@ -364,6 +391,7 @@ impl<'a> Generator<'a> {
 
     fn message(&mut self) -> String {
         let kinds = ["write", "read", "acquire", "renew", "check", "release"];
+        // The clients of a Raft group only write and read.
         let kind = self.pick(if self.is_group { &kinds[..2] } else { &kinds });
         let suffix = self.pick(&["", ".reply", ".try2", ".try2.reply"]);
         format!("{}.{kind}#{}{suffix}", self.pick(self.clients), 1 + self.below(3))
@@ -373,6 +401,7 @@ impl<'a> Generator<'a> {
         let at = self.instant();
         let duration = self.maybe(Self::positive_duration);
         let [from, to] = self.two_processes();
+        // The options from 7 up need a lock service.
         match self.below(if self.is_group { 7 } else { 11 }) {
             0 => json!({ "delay": { "message": self.message(), "by": self.duration() } }),
             1 => json!({ "drop": { "message": self.message() } }),
@@ -393,6 +422,7 @@ impl<'a> Generator<'a> {
                 json!({ "at": at, "forget_fence": { "resource": resource } })
             }
             6 => {
+                // The clients of a Raft group cannot restart.
                 let restart = duration.filter(|_| !self.is_group || !self.clients.contains(&from));
                 json!({ "at": at, "crash": { "process": from, "restart_after": restart } })
             }

@@ -53,21 +53,26 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
             ok_or_check_error(Document::parse(text))
         }
     };
-    let document = parse(&input(seed, |text| parse(text).is_some()))?;
+    let text = input(seed, |candidate| parse(candidate).is_some());
+    let document = parse(&text)?;
+
     stage("judge");
     assert_judges(&document);
     stage("lesson");
     verify_lesson_with_budget(&document, Budget::QUICK.divided_by(1000));
 
+    // The inverted seed makes these choices independent of those that built the input.
     let rng = &mut Rng::with_seed(!seed);
     let Document { scenario, expect, .. } = match rng.choice(&document.variants) {
         Some(variant) if rng.bool() => document.variant(&variant.name).expect("a listed variant"),
         _ => document.clone(),
     };
+
     stage("print");
     assert_round_trips(&scenario);
     stage("run");
     let run = ok_or_check_error(scenario.run())?;
+
     stage("explain");
     let Run { plan, trace, report, warnings, .. } = &run;
     assert!(!report.headline.outcome.is_empty(), "the verdict has no explanation");
@@ -75,14 +80,15 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     ascii(&plan.run_info, trace, &report.history);
     listing(&plan.run_info, trace, &report.history);
     compare(&expect.unwrap_or_default(), report, &plan.run_info);
+
     stage("draw");
     // Time runs down in narrow layouts and across in wide ones.
     for width in [rng.u32(320..=480), rng.u32(641..=1600)] {
         let layout = if rng.bool() { Layout::full(width) } else { Layout::minimal(width) };
-        let layout =
-            layout.with_view(if rng.bool() { ViewMode::Simple } else { ViewMode::Detailed });
-        assert_draws(&scenario, &run, &Layout { collapse: rng.bool(), ..layout });
+        let view = if rng.bool() { ViewMode::Simple } else { ViewMode::Detailed };
+        assert_draws(&scenario, &run, &Layout { collapse: rng.bool(), ..layout.with_view(view) });
     }
+
     if rng.u8(..4) == 0 {
         stage("explore");
         explore(&scenario);

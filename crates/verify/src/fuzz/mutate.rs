@@ -14,17 +14,23 @@ use serde_json::{Value, json};
 use crate::random::{self, Coordinator};
 use crate::{files, hostile_links};
 
+/// Durations at and beyond the limits of the format, separated by spaces.
 const DURATIONS: &str = "0s 0s 1us 1us 2us 1ms 1s 10s 1h 24h 359h 720h 720h 721h -1us -720h never \
     0.0000001s 18446744073709551615us -9223372036854775808us 23:59:59 9999-12-31T23:59:59Z";
+/// Numbers at and beyond the limits of the format and of integer types, separated by spaces.
 const NUMBERS: &str = "0 1 2 64 255 256 999 1000 65535 65536 500000 -500000 1000000 -1 -2147483648 \
     4294967295 9007199254740991 18446744073709551615 -9223372036854775808 0.5 1e300";
+/// Strings that are hard to print, or that the format gives a meaning, separated by `|`.
 const STRINGS: &str = "| |\n|\t|\0|\u{1b}[31m|\u{202e}|\u{ffff}|\u{fffe}|\u{2028}|e\u{301}|ß|İ|𝔸|漢字|🙂|\
     <a b=\"&'|]]>|service|node-1|A|-|#|.|/|~|*|[|[x](grant#0)|[x](A.pause#0)|write#0|A.write#65536|\
     A.renew#1.try65535.reply|/clients|/clients/0/steps/-";
+/// Fragments that break the syntax of a file or a link, separated by spaces.
 const SYNTAX: &str = "{ } [ ] : , \" \\ \\u \\ud800 0 - 1e9 . null % # \u{feff} é";
 
 /// The first seed that may start from an expensive file. The tests use the seeds before it.
 const FIRST_EXPENSIVE_SEED: u64 = 200;
+/// The size beyond which [`grow`] adds no more items. It is a little above the limit for a file.
+const MAX_ARRAY_BYTES: usize = 300_000;
 
 static CORPUS: LazyLock<Corpus> = LazyLock::new(Corpus::load);
 
@@ -54,25 +60,14 @@ impl Corpus {
 /// Mutations accumulate as long as `is_valid` accepts them. Only the last one may break the file.
 pub fn input(seed: u64, is_valid: impl Fn(&str) -> bool) -> String {
     let rng = &mut Rng::with_seed(seed);
-    let mut file = match rng.u8(..8) {
-        _ if seed >= FIRST_EXPENSIVE_SEED && seed.is_multiple_of(16) => {
-            let files = hostile_links::long_runs().into_iter().chain(hostile_links::long_tasks());
-            let mut file = pick(rng, files).json;
-            if rng.bool() {
-                file["until"] = json!("1h");
-            }
-            file
-        }
-        0 => pick(rng, CORPUS.files.iter().filter(|file| file["lesson"].is_object())).clone(),
-        1..=3 => pick(rng, &CORPUS.files).clone(),
-        _ => generate(rng),
-    };
+    let mut file = starting_file(rng, seed);
     if rng.bool()
         && let Some(map) = file.as_object_mut()
     {
         // These keys refer to parts of the scenario, and most mutations would break the references.
         map.retain(|key, _| !["variants", "lesson", "expect"].contains(&key.as_str()));
     }
+
     for remaining in (0..rng.u8(1..12)).rev() {
         let mut mutant = file.clone();
         if rng.u8(..8) == 0 {
@@ -84,6 +79,7 @@ pub fn input(seed: u64, is_valid: impl Fn(&str) -> bool) -> String {
             file = mutant;
         }
     }
+
     let mut text = file.to_string();
     if rng.u8(..10) == 0 {
         text = hostile_links::pack(text.as_bytes());
@@ -92,6 +88,23 @@ pub fn input(seed: u64, is_valid: impl Fn(&str) -> bool) -> String {
         corrupt(rng, &mut text);
     }
     text
+}
+
+/// Picks the file to mutate: an expensive one, a lesson, any shipped file, or a random scenario.
+fn starting_file(rng: &mut Rng, seed: u64) -> Value {
+    match rng.u8(..8) {
+        _ if seed >= FIRST_EXPENSIVE_SEED && seed.is_multiple_of(16) => {
+            let files = hostile_links::long_runs().into_iter().chain(hostile_links::long_tasks());
+            let mut file = pick(rng, files).json;
+            if rng.bool() {
+                file["until"] = json!("1h");
+            }
+            file
+        }
+        0 => pick(rng, CORPUS.files.iter().filter(|file| file["lesson"].is_object())).clone(),
+        1..=3 => pick(rng, &CORPUS.files).clone(),
+        _ => generate(rng),
+    }
 }
 
 fn generate(rng: &mut Rng) -> Value {
@@ -127,10 +140,13 @@ fn context(pointer: &str) -> String {
     }
 }
 
+/// Returns a value that some file has in `context`, or `null` if there is none.
 fn donor(rng: &mut Rng, context: &str) -> Value {
     CORPUS.donors.get(context).and_then(|values| rng.choice(values)).cloned().unwrap_or_default()
 }
 
+/// Changes one random value. A roll of 0 to 4 replaces it with a donor. Other rolls change it in
+/// a way that depends on its type.
 fn mutate(rng: &mut Rng, file: &mut Value) {
     let (pointer, _) = pick(rng, descendants(file));
     let context = context(&pointer);
@@ -141,15 +157,7 @@ fn mutate(rng: &mut Rng, file: &mut Value) {
             *value = donor(rng, unrelated);
         }
         (1..=4, _) => *value = donor(rng, &context),
-        (5..=9, Value::Array(_)) if context == "steps" => {
-            let times = pick(rng, [1, 2, 30, 1000]);
-            if rng.u8(..4) == 0 {
-                *value = json!([]);
-            }
-            for _ in 0..pick(rng, [1, 1, 2, 6, 50]) {
-                *value = json!([{ "repeat": { "times": times, "steps": value.take() } }]);
-            }
-        }
+        (5..=9, Value::Array(_)) if context == "steps" => nest_in_repeats(rng, value),
         (5..=11, Value::Array(items)) if !items.is_empty() => grow(rng, items),
         (12..=13, Value::Array(items)) => items.truncate(rng.usize(..=items.len())),
         (_, Value::Array(items)) => {
@@ -168,12 +176,30 @@ fn mutate(rng: &mut Rng, file: &mut Value) {
             let new = json!(pick(rng, STRINGS.split('|')).repeat(pick(rng, [1, 1, 1, 40, 1000])));
             // Replace every occurrence, so that references to a renamed process stay valid.
             let old = value.clone();
-            for (pointer, _) in descendants(&file.clone()).iter().filter(|(_, v)| **v == old) {
-                *value_at(file, pointer) = new.clone();
-            }
+            replace_all(file, &old, &new);
         }
         (_, Value::Bool(flag)) => *flag = !*flag,
         _ => *value = pick(rng, NUMBERS.split(' ')).parse().expect("a JSON number"),
+    }
+}
+
+/// Wraps a list of steps, or sometimes an empty list, in one or more `repeat` steps.
+fn nest_in_repeats(rng: &mut Rng, steps: &mut Value) {
+    let times = pick(rng, [1, 2, 30, 1000]);
+    if rng.u8(..4) == 0 {
+        *steps = json!([]);
+    }
+    let depth = pick(rng, [1, 1, 2, 6, 50]);
+    for _ in 0..depth {
+        *steps = json!([{ "repeat": { "times": times, "steps": steps.take() } }]);
+    }
+}
+
+fn replace_all(file: &mut Value, old: &Value, new: &Value) {
+    for (pointer, value) in descendants(&file.clone()) {
+        if value == old {
+            *value_at(file, &pointer) = new.clone();
+        }
     }
 }
 
@@ -181,8 +207,8 @@ fn mutate(rng: &mut Rng, file: &mut Value) {
 fn distort_time(rng: &mut Rng, file: &mut Value) {
     let one_in = rng.u8(1..6);
     for (pointer, value) in descendants(&file.clone()) {
-        if value.as_str().is_some_and(|text| parse_duration(text).is_ok()) && rng.u8(..one_in) == 0
-        {
+        let is_duration = value.as_str().is_some_and(|text| parse_duration(text).is_ok());
+        if is_duration && rng.u8(..one_in) == 0 {
             *value_at(file, &pointer) =
                 json!(pick(rng, ["1us", "1us", "3us", "1ms", "100h", "720h"]));
         }
@@ -201,7 +227,7 @@ fn value_at<'a>(file: &'a mut Value, pointer: &str) -> &'a mut Value {
 fn grow(rng: &mut Rng, items: &mut Vec<Value>) {
     let item = pick(rng, &*items).clone();
     let len = pick(rng, [items.len() + 1, 7, 8, 64, 65, 250, 900]);
-    for index in items.len()..len.min(300_000 / item.to_string().len()) {
+    for index in items.len()..len.min(MAX_ARRAY_BYTES / item.to_string().len()) {
         items.push(item.clone());
         if let Some(name) = items[index].get_mut("name") {
             *name = json!(format!("copy{index}"));
@@ -216,9 +242,12 @@ fn corrupt(rng: &mut Rng, text: &mut String) {
     match rng.u8(..4) {
         0 => text.truncate(start),
         1 => text.replace_range(start..end, ""),
+        // Repeats the range.
         2 => *text = [&text[..end], &text[start..]].concat(),
         _ => {
-            text.insert_str(start, &pick(rng, SYNTAX.split(' ')).repeat(pick(rng, [1, 1, 10_000])))
+            let fragment = pick(rng, SYNTAX.split(' '));
+            let count = pick(rng, [1, 1, 10_000]);
+            text.insert_str(start, &fragment.repeat(count));
         }
     }
 }

@@ -7,6 +7,7 @@
 
 use fastrand::Rng;
 use leaseline::model::client::{Else, TokenChoice, WriteElse};
+use leaseline::model::resource::ResourceKind;
 use leaseline::model::service::System;
 use leaseline::scenario::FenceOn;
 use leaseline::sim::protocol::{LeaseOverrides, Outcome, ReadMode, SafetyRule};
@@ -24,6 +25,14 @@ const RESOURCES: [&str; 2] = ["first", "second"];
 const MAX_EDITS: usize = 60;
 /// The number of top-level steps beyond which a program does not grow.
 const MAX_STEPS: usize = 12;
+/// The number of walks after which the generator concludes that no design is covered.
+const MAX_WALKS: usize = 10_000;
+/// The time scale of a lock service whose locks never expire.
+const SCALE_WITHOUT_TTL_MS: u64 = 10_000;
+/// The time scale of a Raft group: its default election timeout.
+const GROUP_SCALE_MS: u64 = 1000;
+/// The length of a run, as a multiple of the time scale.
+pub(super) const SCALES_PER_RUN: u64 = 8;
 
 /// The way the clients use a resource.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -55,6 +64,7 @@ pub(super) fn design(rng: &mut Rng, system: Option<System>) -> Scenario {
     generator.design
 }
 
+/// Returns the design in `file`, or `None` if an edit has made the file invalid.
 fn parse(file: &Value) -> Option<Scenario> {
     let mut file = file.clone();
     remove_nulls(&mut file);
@@ -78,8 +88,8 @@ struct Generator {
     system: Option<System>,
     /// The usage of each resource. In a Raft group, the first entry is for the group's writes.
     usages: Vec<Usage>,
-    /// The approximate TTL or election timeout, in milliseconds.
-    scale: u64,
+    /// The approximate TTL or election timeout.
+    scale_ms: u64,
     /// The design so far. A `null` stands for an omitted key.
     file: Value,
     /// The result of parsing `file`.
@@ -87,8 +97,9 @@ struct Generator {
 }
 
 impl Generator {
+    /// Edits textbook designs at random until one is covered and has a write accepted.
     fn walk(rng: &mut Rng, system: Option<System>) -> Self {
-        for _ in 0..10_000 {
+        for _ in 0..MAX_WALKS {
             let mut generator = Self::textbook(rng.fork(), system);
             let Some(design) = parse(&generator.file).filter(is_covered) else { continue };
             generator.design = design;
@@ -115,7 +126,8 @@ impl Generator {
     /// Starts with two clients that use one or two resources in a standard way.
     fn textbook(mut rng: Rng, system: Option<System>) -> Self {
         use Usage::{DependentEffect, Deposit, Effect, Overwrite, Update};
-        let all = [
+        // A usage that is listed more often is more likely.
+        let weighted_usages = [
             Overwrite,
             Overwrite,
             Update,
@@ -127,11 +139,16 @@ impl Generator {
             DependentEffect,
         ];
         let count = 1 + usize::from(rng.bool());
-        let usages = (0..count).map(|_| pick(&mut rng, &all)).collect();
-        let ttl = |system: System| system.ttl.duration().map_or(10_000, |ttl| ttl.micros() / 1000);
-        let scale = system.map_or(1000, ttl);
+        let usages = (0..count).map(|_| pick(&mut rng, &weighted_usages)).collect();
+        let scale_ms = match system {
+            Some(system) => {
+                system.ttl.duration().map_or(SCALE_WITHOUT_TTL_MS, |ttl| ttl.micros() / 1000)
+            }
+            None => GROUP_SCALE_MS,
+        };
+
         let mut generator =
-            Self { rng, system, usages, scale, file: Value::Null, design: Scenario::default() };
+            Self { rng, system, usages, scale_ms, file: Value::Null, design: Scenario::default() };
         generator.file = generator.textbook_file();
         generator
     }
@@ -141,10 +158,13 @@ impl Generator {
         let clients: Value = CLIENTS[..2].iter().map(|name| self.client(name)).collect();
         json!({
             "leaseline": 1,
-            "until": format!("{}ms", 8 * self.scale),
+            "until": format!("{}ms", SCALES_PER_RUN * self.scale_ms),
             "service": self.system.map(|system| self.service(system)),
             "group": self.system.is_none().then(|| self.group()),
-            "network": { "one_way": format!("{}us", self.scale * pick(&mut self.rng, &[2, 5, 10])) },
+            // 0.2% to 1% of the time scale.
+            "network": {
+                "one_way": format!("{}us", self.scale_ms * pick(&mut self.rng, &[2, 5, 10])),
+            },
             "resources": resources,
             "clients": clients,
         })
@@ -204,14 +224,17 @@ impl Generator {
         let mut writes: Vec<_> = resources.map(|index| self.write(name, index)).collect();
         self.rng.shuffle(&mut writes);
         steps.extend(writes);
+
         if self.system.is_some() {
             let acquire = pick(&mut self.rng, &["acquire", "acquire", "try_acquire"]);
             steps.insert(0, json!({ acquire: {} }));
             steps.push(json!({ "release": {} }));
         } else {
+            // Repeated reads give a deposed leader a chance to serve a stale one.
             let round = json!([{ "wait": format!("{}ms", self.rng.u64(20..300)) }, self.read(0)]);
             steps.push(json!({ "repeat": { "times": 8, "steps": round } }));
         }
+
         json!({
             "name": name,
             "connects_to": self.system.is_none().then(|| pick(&mut self.rng, &REPLICAS[..3])),
@@ -226,6 +249,7 @@ impl Generator {
         })
     }
 
+    /// Makes one random edit, which may leave the file invalid.
     fn edit(&mut self) {
         let client_count = self.clients().len();
         let client = self.rng.usize(..client_count);
@@ -243,6 +267,7 @@ impl Generator {
         self.file["clients"].as_array_mut().expect("a list of clients")
     }
 
+    /// Swaps two steps, removes one, wraps some in a loop, or inserts new ones.
     fn edit_program(&mut self, client: usize) {
         let mut program = self.file["clients"][client]["steps"].take();
         let steps = program.as_array_mut().expect("a list of steps");
@@ -319,8 +344,8 @@ impl Generator {
             6 => ("token", json!(TokenChoice::Reread.keyword())),
             7 | 8 => ("depends_on_read", json!(self.rng.bool())),
             9 => ("add", json!(self.rarely(2, 20))),
-            10 => ("value", json!(self.name(CLIENTS[client]))),
-            _ => ("idempotency_key", json!(self.name(CLIENTS[client]))),
+            10 => ("value", json!(self.value_or_key(CLIENTS[client]))),
+            _ => ("idempotency_key", json!(self.value_or_key(CLIENTS[client]))),
         };
         let mut writes = Vec::new();
         collect_writes(&mut self.file["clients"][client]["steps"], &mut writes);
@@ -335,7 +360,7 @@ impl Generator {
             0 | 1 => ("retries", json!(self.rng.u8(1..3))),
             2 => ("on_loss", json!("restart")),
             3 => ("on_loss", json!("ignore")),
-            4 => ("renew_every", json!(format!("{}ms", self.scale / 3))),
+            4 => ("renew_every", json!(format!("{}ms", self.scale_ms / 3))),
             5 => ("request_timeout", json!(self.duration())),
             _ => {
                 let setting =
@@ -354,9 +379,7 @@ impl Generator {
             0..=4 => checks.insert(self.rng.usize(..=checks.len()), json!(self.keyword::<Check>())),
             5 => drop(checks.remove(self.rng.usize(..checks.len()))),
             6 => resource["fence_on"] = json!(self.keyword::<FenceOn>()),
-            7 => {
-                resource["kind"] = json!(self.keyword::<leaseline::model::resource::ResourceKind>())
-            }
+            7 => resource["kind"] = json!(self.keyword::<ResourceKind>()),
             8 => resource["highest_token"] = json!(self.rng.u8(..3)),
             _ => resource["retention"] = json!(self.duration()),
         }
@@ -411,22 +434,26 @@ impl Generator {
 
     fn write(&mut self, client: &str, index: usize) -> Value {
         let usage = self.usages[index];
-        let value = self.name(client);
+        let value = self.value_or_key(client);
         let is_effect = matches!(usage, Usage::Effect | Usage::DependentEffect);
         let is_dependent = usage == Usage::Update
             || (usage == Usage::DependentEffect && !one_in(&mut self.rng, 3));
-        json!({ "write": {
-            "value": value,
-            "to": self.target(index),
-            "add": (usage == Usage::Deposit).then_some(20),
-            "depends_on_read": is_dependent.then_some(true),
-            "idempotency_key": is_effect.then_some(&value),
-            "else": self.rarely(3, WriteElse::Again.keyword()).filter(|_| usage != Usage::Overwrite),
-        } })
+        let target = self.target(index);
+        let on_failure = self.rarely(3, WriteElse::Again.keyword());
+        json!({
+            "write": {
+                "value": value,
+                "to": target,
+                "add": (usage == Usage::Deposit).then_some(20),
+                "depends_on_read": is_dependent.then_some(true),
+                "idempotency_key": is_effect.then_some(&value),
+                "else": on_failure.filter(|_| usage != Usage::Overwrite),
+            },
+        })
     }
 
     /// Returns a value or key that is either the client's own or one that all clients use.
-    fn name(&mut self, client: &str) -> String {
+    fn value_or_key(&mut self, client: &str) -> String {
         let owner = pick(&mut self.rng, &[client, client, "invoice"]);
         format!("{owner}-{}", self.rng.u8(..2))
     }
@@ -440,11 +467,14 @@ impl Generator {
         pick(&mut self.rng, T::VALUES).as_keyword()
     }
 
+    /// Returns a duration between 5% and 120% of the time scale.
     fn duration(&mut self) -> String {
-        format!("{}ms", self.scale * pick(&mut self.rng, &[5, 10, 20, 35, 60, 120]) / 100)
+        let percent = pick(&mut self.rng, &[5, 10, 20, 35, 60, 120]);
+        format!("{}ms", self.scale_ms * percent / 100)
     }
 }
 
+/// Adds the body of each `write` in `steps` to `writes`, including those inside loops.
 fn collect_writes<'a>(steps: &'a mut Value, writes: &mut Vec<&'a mut Value>) {
     let steps = steps.as_array_mut().into_iter().flatten();
     for (action, value) in steps.filter_map(Value::as_object_mut).flatten() {

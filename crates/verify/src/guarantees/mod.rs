@@ -17,16 +17,19 @@ use leaseline::model::service::System;
 use leaseline::scenario::{Action, Step};
 use leaseline::sim::kernel::Observer as _;
 use leaseline::sim::time::{Duration, Instant};
-use leaseline::{Answer, Document, Options, Run, Scenario, Verdict};
+use leaseline::{Answer, Conclusion, Document, Options, Run, Scenario, Verdict};
 use serde_json::{Value, json};
 
 use design::{covered_design, design};
 use oracle::Oracle;
 
+/// The number of Raft groups that follow the lock services in a cycle of seeds.
+const GROUPS_PER_CYCLE: usize = 3;
+
 /// Returns the lock service for a seed, or `None` for a Raft group. Consecutive seeds cycle through
-/// all lock services and three groups.
+/// all lock services and a few groups.
 fn system(seed: u64) -> Option<System> {
-    System::ALL.get(seed as usize % (System::ALL.len() + 3)).copied()
+    System::ALL.get(seed as usize % (System::ALL.len() + GROUPS_PER_CYCLE)).copied()
 }
 
 /// Checks that none of `count` schedules within its assumptions harms a covered design. Then runs a
@@ -38,13 +41,16 @@ pub fn check_soundness(seed: u64, count: usize) -> Result<(), String> {
     let design = covered_design(rng, system(seed));
     let excluded: Vec<_> =
         guarantee(&design).assumptions.iter().map(|assumption| assumption.breach).collect();
-    let within = harmful_schedules(rng, &design, &excluded, count).next();
 
-    let beyond = || {
+    let within_assumptions = harmful_schedules(rng, &design, &excluded, count).next();
+    let unrestricted = || {
         let mut attacks = harmful_schedules(rng, &design, &[], count / 10);
         attacks.find(|attack| guarantee(&attack.scenario).is_covered())
     };
-    let Some(Attack { scenario, .. }) = within.or_else(beyond) else { return Ok(()) };
+    let Some(Attack { scenario, .. }) = within_assumptions.or_else(unrestricted) else {
+        return Ok(());
+    };
+
     let scenario = minimize(scenario, is_covered_and_harmed);
     let harm = scenario.run().expect("a valid scenario").report.headline;
     Err(format!("seed {seed}: a covered design is harmed. {harm}\n{}", json!(scenario)))
@@ -95,10 +101,10 @@ fn has_unreported_damage(scenario: &Scenario) -> bool {
 pub fn check_thorough_answer(seed: u64) -> Result<(), String> {
     let rng = &mut Rng::with_seed(seed);
     let design = covered_design(rng, system(seed));
-    let [quick, thorough] = [Budget::QUICK, Budget::THOROUGH].map(|budget| {
-        let options = Options { budget, ..Options::default() };
-        design.explore(options).expect("a valid design")
-    });
+    let explore =
+        |budget| design.explore(Options { budget, ..Options::default() }).expect("a valid design");
+    let quick = explore(Budget::QUICK);
+    let thorough = explore(Budget::THOROUGH);
     if (quick.answer == Answer::Protected) == (thorough.answer == Answer::Protected) {
         return Ok(());
     }
@@ -127,34 +133,42 @@ pub fn check_stable_answer(seed: u64) -> Result<(), String> {
     let generate = if rng.bool() { covered_design } else { design };
     let design = generate(rng, system(seed));
     let varied = vary(seed, &design);
-    let [first, second] = [(&design, 1), (&varied, 2)].map(|(scenario, moves)| {
+
+    let mut explore = |scenario: &Scenario, moves| {
         let records = pick(rng, &[1, 2000, 20_000]);
         let budget = Budget { singles: records, pairs: records, shards: 1 };
         let options = Options { moves, budget, ..Options::default() };
         scenario.explore(options).expect("a valid design")
-    });
+    };
+    let first = explore(&design, 1);
+    let second = explore(&varied, 2);
     if (first.answer == Answer::Protected) == (second.answer == Answer::Protected) {
         return Ok(());
     }
-    let [first, second] = [(first, design), (second, varied)].map(|(conclusion, scenario)| {
+
+    let describe = |conclusion: &Conclusion, scenario: &Scenario| {
         format!("{:?}: {}\n{}", conclusion.answer, conclusion.sentence, json!(scenario))
-    });
-    Err(format!("seed {seed}: only one of these designs is Protected.\n{first}\n{second}"))
+    };
+    Err(format!(
+        "seed {seed}: only one of these designs is Protected.\n{}\n{}",
+        describe(&first, &design),
+        describe(&second, &varied)
+    ))
 }
 
 /// Changes what is not part of a design: start times, work durations, the end of the run and the
 /// number of instances of a client.
 fn vary(seed: u64, design: &Scenario) -> Scenario {
     let rng = &mut Rng::with_seed(seed);
-    let end = design.until.map_or(1_000_000, Instant::micros);
+    let end_micros = design.until.map_or(1_000_000, Instant::micros);
     let mut varied = design.clone();
     if rng.bool() {
         add_copy(&mut varied, rng.usize(..design.clients.len()));
     }
-    varied.until = Some(Instant::from_micros(rng.u64(1..2 * end)));
+    varied.until = Some(Instant::from_micros(rng.u64(1..2 * end_micros)));
     for client in &mut varied.clients {
-        client.starts = Some(Instant::from_micros(rng.u64(..end / 2)));
-        vary_work(rng, &mut client.steps, end / 4);
+        client.starts = Some(Instant::from_micros(rng.u64(..end_micros / 2)));
+        vary_work(rng, &mut client.steps, end_micros / 4);
     }
     varied
 }
@@ -173,7 +187,9 @@ fn vary_work(rng: &mut Rng, steps: &mut [Step], max_micros: u64) {
 fn add_copy(scenario: &mut Scenario, client: usize) {
     let mut copy = scenario.clients[client].clone();
     copy.name = "copy".into();
-    if scenario.clients.iter().filter(|other| other.identity == copy.identity).count() == 1 {
+    let with_same_identity =
+        scenario.clients.iter().filter(|other| other.identity == copy.identity);
+    if with_same_identity.count() == 1 {
         copy.identity = copy.identity.map(|_| "copy".to_owned());
     }
     scenario.clients.push(copy);
@@ -222,6 +238,7 @@ fn removals(value: &Value) -> Vec<Value> {
     results
 }
 
+/// Returns true once in `n` calls on average.
 fn one_in(rng: &mut Rng, n: usize) -> bool {
     rng.usize(..n) == 0
 }

@@ -33,6 +33,7 @@ pub(super) struct Oracle {
     restarts: BTreeMap<ProcessId, u32>,
     /// The value of `restarts` when each write was sent.
     restarts_at_send: BTreeMap<MessageName, u32>,
+    /// The writes that each resource applied, in order.
     applied: BTreeMap<ProcessId, Vec<Decision>>,
 }
 
@@ -60,7 +61,9 @@ impl Observer<Payload, Note> for Oracle {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Term {
     client: ProcessId,
+    /// The number of the write in the client's program.
     n: u16,
+    /// The number of times that the client had started over when it sent the write.
     restarts: u32,
 }
 
@@ -83,8 +86,7 @@ impl Oracle {
                 if misses_other_client(write, earlier) {
                     damage.insert(Damage::LostUpdate);
                 }
-                if earlier.iter().any(|other| is_same_operation(kind, &coarse_keys, [write, other]))
-                {
+                if earlier.iter().any(|other| is_same_operation(kind, &coarse_keys, write, other)) {
                     damage.insert(Damage::DoneTwice);
                 }
             }
@@ -93,23 +95,27 @@ impl Oracle {
         damage
     }
 
-    /// Tracks which writes each version of a number is made of.
+    /// Returns the first damage to a number, by tracking which writes each version is made of.
     fn wrong_sum(&self, plan: &Plan, writes: &[Decision]) -> Option<Damage> {
+        // Indexed by version. The initial value contains no write.
         let mut versions: Vec<Vec<Term>> = vec![Vec::new()];
         for write in writes {
             let restarts = self.restarts_at_send.get(&write.request).copied().unwrap_or(0);
             let term = Term { client: write.client, n: write.request.n, restarts };
             let is_addition = plan.run_info.addition(term.client, term.n).is_some();
             let Some(base) = write.computed_from.filter(|_| is_addition) else {
+                // Any other write replaces the number.
                 versions.push(vec![term]);
                 continue;
             };
+
             let mut terms = versions[base as usize].clone();
             if terms.contains(&term) {
                 return Some(Damage::AddedTwice);
             }
             terms.push(term);
-            if !terms.starts_with(&versions[versions.len() - 1]) {
+            let latest = versions.last().expect("the initial version");
+            if !terms.starts_with(latest) {
                 return Some(Damage::LostUpdate);
             }
             versions.push(terms);
@@ -127,16 +133,19 @@ fn misses_other_client(write: &Decision, earlier: &[Decision]) -> bool {
     if earlier.last().is_some_and(|previous| is_copy(previous, write)) {
         return false;
     }
+    // The write at index `i` creates version `i + 1`, so these are the writes since the read.
     (base as usize..earlier.len()).any(|index| {
         let changes_nothing = index > 0 && is_copy(&earlier[index - 1], &earlier[index]);
         earlier[index].client != write.client && !changes_nothing
     })
 }
 
+/// Returns whether two writes to a resource of this `kind` perform one operation twice.
 fn is_same_operation(
     kind: ResourceKind,
     coarse_keys: &BTreeSet<KeyId>,
-    [a, b]: [&Decision; 2],
+    a: &Decision,
+    b: &Decision,
 ) -> bool {
     let has_same_value = a.value == b.value;
     let shared_key = a.key.filter(|_| a.key == b.key);

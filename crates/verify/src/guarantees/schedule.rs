@@ -10,7 +10,7 @@ use leaseline::check::Monitors;
 use leaseline::model::service::FaultEffect;
 use leaseline::run::{Plan, Simulator, compile};
 use leaseline::scenario::{
-    ClockStep, Cut, Fault, Pause, PauseStart, ProcessName, Transfer, step_names,
+    Clock, ClockStep, Cut, Fault, Pause, PauseStart, ProcessName, Transfer, step_names,
 };
 use leaseline::sim::id::{ProcessId, ResourceId, StepId};
 use leaseline::sim::kernel::{Observer, Thread};
@@ -19,6 +19,7 @@ use leaseline::sim::time::{Duration, Instant, Offset};
 use leaseline::trace::{Record, RecordKind};
 use leaseline::{Scenario, Verdict};
 
+use crate::guarantees::design::SCALES_PER_RUN;
 use crate::guarantees::oracle::{Damage, Oracle};
 use crate::guarantees::{add_copy, one_in, pick};
 
@@ -28,6 +29,9 @@ const FAULTS_PER_VISIT: usize = 4;
 const MAX_INHERITED_FAULTS: usize = 5;
 /// The number of steps, and of accesses, that a fault can aim at.
 const MAX_EVENTS: usize = 40;
+/// The last attempt of a request that a fault can aim at. Endless retries would crowd out the
+/// other messages.
+const MAX_ATTEMPT: u16 = 3;
 
 /// The result of one random schedule.
 #[derive(Debug)]
@@ -56,7 +60,7 @@ pub fn harmful_schedules<'a>(
     let mut attacker = Attacker {
         rng,
         excluded,
-        scale: Duration::from_micros(plan.until().micros() / 8),
+        scale: Duration::from_micros(plan.until().micros() / SCALES_PER_RUN),
         scenario: design.clone(),
         plan,
         events: Events::default(),
@@ -68,7 +72,7 @@ pub fn harmful_schedules<'a>(
         if index % (FAULTS_PER_VISIT + 1) == 0 {
             attacker.start_over(design);
         } else {
-            while attacker.add_fault().is_none() {}
+            attacker.add_fault();
         }
         attacker.run(&mut simulator)
     })
@@ -79,14 +83,19 @@ pub fn harmful_schedules<'a>(
 struct Events {
     monitors: Monitors,
     oracle: Oracle,
-    /// The messages that clients sent or received and their send times, by kind of request.
-    messages: [Vec<(Instant, MessageName)>; KINDS.len()],
-
+    /// The messages that clients sent or received, with one list for each of [`KINDS`].
+    messages: [Vec<SentMessage>; KINDS.len()],
     steps: Vec<StepStart>,
     /// The times of grants, reads and writes.
-    accesses: Vec<Instant>,
+    access_times: Vec<Instant>,
     /// The order of the grants, reads and writes.
     order: Vec<Access>,
+}
+
+#[derive(Clone, Copy)]
+struct SentMessage {
+    at: Instant,
+    name: MessageName,
 }
 
 #[derive(Clone, Copy)]
@@ -106,6 +115,9 @@ struct Access {
     succeeds: bool,
 }
 
+/// The index of `Write` in [`KINDS`].
+const WRITES: usize = 0;
+/// The kinds of requests that a fault can aim at.
 const KINDS: [RequestKind; 6] = {
     use RequestKind::{Acquire, Check, Read, Release, Renew, Write};
     [Write, Read, Acquire, Renew, Release, Check]
@@ -119,11 +131,10 @@ impl Observer<Payload, Note> for Events {
         let access = match record.kind {
             RecordKind::Sent { label, .. } => {
                 let name = MessageName::from_label(label);
-                // Endless retries would crowd out the other messages.
                 if let Some(kind) = KINDS.iter().position(|kind| *kind == name.kind)
-                    && name.attempt <= 3
+                    && name.attempt <= MAX_ATTEMPT
                 {
-                    self.messages[kind].push((record.at, name));
+                    self.messages[kind].push(SentMessage { at: record.at, name });
                 }
                 return;
             }
@@ -154,25 +165,32 @@ impl Observer<Payload, Note> for Events {
         let is_repeated_failure = !access.succeeds && self.order.last() == Some(&access);
         if self.order.len() < MAX_EVENTS && !is_repeated_failure {
             self.order.push(access);
-            self.accesses.push(record.at);
+            self.access_times.push(record.at);
         }
     }
 }
 
+/// Builds schedules for one design, one fault at a time.
 struct Attacker<'a> {
     rng: &'a mut Rng,
+    /// The faults that the design assumes away.
     excluded: &'a [Breach],
     /// The approximate TTL or election timeout.
     scale: Duration,
+    /// The current schedule.
     scenario: Scenario,
+    /// The plan of the last run.
     plan: Plan,
+    /// The events of the last run.
     events: Events,
     /// The schedules that produced a new pair of consecutive accesses.
     corpus: Vec<Scenario>,
+    /// Every pair of consecutive accesses in any run so far.
     seen: BTreeSet<[Access; 2]>,
 }
 
 impl Attacker<'_> {
+    /// Runs the current schedule, and returns it if it does harm.
     fn run(&mut self, simulator: &mut Simulator) -> Option<Attack> {
         self.plan = compile(&self.scenario).expect("a valid schedule").plan;
         self.events =
@@ -180,11 +198,13 @@ impl Attacker<'_> {
         self.events.monitors.reset(&self.plan.run_info, &self.plan.config());
         simulator.run(&self.plan, &mut self.events);
         self.events.monitors.finish();
+
         let seen_count = self.seen.len();
         self.seen.extend(self.events.order.windows(2).map(|pair| [pair[0], pair[1]]));
         if self.seen.len() > seen_count && self.scenario.faults.len() < MAX_INHERITED_FAULTS {
             self.corpus.push(self.scenario.clone());
         }
+
         let is_violated = self.events.monitors.verdict() == Verdict::Violated;
         let damage = self.events.oracle.damage(&self.plan);
         (is_violated || !damage.is_empty()).then(|| Attack {
@@ -201,6 +221,7 @@ impl Attacker<'_> {
             self.scenario = pick(self.rng, &self.corpus);
             return;
         }
+
         self.scenario.clone_from(design);
         self.scenario.seed = Some(self.rng.u64(..1000));
         if design.clients.len() == 1 || one_in(self.rng, 4) {
@@ -216,15 +237,17 @@ impl Attacker<'_> {
         }
     }
 
+    /// Returns a duration of up to three times the time scale.
     fn duration(&mut self) -> Duration {
-        let max = self.scale.micros() * pick(self.rng, &[2, 30, 150, 300, 300]) / 100;
-        Duration::from_micros(self.rng.u64(1..=max))
+        let max_percent = pick(self.rng, &[2, 30, 150, 300, 300]);
+        let max_micros = self.scale.micros() * max_percent / 100;
+        Duration::from_micros(self.rng.u64(1..=max_micros))
     }
 
     /// Returns a duration that, starting at `from`, usually ends right after a later access.
     fn duration_from(&mut self, from: Instant) -> Duration {
-        let later = self.events.accesses.partition_point(|at| *at <= from);
-        match self.rng.choice(&self.events.accesses[later..]) {
+        let later = self.events.access_times.partition_point(|at| *at <= from);
+        match self.rng.choice(&self.events.access_times[later..]) {
             Some(at) if !one_in(self.rng, 3) => at.since(from) + Duration::from_micros(1),
             _ => self.duration(),
         }
@@ -235,13 +258,16 @@ impl Attacker<'_> {
     }
 
     /// Picks a message of the last run. Choosing the kind first keeps renewals from dominating.
-    fn message(&mut self) -> Option<(Instant, MessageName)> {
-        let kind = if one_in(self.rng, 3) { 0 } else { self.rng.usize(..KINDS.len()) };
+    fn message(&mut self) -> Option<SentMessage> {
+        let kind = if one_in(self.rng, 3) { WRITES } else { self.rng.usize(..KINDS.len()) };
         self.rng.choice(&self.events.messages[kind]).copied()
     }
 
+    /// Returns an instant just before or after a message of the last run, or some way from it.
     fn instant(&mut self) -> Instant {
-        let at = (0..4).find_map(|_| self.message()).map_or(0, |(at, _)| at.micros());
+        // The last run may have no message of the chosen kind, so try a few times.
+        let message = (0..4).find_map(|_| self.message());
+        let at = message.map_or(0, |message| message.at.micros());
         let distance = self.duration().micros() / 4;
         let options = [at.saturating_sub(1), at + 1, at.saturating_sub(distance), at + distance];
         Instant::from_micros(pick(self.rng, &options))
@@ -251,52 +277,65 @@ impl Attacker<'_> {
         self.plan.run_info.names[process].as_str().into()
     }
 
-    /// Adds a random fault, or returns `None` if the chosen fault does not apply to the design.
-    fn add_fault(&mut self) -> Option<()> {
+    /// Adds a random fault. Draws again if the chosen fault does not apply to the design.
+    fn add_fault(&mut self) {
+        while !self.try_add_fault() {}
+    }
+
+    /// Draws a fault, and returns whether it could be added, as all the `try_` methods do.
+    fn try_add_fault(&mut self) -> bool {
         let at = self.instant();
         let length = self.duration_from(at);
-        let count = self.plan.run_info.names.len();
-        let process = self.rng.usize(..count);
-        let other = (process + self.rng.usize(1..count)) % count;
+        let process_count = self.plan.run_info.names.len();
+        let process = self.rng.usize(..process_count);
+        let other = (process + self.rng.usize(1..process_count)) % process_count;
         let from = self.name(process);
         let to = self.name(other);
+
         let duration = Some(length);
         let fault = match self.rng.u8(..30) {
-            0 | 1 => return self.add_pause(process, at, length),
-            2..=7 => return self.pause_before_step(),
-            8..=10 => return self.retime_message(),
-            11 => return self.change_clock(process, at),
-            12..=20 => self.message_fault()?,
+            0 | 1 => return self.try_pause(process, at, length),
+            2..=7 => return self.try_pause_before_step(),
+            8..=10 => return self.try_retime_message(),
+            11 => return self.try_change_clock(process, at),
+            12..=20 => self.message_fault(),
             21 | 22 => {
                 let all = Cut::All(from.clone());
                 let both = Cut::Between([from.clone(), to.clone()]);
                 let cut = pick(self.rng, &[all, both, Cut::OneWay { from, to }]);
-                Fault::Partition { cut, at, duration }
+                Some(Fault::Partition { cut, at, duration })
             }
-            23 => Fault::Slow { between: [from, to], one_way: self.duration(), at, duration },
-            24 | 25 => {
-                let can_restart =
-                    self.scenario.group.is_none() || process >= self.scenario.clients.len();
-                let restart_after = duration.filter(|_| can_restart && !one_in(self.rng, 5));
-                let can_shut_down =
-                    self.scenario.group.is_none() && process < self.scenario.clients.len();
-                if can_shut_down && self.rng.bool() {
-                    Fault::Shutdown { process: from, restart_after, at }
-                } else {
-                    Fault::Crash { process: from, restart_after, at }
-                }
-            }
-            26 => self.forget_fence(at)?,
-            _ if self.scenario.group.is_some() => return self.add_transfer(at),
-            27 => return self.add_clock_error(at, length),
-            _ => self.service_fault(at, length)?,
+            23 => Some(Fault::Slow { between: [from, to], one_way: self.duration(), at, duration }),
+            24 | 25 => Some(self.crash_or_shutdown(process, at, length)),
+            26 => self.forget_fence(at),
+            _ if self.scenario.group.is_some() => return self.try_transfer(at),
+            27 => return self.try_clock_error(at, length),
+            _ => self.service_fault(at, length),
         };
+        let Some(fault) = fault else { return false };
         self.scenario.faults.push(fault);
-        Some(())
+        true
+    }
+
+    fn crash_or_shutdown(&mut self, process: usize, at: Instant, downtime: Duration) -> Fault {
+        let is_client = process < self.scenario.clients.len();
+        let has_lock_service = self.scenario.group.is_none();
+        // The clients of a Raft group can neither restart nor shut down.
+        let can_restart = has_lock_service || !is_client;
+        let can_shut_down = has_lock_service && is_client;
+
+        let restart_after = (can_restart && !one_in(self.rng, 5)).then_some(downtime);
+        let process = self.name(process);
+        if can_shut_down && self.rng.bool() {
+            Fault::Shutdown { process, restart_after, at }
+        } else {
+            Fault::Crash { process, restart_after, at }
+        }
     }
 
     fn message_fault(&mut self) -> Option<Fault> {
-        let (sent_at, name) = self.message().filter(|(_, name)| name.n > 0)?;
+        // The scenario format cannot name a message with the number 0.
+        let SentMessage { at: sent_at, name } = self.message().filter(|sent| sent.name.n > 0)?;
         let message = name.format(&self.scenario.clients.get(name.client.index())?.name);
         let delay = self.duration_from(sent_at);
         let arrives_once = !name.reply
@@ -310,74 +349,77 @@ impl Attacker<'_> {
     }
 
     /// Aims a delayed or duplicated message at another access.
-    fn retime_message(&mut self) -> Option<()> {
-        let index = self.rng.choice(0..self.scenario.faults.len())?;
+    fn try_retime_message(&mut self) -> bool {
+        let Some(index) = self.rng.choice(0..self.scenario.faults.len()) else { return false };
         let (Fault::Delay { message, .. } | Fault::Duplicate { message, .. }) =
             &self.scenario.faults[index]
         else {
-            return None;
+            return false;
         };
-        let mut sent = self.events.messages.iter().flatten();
-        let (sent_at, _) =
-            sent.find(|(_, name)| name.format(self.plan.run_info.name(name.client)) == *message)?;
-        let duration = self.duration_from(*sent_at);
+        let Some(sent_at) = self.send_time(message) else { return false };
+
+        let duration = self.duration_from(sent_at);
         if let Fault::Delay { by: old, .. } | Fault::Duplicate { after: old, .. } =
             &mut self.scenario.faults[index]
         {
             *old = duration;
         }
-        Some(())
+        true
+    }
+
+    /// Returns the time at which the last run sent a message such as `A.write#1`.
+    fn send_time(&self, message: &str) -> Option<Instant> {
+        let format = |name: MessageName| name.format(self.plan.run_info.name(name.client));
+        let mut sent = self.events.messages.iter().flatten();
+        sent.find(|sent| format(sent.name) == message).map(|sent| sent.at)
     }
 
     /// Pauses a client between two steps, which a pause at an instant cannot always do.
-    fn pause_before_step(&mut self) -> Option<()> {
-        let StepStart { at, client, step } = self.rng.choice(&self.events.steps).copied()?;
+    fn try_pause_before_step(&mut self) -> bool {
+        let Some(&StepStart { at, client, step }) = self.rng.choice(&self.events.steps) else {
+            return false;
+        };
         let duration = self.duration_from(at);
+
+        // The pause is pinned to the previous step, which must exist and have a name.
         let client = &mut self.scenario.clients[client.index()];
-        let previous = step_names(client).swap_remove(step.index().checked_sub(1)?)?;
-        client.pauses.push(Pause {
-            start: PauseStart::After(previous),
-            duration,
-            ..Pause::default()
-        });
-        Some(())
+        let Some(previous) = step.index().checked_sub(1) else { return false };
+        let Some(name) = step_names(client).swap_remove(previous) else { return false };
+        client.pauses.push(Pause { start: PauseStart::After(name), duration, ..Pause::default() });
+        true
     }
 
-    fn add_pause(&mut self, process: usize, at: Instant, duration: Duration) -> Option<()> {
+    fn try_pause(&mut self, process: usize, at: Instant, duration: Duration) -> bool {
         let is_client = process < self.scenario.clients.len();
         let may_stop_clock = is_client || !self.excluded.contains(&Breach::ClockStops);
         let scope = pick(self.rng, &[None, None, Some(Thread::Worker), Some(Thread::Renewer)]);
-        self.scenario.pauses_mut(process)?.push(Pause {
+        let Some(pauses) = self.scenario.pauses_mut(process) else { return false };
+        pauses.push(Pause {
             start: PauseStart::At(at),
             duration,
             scope: scope.filter(|_| is_client),
             stops_clock: (may_stop_clock && one_in(self.rng, 3)).then_some(true),
             ..Pause::default()
         });
-        Some(())
+        true
     }
 
-    fn change_clock(&mut self, process: usize, at: Instant) -> Option<()> {
-        let bounded = self.excluded.iter().find_map(|breach| match breach {
+    /// Makes a clock drift or jump. If the design assumes a bound on drift, uses that bound.
+    fn try_change_clock(&mut self, process: usize, at: Instant) -> bool {
+        let allowance_ppm = self.excluded.iter().find_map(|breach| match breach {
             Breach::ClockDrift { allowance_ppm } => Some(*allowance_ppm as i32),
             _ => None,
         });
-        let rate = bounded.unwrap_or_else(|| self.rng.i32(-500_000..=500_000));
+        let rate_ppm = allowance_ppm.unwrap_or_else(|| self.rng.i32(-500_000..=500_000));
         let step = ClockStep { at, by: self.offset() };
-        let Scenario { clients, group, service, .. } = &mut self.scenario;
-        let clock = match (process.checked_sub(clients.len()), group) {
-            (None, _) => &mut clients[process].clock,
-            (Some(node), Some(group)) => &mut group.replicas.get_mut(node)?.clock,
-            (Some(node), None) => {
-                service.nodes.get_mut(node).map_or(&mut service.clock, |node| &mut node.clock)
-            }
-        };
+
+        let Some(clock) = clock_mut(&mut self.scenario, process) else { return false };
         if self.rng.bool() {
-            clock.rate_ppm = Some(rate);
+            clock.rate_ppm = Some(rate_ppm);
         } else {
             clock.steps.push(step);
         }
-        Some(())
+        true
     }
 
     fn forget_fence(&mut self, at: Instant) -> Option<Fault> {
@@ -387,29 +429,38 @@ impl Attacker<'_> {
         (!self.excluded.contains(&breach)).then_some(Fault::ForgetFence { resource, at })
     }
 
-    fn add_transfer(&mut self, at: Instant) -> Option<()> {
-        let group = self.scenario.group.as_mut()?;
-        let [from, to] = [(); 2].map(|()| pick(self.rng, &group.replicas).name);
+    fn try_transfer(&mut self, at: Instant) -> bool {
+        let Some(group) = &mut self.scenario.group else { return false };
+        let from = pick(self.rng, &group.replicas).name;
+        let to = pick(self.rng, &group.replicas).name;
+        // A replica can transfer its leadership only once.
         let is_valid = from != to && group.transfers.iter().all(|other| other.from != from);
-        is_valid.then(|| group.transfers.push(Transfer { at, from, to }))
+        if is_valid {
+            group.transfers.push(Transfer { at, from, to });
+        }
+        is_valid
     }
 
     /// Sets the lock service's clock forward, and corrects it after `duration`. That ends a lease
     /// and may bring it back.
-    fn add_clock_error(&mut self, at: Instant, duration: Duration) -> Option<()> {
+    fn try_clock_error(&mut self, at: Instant, duration: Duration) -> bool {
         let mut faults = self.scenario.service.system.faults();
-        let fault = faults.find(|fault| fault.effect == FaultEffect::StepClock)?;
-        let error = self.scale.times(3).micros() as i64;
-        for (at, micros) in [(at, error), (at + duration, -error)] {
+        let Some(fault) = faults.find(|fault| fault.effect == FaultEffect::StepClock) else {
+            return false;
+        };
+        // The nodes come right after the clients.
+        let first_node = self.name(self.scenario.clients.len());
+        let error_micros = self.scale.times(3).micros() as i64;
+        for (at, micros) in [(at, error_micros), (at + duration, -error_micros)] {
             self.scenario.faults.push(Fault::Service {
                 fault: fault.keyword.to_owned(),
-                node: Some(self.name(self.scenario.clients.len())),
+                node: Some(first_node.clone()),
                 at,
                 duration: None,
                 by: Some(Offset::from_micros(micros)),
             });
         }
-        Some(())
+        true
     }
 
     fn service_fault(&mut self, at: Instant, duration: Duration) -> Option<Fault> {
@@ -423,5 +474,20 @@ impl Attacker<'_> {
             duration: has_duration.then_some(duration),
             by: (fault.effect == FaultEffect::StepClock).then(|| self.offset()),
         })
+    }
+}
+
+/// Returns the clock of a client or a node. With a lock service, any other process stands for the
+/// service as a whole.
+fn clock_mut(scenario: &mut Scenario, process: usize) -> Option<&mut Clock> {
+    let Scenario { clients, group, service, .. } = scenario;
+    let Some(node) = process.checked_sub(clients.len()) else {
+        return Some(&mut clients[process].clock);
+    };
+    match group {
+        Some(group) => group.replicas.get_mut(node).map(|replica| &mut replica.clock),
+        None => {
+            Some(service.nodes.get_mut(node).map_or(&mut service.clock, |node| &mut node.clock))
+        }
     }
 }
