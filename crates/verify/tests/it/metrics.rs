@@ -2,22 +2,25 @@
 
 use leaseline::Run;
 use leaseline::check::{FindingId, Metric};
-use leaseline::report::{Finding, Report, compare};
+use leaseline::report::{Finding, Report, ReportHeader, compare};
 use leaseline::run::Plan;
 use leaseline::scenario::{self, Document, Scenario};
-use leaseline::sim::id::ProcessId;
+use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::protocol::Outcome;
-use leaseline::sim::time::Instant;
-use leaseline::trace::Trace;
+use leaseline::sim::time::{Instant, TimeRange};
+use leaseline::trace::{Trace, ascii, listing};
+use leaseline_verify::fixtures::{has_finding, parse};
+use leaseline_verify::strategy::lock_scenarios;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
 use crate::reference::reference;
-use leaseline_verify::strategy::lock_scenarios;
 
 /// The longest trace to compare. Longer traces add little coverage, and the reference
 /// implementation is slow.
 const MAX_RECORDS: usize = 200;
+/// The maximum number of steps in the story of a run.
+const MAX_CHAIN_LINKS: usize = 7;
 
 fn run(scenario: &Scenario) -> Run {
     scenario.run().expect("random scenarios are valid")
@@ -27,23 +30,27 @@ fn run(scenario: &Scenario) -> Run {
 /// coincides with the end of the run.
 #[test]
 fn a_lock_regranted_at_the_last_instant_is_held_unknowingly() {
-    let text = r#"{ "leaseline": 1, "service": { "system": "kafka" },
-        "network": { "links": [ { "between": ["A", "service"], "one_way": "5s" } ] },
-        "clients": [ { "name": "A", "starts": "1.001s", "steps": [ { "acquire": {} } ] } ] }"#;
-    let scenario = Document::parse(text).expect("a valid scenario").scenario;
-    let Run { plan, trace, report, .. } = run(&scenario);
+    let file = json!({
+        "leaseline": 1,
+        "service": { "system": "kafka" },
+        "network": { "links": [{ "between": ["A", "service"], "one_way": "5s" }] },
+        "clients": [{ "name": "A", "starts": "1.001s", "steps": [{ "acquire": {} }] }],
+    });
+    let Run { plan, trace, report, .. } = run(&parse(&file));
     assert_eq!(report.verdict, reference(&plan, &trace).verdict);
-    assert!(report.findings.iter().any(|finding| finding.id == FindingId::UnawareHolder));
+    assert!(has_finding(&report, FindingId::UnawareHolder));
 }
 
 #[test]
 fn an_addition_after_a_shutdown_is_a_new_update() {
-    let text = r#"{ "leaseline": 1, "network": { "one_way": "5s" },
-        "resources": [ { "name": "storage", "initial": 100 } ],
-        "clients": [ { "name": "A", "steps": [ { "write": { "add": 20 } } ] } ],
-        "faults": [ { "at": "100ms", "shutdown": { "process": "A", "restart_after": "1s" } } ] }"#;
-    let scenario = Document::parse(text).expect("a valid scenario").scenario;
-    let Run { plan, trace, report, .. } = run(&scenario);
+    let file = json!({
+        "leaseline": 1,
+        "network": { "one_way": "5s" },
+        "resources": [{ "name": "storage", "initial": 100 }],
+        "clients": [{ "name": "A", "steps": [{ "write": { "add": 20 } }] }],
+        "faults": [{ "at": "100ms", "shutdown": { "process": "A", "restart_after": "1s" } }],
+    });
+    let Run { plan, trace, report, .. } = run(&parse(&file));
     assert_eq!(report.metrics.lost_updates, 1);
     assert_eq!(report.metrics, reference(&plan, &trace).metrics);
 }
@@ -59,6 +66,7 @@ proptest! {
         }
         let expected = reference(&plan, &trace);
         prop_assert_eq!(report.metrics, expected.metrics);
+
         // The reference does not model late expiry, lock delays or step-downs.
         let is_supported = |finding: &Finding| {
             use FindingId::{ExpiredLate, LockDelay, NeedlessStepDown, WorkStopped};
@@ -67,18 +75,14 @@ proptest! {
         if report.findings.iter().all(is_supported) {
             prop_assert_eq!(report.verdict, expected.verdict);
         }
+
         let operations = || report.history.writes.iter().chain(&report.history.reads);
         let stale = operations().filter(|op| op.stale).map(|op| op.record).collect();
         prop_assert_eq!(expected.stale, stale);
         let late = operations().filter(|op| op.late).map(|op| op.record).collect();
         prop_assert_eq!(expected.late, late);
-        let overlaps: Vec<_> = (report.overlaps.iter())
-            .map(|overlap| (overlap.range.from, overlap.range.to, overlap.clients.clone()))
-            .collect();
-        prop_assert_eq!(expected.overlaps, overlaps);
-        let unavailable: Vec<_> =
-            report.unavailable.iter().map(|range| (range.from, range.to)).collect();
-        prop_assert_eq!(expected.unavailable, unavailable);
+        prop_assert_eq!(expected.overlaps, report.overlaps);
+        prop_assert_eq!(expected.unavailable, report.unavailable);
     }
 
     #[test]
@@ -100,16 +104,16 @@ proptest! {
     #[test]
     fn intervals_are_well_formed(scenario in lock_scenarios()) {
         let Run { plan, report, .. } = run(&scenario);
-        let until = plan.until();
+        let is_within_run = |range: &TimeRange| range.from <= range.to && range.to <= plan.until();
         for grant in &report.history.grants {
             prop_assert!(grant.held.first().is_some_and(|first| first.from == grant.at));
-            prop_assert!(grant.held.iter().all(|range| range.from <= range.to && range.to <= until));
+            prop_assert!(grant.held.iter().all(is_within_run));
             prop_assert!(grant.held.is_sorted_by(|prev, next| prev.to <= next.from));
         }
         for client in plan.run_info.clients() {
             let beliefs = report.history.beliefs().filter(|belief| belief.client == client);
             let ranges: Vec<_> = beliefs.map(|belief| belief.range).collect();
-            prop_assert!(ranges.iter().all(|range| range.from <= range.to && range.to <= until));
+            prop_assert!(ranges.iter().all(is_within_run));
             prop_assert!(ranges.is_sorted_by(|prev, next| prev.to <= next.from));
         }
     }
@@ -117,7 +121,9 @@ proptest! {
     #[test]
     fn a_fence_never_accepts_a_lower_token_than_it_has_seen(scenario in lock_scenarios()) {
         let Run { plan, report, .. } = run(&scenario);
-        let has_fence = |resource: &ProcessId| plan.run_info.checks(*resource).iter().any(|check| check.is_fence());
+        let has_fence = |resource: &ProcessId| {
+            plan.run_info.checks(*resource).iter().any(|check| check.is_fence())
+        };
         for resource in plan.run_info.resources().filter(has_fence) {
             let mut highest = None;
             for write in report.history.writes.iter().filter(|write| write.resource == resource) {
@@ -133,18 +139,23 @@ proptest! {
     #[test]
     fn reports_render_and_refer_to_existing_records(scenario in lock_scenarios()) {
         let Run { plan, trace, report, .. } = run(&scenario);
-        let exists = |id: leaseline::sim::id::RecordId| id.index() < trace.records.len();
-        prop_assert!(report.chain.len() <= 7);
+        let exists = |id: RecordId| id.index() < trace.records.len();
+        prop_assert!(report.chain.len() <= MAX_CHAIN_LINKS);
         prop_assert!(!report.chain.is_empty() || report.history.grants.is_empty());
         prop_assert!(report.chain.is_sorted_by_key(|link| link.record));
         prop_assert!(report.chain.iter().all(|link| exists(link.record)));
-        prop_assert!(report.findings.iter().all(|f| f.records.iter().all(|r| exists(*r))));
+        for finding in &report.findings {
+            prop_assert!(finding.records.iter().all(|record| exists(*record)));
+        }
+
         let sentences = report.findings.iter().map(|finding| &finding.sentence);
         for text in sentences.chain(report.chain.iter().map(|link| &link.sentence)) {
-            prop_assert!(text.ends_with('.') && !text.contains("  ") && !text.contains(" ,"), "{}", text);
+            let has_stray_space = text.contains("  ") || text.contains(" ,");
+            prop_assert!(text.ends_with('.') && !has_stray_space, "{}", text);
         }
-        leaseline::trace::ascii(&plan.run_info, &trace, &report.history);
-        let lines = leaseline::trace::listing(&plan.run_info, &trace, &report.history);
+
+        ascii(&plan.run_info, &trace, &report.history);
+        let lines = listing(&plan.run_info, &trace, &report.history);
         prop_assert_eq!(lines.lines().count(), trace.records.len());
     }
 
@@ -156,6 +167,7 @@ proptest! {
         let text = printed.to_string();
         // Expectations for thousands of writes would exceed the file size limit.
         prop_assume!(text.len() <= 200_000);
+
         let document = Document::parse(&text);
         let document = document.map_err(|errors| TestCaseError::fail(errors.to_string()))?;
         let Run { plan, report: rerun, .. } = run(&document.scenario);
@@ -167,33 +179,47 @@ proptest! {
 
 /// Builds an `expect` block that describes the run as fully as possible.
 fn expectation(plan: &Plan, trace: &Trace, report: &Report) -> Value {
-    let header = leaseline::report::ReportHeader { title: "", variant: None, warnings: &[] };
+    let header = ReportHeader { title: "", variant: None, warnings: &[] };
     let object = report.to_json(&plan.run_info, trace, &header);
     let time = |micros: &Value| format!("{}us", micros.as_u64().expect("a number"));
     let array = |key: &str| object[key].as_array().expect("a list").clone();
+
+    let expected_grant = |grant: &Value| {
+        json!({
+            "client": grant["client"],
+            "token": grant["token"],
+            "at": time(&grant["at_us"]),
+        })
+    };
+    let expected_write = |write: &Value| {
+        let mut expected = json!({
+            "client": write["client"],
+            "resource": write["resource"],
+            "value": write["value"],
+            "outcome": write["outcome"],
+            "at": time(&write["decided_at_us"]),
+        });
+        if !write["reason"].is_null() {
+            expected["reason"] = write["reason"].clone();
+        }
+        expected
+    };
+    let finding_ids: Value =
+        array("findings").iter().map(|finding| finding["id"].clone()).collect();
     let mut expect = json!({
         "verdict": object["verdict"],
-        "grants": array("grants").iter().map(|grant| json!({
-            "client": grant["client"], "token": grant["token"], "at": time(&grant["at_us"]),
-        })).collect::<Vec<_>>(),
-        "writes": array("writes").iter().map(|write| {
-            let mut expected = json!({
-                "client": write["client"], "resource": write["resource"], "value": write["value"],
-                "outcome": write["outcome"], "at": time(&write["decided_at_us"]),
-            });
-            if !write["reason"].is_null() {
-                expected["reason"] = write["reason"].clone();
-            }
-            expected
-        }).collect::<Vec<_>>(),
+        "grants": array("grants").iter().map(expected_grant).collect::<Value>(),
+        "writes": array("writes").iter().map(expected_write).collect::<Value>(),
         "data": object["data"],
-        "findings": { "has": array("findings").iter().map(|f| f["id"].clone()).collect::<Vec<_>>() },
+        "findings": { "has": finding_ids },
     });
+
     for metric in Metric::ALL {
         let value = report.metrics.get(metric);
         expect[metric.keyword()] =
             if metric.is_duration() { json!(format!("{value}us")) } else { json!(value) };
     }
+
     let mut holders = serde_json::Map::new();
     for grant in report.history.grants.iter().filter(|grant| !grant.held[0].is_empty()) {
         let at = grant.at;

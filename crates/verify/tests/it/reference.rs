@@ -6,7 +6,8 @@ use std::collections::BTreeSet;
 use leaseline::check::{Metrics, Verdict};
 use leaseline::model::client::OpKind;
 use leaseline::model::resource::{Check, ResourceKind};
-use leaseline::run::{Coordinator, Plan};
+use leaseline::report::Overlap;
+use leaseline::run::Plan;
 use leaseline::sim::id::{GrantId, KeyId, ProcessId, RecordId, ValueId};
 use leaseline::sim::kernel::Thread;
 use leaseline::sim::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind};
@@ -20,84 +21,151 @@ pub(crate) struct Reference {
     pub(crate) verdict: Verdict,
     /// The records of stale operations.
     pub(crate) stale: BTreeSet<RecordId>,
+    /// The records of operations whose grant had ended when the resource decided them.
     pub(crate) late: BTreeSet<RecordId>,
-    pub(crate) overlaps: Vec<(Instant, Instant, Vec<ProcessId>)>,
-    pub(crate) unavailable: Vec<(Instant, Instant)>,
+    pub(crate) overlaps: Vec<Overlap>,
+    pub(crate) unavailable: Vec<TimeRange>,
 }
 
+/// Computes the expected results for a run.
 pub(crate) fn reference(plan: &Plan, trace: &Trace) -> Reference {
-    let run_info = &plan.run_info;
-    let config = &plan.config();
-    let checker = Checker { plan, run_info, config, records: &trace.records, refusals: &[] };
+    let checker = Checker {
+        plan,
+        run_info: &plan.run_info,
+        config: &plan.config(),
+        records: &trace.records,
+        refusals: &[],
+    };
     Checker { refusals: &checker.find_refusals(), ..checker }.reference()
 }
+
+/// The longest acceptable wait for a lock that has no TTL.
+const MAX_WAIT_WITHOUT_TTL: Duration = Duration::from_seconds(10);
 
 #[derive(Clone, Copy)]
 struct Checker<'a> {
     plan: &'a Plan,
-    /// The periods in which a client counts as waiting because its `try_acquire` was refused.
-    refusals: &'a [(ProcessId, TimeRange)],
     run_info: &'a RunInfo,
     config: &'a MonitorConfig,
     records: &'a [Record],
+    refusals: &'a [Refusal],
 }
 
+/// A period in which a client counts as waiting because its `try_acquire` was refused.
+struct Refusal {
+    client: ProcessId,
+    range: TimeRange,
+}
+
+/// A read or write that a resource has decided.
+#[derive(Clone, Copy)]
+struct Operation<'a> {
+    /// The resource's record of the decision.
+    record: &'a Record,
+    decision: &'a Decision,
+}
+
+impl Operation<'_> {
+    fn resource(self) -> ProcessId {
+        self.record.process
+    }
+
+    fn is_accepted(self) -> bool {
+        self.decision.outcome == Outcome::Accepted
+    }
+}
+
+/// A write step with an idempotency key.
 struct KeyedValue {
+    /// The index of the client whose program has the step.
     client: usize,
     key: KeyId,
     value: ValueId,
 }
 
-/// The maximal intervals in which a condition holds, each with the clients involved.
-type Intervals = Vec<(Instant, Instant, BTreeSet<ProcessId>)>;
-
-impl<'a> Checker<'a> {
+// The metrics and the verdict.
+impl Checker<'_> {
     fn reference(&self) -> Reference {
-        let overlaps = self.intervals(|at| {
-            let believers: BTreeSet<_> = self
-                .clients(|c| {
-                    self.believed_grant(c, at).is_some_and(|grant| {
-                        self.is_current(grant, at) || !self.has_finished(c, at)
-                    })
-                })
-                .collect();
-            (believers.len() >= 2).then_some(believers)
-        });
-        let unavailable = self.intervals(|at| {
-            let active_holders = self.clients(|c| self.holds(c, at) && self.can_run(c, at)).count();
-            let waiting: BTreeSet<_> = self.clients(|c| self.is_waiting(c, at)).collect();
-            (active_holders == 0 && !waiting.is_empty()).then_some(waiting)
-        });
+        let overlaps = self.overlaps();
+        let unavailable = self.intervals(|at| self.is_unavailable(at));
+
         let mut metrics = self.counts();
-        metrics.overlap = sum(&overlaps);
         metrics.longest_unavailable = longest(&unavailable);
-        metrics.believed_after_expiry = (self.clients(|_| true))
-            .map(|client| {
-                sum(&self.intervals(|at| {
-                    let grant = self.believed_grant(client, at)?;
-                    (!self.is_current(grant, at)).then(BTreeSet::new)
-                }))
-            })
-            .fold(Duration::ZERO, |total, duration| total + duration);
-        let is_late = |(record, decision): &(&Record, &Decision)| {
-            decision.grant.is_some_and(|grant| !self.is_current(grant, record.at))
-        };
-        let decisions = || self.decisions();
+        for overlap in &overlaps {
+            metrics.overlap += overlap.range.duration();
+        }
+        for client in self.run_info.clients() {
+            let believes_in_ended_grant = |at| {
+                self.believed_grant(client, at).is_some_and(|grant| !self.is_current(grant, at))
+            };
+            for range in self.intervals(believes_in_ended_grant) {
+                metrics.believed_after_expiry += range.duration();
+            }
+        }
+
+        let stale = self.operations().filter(|op| self.is_stale(*op)).map(|op| op.record);
+        let late = self.operations().filter(|op| self.is_late(*op)).map(|op| op.record);
         Reference {
             metrics,
-            verdict: self.verdict(&metrics, &unavailable),
-            stale: (decisions().filter(|(r, d)| self.is_stale(r, d)).map(|(r, _)| r.number))
-                .chain(self.cache_reads().filter(|r| self.is_stale_cache_read(r)).map(|r| r.number))
-                .collect(),
-            late: decisions().filter(is_late).map(|(record, _)| record.number).collect(),
-            overlaps: (overlaps.into_iter())
-                .map(|(from, to, clients)| (from, to, clients.into_iter().collect()))
-                .collect(),
-            unavailable: unavailable.into_iter().map(|(from, to, _)| (from, to)).collect(),
+            verdict: self.verdict(&metrics),
+            stale: stale.chain(self.stale_cache_reads()).map(|record| record.number).collect(),
+            late: late.map(|record| record.number).collect(),
+            overlaps,
+            unavailable,
         }
     }
 
-    fn verdict(&self, metrics: &Metrics, unavailable: &Intervals) -> Verdict {
+    /// Returns the intervals in which two or more clients believe that they hold the lock.
+    fn overlaps(&self) -> Vec<Overlap> {
+        let overlap = |range: TimeRange| {
+            let instants = self.event_times().into_iter().filter(|at| range.contains(*at));
+            let clients: BTreeSet<_> = instants.flat_map(|at| self.believers(at)).collect();
+            Overlap { range, clients: clients.into_iter().collect() }
+        };
+        self.intervals(|at| self.believers(at).len() >= 2).into_iter().map(overlap).collect()
+    }
+
+    /// Returns the clients that believe in a grant, except those that finished and then lost it.
+    fn believers(&self, at: Instant) -> Vec<ProcessId> {
+        let believes = |client: &ProcessId| {
+            let Some(grant) = self.believed_grant(*client, at) else { return false };
+            self.is_current(grant, at) || !self.has_finished(*client, at)
+        };
+        self.run_info.clients().filter(believes).collect()
+    }
+
+    /// Returns whether a client waits for the lock while no holder can work.
+    fn is_unavailable(&self, at: Instant) -> bool {
+        let has_active_holder =
+            self.any_client(|client| self.holds(client, at) && self.can_run(client, at));
+        !has_active_holder && self.has_waiter(at)
+    }
+
+    fn counts(&self) -> Metrics {
+        let mut metrics = Metrics::default();
+        for write in self.operations().filter(|op| op.decision.is_write) {
+            match write.decision.outcome {
+                Outcome::Accepted => {
+                    let is_duplicate = self.is_duplicate(write) || self.is_counted_twice(write);
+                    metrics.stale_writes_accepted += u32::from(self.is_stale(write));
+                    metrics.late_writes_accepted += u32::from(self.is_late(write));
+                    metrics.writes_without_lock += u32::from(self.lacks_needed_lock(write));
+                    metrics.lost_updates += u32::from(self.loses_update(write));
+                    metrics.duplicate_effects += u32::from(is_duplicate);
+                }
+                Outcome::Rejected => {
+                    let is_valid = write.decision.grant.is_some() && !self.is_late(write);
+                    metrics.stale_writes_rejected += u32::from(self.is_stale(write));
+                    metrics.valid_writes_rejected += u32::from(is_valid);
+                }
+                Outcome::Deduplicated => {}
+            }
+        }
+        metrics.stale_reads = self.stale_cache_reads().count() as u32;
+        metrics
+    }
+
+    fn verdict(&self, metrics: &Metrics) -> Verdict {
         let violation_counts = [
             metrics.stale_writes_accepted,
             metrics.writes_without_lock,
@@ -105,150 +173,199 @@ impl<'a> Checker<'a> {
             metrics.duplicate_effects,
             metrics.stale_reads,
         ];
-        if violation_counts.iter().any(|n| *n > 0) {
+        if violation_counts.iter().any(|count| *count > 0) {
             return Verdict::Violated;
         }
-        let max_wait = self.config.ttl.unwrap_or(Duration::from_seconds(10));
-        let has_waiter = |at| self.clients(|c| self.is_waiting(c, at)).count() > 0;
-        let is_blocked = self.clients(|_| true).any(|client| {
-            let dead = self.intervals(|at| {
-                let held = self.holds(client, at) && self.is_dead(client, at);
-                (held && has_waiter(at)).then(BTreeSet::new)
-            });
-            let stuck = self.intervals(|at| {
-                let held = self.holds(client, at) && !self.is_dead(client, at);
-                let paused = self.is_paused(client, at);
-                (held && paused && has_waiter(at)).then(BTreeSet::new)
-            });
-            let unaware = self.intervals(|at| {
-                let held = self.holds(client, at) && self.can_run(client, at);
-                let is_aware = self.believed_grant(client, at).is_some();
-                (held && !is_aware && has_waiter(at)).then(BTreeSet::new)
-            });
-            let reaches_end = |intervals: &Intervals| {
-                intervals.last().is_some_and(|(_, to, _)| *to == self.end())
-            };
-            let never_ends = reaches_end(&stuck) || reaches_end(&unaware);
-            let is_abandoned = |c| self.holds(c, self.end()) && self.is_dead(c, self.end());
-            let stays_unused = |from| {
-                let mut later = (0..self.records.len())
-                    .filter(|index| self.records.get(index + 1).is_none_or(|next| next.at > from));
-                self.clients(is_abandoned).count() == 0
-                    && later.all(|index| self.is_unused_after(index))
-            };
-            longest(&dead).max(longest(&stuck)) > max_wait
-                || longest(&unaware) >= max_wait
-                || self.config.ttl.is_none()
-                    && (never_ends
-                        || !dead.is_empty() && is_abandoned(client)
-                        || unaware.last().is_some_and(|(from, ..)| stays_unused(*from)))
+
+        let is_degraded = self.any_client(|client| self.blocks_waiters(client))
+            || metrics.longest_unavailable > self.max_wait()
+            || metrics.valid_writes_rejected > 0
+            || self.operations().any(|op| self.is_swallowed(op));
+        if is_degraded { Verdict::Degraded } else { Verdict::Safe }
+    }
+
+    fn max_wait(&self) -> Duration {
+        self.config.ttl.unwrap_or(MAX_WAIT_WITHOUT_TTL)
+    }
+
+    /// Returns whether `holder` keeps others waiting for too long without using the lock.
+    fn blocks_waiters(&self, holder: ProcessId) -> bool {
+        let blocks_while = |is_idle: &dyn Fn(Instant) -> bool| {
+            self.intervals(|at| self.holds(holder, at) && is_idle(at) && self.has_waiter(at))
+        };
+        let dead = blocks_while(&|at| self.is_dead(holder, at));
+        let paused = blocks_while(&|at| !self.is_dead(holder, at) && self.is_paused(holder, at));
+        let unaware = blocks_while(&|at| {
+            self.can_run(holder, at) && self.believed_grant(holder, at).is_none()
         });
-        let too_long = longest(unavailable) > max_wait;
-        let rejected = metrics.valid_writes_rejected > 0;
-        match is_blocked || too_long || rejected || self.swallows_a_write() {
-            true => Verdict::Degraded,
-            false => Verdict::Safe,
+
+        let max_wait = self.max_wait();
+        if longest(&dead) > max_wait || longest(&paused) > max_wait || longest(&unaware) >= max_wait
+        {
+            return true;
         }
+        if self.config.ttl.is_some() {
+            return false;
+        }
+
+        // Without a TTL, even a short wait counts if nothing is going to end it.
+        let reaches_end =
+            |ranges: &[TimeRange]| ranges.last().is_some_and(|last| last.to == self.end());
+        reaches_end(&paused)
+            || reaches_end(&unaware)
+            || (!dead.is_empty() && self.has_abandoned_lock(holder))
+            || unaware.last().is_some_and(|last| self.stays_unused(last.from))
+    }
+
+    /// Returns whether a client is dead at the end of the run, but still holds the lock.
+    fn has_abandoned_lock(&self, client: ProcessId) -> bool {
+        self.holds(client, self.end()) && self.is_dead(client, self.end())
+    }
+
+    /// Returns whether the lock is unused from `from` on, and is not left with a dead client.
+    fn stays_unused(&self, from: Instant) -> bool {
+        // Start with the last record at `from`, which completes the state at that instant.
+        let is_relevant =
+            |index: &usize| self.records.get(index + 1).is_none_or(|next| next.at > from);
+        let mut indexes = (0..self.records.len()).filter(is_relevant);
+        !self.any_client(|client| self.has_abandoned_lock(client))
+            && indexes.all(|index| self.is_unused_after(index))
+    }
+}
+
+// Judgments of single operations.
+impl<'a> Checker<'a> {
+    /// Returns whether the operation's grant had ended when the resource decided it.
+    fn is_late(&self, op: Operation<'_>) -> bool {
+        op.decision.grant.is_some_and(|grant| !self.is_current(grant, op.record.at))
+    }
+
+    /// Returns whether an accepted write replaces an update that it has not seen.
+    fn loses_update(&self, write: Operation<'_>) -> bool {
+        // An addition must see every earlier write. Other writes may replace the client's own.
+        let is_addition = self.is_addition(write.decision);
+        let must_be_seen =
+            |unseen: &&Decision| is_addition || unseen.client != write.decision.client;
+        let misses_update =
+            !self.is_copy(write) && self.unseen_writes(write).iter().any(must_be_seen);
+        misses_update || (!is_addition && self.erases_addition(write) && !self.is_stale(write))
+    }
+
+    /// Returns whether an accepted write needed the lock, which its client had been denied and
+    /// another client held.
+    fn lacks_needed_lock(&self, write: Operation<'_>) -> bool {
+        let Operation { record, decision } = write;
+        let is_other_holder = |client| client != decision.client && self.holds(client, record.at);
+        if !decision.lock_denied || !self.any_client(is_other_holder) {
+            return false;
+        }
+        let is_blind = decision.computed_from.is_none();
+        !self.is_new_effect(write) && (is_blind || self.loses_update(write))
     }
 
     /// Returns whether a write was dropped as a duplicate of a different operation.
-    fn swallows_a_write(&self) -> bool {
-        self.decisions().any(|(record, decision)| {
-            let same_key = self.decisions().filter(|(earlier, other)| {
-                earlier.process == record.process
-                    && earlier.number < record.number
-                    && other.outcome == Outcome::Accepted
-                    && other.is_write
-                    && other.key == decision.key
-            });
-            let aliases = self.aliases(record.process, decision.value);
-            let differs =
-                same_key.last().is_some_and(|(_, original)| !aliases.contains(&original.value));
-            decision.outcome == Outcome::Deduplicated && differs
-        })
+    fn is_swallowed(&self, write: Operation<'_>) -> bool {
+        if write.decision.outcome != Outcome::Deduplicated {
+            return false;
+        }
+        let earlier = self.earlier_writes(write);
+        let original = earlier.iter().rfind(|other| other.key == write.decision.key);
+        original.is_some_and(|original| !self.aliases(write).contains(&original.value))
     }
 
-    /// Returns `value` and every value that is linked to it by keys that name one operation.
-    fn aliases(&self, resource: ProcessId, value: ValueId) -> BTreeSet<ValueId> {
-        let index = self.run_info.resource_index(resource);
-        let mut writes = Vec::new();
-        for (client, settings) in self.plan.clients.iter().enumerate() {
-            for op in &settings.program {
-                if let OpKind::Write(write) = &op.kind
-                    && write.store.index() == index
-                    && self.run_info.kinds[index] != ResourceKind::Register
-                {
-                    writes.extend(write.key.map(|key| KeyedValue {
-                        client,
-                        key,
-                        value: write.value,
-                    }));
-                }
-            }
-        }
+    /// Returns a write's value and every value linked to it by keys that name one operation.
+    fn aliases(&self, write: Operation<'_>) -> BTreeSet<ValueId> {
+        let steps = self.keyed_values(write.resource());
         let pairs = || {
-            writes
-                .iter()
-                .flat_map(|a| writes.iter().map(move |b| (a, b)))
-                .filter(|(a, b)| a.key == b.key)
+            let all_pairs = steps.iter().flat_map(|a| steps.iter().map(move |b| (a, b)));
+            all_pairs.filter(|(a, b)| a.key == b.key)
         };
-        let coarse = pairs().filter(|(a, b)| a.client == b.client && a.value != b.value);
-        let coarse_keys: Vec<_> = coarse.map(|(a, _)| a.key).collect();
-        let mut aliases = BTreeSet::from([value]);
-        while let Some((_, linked)) = pairs().find(|(a, b)| {
-            aliases.contains(&a.value)
-                && !aliases.contains(&b.value)
-                && !coarse_keys.contains(&a.key)
-        }) {
+
+        // A key that one program uses for two values does not name an operation.
+        let conflicts = pairs().filter(|(a, b)| a.client == b.client && a.value != b.value);
+        let coarse_keys: Vec<_> = conflicts.map(|(a, _)| a.key).collect();
+        let links = || pairs().filter(|(a, _)| !coarse_keys.contains(&a.key));
+
+        let mut aliases = BTreeSet::from([write.decision.value]);
+        while let Some((_, linked)) =
+            links().find(|(a, b)| aliases.contains(&a.value) && !aliases.contains(&b.value))
+        {
             aliases.insert(linked.value);
         }
         aliases
     }
 
+    /// Returns the steps that write to `resource` with a key. Keys link no values in a register.
+    fn keyed_values(&self, resource: ProcessId) -> Vec<KeyedValue> {
+        let index = self.run_info.resource_index(resource);
+        if self.run_info.kinds[index] == ResourceKind::Register {
+            return Vec::new();
+        }
+        let mut steps = Vec::new();
+        for (client, settings) in self.plan.clients.iter().enumerate() {
+            for op in &settings.program {
+                if let OpKind::Write(write) = &op.kind
+                    && write.store.index() == index
+                    && let Some(key) = write.key
+                {
+                    steps.push(KeyedValue { client, key, value: write.value });
+                }
+            }
+        }
+        steps
+    }
+
     /// Returns whether an addition builds on a number that includes the same addition.
-    fn is_counted_twice(&self, record: &Record, decision: &Decision) -> bool {
-        let earlier = self.earlier_writes(record);
-        let is_same =
-            |d: &Decision| self.is_same_run(d, decision) && d.request.n == decision.request.n;
-        let is_copy =
-            earlier.iter().any(|d| is_same(d) && d.computed_from == decision.computed_from);
-        let mut since_last_set = earlier.iter().rev().take_while(|d| self.is_addition(d));
-        self.is_addition(decision)
-            && !is_copy
-            && since_last_set.any(|d| is_same(d) && Some(d.version) <= decision.computed_from)
+    fn is_counted_twice(&self, write: Operation<'_>) -> bool {
+        let addition = write.decision;
+        if !self.is_addition(addition) {
+            return false;
+        }
+        let earlier = self.earlier_writes(write);
+        let is_same_step = |other: &Decision| {
+            self.is_same_run(other, addition) && other.request.n == addition.request.n
+        };
+        let is_copy = earlier
+            .iter()
+            .any(|other| is_same_step(other) && other.computed_from == addition.computed_from);
+        let was_read = |other: &Decision| Some(other.version) <= addition.computed_from;
+
+        // A write that sets the number discards the additions before it.
+        let mut since_last_set = earlier.iter().rev().take_while(|other| self.is_addition(other));
+        !is_copy && since_last_set.any(|other| is_same_step(other) && was_read(other))
     }
 
     /// Returns whether a write follows an addition that it has not read, although that write or a
     /// later one from the same run of its program had already been applied.
-    fn erases_addition(&self, record: &Record, decision: &Decision) -> bool {
-        let earlier = self.earlier_writes(record);
-        earlier
-            .last()
-            .is_some_and(|d| self.is_addition(d) && decision.computed_from < Some(d.version))
-            && earlier
-                .iter()
-                .any(|d| self.is_same_run(d, decision) && d.request.n >= decision.request.n)
+    fn erases_addition(&self, write: Operation<'_>) -> bool {
+        let decision = write.decision;
+        let earlier = self.earlier_writes(write);
+        let follows_unread_addition = earlier.last().is_some_and(|last| {
+            self.is_addition(last) && decision.computed_from < Some(last.version)
+        });
+        let is_same_or_later_step = |other: &&Decision| {
+            self.is_same_run(other, decision) && other.request.n >= decision.request.n
+        };
+        follows_unread_addition && earlier.iter().any(is_same_or_later_step)
     }
 
-    /// Returns the writes that the resource had applied before `record`.
-    fn earlier_writes(&self, record: &Record) -> Vec<&'a Decision> {
-        let earlier = self.decisions().filter(|(other, d)| {
-            other.process == record.process
-                && other.number < record.number
-                && d.is_write
-                && d.outcome == Outcome::Accepted
-        });
-        earlier.map(|(_, d)| d).collect()
+    /// Returns the writes that the resource had applied before it decided `op`.
+    fn earlier_writes(&self, op: Operation<'_>) -> Vec<&'a Decision> {
+        let writes = self.applied_writes(op.resource());
+        let earlier = writes.filter(|write| write.record.number < op.record.number);
+        earlier.map(|write| write.decision).collect()
     }
 
     fn is_addition(&self, write: &Decision) -> bool {
         self.run_info.addition(write.client, write.request.n).is_some()
     }
 
+    /// Returns whether two requests come from the same run of one client's program.
     fn is_same_run(&self, a: &Decision, b: &Decision) -> bool {
         a.client == b.client && self.restarts_before(a.request) == self.restarts_before(b.request)
     }
 
+    /// Counts how often the client's program had stopped or started over when it sent `request`.
     fn restarts_before(&self, request: MessageName) -> usize {
         let own = self.records.iter().filter(|record| record.process == request.client);
         let before = own.take_while(|record| {
@@ -264,71 +381,33 @@ impl<'a> Checker<'a> {
         before.filter(is_restart).count()
     }
 
-    fn counts(&self) -> Metrics {
-        let mut metrics = Metrics::default();
-        for (record, decision) in self.decisions().filter(|(_, decision)| decision.is_write) {
-            let accepted = decision.outcome == Outcome::Accepted;
-            let rejected = decision.outcome == Outcome::Rejected;
-            let current = decision.grant.map(|grant| self.is_current(grant, record.at));
-            let is_addition = self.run_info.addition(decision.client, decision.request.n).is_some();
-            let misses_update = !self.is_copy(record.process, decision)
-                && self
-                    .unseen_writes(record.process, decision)
-                    .iter()
-                    .any(|d| is_addition || d.client != decision.client);
-            let erases_addition = !is_addition
-                && self.erases_addition(record, decision)
-                && !self.is_stale(record, decision);
-            let loses_update = accepted && (misses_update || erases_addition);
-            let needs_lock = || {
-                !self.is_new_effect(record, decision)
-                    && (decision.computed_from.is_none() || loses_update)
-            };
-            if self.is_stale(record, decision) {
-                metrics.stale_writes_accepted += u32::from(accepted);
-                metrics.stale_writes_rejected += u32::from(rejected);
-            }
-            let other_holder_count =
-                self.clients(|c| c != decision.client && self.holds(c, record.at)).count();
-            let without_lock = accepted && decision.lock_denied && other_holder_count > 0;
-            metrics.writes_without_lock += u32::from(without_lock && needs_lock());
-            metrics.late_writes_accepted += u32::from(accepted && current == Some(false));
-            metrics.valid_writes_rejected += u32::from(rejected && current == Some(true));
-            metrics.lost_updates += u32::from(loses_update);
-            let is_duplicate = accepted
-                && (self.is_duplicate(record, decision) || self.is_counted_twice(record, decision));
-            metrics.duplicate_effects += u32::from(is_duplicate);
-        }
-        let stale_reads = self.cache_reads().filter(|read| self.is_stale_cache_read(read)).count();
-        metrics.stale_reads = stale_reads as u32;
-        metrics
-    }
-
     /// Returns whether a write is a copy of the last write that its resource accepted before it.
-    fn is_copy(&self, resource: ProcessId, write: &Decision) -> bool {
-        let identity = |d: &Decision| {
-            let restarts = self.is_addition(d).then(|| self.restarts_before(d.request));
-            (d.client, d.request.n, d.computed_from, restarts)
-        };
-        let is_original = |d: &Decision| {
-            d.is_write && d.version + 1 == write.version && identity(d) == identity(write)
-        };
-        self.accepted_records(resource, is_original).next().is_some()
+    fn is_copy(&self, write: Operation<'_>) -> bool {
+        let copy = write.decision;
+        self.applied_writes(write.resource()).any(|Operation { decision: original, .. }| {
+            original.version + 1 == copy.version
+                && original.client == copy.client
+                && original.request.n == copy.request.n
+                && original.computed_from == copy.computed_from
+                // After a restart, the same step makes a new addition.
+                && (!self.is_addition(copy) || self.is_same_run(original, copy))
+        })
     }
 
     /// Returns the accepted writes between a write's read and the write itself, without copies.
-    fn unseen_writes(&self, resource: ProcessId, write: &Decision) -> Vec<Decision> {
-        let versions = write.computed_from.map_or(0..0, |read| read + 1..write.version);
-        let unseen = self.decisions().filter(|(record, d)| {
-            let is_applied =
-                record.process == resource && d.is_write && d.outcome == Outcome::Accepted;
-            is_applied && versions.contains(&d.version) && !self.is_copy(resource, d)
-        });
-        unseen.map(|(_, decision)| *decision).collect()
+    fn unseen_writes(&self, write: Operation<'_>) -> Vec<&'a Decision> {
+        let Some(read_version) = write.decision.computed_from else { return Vec::new() };
+        let unseen_versions = read_version + 1..write.decision.version;
+        self.applied_writes(write.resource())
+            .filter(|other| {
+                unseen_versions.contains(&other.decision.version) && !self.is_copy(*other)
+            })
+            .map(|other| other.decision)
+            .collect()
     }
 
-    fn is_new_effect(&self, record: &Record, decision: &Decision) -> bool {
-        self.run_info.has_effects(record.process) && !self.is_duplicate(record, decision)
+    fn is_new_effect(&self, write: Operation<'_>) -> bool {
+        self.run_info.has_effects(write.resource()) && !self.is_duplicate(write)
     }
 
     /// Returns whether a write repeats an effect.
@@ -336,28 +415,34 @@ impl<'a> Checker<'a> {
     /// A log entry with a key, or in an external log, is a duplicate if the same request or the
     /// same key and operation were already accepted, or if only other clients have written its
     /// value.
-    fn is_duplicate(&self, record: &Record, decision: &Decision) -> bool {
-        let has_earlier_write = |predicate: &dyn Fn(&Decision) -> bool| {
-            let mut writes = self.accepted_records(record.process, |d| d.is_write && predicate(d));
-            writes.any(|earlier| earlier.number < record.number)
-        };
-        let aliases = self.aliases(record.process, decision.value);
-        let is_external = self.run_info.has_check(record.process, Check::External);
-        match self.run_info.kinds[self.run_info.resource_index(record.process)] {
-            ResourceKind::Effects => return has_earlier_write(&|d| aliases.contains(&d.value)),
+    fn is_duplicate(&self, write: Operation<'_>) -> bool {
+        let decision = write.decision;
+        let earlier = self.earlier_writes(write);
+        let aliases = self.aliases(write);
+        let is_external = self.run_info.has_check(write.resource(), Check::External);
+        match self.run_info.kinds[self.run_info.resource_index(write.resource())] {
+            ResourceKind::Effects => {
+                return earlier.iter().any(|other| aliases.contains(&other.value));
+            }
             ResourceKind::Log if is_external || decision.key.is_some() => {}
             ResourceKind::Log | ResourceKind::Register => return false,
         }
-        let is_same_client = |d: &Decision| d.client == decision.client;
-        let is_same_value = |d: &Decision| d.value == decision.value;
+
+        let repeats_request = earlier
+            .iter()
+            .any(|other| other.client == decision.client && other.request.n == decision.request.n);
+        let repeats_key = decision.key.is_some()
+            && earlier
+                .iter()
+                .any(|other| other.key == decision.key && aliases.contains(&other.value));
+
+        let with_same_value = earlier.iter().filter(|other| other.value == decision.value);
+        let earlier_writers: Vec<_> = with_same_value.map(|other| other.client).collect();
         let repeats_other_client = !self.run_info.value(decision.value).is_empty()
-            && has_earlier_write(&|d| is_same_value(d) && !is_same_client(d))
-            && !has_earlier_write(&|d| is_same_value(d) && is_same_client(d));
-        repeats_other_client
-            || has_earlier_write(&|d| {
-                aliases.contains(&d.value) && d.key.is_some() && d.key == decision.key
-            })
-            || has_earlier_write(&|d| is_same_client(d) && d.request.n == decision.request.n)
+            && !earlier_writers.is_empty()
+            && !earlier_writers.contains(&decision.client);
+
+        repeats_request || repeats_key || repeats_other_client
     }
 
     /// Returns whether the resource had already accepted a write under a later grant. If the
@@ -365,38 +450,46 @@ impl<'a> Checker<'a> {
     ///
     /// An accepted operation is not stale if it is a read, is a new effect, or was
     /// computed from a read that saw the later grant's writes.
-    fn is_stale(&self, record: &Record, decision: &Decision) -> bool {
-        let Some(grant) = decision.grant else { return false };
-        let is_accepted = decision.outcome == Outcome::Accepted;
-        if is_accepted && (!decision.is_write || self.is_new_effect(record, decision)) {
+    fn is_stale(&self, op: Operation<'_>) -> bool {
+        let Some(grant) = op.decision.grant else { return false };
+        if op.is_accepted() && (!op.decision.is_write || self.is_new_effect(op)) {
             return false;
         }
-        let first_unseen = self.unseen_writes(record.process, decision).first().map(|d| d.version);
-        let mut superseding_records = self.accepted_records(record.process, |d| {
-            let raised_fence = d.highest_after > d.highest_before;
-            let is_unseen = !is_accepted
-                || decision.computed_from.is_none()
-                || first_unseen.is_some_and(|first| d.version >= first);
-            let supersedes = d.is_write && is_unseen || raised_fence && !is_accepted;
-            d.grant.is_some_and(|g| g > grant) && supersedes
-        });
-        superseding_records.any(|earlier| earlier.number < record.number)
+
+        let is_blind = op.decision.computed_from.is_none();
+        let first_unseen = self.unseen_writes(op).first().map(|write| write.version);
+        let supersedes = |other: &Decision| {
+            if op.is_accepted() {
+                let is_unseen =
+                    is_blind || first_unseen.is_some_and(|first| other.version >= first);
+                other.is_write && is_unseen
+            } else {
+                let raised_fence = other.highest_after > other.highest_before;
+                other.is_write || raised_fence
+            }
+        };
+        self.accepted_operations(op.resource())
+            .filter(|other| other.record.number < op.record.number)
+            .any(|other| other.decision.grant > Some(grant) && supersedes(other.decision))
     }
 
-    /// Returns whether the local copy lacked a write already acknowledged to another client.
+    fn stale_cache_reads(&self) -> impl Iterator<Item = &'a Record> {
+        self.records.iter().filter(|record| self.is_stale_cache_read(record))
+    }
+
+    /// Returns whether `read` used a local copy that lacked a write already acknowledged to another
+    /// client.
     fn is_stale_cache_read(&self, read: &Record) -> bool {
         let RecordKind::Note { note: Note::CacheRead { resource, version }, .. } = read.kind else {
             return false;
         };
-        let process = self.run_info.resource(resource);
-        let mut newer_writes = self.decisions().filter(|(record, decision)| {
-            let accepted = decision.is_write && decision.outcome == Outcome::Accepted;
-            let is_from_other_client = record.process == process && decision.client != read.process;
-            accepted && is_from_other_client && decision.version > version
+        let writes = self.applied_writes(self.run_info.resource(resource));
+        let mut missed = writes.filter(|write| {
+            write.decision.client != read.process && write.decision.version > version
         });
-        newer_writes.any(|(record, decision)| {
-            let acknowledgment = self.acknowledgment(decision);
-            acknowledgment.is_some_and(|at| record.number < at && at < read.number)
+        missed.any(|write| {
+            let acknowledgment = self.acknowledgment(write.decision);
+            acknowledgment.is_some_and(|ack| write.record.number < ack && ack < read.number)
         })
     }
 
@@ -420,37 +513,31 @@ impl<'a> Checker<'a> {
         end.filter(|end| matches!(end.kind, RecordKind::Delivered { .. })).map(|end| end.number)
     }
 
-    fn decisions(&self) -> impl Iterator<Item = (&'a Record, &'a Decision)> {
+    fn operations(&self) -> impl Iterator<Item = Operation<'a>> {
         self.records.iter().filter_map(|record| match &record.kind {
-            RecordKind::Note { note: Note::Decided(decision), .. } => Some((record, decision)),
+            RecordKind::Note { note: Note::Decided(decision), .. } => {
+                Some(Operation { record, decision })
+            }
             _ => None,
         })
     }
 
-    fn accepted_records(
-        &self,
-        resource: ProcessId,
-        predicate: impl Fn(&Decision) -> bool,
-    ) -> impl Iterator<Item = &'a Record> {
-        self.decisions()
-            .filter(move |(record, decision)| {
-                record.process == resource
-                    && decision.outcome == Outcome::Accepted
-                    && predicate(decision)
-            })
-            .map(|(record, _)| record)
+    fn accepted_operations(&self, resource: ProcessId) -> impl Iterator<Item = Operation<'a>> {
+        self.operations().filter(move |op| op.resource() == resource && op.is_accepted())
     }
 
-    fn cache_reads(&self) -> impl Iterator<Item = &'a Record> {
-        self.records.iter().filter(|record| {
-            matches!(record.kind, RecordKind::Note { note: Note::CacheRead { .. }, .. })
-        })
+    fn applied_writes(&self, resource: ProcessId) -> impl Iterator<Item = Operation<'a>> {
+        self.accepted_operations(resource).filter(|op| op.decision.is_write)
+    }
+}
+
+// The state of the clients and the lock at an instant.
+impl<'a> Checker<'a> {
+    fn any_client(&self, predicate: impl Fn(ProcessId) -> bool) -> bool {
+        self.run_info.clients().any(predicate)
     }
 
-    fn clients(&self, predicate: impl Fn(ProcessId) -> bool) -> impl Iterator<Item = ProcessId> {
-        self.run_info.clients().filter(move |client| predicate(*client))
-    }
-
+    /// Returns the end of the run, which is early if the run reached the record limit.
     fn end(&self) -> Instant {
         match self.records.last() {
             Some(Record { kind: RecordKind::Truncated, at, .. }) => *at,
@@ -463,27 +550,29 @@ impl<'a> Checker<'a> {
         self.records.iter().rev().skip_while(move |record| record.at > at)
     }
 
+    /// Returns one client's records up to and including `at`, newest first.
+    fn client_records(&self, client: ProcessId, at: Instant) -> impl Iterator<Item = &'a Record> {
+        self.records_newest_first(at).filter(move |record| record.process == client)
+    }
+
     /// Returns the grant that a client believes it holds after all events at `at`.
     fn believed_grant(&self, client: ProcessId, at: Instant) -> Option<GrantId> {
-        let client_records =
-            self.records_newest_first(at).filter(|record| record.process == client);
-        client_records
-            .filter_map(|record| match record.kind {
+        for record in self.client_records(client, at) {
+            match record.kind {
                 RecordKind::Note { note: Note::BeliefStarted { grant, .. }, .. } => {
-                    Some(Some(grant))
+                    return Some(grant);
                 }
                 RecordKind::Note { note: Note::BeliefEnded { .. }, .. } | RecordKind::Crashed => {
-                    Some(None)
+                    return None;
                 }
-                _ => None,
-            })
-            .next()
-            .flatten()
+                _ => {}
+            }
+        }
+        None
     }
 
     fn has_finished(&self, client: ProcessId, at: Instant) -> bool {
-        let mut records = self.records_newest_first(at).filter(|record| record.process == client);
-        let change = records.find_map(|record| match record.kind {
+        let change = self.client_records(client, at).find_map(|record| match record.kind {
             RecordKind::Note { note: Note::ProgramEnded, .. } => Some(true),
             RecordKind::Note { note: Note::ProgramRestarted, .. } | RecordKind::Restarted => {
                 Some(false)
@@ -494,17 +583,14 @@ impl<'a> Checker<'a> {
     }
 
     fn is_current(&self, grant: GrantId, at: Instant) -> bool {
-        let change = self.records_newest_first(at).find_map(|record| match record.kind {
-            RecordKind::Note { note: Note::Granted { grant: g, .. }, .. } if g == grant => {
-                Some(true)
+        let change = self.records_newest_first(at).find_map(|record| {
+            let RecordKind::Note { note, .. } = record.kind else { return None };
+            match note {
+                Note::Granted { grant: started, .. } if started == grant => Some(true),
+                Note::GrantRevived { grant: revived } if revived == grant => Some(true),
+                Note::GrantEnded { grant: ended, .. } if ended == grant => Some(false),
+                _ => None,
             }
-            RecordKind::Note { note: Note::GrantRevived { grant: g }, .. } if g == grant => {
-                Some(true)
-            }
-            RecordKind::Note { note: Note::GrantEnded { grant: g, .. }, .. } if g == grant => {
-                Some(false)
-            }
-            _ => None,
         });
         change == Some(true)
     }
@@ -518,68 +604,86 @@ impl<'a> Checker<'a> {
         })
     }
 
+    fn has_waiter(&self, at: Instant) -> bool {
+        self.any_client(|client| self.is_waiting(client, at))
+    }
+
     fn is_waiting(&self, client: ProcessId, at: Instant) -> bool {
-        let client_records =
-            self.records_newest_first(at).filter(|record| record.process == client);
-        let change = client_records.filter_map(|record| match record.kind {
+        let change = self.client_records(client, at).find_map(|record| match record.kind {
             RecordKind::Note { note: Note::WaitStarted, .. } => Some(true),
             RecordKind::Note { note: Note::WaitEnded | Note::Exited { .. }, .. } => Some(false),
             RecordKind::Crashed => Some(false),
             _ => None,
         });
-        // An open transaction blocks every other lock request until it ends.
-        let mut since_unblocked = self.records_newest_first(at).take_while(|record| {
-            !matches!(record.kind, RecordKind::Note { note: Note::Unblocked, .. })
-        });
-        let is_blocked = since_unblocked.any(|record| {
-            matches!(record.kind, RecordKind::Note { note: Note::Blocked { client: blocked, .. }, .. } if blocked == client)
-        });
-        change.take(1).any(|is_waiting| is_waiting)
-            || is_blocked
-            || self.refusals.iter().any(|(other, range)| *other == client && range.contains(at))
+        let was_refused = self
+            .refusals
+            .iter()
+            .any(|refusal| refusal.client == client && refusal.range.contains(at));
+        change == Some(true) || was_refused || self.is_blocked_by_transaction(client, at)
     }
 
-    fn find_refusals(&self) -> Vec<(ProcessId, TimeRange)> {
-        let attempts = self.records.iter().enumerate().filter(|(_, record)| {
-            matches!(record.kind, RecordKind::Sent { payload: Payload::Acquire { waits: false, .. }, label, .. }
-                if MessageName::from_label(label).kind == RequestKind::Acquire)
+    /// An open transaction blocks every other lock request until it ends.
+    fn is_blocked_by_transaction(&self, client: ProcessId, at: Instant) -> bool {
+        let change = self.records_newest_first(at).find_map(|record| {
+            let RecordKind::Note { note, .. } = record.kind else { return None };
+            match note {
+                Note::Blocked { client: blocked, .. } if blocked == client => Some(true),
+                Note::Unblocked => Some(false),
+                _ => None,
+            }
         });
-        let refusal = |(start, record): (usize, &Record)| {
-            let end = (start..self.records.len()).find(|index| !self.is_unused_after(*index));
-            let to = end.map_or(self.end(), |index| self.records[index].at);
-            (record.process, TimeRange::new(record.at, to))
-        };
-        attempts.map(refusal).collect()
+        change == Some(true)
+    }
+
+    /// Returns, for each `try_acquire`, the period for which the lock then stays held but unused.
+    fn find_refusals(&self) -> Vec<Refusal> {
+        let mut refusals = Vec::new();
+        for (start, record) in self.records.iter().enumerate() {
+            if let RecordKind::Sent { payload, label, .. } = record.kind
+                && matches!(payload, Payload::Acquire { waits: false, .. })
+                && MessageName::from_label(label).kind == RequestKind::Acquire
+            {
+                let end = (start..self.records.len()).find(|index| !self.is_unused_after(*index));
+                let to = end.map_or(self.end(), |index| self.records[index].at);
+                refusals
+                    .push(Refusal { client: record.process, range: TimeRange::new(record.at, to) });
+            }
+        }
+        refusals
     }
 
     /// Returns whether the lock is held, but not by a working client, after the record at `index`.
     fn is_unused_after(&self, index: usize) -> bool {
         let past = Self { records: &self.records[..=index], ..*self };
         let at = Instant::MAX;
-        let holders: Vec<_> = past.clients(|c| past.holds(c, at)).collect();
-        let works = |c: &ProcessId| past.can_run(*c, at) && past.believed_grant(*c, at).is_some();
-        !holders.is_empty() && !holders.iter().any(works)
+        let holds = |client| past.holds(client, at);
+        let works = |client| past.can_run(client, at) && past.believed_grant(client, at).is_some();
+        past.any_client(holds) && !past.any_client(|client| holds(client) && works(client))
     }
 
     /// Returns whether the program that ends with `end` should have released its lock.
     fn leaks_lock(&self, end: &Record) -> bool {
         let count = self.records.partition_point(|record| record.number < end.number);
         let past = Self { records: &self.records[..count], ..*self };
+        if past.believed_grant(end.process, end.at).is_none() {
+            return false;
+        }
+
         let lease = self.plan.clients[end.process.index()].lease;
-        let has_idle_timeout = matches!(&self.plan.coordinator, Coordinator::Lock(service) if service.idle_timeout().is_some());
+        let has_idle_timeout =
+            self.plan.coordinator.lock().is_some_and(|service| service.idle_timeout().is_some());
+        let never_expires =
+            lease.ttl.duration().is_none() && lease.renew_every.is_none() && !has_idle_timeout;
         let is_partial_release = |record: &Record| {
             matches!(record.kind, RecordKind::Sent { to, payload: Payload::StillHeld { .. }, .. }
                 if to == end.process)
         };
-        past.believed_grant(end.process, end.at).is_some()
-            && (lease.ttl.duration().or(lease.renew_every).is_none() && !has_idle_timeout
-                || past.records.iter().any(is_partial_release))
+        never_expires || past.records.iter().any(is_partial_release)
     }
 
+    /// Returns whether a client has crashed, exited, or ended with a lock that it should release.
     fn is_dead(&self, client: ProcessId, at: Instant) -> bool {
-        let client_records =
-            self.records_newest_first(at).filter(|record| record.process == client);
-        let change = client_records.filter_map(|record| match record.kind {
+        let change = self.client_records(client, at).find_map(|record| match record.kind {
             RecordKind::Crashed | RecordKind::Note { note: Note::Exited { .. }, .. } => Some(true),
             RecordKind::Note { note: Note::ProgramEnded, .. } if self.leaks_lock(record) => {
                 Some(true)
@@ -589,7 +693,7 @@ impl<'a> Checker<'a> {
             }
             _ => None,
         });
-        change.take(1).any(|dead| dead)
+        change == Some(true)
     }
 
     fn is_paused(&self, client: ProcessId, at: Instant) -> bool {
@@ -597,9 +701,9 @@ impl<'a> Checker<'a> {
             let info = &self.run_info.pauses[pause as usize];
             info.slices.is_none() && info.scope != Thread::Renewer
         };
-        let client_records =
-            self.records_newest_first(at).filter(|record| record.process == client);
-        let depth: i32 = client_records
+        // Pauses can overlap, so count those that have started but not ended.
+        let depth: i32 = self
+            .client_records(client, at)
             .map(|record| match record.kind {
                 RecordKind::PauseStarted { pause, .. } if stops_worker(pause) => 1,
                 RecordKind::PauseEnded { pause } if stops_worker(pause) => -1,
@@ -613,32 +717,35 @@ impl<'a> Checker<'a> {
         !self.is_dead(client, at) && !self.is_paused(client, at)
     }
 
-    /// Returns the intervals in which `condition` holds, evaluating it at every event time.
-    fn intervals(&self, condition: impl Fn(Instant) -> Option<BTreeSet<ProcessId>>) -> Intervals {
-        let mut instants: Vec<Instant> = vec![Instant::ZERO];
+    /// Returns the instants before the end at which the state can change, in order.
+    fn event_times(&self) -> Vec<Instant> {
+        let mut instants = vec![Instant::ZERO];
         instants.extend(self.records.iter().map(|record| record.at));
         instants.retain(|at| *at < self.end());
         instants.dedup();
-        let ends = instants.iter().skip(1).copied().chain([self.end()]);
-        let mut intervals: Intervals = Vec::new();
-        for (from, to) in instants.iter().copied().zip(ends) {
-            let Some(involved) = condition(from) else { continue };
+        instants
+    }
+
+    /// Returns the maximal intervals in which `condition` holds, evaluating it at every event time.
+    fn intervals(&self, condition: impl Fn(Instant) -> bool) -> Vec<TimeRange> {
+        let mut boundaries = self.event_times();
+        boundaries.push(self.end());
+
+        let mut intervals: Vec<TimeRange> = Vec::new();
+        for pair in boundaries.windows(2) {
+            let range = TimeRange::new(pair[0], pair[1]);
+            if !condition(range.from) {
+                continue;
+            }
             match intervals.last_mut() {
-                Some((_, last, all)) if *last == from => {
-                    *last = to;
-                    all.extend(involved);
-                }
-                _ => intervals.push((from, to, involved)),
+                Some(last) if last.to == range.from => last.to = range.to,
+                _ => intervals.push(range),
             }
         }
         intervals
     }
 }
 
-fn sum(intervals: &Intervals) -> Duration {
-    intervals.iter().fold(Duration::ZERO, |sum, (from, to, _)| sum + to.since(*from))
-}
-
-fn longest(intervals: &Intervals) -> Duration {
-    intervals.iter().map(|(from, to, _)| to.since(*from)).max().unwrap_or_default()
+fn longest(ranges: &[TimeRange]) -> Duration {
+    ranges.iter().map(|range| range.duration()).max().unwrap_or_default()
 }
