@@ -1,33 +1,41 @@
 //! Retransmission, refused connections and backoff.
 
-use leaseline::analysis::availability::{AvailabilityMetric, Design};
+use leaseline::analysis::availability::{AvailabilityMetric, Design, FigureValue};
+use leaseline::run::compile;
 use leaseline::sim::protocol::{Note, RequestError};
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
-use leaseline::{Document, Run};
+use leaseline::{Run, Verdict};
+use leaseline_verify::fixtures::{parse, run};
 use serde_json::{Value, json};
 
-fn run(file: &Value) -> Run {
-    Document::from_value(file.clone()).and_then(|file| file.scenario.run()).expect("a valid file")
-}
-
-/// Returns each renewal's arrival time in milliseconds, given a partition from 0.5 s to 2.7 s.
+/// Returns the arrival times of the first three renewals in milliseconds, given a partition from
+/// 0.5 s to 2.7 s.
 fn renewal_arrivals(transport: &str, timeout: &str) -> Vec<Option<u64>> {
     let lease = json!({
-        "renew_every": "1s", "renewal_timeout": "900ms", "transport": transport, "request_timeout": timeout,
+        "renew_every": "1s",
+        "renewal_timeout": "900ms",
+        "transport": transport,
+        "request_timeout": timeout,
     });
     let file = json!({
-        "leaseline": 1, "until": "6s", "network": { "one_way": "1us" },
+        "leaseline": 1,
+        "until": "6s",
+        "network": { "one_way": "1us" },
         "clients": [{ "name": "A", "lease": lease, "steps": [{ "acquire": {} }] }],
         "faults": [{ "at": "500ms", "for": "2.2s", "partition": "A" }],
     });
     let messages = run(&file).report.history.messages;
+    // The first request is the acquire.
     let renewals = messages.iter().filter(|message| !message.name.reply).skip(1).take(3);
     renewals.map(|message| Some(message.arrives_at?.micros() / 1000)).collect()
 }
 
 #[test]
 fn tcp_retransmits_with_backoff_until_the_connection_is_abandoned() {
-    // The renewals leave at 1.0 s, 1.9 s and 2.8 s.
+    // The renewals leave at 1.0 s, 1.9 s and 2.8 s. TCP resends a lost message after 0.21 s,
+    // and the total delay doubles with each attempt. It reaches 3.36 s for the first renewal and
+    // 0.84 s for the second.
     assert_eq!(renewal_arrivals("datagram", "5s"), [None, None, Some(2800)]);
     assert_eq!(renewal_arrivals("tcp", "5s"), [Some(4360), Some(2740), Some(3740)]);
     assert_eq!(renewal_arrivals("tcp", "2s"), [None, Some(2740), Some(3740)]);
@@ -37,11 +45,17 @@ fn tcp_retransmits_with_backoff_until_the_connection_is_abandoned() {
 /// Returns a scenario in which a client renews at 10 s, and repeats the renewal every second.
 fn impatient_holder(fault: Value) -> Value {
     let lease = json!({
-        "renew_every": "10s", "renewal_timeout": "1s", "request_timeout": "2s", "renew_deadline": "5s",
+        "renew_every": "10s",
+        "renewal_timeout": "1s",
+        "request_timeout": "2s",
+        "renew_deadline": "5s",
         "counted_from": "renewal",
     });
     json!({
-        "leaseline": 1, "until": "19s", "service": { "ttl": "30s" }, "faults": [fault],
+        "leaseline": 1,
+        "until": "19s",
+        "service": { "ttl": "30s" },
+        "faults": [fault],
         "clients": [{ "name": "A", "lease": lease, "steps": [{ "acquire": {} }] }],
     })
 }
@@ -55,6 +69,7 @@ fn a_repeated_renewal_accepts_the_earlier_response_until_that_request_times_out(
             matches!(record.kind, RecordKind::Note { note: Note::LossDetected { .. }, .. })
         })
     };
+    // The round trip takes 1.8 s or 2.2 s, and a request times out after 2 s.
     assert!(!steps_down("900ms"));
     assert!(steps_down("1100ms"));
 }
@@ -63,7 +78,10 @@ fn a_repeated_renewal_accepts_the_earlier_response_until_that_request_times_out(
 fn one_request(mut lease: Value, fault: Value) -> Value {
     lease["transport"] = json!("tcp");
     json!({
-        "leaseline": 1, "until": "30s", "network": { "one_way": "500ms" }, "faults": [fault],
+        "leaseline": 1,
+        "until": "30s",
+        "network": { "one_way": "500ms" },
+        "faults": [fault],
         "clients": [{ "name": "A", "lease": lease, "steps": [{ "try_acquire": {} }] }],
     })
 }
@@ -97,6 +115,7 @@ fn a_refused_request_is_retried_after_the_backoff_until_no_attempts_are_left() {
 
 #[test]
 fn a_client_without_a_limit_on_attempts_waits_for_the_server() {
+    // A retransmission gets through after 1.68 s, and the round trip takes 1 s.
     assert_eq!(outcomes(&one_request(json!({}), outage("2s"))), [(2680, "granted")]);
 }
 
@@ -124,29 +143,36 @@ fn a_response_that_arrives_during_the_backoff_is_ignored() {
 
 #[test]
 fn a_long_backoff_limits_the_outage_tolerance() {
-    let tolerance = |lease_duration: &str| {
-        let preset = json!({ "name": "azure-storage-blob", "lease_duration": lease_duration, "renew": "10s" });
+    let tolerated_seconds = |lease_duration: &str| {
+        let preset = json!({
+            "name": "azure-storage-blob",
+            "lease_duration": lease_duration,
+            "renew": "10s",
+        });
         let file = json!({
-            "leaseline": 1, "service": { "preset": preset }, "network": { "one_way": "1ms" },
+            "leaseline": 1,
+            "service": { "preset": preset },
+            "network": { "one_way": "1ms" },
             "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }],
         });
-        let design = Design::of(&Document::from_value(file).unwrap().scenario).unwrap();
-        design.figure(AvailabilityMetric::OutageTolerance).value.duration().unwrap().micros()
-            / 1_000_000
+        let design = Design::of(&parse(&file)).unwrap();
+        let tolerance = design.figure(AvailabilityMetric::OutageTolerance).value;
+        tolerance.duration().unwrap().micros() / 1_000_000
     };
     // The retry comes 31 s after the last successful renewal.
-    assert_eq!(tolerance("30s"), 0);
-    assert!(tolerance("40s") > 20);
+    assert_eq!(tolerated_seconds("30s"), 0);
+    assert!(tolerated_seconds("40s") > 20);
 }
 
 #[test]
 fn a_step_cannot_set_the_retry_interval_of_a_client_that_is_told_when_to_retry() {
     let file = json!({
-        "leaseline": 1, "service": { "preset": "redisson" },
+        "leaseline": 1,
+        "service": { "preset": "redisson" },
         "clients": [{ "name": "A", "steps": [{ "acquire": { "retry_every": "2s" } }] }],
     });
-    let scenario = Document::from_value(file).unwrap().scenario;
-    let warnings = leaseline::run::compile(&scenario).unwrap().warnings;
+    let scenario = parse(&file);
+    let warnings = compile(&scenario).unwrap().warnings;
     assert!(
         matches!(&warnings[..], [only] if only.contains("acquire.retry_every")),
         "{warnings:?}"
@@ -155,22 +181,27 @@ fn a_step_cannot_set_the_retry_interval_of_a_client_that_is_told_when_to_retry()
 
 #[test]
 fn a_client_without_a_request_timeout_can_keep_the_lock_forever() {
-    let client = |name| json!({ "name": name, "steps": [{ "acquire": {} }, { "write": name }, { "release": {} }] });
+    let client = |name| {
+        json!({
+            "name": name,
+            "steps": [{ "acquire": {} }, { "write": name }, { "release": {} }],
+        })
+    };
     let mut file = json!({
-        "leaseline": 1, "service": { "preset": "consul-session" }, "resources": [{ "name": "storage" }],
+        "leaseline": 1,
+        "service": { "preset": "consul-session" },
+        "resources": [{ "name": "storage" }],
         "clients": [client("A"), client("B")],
     });
-    let design = Design::of(&Document::from_value(file.clone()).unwrap().scenario).unwrap();
-    assert_eq!(
-        design.figure(AvailabilityMetric::StuckLock).value,
-        leaseline::analysis::availability::FigureValue::Yes
-    );
+    let design = Design::of(&parse(&file)).unwrap();
+    assert_eq!(design.figure(AvailabilityMetric::StuckLock).value, FigureValue::Yes);
 
     // The run still ends by itself, although A's request never does.
     file["faults"] = json!([{ "drop": { "message": "A.acquire#1.reply" } }]);
     let Run { plan, report, .. } = run(&file);
-    assert_eq!((report.history.grants.len(), report.verdict), (1, leaseline::Verdict::Degraded));
-    assert!(plan.until().micros() < 600_000_000, "{:?}", plan.until());
+    assert_eq!(report.history.grants.len(), 1);
+    assert_eq!(report.verdict, Verdict::Degraded);
+    assert!(plan.until() < Instant::ZERO + Duration::from_seconds(600), "{:?}", plan.until());
 
     // A write does not go through the lock library, so it has a timeout.
     file["faults"] = json!([{ "drop": { "message": "A.write#1" } }]);
@@ -180,11 +211,15 @@ fn a_client_without_a_request_timeout_can_keep_the_lock_forever() {
 #[test]
 fn a_pause_counts_toward_the_work_limit() {
     let file = json!({
-        "leaseline": 1, "service": { "preset": { "name": "kafka-consumer", "max.poll.interval.ms": "10s" } },
-        "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "4s" }, { "release": {} }] }],
+        "leaseline": 1,
+        "service": { "preset": { "name": "kafka-consumer", "max.poll.interval.ms": "10s" } },
+        "clients": [
+            { "name": "A", "steps": [{ "acquire": {} }, { "work": "4s" }, { "release": {} }] },
+        ],
     });
-    let design = Design::of(&Document::from_value(file).unwrap().scenario).unwrap();
+    let design = Design::of(&parse(&file)).unwrap();
     let figure = design.figure(AvailabilityMetric::PauseTolerance);
+    // Just under the limit of 10 s, less 4 s of work.
     assert_eq!(figure.value.duration().unwrap().micros() / 100_000, 59);
     let records = figure.schedule.unwrap().run().unwrap().trace.records;
     let is_exceeded =

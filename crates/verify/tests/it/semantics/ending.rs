@@ -1,21 +1,25 @@
 //! The default end of a run, and runs that are cut off.
 
-use leaseline::Document;
 use leaseline::report::Report;
+use leaseline_verify::fixtures;
 use serde_json::{Value, json};
 
 /// Runs clients A, B and C, which each write once under the lock, with `changes` to top-level keys.
 fn run(work: &str, changes: &Value) -> Report {
     let clients = ["A", "B", "C"].map(|name| {
-        json!({ "name": name, "starts": "2s", "lease": { "renew_every": "3s" },
-                "steps": [{ "acquire": {} }, { "work": work }, { "write": name }, { "release": {} }] })
+        json!({
+            "name": name,
+            "starts": "2s",
+            "lease": { "renew_every": "3s" },
+            "steps": [{ "acquire": {} }, { "work": work }, { "write": name }, { "release": {} }],
+        })
     });
     let mut file =
         json!({ "leaseline": 1, "resources": [{ "name": "storage" }], "clients": clients });
     for (key, value) in changes.as_object().expect("an object") {
         file[key] = value.clone();
     }
-    Document::from_value(file).and_then(|document| document.scenario.run()).expect("valid").report
+    fixtures::run(&file).report
 }
 
 #[test]
@@ -28,7 +32,8 @@ fn default_end_comes_after_the_last_program_and_the_last_write() {
         ("1s", json!([{ "crash": { "process": "A", "restart_after": "1h" }, "at": "2.5s" }])),
     ] {
         let report = run(work, &json!({ "faults": faults }));
-        assert_eq!((report.history.writes.len(), report.cut_off_clause), (3, None), "{faults}");
+        assert_eq!(report.history.writes.len(), 3, "{faults}");
+        assert_eq!(report.cut_off_clause, None, "{faults}");
     }
 }
 
@@ -51,13 +56,17 @@ fn write_in_flight_is_cut_off_even_beyond_the_horizon() {
 #[test]
 fn client_that_is_blocked_forever_is_not_cut_off() {
     let report = run("1s", &json!({ "faults": [{ "partition": "B", "at": "1s" }] }));
-    assert_eq!((report.history.end.to_string().as_str(), report.cut_off_clause), ("23s", None));
+    assert_eq!(report.history.end.to_string(), "23s");
+    assert_eq!(report.cut_off_clause, None);
 }
 
 #[test]
 fn endless_program_is_cut_off_at_the_estimated_end() {
-    let client = json!({ "name": "A", "lease": { "loss_detection": "deadline", "on_loss": "restart" },
-                         "steps": [{ "acquire": {} }, { "write": "x" }] });
+    let client = json!({
+        "name": "A",
+        "lease": { "loss_detection": "deadline", "on_loss": "restart" },
+        "steps": [{ "acquire": {} }, { "write": "x" }],
+    });
     let report = run("1s", &json!({ "clients": [client] }));
     assert_eq!(report.history.end.to_string(), "20s");
     assert!(report.cut_off_clause.is_some());

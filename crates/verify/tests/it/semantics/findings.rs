@@ -1,37 +1,80 @@
 //! Findings and verdicts.
 
-use super::assert_scenario;
+use leaseline::trace::describe::plain;
 use serde_json::{Value, json};
+
+use super::assert_scenario;
 
 #[test]
 fn a_late_write_is_safe_before_the_new_holder_writes() {
     assert_scenario(json!({
         "clients": [
-            { "name": "A", "lease": { "loss_detection": "never" }, "steps": [ {"acquire": {}}, {"wait_until": "11s"}, {"write": "a"} ] },
-            { "name": "B", "starts": "10s", "steps": [ {"acquire": {}}, {"wait_until": "12s"}, {"write": "b"} ] } ],
-        "expect": { "late_writes_accepted": 1, "stale_writes_accepted": 0, "verdict": "safe", "findings": { "has": ["late-write-accepted", "overlap"] } }
+            {
+                "name": "A",
+                "lease": { "loss_detection": "never" },
+                "steps": [{ "acquire": {} }, { "wait_until": "11s" }, { "write": "a" }],
+            },
+            {
+                "name": "B",
+                "starts": "10s",
+                "steps": [{ "acquire": {} }, { "wait_until": "12s" }, { "write": "b" }],
+            },
+        ],
+        "expect": {
+            "late_writes_accepted": 1,
+            "stale_writes_accepted": 0,
+            "verdict": "safe",
+            "findings": { "has": ["late-write-accepted", "overlap"] },
+        },
     }));
 }
 
 #[test]
 fn a_read_from_a_local_copy_can_be_stale() {
-    let run = |served_by: &str, stale: u32, verdict: &str| {
+    struct Case {
+        served_by: &'static str,
+        stale_reads: u32,
+        verdict: &'static str,
+    }
+
+    let cases = [
+        Case { served_by: "own-copy", stale_reads: 1, verdict: "violated" },
+        Case { served_by: "resource", stale_reads: 0, verdict: "safe" },
+    ];
+
+    for Case { served_by, stale_reads, verdict } in cases {
         assert_scenario(json!({
-            "clients": [ { "name": "A", "steps": [ {"read": {}}, {"wait_until": "2s"}, {"read": {"served_by": served_by}} ] },
-                { "name": "B", "starts": "1s", "steps": [ {"write": "b"} ] } ],
-            "expect": { "stale_reads": stale, "verdict": verdict }
+            "clients": [
+                {
+                    "name": "A",
+                    "steps": [
+                        { "read": {} },
+                        { "wait_until": "2s" },
+                        { "read": { "served_by": served_by } },
+                    ],
+                },
+                { "name": "B", "starts": "1s", "steps": [{ "write": "b" }] },
+            ],
+            "expect": { "stale_reads": stale_reads, "verdict": verdict },
         }));
-    };
-    run("own-copy", 1, "violated");
-    run("resource", 0, "safe");
+    }
 }
 
 #[test]
 fn a_write_based_on_an_outdated_read_loses_an_update() {
     assert_scenario(json!({
-        "clients": [ { "name": "A", "steps": [ {"read": {}}, {"wait_until": "2s"}, {"write": {"value": "a", "depends_on_read": true}} ] },
-            { "name": "B", "starts": "1s", "steps": [ {"write": "b"} ] } ],
-        "expect": { "lost_updates": 1, "verdict": "violated" }
+        "clients": [
+            {
+                "name": "A",
+                "steps": [
+                    { "read": {} },
+                    { "wait_until": "2s" },
+                    { "write": { "value": "a", "depends_on_read": true } },
+                ],
+            },
+            { "name": "B", "starts": "1s", "steps": [{ "write": "b" }] },
+        ],
+        "expect": { "lost_updates": 1, "verdict": "violated" },
     }));
 }
 
@@ -40,43 +83,87 @@ fn an_in_flight_write_depends_only_on_earlier_reads() {
     // A's write is sent at 0.2 s and arrives at 10.3 s; A has read again by then.
     assert_scenario(json!({
         "clients": [
-            { "name": "A", "lease": { "request_timeout": "1s" }, "steps": [ {"read": {}}, {"write": {"value": "a", "depends_on_read": true}},
-                {"wait_until": "5s"}, {"read": {}} ] },
-            { "name": "B", "starts": "3s", "steps": [ {"write": "b"} ] } ],
-        "faults": [ { "delay": { "message": "A.write#1", "by": "10s" } } ],
-        "expect": { "lost_updates": 1, "data": { "storage": ["b", "a"] } }
+            {
+                "name": "A",
+                "lease": { "request_timeout": "1s" },
+                "steps": [
+                    { "read": {} },
+                    { "write": { "value": "a", "depends_on_read": true } },
+                    { "wait_until": "5s" },
+                    { "read": {} },
+                ],
+            },
+            { "name": "B", "starts": "3s", "steps": [{ "write": "b" }] },
+        ],
+        "faults": [{ "delay": { "message": "A.write#1", "by": "10s" } }],
+        "expect": { "lost_updates": 1, "data": { "storage": ["b", "a"] } },
     }));
 }
 
 #[test]
 fn a_late_write_based_on_the_latest_value_is_safe() {
     // A's lease expires at 10.1 s and B writes at 11 s. A reads at `read_at` and writes at 14 s.
-    let run = |read_at: &str, verdict: &str, stale: u32| {
+    let run = |read_at: &str, expect: Value| {
         assert_scenario(json!({
             "clients": [
-                { "name": "A", "lease": { "loss_detection": "never" }, "steps": [ {"acquire": {}}, {"wait_until": read_at}, {"read": {}},
-                    {"wait_until": "14s"}, {"write": {"value": "a", "depends_on_read": true}} ] },
-                { "name": "B", "starts": "10s", "steps": [ {"acquire": {}}, {"wait_until": "11s"}, {"write": "b"} ] } ],
-            "expect": { "verdict": verdict, "stale_writes_accepted": stale, "lost_updates": stale, "late_writes_accepted": 1 }
+                {
+                    "name": "A",
+                    "lease": { "loss_detection": "never" },
+                    "steps": [
+                        { "acquire": {} },
+                        { "wait_until": read_at },
+                        { "read": {} },
+                        { "wait_until": "14s" },
+                        { "write": { "value": "a", "depends_on_read": true } },
+                    ],
+                },
+                {
+                    "name": "B",
+                    "starts": "10s",
+                    "steps": [{ "acquire": {} }, { "wait_until": "11s" }, { "write": "b" }],
+                },
+            ],
+            "expect": expect,
         }))
     };
-    run("5s", "violated", 1);
-    let report = run("12s", "safe", 0);
+    run(
+        "5s",
+        json!({
+            "verdict": "violated",
+            "stale_writes_accepted": 1,
+            "lost_updates": 1,
+            "late_writes_accepted": 1,
+        }),
+    );
+    let report = run(
+        "12s",
+        json!({
+            "verdict": "safe",
+            "stale_writes_accepted": 0,
+            "lost_updates": 0,
+            "late_writes_accepted": 1,
+        }),
+    );
     assert!(report.description().contains("The write built on the newer data"));
 }
 
 #[test]
 fn writing_after_a_denied_lock_request_is_a_violation() {
-    let run = |first: Value, verdict: &str, without_lock: u32| {
+    let run = |first: Value, expect: Value| {
         assert_scenario(json!({
-            "clients": [ { "name": "A", "steps": [ {"acquire": {}} ] }, { "name": "B", "starts": "1s", "steps": [ first, {"write": "b"} ] } ],
-            "expect": { "verdict": verdict, "writes_without_lock": without_lock }
+            "clients": [
+                { "name": "A", "steps": [{ "acquire": {} }] },
+                { "name": "B", "starts": "1s", "steps": [first, { "write": "b" }] },
+            ],
+            "expect": expect,
         }))
     };
-    run(json!({"work": "1s"}), "safe", 0);
-    let report = run(json!({"try_acquire": {"else": "continue"}}), "violated", 1);
-    let sentences: Vec<_> =
-        report.chain.iter().map(|link| link.sentence.replace('\u{a0}', " ")).collect();
+    run(json!({ "work": "1s" }), json!({ "verdict": "safe", "writes_without_lock": 0 }));
+    let report = run(
+        json!({ "try_acquire": { "else": "continue" } }),
+        json!({ "verdict": "violated", "writes_without_lock": 1 }),
+    );
+    let sentences: Vec<_> = report.chain.iter().map(|link| plain(&link.sentence)).collect();
     assert_eq!(
         report.headline.to_string(),
         "Storage accepted B's write without the lock. B was denied the lock, but continued."
@@ -87,16 +174,21 @@ fn writing_after_a_denied_lock_request_is_a_violation() {
 #[test]
 fn retrying_an_external_call_duplicates_its_effect() {
     // The response to A's charge is lost, so A retries.
-    let run = |check: &str, verdict: &str, duplicates: u32| {
+    let run = |check: &str, mut expect: Value| {
+        expect["data"] = json!({ "payments": ["charge", "charge"] });
         assert_scenario(json!({
-            "resources": [ { "name": "payments", "check": check } ],
-            "clients": [ { "name": "A", "lease": { "request_timeout": "1s", "retries": 1 }, "steps": [ {"write": "charge"} ] } ],
-            "faults": [ { "drop": { "message": "A.write#1.reply" } } ],
-            "expect": { "verdict": verdict, "duplicate_effects": duplicates, "data": { "payments": ["charge", "charge"] } }
+            "resources": [{ "name": "payments", "check": check }],
+            "clients": [{
+                "name": "A",
+                "lease": { "request_timeout": "1s", "retries": 1 },
+                "steps": [{ "write": "charge" }],
+            }],
+            "faults": [{ "drop": { "message": "A.write#1.reply" } }],
+            "expect": expect,
         }))
     };
-    run("external", "violated", 1);
-    let report = run("none", "safe", 0);
+    run("external", json!({ "verdict": "violated", "duplicate_effects": 1 }));
+    let report = run("none", json!({ "verdict": "safe", "duplicate_effects": 0 }));
     assert!(report.description().ends_with(
         " payments accepted “charge” from A again, which may be the same effect twice."
     ));
@@ -105,14 +197,25 @@ fn retrying_an_external_call_duplicates_its_effect() {
 #[test]
 fn reusing_an_idempotency_key_on_a_register_drops_the_second_value() {
     let report = assert_scenario(json!({
-        "resources": [ { "name": "storage", "kind": "register", "check": "idempotency-key" } ],
-        "clients": [ { "name": "A", "steps": [ {"write": {"value": "a", "idempotency_key": "k"}} ] },
-            { "name": "B", "starts": "1s", "steps": [ {"write": {"value": "b", "idempotency_key": "k"}} ] } ],
-        "expect": { "verdict": "degraded", "data": { "storage": ["a"] }, "findings": { "has": ["key-collision"] } }
+        "resources": [{ "name": "storage", "kind": "register", "check": "idempotency-key" }],
+        "clients": [
+            { "name": "A", "steps": [{ "write": { "value": "a", "idempotency_key": "k" } }] },
+            {
+                "name": "B",
+                "starts": "1s",
+                "steps": [{ "write": { "value": "b", "idempotency_key": "k" } }],
+            },
+        ],
+        "expect": {
+            "verdict": "degraded",
+            "data": { "storage": ["a"] },
+            "findings": { "has": ["key-collision"] },
+        },
     }));
     assert_eq!(
         report.notes[0],
-        "Storage did not apply B's write “b”: it looked like a duplicate of “a”, because both had the key “k”."
+        "Storage did not apply B's write “b”: it looked like a duplicate of “a”, \
+         because both had the key “k”."
     );
 }
 
@@ -121,9 +224,16 @@ fn overlap_is_the_total_time_with_concurrent_beliefs() {
     // A believes that it holds the lock from 0.2 s, and B from 10.2 s, both until the run ends.
     assert_scenario(json!({
         "until": "25s",
-        "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "30s"} ] },
-            { "name": "B", "starts": "10s", "steps": [ {"acquire": {}}, {"work": "30s"} ] } ],
-        "expect": { "overlap": "14800ms", "believed_after_expiry": "19800ms", "findings": { "has": ["overlap", "never-stepped-down"] }, "verdict": "safe" }
+        "clients": [
+            { "name": "A", "steps": [{ "acquire": {} }, { "work": "30s" }] },
+            { "name": "B", "starts": "10s", "steps": [{ "acquire": {} }, { "work": "30s" }] },
+        ],
+        "expect": {
+            "overlap": "14800ms",
+            "believed_after_expiry": "19800ms",
+            "findings": { "has": ["overlap", "never-stepped-down"] },
+            "verdict": "safe",
+        },
     }));
 }
 
@@ -132,9 +242,20 @@ fn a_paused_holder_blocks_waiting_clients() {
     // A's worker pauses at 1 s, but its renewals continue. B starts waiting at 2 s.
     assert_scenario(json!({
         "until": "22s",
-        "clients": [ { "name": "A", "lease": { "renew_every": "3s" }, "steps": [ {"acquire": {}} ], "pauses": [ { "at": "1s", "for": "30s", "scope": "worker" } ] },
-            { "name": "B", "starts": "2s", "steps": [ {"acquire": {}} ] } ],
-        "expect": { "longest_unavailable": "20s", "verdict": "degraded", "findings": { "has": ["unavailable", "stuck-holder"], "lacks": ["orphaned-lock"] } }
+        "clients": [
+            {
+                "name": "A",
+                "lease": { "renew_every": "3s" },
+                "steps": [{ "acquire": {} }],
+                "pauses": [{ "at": "1s", "for": "30s", "scope": "worker" }],
+            },
+            { "name": "B", "starts": "2s", "steps": [{ "acquire": {} }] },
+        ],
+        "expect": {
+            "longest_unavailable": "20s",
+            "verdict": "degraded",
+            "findings": { "has": ["unavailable", "stuck-holder"], "lacks": ["orphaned-lock"] },
+        },
     }));
 }
 
@@ -143,9 +264,15 @@ fn a_renewal_thread_that_outlives_its_program_keeps_the_lock() {
     let run = |until: &str, verdict: &str| {
         assert_scenario(json!({
             "until": "30s",
-            "clients": [ { "name": "A", "lease": { "renew_every": "3s", "renews_until": until }, "steps": [ {"acquire": {}}, {"work": "1s"}, {"exit": {}} ] },
-                { "name": "B", "starts": "5s", "steps": [ {"acquire": {}} ] } ],
-            "expect": { "verdict": verdict }
+            "clients": [
+                {
+                    "name": "A",
+                    "lease": { "renew_every": "3s", "renews_until": until },
+                    "steps": [{ "acquire": {} }, { "work": "1s" }, { "exit": {} }],
+                },
+                { "name": "B", "starts": "5s", "steps": [{ "acquire": {} }] },
+            ],
+            "expect": { "verdict": verdict },
         }));
     };
     run("for-ever", "degraded");
@@ -156,29 +283,53 @@ fn a_renewal_thread_that_outlives_its_program_keeps_the_lock() {
 fn a_lost_grant_response_blocks_other_clients_for_a_ttl() {
     // A tries once and gives up, unaware of its grant. B waits until that lease expires.
     assert_scenario(json!({
-        "clients": [ { "name": "C", "steps": [ {"acquire": {}}, {"work": "2s"}, {"release": {}} ] },
-            { "name": "A", "starts": "2600ms", "steps": [ {"try_acquire": {"else": "continue"}} ] },
-            { "name": "B", "starts": "1s", "lease": { "retry_every": "4s" }, "steps": [ {"acquire": {}} ] } ],
-        "faults": [ { "drop": { "message": "A.acquire#1.reply" } } ],
-        "expect": { "verdict": "degraded", "findings": { "has": ["unaware-holder"], "lacks": ["unavailable"] } }
+        "clients": [
+            { "name": "C", "steps": [{ "acquire": {} }, { "work": "2s" }, { "release": {} }] },
+            {
+                "name": "A",
+                "starts": "2600ms",
+                "steps": [{ "try_acquire": { "else": "continue" } }],
+            },
+            {
+                "name": "B",
+                "starts": "1s",
+                "lease": { "retry_every": "4s" },
+                "steps": [{ "acquire": {} }],
+            },
+        ],
+        "faults": [{ "drop": { "message": "A.acquire#1.reply" } }],
+        "expect": {
+            "verdict": "degraded",
+            "findings": { "has": ["unaware-holder"], "lacks": ["unavailable"] },
+        },
     }));
 }
 
 #[test]
 fn waiting_less_than_one_ttl_does_not_degrade_the_verdict() {
     assert_scenario(json!({
-        "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "20s"} ] }, { "name": "B", "starts": "2s", "steps": [ {"acquire": {}} ] } ],
-        "faults": [ { "crash": { "process": "A" }, "at": "1s" } ],
-        "expect": { "verdict": "safe", "longest_unavailable": { "min": "8s", "max": "8600ms" }, "findings": { "lacks": ["unavailable", "orphaned-lock"] } }
+        "clients": [
+            { "name": "A", "steps": [{ "acquire": {} }, { "work": "20s" }] },
+            { "name": "B", "starts": "2s", "steps": [{ "acquire": {} }] },
+        ],
+        "faults": [{ "crash": { "process": "A" }, "at": "1s" }],
+        "expect": {
+            "verdict": "safe",
+            "longest_unavailable": { "min": "8s", "max": "8600ms" },
+            "findings": { "lacks": ["unavailable", "orphaned-lock"] },
+        },
     }));
 }
 
 #[test]
 fn a_run_stops_at_the_record_limit() {
     assert_scenario(json!({
-        "until": "10h", "network": { "one_way": "0s" },
-        "clients": [ { "name": "A", "lease": { "renew_every": "1ms" }, "steps": [ {"acquire": {}} ] } ],
-        "expect": { "findings": { "has": ["run-truncated"] } }
+        "until": "10h",
+        "network": { "one_way": "0s" },
+        "clients": [
+            { "name": "A", "lease": { "renew_every": "1ms" }, "steps": [{ "acquire": {} }] },
+        ],
+        "expect": { "findings": { "has": ["run-truncated"] } },
     }));
 }
 
@@ -186,7 +337,7 @@ fn a_run_stops_at_the_record_limit() {
 fn holder_at_has_a_tolerance_of_one_millisecond() {
     // A holds the lock from 0.1 s to 10.1 s.
     let run = |at: &str, holder: Value| {
-        let mut scenario = json!({ "clients": [ { "name": "A", "steps": [ {"acquire": {}} ] } ] });
+        let mut scenario = json!({ "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }] });
         scenario["expect"] = json!({ "holder_at": { at: holder } });
         assert_scenario(scenario);
     };
@@ -201,8 +352,10 @@ fn holder_at_has_a_tolerance_of_one_millisecond() {
 #[test]
 fn a_pause_is_reported_once_with_its_full_duration() {
     let report = assert_scenario(json!({
-        "clients": [ { "name": "A", "steps": [ {"acquire": {}} ], "pauses": [ { "at": "0s", "for": "50s" } ] } ],
-        "expect": { "verdict": "degraded" }
+        "clients": [
+            { "name": "A", "steps": [{ "acquire": {} }], "pauses": [{ "at": "0s", "for": "50s" }] },
+        ],
+        "expect": { "verdict": "degraded" },
     }));
     let pauses = report.chain.iter().filter(|link| link.sentence.contains("was paused"));
     let sentences: Vec<&str> = pauses.map(|link| link.sentence.as_str()).collect();

@@ -25,14 +25,19 @@ use serde_json::{Value, json};
 #[track_caller]
 fn assert_scenario(mut scenario: Value) -> Report {
     let defaults = json!({
-        "leaseline": 1, "title": "ruling", "service": { "ttl": "10s" },
-        "resources": [ { "name": "storage" } ], "network": { "one_way": "100ms" }, "until": "40s"
+        "leaseline": 1,
+        "title": "ruling",
+        "service": { "ttl": "10s" },
+        "resources": [{ "name": "storage" }],
+        "network": { "one_way": "100ms" },
+        "until": "40s",
     });
     for (key, value) in defaults.as_object().expect("the defaults are an object") {
         if scenario.get(key).is_none() {
             scenario[key] = value.clone();
         }
     }
+
     let document = match Document::parse(&scenario.to_string()) {
         Ok(document) => document,
         Err(errors) => panic!("the scenario is not valid:\n{errors}"),
@@ -41,6 +46,7 @@ fn assert_scenario(mut scenario: Value) -> Report {
         Ok(run) => run,
         Err(errors) => panic!("the scenario does not compile:\n{errors}"),
     };
+
     let expectation = document.expect.expect("an `expect` block");
     let mismatches = compare(&expectation, &report, &plan.run_info);
     if !mismatches.is_empty() {

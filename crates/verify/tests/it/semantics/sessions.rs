@@ -1,5 +1,6 @@
 //! Session-based lock services: expiry, queueing and tokens.
 
+use leaseline::Report;
 use leaseline::scenario::Document;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::{Duration, Instant};
@@ -13,31 +14,58 @@ fn at(millis: u64) -> Instant {
 }
 
 /// Runs a scenario in which A crashes while B waits for the lock. `faults` are added to the crash.
-fn crash_holder(service: Value, faults: &[Value], expect: Value) -> leaseline::report::Report {
+fn crash_holder(service: Value, faults: &[Value], expect: Value) -> Report {
     // A crashes before its first renewal.
     let crash = json!({ "crash": { "process": "A" }, "at": "1500ms" });
     let faults: Vec<&Value> = [&crash].into_iter().chain(faults).collect();
     assert_scenario(json!({
-        "service": service, "until": "60s",
-        "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "50s"} ] },
-            { "name": "B", "starts": "1s", "steps": [ {"acquire": {}} ] } ],
+        "service": service,
+        "until": "60s",
+        "clients": [
+            { "name": "A", "steps": [{ "acquire": {} }, { "work": "50s" }] },
+            { "name": "B", "starts": "1s", "steps": [{ "acquire": {} }] },
+        ],
         "faults": faults,
-        "expect": expect
+        "expect": expect,
     }))
 }
 
 fn next_grant_at(at: &str) -> Value {
-    json!({ "grants": [ { "client": "A", "at": "100ms" }, { "client": "B", "at": at } ] })
+    json!({ "grants": [{ "client": "A", "at": "100ms" }, { "client": "B", "at": at }] })
+}
+
+/// The tokens of two consecutive grants. A repeated token must be reported as defective.
+#[derive(Clone, Copy)]
+enum Tokens {
+    Increasing { first: u64, second: u64 },
+    Repeated(u64),
 }
 
 /// Asserts the tokens that A gets when it acquires, releases, and reacquires after `wait`.
-fn assert_tokens(service: Value, wait: &str, faults: Value, tokens: [u64; 2], lacks_or_has: &str) {
+fn assert_tokens(service: Value, wait: &str, faults: Value, tokens: Tokens) {
+    let expect = match tokens {
+        Tokens::Increasing { first, second } => {
+            json!({
+                "grants": [{ "token": first }, { "token": second }],
+                "findings": { "lacks": ["defective-token"] },
+            })
+        }
+        Tokens::Repeated(token) => {
+            json!({
+                "grants": [{ "token": token }, { "token": token }],
+                "findings": { "has": ["defective-token"] },
+            })
+        }
+    };
     assert_scenario(json!({
-        "service": service, "until": "100s", "faults": faults,
-        "clients": [ { "name": "A", "steps":
-            [ {"acquire": {}}, {"release": {}}, {"wait": wait}, {"acquire": {}} ] } ],
-        "expect": { "grants": [ { "token": tokens[0] }, { "token": tokens[1] } ],
-            "findings": { lacks_or_has: ["defective-token"] } }
+        "service": service,
+        "until": "100s",
+        "faults": faults,
+        "clients": [{
+            "name": "A",
+            "steps": [{ "acquire": {} }, { "release": {} }, { "wait": wait }, { "acquire": {} }],
+        }],
+        "expect": expect,
     }));
 }
 
@@ -55,31 +83,51 @@ fn etcd_checks_for_expired_leases_twice_a_second() {
 #[test]
 fn etcd_has_a_min_ttl_of_two_seconds() {
     let clients = json!([
-        { "name": "A", "steps": [ {"acquire": {}}, {"work": "9s"} ] },
-        { "name": "B", "starts": "200ms", "steps": [ {"acquire": {}} ] } ]);
+        { "name": "A", "steps": [{ "acquire": {} }, { "work": "9s" }] },
+        { "name": "B", "starts": "200ms", "steps": [{ "acquire": {} }] },
+    ]);
     assert_scenario(json!({
-        "service": { "system": "etcd", "ttl": "1s" }, "clients": clients,
-        "faults": [ { "crash": { "process": "A" }, "at": "300ms" } ],
-        "expect": next_grant_at("2.5s")
+        "service": { "system": "etcd", "ttl": "1s" },
+        "clients": clients,
+        "faults": [{ "crash": { "process": "A" }, "at": "300ms" }],
+        "expect": next_grant_at("2.5s"),
     }));
 }
 
 #[test]
 fn etcd_tokens_have_gaps_and_never_reset() {
-    assert_tokens(json!({ "system": "etcd" }), "1s", json!([]), [2, 4], "lacks");
-    assert_tokens(json!({ "system": "etcd" }), "70s", json!([]), [2, 4], "lacks");
+    assert_tokens(
+        json!({ "system": "etcd" }),
+        "1s",
+        json!([]),
+        Tokens::Increasing { first: 2, second: 4 },
+    );
+    assert_tokens(
+        json!({ "system": "etcd" }),
+        "70s",
+        json!([]),
+        Tokens::Increasing { first: 2, second: 4 },
+    );
 }
 
 #[test]
 fn a_paused_waiter_loses_its_queue_position() {
     assert_scenario(json!({
-        "service": { "system": "etcd", "ttl": "10s" }, "until": "60s",
+        "service": { "system": "etcd", "ttl": "10s" },
+        "until": "60s",
         "clients": [
-            { "name": "A", "steps": [ {"acquire": {}}, {"work": "30s"}, {"release": {}} ] },
-            { "name": "B", "starts": "1s", "steps": [ {"acquire": {}} ],
-                "pauses": [ { "at": "2s", "for": "20s" } ] },
-            { "name": "C", "starts": "3s", "steps": [ {"acquire": {}}, {"release": {}} ] } ],
-        "expect": { "grants": [ { "client": "A" }, { "client": "C", "at": "30.3s" }, { "client": "B" } ] }
+            { "name": "A", "steps": [{ "acquire": {} }, { "work": "30s" }, { "release": {} }] },
+            {
+                "name": "B",
+                "starts": "1s",
+                "steps": [{ "acquire": {} }],
+                "pauses": [{ "at": "2s", "for": "20s" }],
+            },
+            { "name": "C", "starts": "3s", "steps": [{ "acquire": {} }, { "release": {} }] },
+        ],
+        "expect": {
+            "grants": [{ "client": "A" }, { "client": "C", "at": "30.3s" }, { "client": "B" }],
+        },
     }));
 }
 
@@ -88,10 +136,11 @@ fn a_waiter_that_gives_up_leaves_the_queue() {
     assert_scenario(json!({
         "service": { "system": "etcd" },
         "clients": [
-            { "name": "A", "steps": [ {"acquire": {}}, {"work": "9s"}, {"release": {}} ] },
-            { "name": "B", "starts": "1s", "steps": [ {"acquire": { "give_up_after": "3s" }} ] },
-            { "name": "C", "starts": "2s", "steps": [ {"acquire": {}} ] } ],
-        "expect": { "grants": [ { "client": "A" }, { "client": "C", "at": "9.3s" } ] }
+            { "name": "A", "steps": [{ "acquire": {} }, { "work": "9s" }, { "release": {} }] },
+            { "name": "B", "starts": "1s", "steps": [{ "acquire": { "give_up_after": "3s" } }] },
+            { "name": "C", "starts": "2s", "steps": [{ "acquire": {} }] },
+        ],
+        "expect": { "grants": [{ "client": "A" }, { "client": "C", "at": "9.3s" }] },
     }));
 }
 
@@ -99,9 +148,9 @@ fn a_waiter_that_gives_up_leaves_the_queue() {
 fn a_restarted_client_waits_for_its_own_old_session() {
     assert_scenario(json!({
         "service": { "system": "etcd", "ttl": "10s" },
-        "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "3s"} ] } ],
-        "faults": [ { "crash": { "process": "A", "restart_after": "1s" }, "at": "2s" } ],
-        "expect": { "grants": [ { "token": 2 }, { "token": 3, "at": "10.5s" } ] }
+        "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "3s" }] }],
+        "faults": [{ "crash": { "process": "A", "restart_after": "1s" }, "at": "2s" }],
+        "expect": { "grants": [{ "token": 2 }, { "token": 3, "at": "10.5s" }] },
     }));
 }
 
@@ -111,11 +160,23 @@ fn processes_that_share_a_session_share_the_lock() {
     let report = assert_scenario(json!({
         "service": { "system": "etcd" },
         "clients": [
-            { "name": "A", "identity": "job", "steps": [ {"acquire": {}}, {"work": "3s"}, {"release": {}} ] },
-            { "name": "B", "identity": "job", "starts": "1s", "steps": [ {"acquire": {}}, {"work": "9s"} ] },
-            { "name": "C", "starts": "2s", "steps": [ {"acquire": {}} ] } ],
-        "expect": { "grants": [ { "client": "A" }, { "client": "C", "at": "3.3s" } ],
-            "findings": { "has": ["overlap"] } }
+            {
+                "name": "A",
+                "identity": "job",
+                "steps": [{ "acquire": {} }, { "work": "3s" }, { "release": {} }],
+            },
+            {
+                "name": "B",
+                "identity": "job",
+                "starts": "1s",
+                "steps": [{ "acquire": {} }, { "work": "9s" }],
+            },
+            { "name": "C", "starts": "2s", "steps": [{ "acquire": {} }] },
+        ],
+        "expect": {
+            "grants": [{ "client": "A" }, { "client": "C", "at": "3.3s" }],
+            "findings": { "has": ["overlap"] },
+        },
     }));
     assert!(report.metrics.believed_after_expiry > Duration::ZERO);
 }
@@ -125,10 +186,13 @@ fn a_lock_key_check_passes_until_the_key_is_deleted() {
     let run = |pause: &str, outcome: &str| {
         assert_scenario(json!({
             "service": { "system": "etcd", "ttl": "10s" },
-            "resources": [ { "name": "storage", "check": "lock-key" } ],
-            "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"write": "a"} ],
-                "pauses": [ { "after": "acquire", "for": pause } ] } ],
-            "expect": { "writes": [ { "outcome": outcome } ] }
+            "resources": [{ "name": "storage", "check": "lock-key" }],
+            "clients": [{
+                "name": "A",
+                "steps": [{ "acquire": {} }, { "write": "a" }],
+                "pauses": [{ "after": "acquire", "for": pause }],
+            }],
+            "expect": { "writes": [{ "outcome": outcome }] },
         }));
     };
     // The lease expires at 10.1 s, and the key is deleted at 10.5 s.
@@ -158,31 +222,51 @@ fn zookeeper_expires_sessions_on_tick_boundaries() {
 #[test]
 fn zookeeper_tokens_depend_on_their_source() {
     let zookeeper = |token: &str| json!({ "system": "zookeeper", "token_from": token });
-    assert_tokens(zookeeper("czxid"), "1s", json!([]), [6, 9], "lacks");
-    let change = json!([ { "service": "leader-change", "at": "600ms" } ]);
-    assert_tokens(zookeeper("czxid"), "1s", change, [6, (1 << 32) + 1], "lacks");
-    assert_tokens(zookeeper("sequence"), "10s", json!([]), [0, 1], "lacks");
-    assert_tokens(zookeeper("sequence"), "70s", json!([]), [0, 0], "has");
-    assert_tokens(zookeeper("version"), "1s", json!([]), [0, 0], "has");
+    assert_tokens(zookeeper("czxid"), "1s", json!([]), Tokens::Increasing { first: 6, second: 9 });
+
+    // The upper 32 bits of a zxid are the leader's epoch.
+    let change = json!([{ "service": "leader-change", "at": "600ms" }]);
+    assert_tokens(
+        zookeeper("czxid"),
+        "1s",
+        change,
+        Tokens::Increasing { first: 6, second: (1 << 32) + 1 },
+    );
+
+    // The sequence starts over once the empty parent node has been deleted.
+    assert_tokens(
+        zookeeper("sequence"),
+        "10s",
+        json!([]),
+        Tokens::Increasing { first: 0, second: 1 },
+    );
+    assert_tokens(zookeeper("sequence"), "70s", json!([]), Tokens::Repeated(0));
+    assert_tokens(zookeeper("version"), "1s", json!([]), Tokens::Repeated(0));
 }
 
 #[test]
 fn a_partitioned_session_is_suspended_and_then_lost() {
     let run = |lease: Value, believed_after_expiry: &str| {
         assert_scenario(json!({
-            "service": { "system": "zookeeper" }, "until": "120s",
-            "clients": [ { "name": "A", "lease": lease, "steps": [ {"acquire": {}}, {"work": "115s"} ] } ],
-            "faults": [ { "partition": { "between": ["A", "service"] }, "at": "1s" } ],
-            "expect": { "holder_at": { "62.9s": "A", "63s": null },
-                "believed_after_expiry": believed_after_expiry }
+            "service": { "system": "zookeeper" },
+            "until": "120s",
+            "clients": [
+                { "name": "A", "lease": lease, "steps": [{ "acquire": {} }, { "work": "115s" }] },
+            ],
+            "faults": [{ "partition": { "between": ["A", "service"] }, "at": "1s" }],
+            "expect": {
+                "holder_at": { "62.9s": "A", "63s": null },
+                "believed_after_expiry": believed_after_expiry,
+            },
         }))
     };
     run(json!({ "in_flight": "cancel" }), "0s");
     let report = run(json!({ "in_flight": "cancel", "on_doubt": "ignore" }), "37.4s");
-    let state = |millis| report.history.session_at(ProcessId(0), at(millis));
-    let states = [100, 40_100, 40_300, 100_300].map(state);
-    let [connected, in_doubt] = [SessionState::Connected, SessionState::InDoubt].map(Some);
-    assert_eq!(states, [None, connected, in_doubt, Some(SessionState::Lost)]);
+    let state_at = |millis| report.history.session_at(ProcessId(0), at(millis));
+    assert_eq!(state_at(100), None);
+    assert_eq!(state_at(40_100), Some(SessionState::Connected));
+    assert_eq!(state_at(40_300), Some(SessionState::InDoubt));
+    assert_eq!(state_at(100_300), Some(SessionState::Lost));
 }
 
 #[test]
@@ -193,6 +277,7 @@ fn consul_frees_a_lock_long_after_the_ttl() {
     let mut expect = next_grant_at("35.305s");
     expect["findings"] = json!({ "has": ["expired-late", "lock-delay"] });
     let report = crash_holder(consul.clone(), &[], expect);
+
     let blocker_at = |millis| report.history.blocker_at(at(millis));
     let grant = report.history.grants[0].id;
     assert_eq!(blocker_at(5000), Some(LockBlocker::Held { grant, until: Some(at(10_100)) }));
@@ -201,8 +286,10 @@ fn consul_frees_a_lock_long_after_the_ttl() {
     assert_eq!(blocker_at(15_000), Some(LockBlocker::Overdue { grant, since, until }));
     assert_eq!(blocker_at(25_000), Some(LockBlocker::LockDelay { until: at(35_105) }));
     assert_eq!(blocker_at(35_200), None);
+
     let waiter_count = |millis| report.history.waiters_at(at(millis)).count();
     assert_eq!([1000, 1100, 20_200, 20_400].map(waiter_count), [0, 1, 1, 0]);
+
     // Consul's log does not record when the lock delay began, so a restart starts the delay over.
     let restart = json!({ "service": "restart", "at": "34s" });
     crash_holder(consul, &[restart], next_grant_at("50.305s"));
@@ -213,19 +300,25 @@ fn consul_skips_the_lock_delay_after_a_release() {
     assert_scenario(json!({
         "service": { "system": "consul" },
         "clients": [
-            { "name": "A", "steps": [ {"acquire": {}}, {"work": "2s"}, {"release": {}} ] },
-            { "name": "B", "starts": "1s", "steps": [ {"acquire": {}} ] },
-            { "name": "C", "starts": "1s", "steps": [ {"acquire": {}} ] },
-            { "name": "D", "starts": "1s", "steps": [ {"acquire": {}} ] } ],
-        "expect": { "grants": [ { "client": "A", "token": 1 }, { "client": "B", "token": 2, "at": "2.5s" } ],
-            "findings": { "has": ["thundering-herd"], "lacks": ["lock-delay", "expired-late"] } }
+            { "name": "A", "steps": [{ "acquire": {} }, { "work": "2s" }, { "release": {} }] },
+            { "name": "B", "starts": "1s", "steps": [{ "acquire": {} }] },
+            { "name": "C", "starts": "1s", "steps": [{ "acquire": {} }] },
+            { "name": "D", "starts": "1s", "steps": [{ "acquire": {} }] },
+        ],
+        "expect": {
+            "grants": [{ "client": "A", "token": 1 }, { "client": "B", "token": 2, "at": "2.5s" }],
+            "findings": { "has": ["thundering-herd"], "lacks": ["lock-delay", "expired-late"] },
+        },
     }));
 }
 
 #[test]
 fn consul_rejects_a_ttl_below_ten_seconds() {
-    let scenario = json!({ "leaseline": 1, "clients": [ { "name": "A" } ],
-        "service": { "system": "consul", "ttl": "9s" } });
+    let scenario = json!({
+        "leaseline": 1,
+        "clients": [{ "name": "A" }],
+        "service": { "system": "consul", "ttl": "9s" },
+    });
     let errors = Document::parse(&scenario.to_string()).expect_err("the TTL is too short");
     let message = "Invalid Session TTL, must be between [10s=24h0m0s] (found \"9s\")";
     assert_eq!(errors.to_string(), format!("service.ttl: {message}"));
@@ -238,7 +331,7 @@ fn consul_resets_the_lock_index_for_a_new_key() {
         for (key, value) in settings.as_object().expect("an object") {
             consul[key] = value.clone();
         }
-        let grants = json!([ { "token": 1 }, { "token": token, "at": "20.305s" } ]);
+        let grants = json!([{ "token": 1 }, { "token": token, "at": "20.305s" }]);
         crash_holder(consul, &[], json!({ "grants": grants }));
     };
     run(json!({}), 2);
@@ -249,10 +342,11 @@ fn consul_resets_the_lock_index_for_a_new_key() {
 #[test]
 fn late_renewals_do_not_save_a_consul_session() {
     assert_scenario(json!({
-        "service": { "system": "consul", "ttl": "10s" }, "until": "50s",
-        "clients": [ { "name": "A", "steps": [ {"acquire": {}}, {"work": "45s"} ] } ],
-        "faults": [ { "service": "stall", "at": "1s", "for": "30s" } ],
-        "expect": { "holder_at": { "30.9s": "A", "31.1s": null } }
+        "service": { "system": "consul", "ttl": "10s" },
+        "until": "50s",
+        "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "45s" }] }],
+        "faults": [{ "service": "stall", "at": "1s", "for": "30s" }],
+        "expect": { "holder_at": { "30.9s": "A", "31.1s": null } },
     }));
 }
 
@@ -260,17 +354,36 @@ fn late_renewals_do_not_save_a_consul_session() {
 /// the grant, and requested the lock again after its last step.
 #[test]
 fn a_try_acquire_that_was_queued_leaves_the_queue_when_it_is_granted() {
-    let round = json!([ {"try_acquire": {}}, {"read": {}}, {"read": {}}, {"work": "21s"} ]);
+    let round = json!([{ "try_acquire": {} }, { "read": {} }, { "read": {} }, { "work": "21s" }]);
     assert_scenario(json!({
-        "until": "8m", "service": { "system": "zookeeper" }, "network": { "one_way": "600ms" },
+        "until": "8m",
+        "service": { "system": "zookeeper" },
+        "network": { "one_way": "600ms" },
         "clients": [
-            { "name": "B", "starts": "1m56s321ms2us", "clock": { "rate_ppm": -370_586 }, "lease": { "on_loss": "restart" },
-                "steps": [ { "repeat": { "times": 2, "steps": round } } ],
-                "pauses": [ { "after": "read#1", "for": "1m34s878ms999us" } ] },
-            { "name": "C", "starts": "2m46s28ms97us",
-                "steps": [ {"acquire": {}}, {"read": {}}, {"read": {}}, {"work": "3s"}, {"write": "x"}, {"write": "y"}, {"release": {}} ],
-                "pauses": [ { "after": "work#1", "for": "3.000001s" } ] } ],
-        "faults": [ { "at": "2m3s389ms622us", "for": "21.731381s", "service": "restart" } ],
-        "expect": { "data": { "storage": ["x", "y"] } }
+            {
+                "name": "B",
+                "starts": "1m56s321ms2us",
+                "clock": { "rate_ppm": -370_586 },
+                "lease": { "on_loss": "restart" },
+                "steps": [{ "repeat": { "times": 2, "steps": round } }],
+                "pauses": [{ "after": "read#1", "for": "1m34s878ms999us" }],
+            },
+            {
+                "name": "C",
+                "starts": "2m46s28ms97us",
+                "steps": [
+                    { "acquire": {} },
+                    { "read": {} },
+                    { "read": {} },
+                    { "work": "3s" },
+                    { "write": "x" },
+                    { "write": "y" },
+                    { "release": {} },
+                ],
+                "pauses": [{ "after": "work#1", "for": "3.000001s" }],
+            },
+        ],
+        "faults": [{ "at": "2m3s389ms622us", "for": "21.731381s", "service": "restart" }],
+        "expect": { "data": { "storage": ["x", "y"] } },
     }));
 }
