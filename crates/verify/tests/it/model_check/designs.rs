@@ -1,5 +1,5 @@
-//! The designs in the table of `docs/reference/guarantees.md`. Each row changes the same basic design, in
-//! which three clients acquire the lock, read and write.
+//! The designs in the table of `docs/reference/guarantees.md`. Each row changes the same basic
+//! design, in which three clients acquire the lock, read and write.
 
 use leaseline::{Document, Scenario};
 use serde_json::{Value, json};
@@ -20,9 +20,15 @@ impl Usage {
     pub(super) const ALL: [Self; 3] = [Self::Overwrite, Self::Update, Self::Effect];
 }
 
-/// A change to a client, given its index. Steps 0 to 2 are the acquire, the read and the write.
+/// A change to a client, given its index.
 type Edit = fn(&mut Value, usize);
 
+// The positions of the steps in the basic design.
+const ACQUIRE: usize = 0;
+const READ: usize = 1;
+const WRITE: usize = 2;
+
+/// A design: a row of the table.
 pub(super) struct Row {
     pub(super) title: &'static str,
     /// The model's counterpart of `system`. It is stated here, not taken from the analysis.
@@ -58,11 +64,13 @@ impl Row {
         self.set("fence_on", "reads-and-writes")
     }
 
+    /// Sets a key of the resource.
     fn set(mut self, key: &str, value: &str) -> Self {
         self.resources[0][key] = json!(value);
         self
     }
 
+    /// Uses another lock service, which `lock` models.
     fn on(self, system: &'static str, lock: Lock) -> Self {
         Self { system, lock, ..self }
     }
@@ -84,12 +92,14 @@ impl Row {
             (self.edit)(&mut client, index);
             client
         };
+
         let mut resources = self.resources.clone();
         match usage {
             Usage::Overwrite => resources[0]["kind"] = json!("register"),
             Usage::Update => resources[0]["initial"] = json!(0),
             Usage::Effect => resources[0]["kind"] = json!("effects"),
         }
+
         let file = json!({
             "leaseline": 1,
             "until": "60s",
@@ -108,7 +118,7 @@ fn steps(client: &mut Value) -> &mut Vec<Value> {
 }
 
 fn write(client: &mut Value) -> &mut Value {
-    &mut client["steps"][2]["write"]
+    &mut client["steps"][WRITE]["write"]
 }
 
 /// Returns the checks, used as intended.
@@ -136,7 +146,7 @@ pub(super) fn guards() -> Vec<Row> {
 
 /// Returns mistakes and other variations in the programs.
 pub(super) fn variations() -> Vec<Row> {
-    let read_first: Edit = |client, _| steps(client).swap(0, 1);
+    let read_first: Edit = |client, _| steps(client).swap(ACQUIRE, READ);
     let share_identity: Edit = |client, _| client["identity"] = json!("shared");
     let share_identity_without_retries: Edit = |client, _| {
         client["identity"] = json!("shared");
@@ -154,7 +164,7 @@ pub(super) fn variations() -> Vec<Row> {
             .edit(|client, _| write(client)["token"] = json!("reread")),
         Row::fenced("Fence; the read precedes the acquire").edit(read_first),
         Row::fenced("Fence; the read uses a local copy")
-            .edit(|client, _| client["steps"][1]["read"]["served_by"] = json!("own-copy")),
+            .edit(|client, _| client["steps"][READ]["read"]["served_by"] = json!("own-copy")),
         Row::fenced("Fence; a renewal can get a new token").edit(|client, _| {
             client["lease"] = json!({ "renew_every": "3s", "renewal_mode": "reacquire" });
         }),
@@ -182,15 +192,16 @@ pub(super) fn variations() -> Vec<Row> {
                 .set("retention", "24h")
         },
         Row::new("No check; the client asks the lock service first", "none")
-            .edit(|client, _| steps(client).insert(2, json!({ "check": "service" }))),
+            .edit(|client, _| steps(client).insert(WRITE, json!({ "check": "service" }))),
         Row::new("No check; `fence_out` of one other client", "none").edit(|client, index| {
-            steps(client).insert(1, json!({ "fence_out": { "client": CLIENTS[(index + 2) % 3] } }));
+            let previous = CLIENTS[(index + CLIENTS.len() - 1) % CLIENTS.len()];
+            steps(client).insert(READ, json!({ "fence_out": { "client": previous } }));
         }),
         run_record.edit(|client, _| {
             let claim =
                 json!({ "to": "runs", "value": "x", "depends_on_read": true, "else": "exit" });
-            steps(client).insert(1, json!({ "write": claim }));
-            steps(client).insert(1, json!({ "read": { "from": "runs" } }));
+            steps(client).insert(READ, json!({ "write": claim }));
+            steps(client).insert(READ, json!({ "read": { "from": "runs" } }));
         }),
     ]
 }

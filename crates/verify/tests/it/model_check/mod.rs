@@ -14,7 +14,7 @@ use serde_json::json;
 
 use crate::documents::{assert_up_to_date, replace_section};
 use designs::{Row, Usage};
-use model::{Fault, Finding, Lock, explore};
+use model::{Exploration, Fault, Finding, Lock, explore};
 
 const DOCUMENT: &str = "docs/reference/guarantees.md";
 
@@ -47,7 +47,7 @@ fn checked_cell(row: &Row, usage: Usage) -> String {
     let design = row.design(usage);
     let guarantee = design.guarantee().expect("a valid design");
 
-    let (finding, state_count) = explore(&design, row.lock, row.own_fault);
+    let Exploration { finding, state_count } = explore(&design, row.lock, row.own_fault);
     let context = format!("{}, {usage:?}: {}", row.title, guarantee.reason);
     if row.unrecognized == Some(usage) {
         assert_eq!((guarantee.is_covered(), finding), (false, Finding::Safe), "{context}");
@@ -59,9 +59,10 @@ fn checked_cell(row: &Row, usage: Usage) -> String {
         Finding::Useless => return "locks out".to_owned(),
         Finding::Safe => {}
     }
+
     let mut letters = Vec::new();
-    for (fault, letter, is_relevant) in faults(&design, row.lock) {
-        let finding = is_relevant.then(|| explore(&design, row.lock, Some(fault)).0);
+    for TableFault { fault, letter, is_relevant } in faults(&design, row.lock) {
+        let finding = is_relevant.then(|| explore(&design, row.lock, Some(fault)).finding);
         let is_assumed = guarantee.assumptions.iter().any(|other| is_same(other.breach, fault));
         let is_needed = matches!(finding, Some(Finding::Harm(_)));
         assert_eq!(is_assumed, is_needed, "{context}\nModel with {fault:?}: {finding:?}");
@@ -71,18 +72,35 @@ fn checked_cell(row: &Row, usage: Usage) -> String {
     format!("**yes**{condition}{} ({state_count})", letters.join(", "))
 }
 
-/// Returns each fault, its letter in the table, and whether a check uses the state that it changes.
-fn faults(design: &Scenario, lock: Lock) -> [(Fault, &'static str, bool); 4] {
+/// A fault that a cell of the table may have to assume away.
+struct TableFault {
+    fault: Fault,
+    /// The fault's abbreviation in the table.
+    letter: &'static str,
+    /// Whether a check of the design uses the state that the fault changes.
+    is_relevant: bool,
+}
+
+fn faults(design: &Scenario, lock: Lock) -> [TableFault; 4] {
     let checks = design.resources[0].check.clone().unwrap_or_default();
     let compares_tokens = checks.as_slice().iter().any(|check| check.compares_tokens());
     [
-        (Fault::ResetTokens, "T", compares_tokens),
-        (Fault::ForgetFence, "F", compares_tokens),
-        (Fault::ExpireKeys, "K", checks.contains(Check::IdempotencyKey)),
-        (Fault::ReuseIdentity, "I", lock == Lock::ComparesIdentity),
+        TableFault { fault: Fault::ResetTokens, letter: "T", is_relevant: compares_tokens },
+        TableFault { fault: Fault::ForgetFence, letter: "F", is_relevant: compares_tokens },
+        TableFault {
+            fault: Fault::ExpireKeys,
+            letter: "K",
+            is_relevant: checks.contains(Check::IdempotencyKey),
+        },
+        TableFault {
+            fault: Fault::ReuseIdentity,
+            letter: "I",
+            is_relevant: lock == Lock::ComparesIdentity,
+        },
     ]
 }
 
+/// Returns whether a breach in the analysis corresponds to a fault in the model.
 fn is_same(breach: Breach, fault: Fault) -> bool {
     matches!(
         (breach, fault),
@@ -115,9 +133,10 @@ fn service_table() -> String {
                 design.service.settings = settings.to_vec();
                 answer(&design)
             };
-            let own = system.supports_lock_key.then(|| cell("lock-key"));
-            format!("{} | {}", cell("token"), own.as_deref().unwrap_or("unsupported"))
+            let lock_key = system.supports_lock_key.then(|| cell("lock-key"));
+            format!("{} | {}", cell("token"), lock_key.as_deref().unwrap_or("unsupported"))
         };
+
         let default = cells(&[]);
         table += &format!("| {} | {default} |\n", system.name);
         for (setting, _) in system.settings {
@@ -146,6 +165,7 @@ fn read_mode_table() -> String {
             });
             answer(&Document::from_value(file).expect("a valid design").scenario)
         };
+
         let default = answer_without(&[]);
         let rules = SafetyRule::ALL.map(SafetyRule::keyword).into_iter();
         let needed = rules.filter(|rule| answer_without(&[rule]) != default);

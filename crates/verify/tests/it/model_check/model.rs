@@ -7,8 +7,8 @@
 use std::num::NonZeroU32;
 
 use leaseline::Scenario;
-use leaseline::model::client::{OpKind, TokenChoice, WriteElse, WriteOp};
-use leaseline::model::resource::{self, ResourceKind, ResourceMachine};
+use leaseline::model::client::{ClientSettings, OpKind, TokenChoice, WriteElse, WriteOp};
+use leaseline::model::resource::{ResourceKind, ResourceMachine, ResourceSettings};
 use leaseline::run::compile;
 use leaseline::sim::id::{FencingToken, GrantId, ProcessId, ResourceId};
 use leaseline::sim::kernel::Readings;
@@ -19,6 +19,12 @@ use stateright::{Checker as _, Model, Property};
 const HOLDERS: usize = 3;
 /// The client of each holder: three different clients, or a client that acquires the lock twice.
 const LINEUPS: [[u8; HOLDERS]; 3] = [[0, 1, 2], [0, 1, 0], [0, 0, 1]];
+/// The number of bits that each holder has in a set of updates: one for each step.
+const BITS_PER_HOLDER: usize = 8;
+/// A clock reading of about 13 days, which is later than any retention period in the designs.
+const AFTER_RETENTION: LocalTime = LocalTime::from_micros(1 << 40);
+
+// The names of the properties.
 const SAFE: &str = "no harm is done";
 const USEFUL: &str = "the work gets done";
 
@@ -88,6 +94,7 @@ struct Holder {
     has_failed_read: bool,
 }
 
+/// A write in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Message {
     /// A bit that identifies the holder and the step.
@@ -97,21 +104,30 @@ struct Message {
     request: WriteRequest,
     /// The updates that the written value includes.
     updates: u32,
+    /// Whether one of the two possible copies has been applied.
     was_applied: bool,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct Lease {
+    grant: GrantId,
+    owner: ProcessId,
+}
+
+/// A resource, and what the model knows about its data.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Store {
     resource: ResourceMachine,
     data: Data,
+    /// The latest grant under which a write was applied.
     newest_writer: Option<GrantId>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct State {
     holders: [Holder; HOLDERS],
-    /// The latest grant and its client.
-    lease: Option<(GrantId, ProcessId)>,
+    /// The latest grant.
+    lease: Option<Lease>,
     last_token: u64,
     /// The writes that can still arrive, sorted by id.
     network: Vec<Message>,
@@ -119,18 +135,33 @@ struct State {
     /// The fault has happened.
     is_faulty: bool,
     is_harmed: bool,
+    /// An effect was performed, or a holder wrote after an earlier holder had written.
     is_useful: bool,
 }
 
+/// Whether a holder that sends a write gets the response.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Response {
+    Lost,
+    Received,
+}
+
+/// The model of one design, with at most one fault.
 struct Untimed {
-    clients: Vec<leaseline::model::client::ClientSettings>,
-    resources: Vec<resource::ResourceSettings>,
+    clients: Vec<ClientSettings>,
+    resources: Vec<ResourceSettings>,
     lock: Lock,
     fault: Option<Fault>,
 }
 
-/// Explores a design with three clients. Returns the finding and the number of states visited.
-pub(super) fn explore(design: &Scenario, lock: Lock, fault: Option<Fault>) -> (Finding, usize) {
+pub(super) struct Exploration {
+    pub(super) finding: Finding,
+    /// The number of distinct states visited.
+    pub(super) state_count: usize,
+}
+
+/// Explores every state of a design with three clients.
+pub(super) fn explore(design: &Scenario, lock: Lock, fault: Option<Fault>) -> Exploration {
     let mut plan = compile(design).expect("a valid design").plan;
     if fault == Some(Fault::ExpireKeys) {
         plan.resources[0].retention.get_or_insert(Duration::from_seconds(1));
@@ -142,7 +173,7 @@ pub(super) fn explore(design: &Scenario, lock: Lock, fault: Option<Fault>) -> (F
         (None, Some(_)) => Finding::Safe,
         (None, None) => Finding::Useless,
     };
-    (finding, checker.unique_state_count())
+    Exploration { finding, state_count: checker.unique_state_count() }
 }
 
 impl Model for Untimed {
@@ -184,8 +215,8 @@ impl Model for Untimed {
     fn next_state(&self, state: &State, action: Action) -> Option<State> {
         let mut state = state.clone();
         match action {
-            Action::Step(holder) => self.step(&mut state, holder, false),
-            Action::ConfirmedWrite(holder) => self.step(&mut state, holder, true),
+            Action::Step(holder) => self.step(&mut state, holder, Response::Lost),
+            Action::ConfirmedWrite(holder) => self.step(&mut state, holder, Response::Received),
             Action::Reacquire(holder) => self.grant(&mut state, holder),
             Action::Deliver(message) => drop(self.deliver(&mut state, message)),
             Action::Inject(fault) => {
@@ -218,17 +249,18 @@ impl Holder {
 }
 
 impl Untimed {
-    fn step(&self, state: &mut State, index: usize, is_confirmed: bool) {
+    fn step(&self, state: &mut State, index: usize, response: Response) {
         let Holder { client, next_step, grant, token, seen, .. } = state.holders[index];
         // A client that starts over abandons its earlier execution.
         let earlier = state.holders[..index].iter_mut();
         earlier.filter(|holder| holder.client == client).for_each(Holder::exit);
+
         state.holders[index].next_step += 1;
         let program = &self.clients[client.index()].program;
         match program[next_step].kind {
             OpKind::Acquire { .. } => self.grant(state, index),
             OpKind::CheckService { .. } => {
-                if state.lease.map(|(latest, _)| latest) != grant {
+                if state.lease.map(|lease| lease.grant) != grant {
                     state.holders[index].exit();
                 }
             }
@@ -236,10 +268,10 @@ impl Untimed {
                 state.is_harmed |= seen != state.stores[from.index()].data;
             }
             OpKind::Read { from, cached: false } => {
-                let response = self.request(state, client, from, Payload::Read { grant, token });
+                let result = self.request(state, client, from, Payload::Read { grant, token });
                 let holder = &mut state.holders[index];
                 holder.has_failed_read =
-                    !matches!(response, Payload::ReadResponse { rejection: None, .. });
+                    !matches!(result, Payload::ReadResponse { rejection: None, .. });
                 if !holder.has_failed_read {
                     holder.seen = state.stores[from.index()].data;
                 }
@@ -247,7 +279,7 @@ impl Untimed {
             OpKind::FenceOut { client: other, .. } => {
                 self.request(state, client, ResourceId(0), Payload::FenceOut { client: other });
             }
-            OpKind::Write(ref write) => self.write(state, index, write, is_confirmed),
+            OpKind::Write(ref write) => self.write(state, index, write, response),
             ref other => panic!("the model has no step {other:?}"),
         }
         if next_step + 1 == program.len() {
@@ -268,20 +300,22 @@ impl Untimed {
     fn grant(&self, state: &mut State, index: usize) {
         let holder = &mut state.holders[index];
         let keeps_token = self.lock == Lock::TokenPerIdentity
-            && state.lease.is_some_and(|(_, owner)| self.have_same_identity(owner, holder.client));
+            && state.lease.is_some_and(|lease| self.have_same_identity(lease.owner, holder.client));
         state.last_token += u64::from(!keeps_token);
-        let number = state.lease.map_or(NonZeroU32::MIN, |(grant, _)| grant.0.saturating_add(1));
-        state.lease = Some((GrantId(number), holder.client));
+
+        let number = state.lease.map_or(NonZeroU32::MIN, |lease| lease.grant.0.saturating_add(1));
+        state.lease = Some(Lease { grant: GrantId(number), owner: holder.client });
         holder.grant = Some(GrantId(number));
         holder.token = Some(FencingToken(state.last_token));
     }
 
-    fn write(&self, state: &mut State, index: usize, write: &WriteOp, is_confirmed: bool) {
+    fn write(&self, state: &mut State, index: usize, write: &WriteOp, response: Response) {
         let Holder { client, next_step, grant, token, seen, has_failed_read } =
             state.holders[index];
         if write.depends_on_read && has_failed_read {
             return;
         }
+
         let request = WriteRequest {
             grant,
             token: match write.token {
@@ -296,12 +330,14 @@ impl Untimed {
             membership: Membership::Original,
             computed_from: write.depends_on_read.then_some(seen.version),
         };
-        let id = 1 << (8 * index + next_step);
+
+        let id = 1 << (BITS_PER_HOLDER * index + next_step);
         let updates = if write.depends_on_read { seen.updates | id } else { 0 };
         let message = Message { id, client, to: write.to, request, updates, was_applied: false };
         let position = state.network.partition_point(|other| other.id < id);
         state.network.insert(position, message);
-        if is_confirmed && self.deliver(state, position) {
+
+        if response == Response::Received && self.deliver(state, position) {
             state.holders[index].seen = state.stores[write.to.index()].data;
         } else if write.on_failure == WriteElse::Exit {
             state.holders[index].exit();
@@ -320,16 +356,19 @@ impl Untimed {
         } else {
             state.network[index].was_applied = true;
         }
+
         let store = &mut state.stores[to.index()];
         let is_effect = self.resources[to.index()].kind == ResourceKind::Effects;
         state.is_harmed |= if is_effect {
             // All holders perform the same effect.
             store.data.version > 0
         } else if request.computed_from.is_some() {
+            // The write lacks an update that the value includes.
             store.data.updates & !updates != 0
         } else {
             request.grant < store.newest_writer
         };
+
         let is_successor = store.newest_writer.is_some() && request.grant > store.newest_writer;
         state.is_useful |= is_effect || is_successor;
         store.newest_writer = store.newest_writer.max(request.grant);
@@ -337,25 +376,28 @@ impl Untimed {
         true
     }
 
+    /// Sends a request to the simulator's own resource, and returns the response.
     fn request(
         &self,
         state: &mut State,
         from: ProcessId,
         to: ResourceId,
-        what: Payload,
+        payload: Payload,
     ) -> Payload {
         let fault = self.fault.filter(|_| state.is_faulty);
-        let holds = state.lease.is_some_and(|(latest, owner)| match self.lock {
-            _ if matches!(what, Payload::Write(write) if write.grant == Some(latest)) => true,
+        // The result of the lock service's own check, which `lock-key` uses.
+        let holds = state.lease.is_some_and(|Lease { grant: latest, owner }| match self.lock {
+            _ if matches!(payload, Payload::Write(write) if write.grant == Some(latest)) => true,
             Lock::ComparesIdentity if fault == Some(Fault::ReuseIdentity) && owner == from => true,
             Lock::ComparesIdentity => self.have_same_identity(owner, from),
             Lock::ComparesMembership => true,
             Lock::Strict | Lock::TokenPerIdentity => false,
         });
+
         let have_keys_expired = fault == Some(Fault::ExpireKeys);
-        let time = LocalTime::from_micros(if have_keys_expired { 1 << 40 } else { 0 });
+        let time = if have_keys_expired { AFTER_RETENTION } else { LocalTime::from_micros(0) };
         let now = Readings { monotonic: time, wall: time };
         let resource = &mut state.stores[to.index()].resource;
-        resource.handle(&self.resources[to.index()], now, from, what, holds).expect("a response")
+        resource.handle(&self.resources[to.index()], now, from, payload, holds).expect("a response")
     }
 }
