@@ -2,7 +2,6 @@
 //! not match it.
 
 use leaseline::model::service::System;
-
 use leaseline_verify::files;
 
 const GENERATED_FILES: [&str; 2] = ["Cargo.lock", "package-lock.json"];
@@ -70,35 +69,38 @@ fn no_stubs_or_disabled_tests() {
 #[test]
 fn no_source_file_is_too_long() {
     const MAX_LINES: usize = 900;
-    let long_files: Vec<_> = files::walk("")
-        .into_iter()
-        .filter(|file| [".rs", ".mjs", ".js"].iter().any(|extension| file.ends_with(extension)))
-        .map(|file| (files::read(&file).lines().count(), file))
-        .filter(|(line_count, _)| *line_count > MAX_LINES)
-        .collect();
+    let is_source =
+        |file: &String| [".rs", ".mjs", ".js"].iter().any(|extension| file.ends_with(extension));
+    let mut long_files = Vec::new();
+    for file in files::walk("").into_iter().filter(is_source) {
+        let line_count = files::read(&file).lines().count();
+        if line_count > MAX_LINES {
+            long_files.push(format!("{file} ({line_count})"));
+        }
+    }
     assert!(long_files.is_empty(), "split these files of over {MAX_LINES} lines: {long_files:?}");
 }
 
 /// Other modules must use a system's properties instead of its name, so that adding a lock service
 /// stays a local change.
 #[test]
-fn lock_services_are_named_only_in_the_lease_module() {
+fn lock_services_are_named_only_in_the_service_module() {
     let names = System::ALL.iter().flat_map(|system| [system.keyword, system.name, system.title]);
     let names: Vec<_> = names.collect();
+    let source_dirs = ["src", "crates/core/src", "crates/draw/src", "crates/cli/src"];
+
     let mut violations = Vec::new();
-    for file in ["src", "crates/core/src", "crates/draw/src", "crates/cli/src"]
-        .into_iter()
-        .flat_map(files::walk)
-    {
+    for file in source_dirs.into_iter().flat_map(files::walk) {
         if !file.ends_with(".rs") || file.starts_with("crates/core/src/model/service/") {
             continue;
         }
         for (line, content) in (1..).zip(files::read(&file).lines()) {
             // Check string literals only. Comments are exempt.
             let code = content.split("//").next().unwrap_or_default();
-            let literals = code.split('"').skip(1).step_by(2);
+            // Splitting at quotes leaves the literals at the odd positions.
+            let mut literals = code.split('"').skip(1).step_by(2);
             let names_system = |text: &str| names.iter().any(|name| has_word(text, name));
-            if literals.into_iter().any(names_system) {
+            if literals.any(names_system) {
                 violations.push(format!("{file}:{line}: {}", content.trim()));
             }
         }
