@@ -5,13 +5,12 @@
 //! Usage: `./dev explore-check [SCENARIO [SAMPLE_SIZE]]`. A full run takes hours. `SAMPLE_SIZE`
 //! limits the search to a random sample of single changes and pairs.
 
-use leaseline_verify::brute_force;
-
-use brute_force::{BruteForce, ChangeSpace, Grid, MutablePlan, without_faults};
 use leaseline::analysis::explore::{Budget, Options};
 use leaseline::course::gallery::gallery;
 use leaseline::scenario::{Document, Errors, Scenario};
 use leaseline::sim::time::Duration;
+use leaseline_verify::brute_force::{BruteForce, ChangeSpace, Grid, MutablePlan, without_faults};
+use leaseline_verify::fixtures::{Version, versions};
 
 /// The number of random pairs to try, both with and without the scenario's own faults.
 const PAIRS: usize = 500_000;
@@ -22,16 +21,16 @@ const BUDGET: u64 = 50_000_000;
 
 fn main() -> Result<(), Errors> {
     let mut arguments = std::env::args().skip(1);
-    let name_filter = arguments.next();
+    let name_filter = arguments.next().filter(|name| name != "all");
     let sample_size = arguments.next().and_then(|n| n.parse().ok());
+
     let mut failure_count = 0;
-    for entry in gallery().iter().filter(|entry| {
-        name_filter.as_deref().is_none_or(|name| name == entry.name || name == "all")
-    }) {
+    for entry in gallery() {
+        if name_filter.as_ref().is_some_and(|name| name != entry.name) {
+            continue;
+        }
         let document = Document::parse(entry.json)?;
-        let variants =
-            document.variants.iter().map(|variant| (variant.name.as_str(), &variant.scenario));
-        for (variant, scenario) in [("", &document.scenario)].into_iter().chain(variants) {
+        for Version { variant, scenario, .. } in versions(&document) {
             let result = compare(scenario, sample_size)?;
             failure_count += usize::from(result.starts_with("FAILED"));
             println!("{} {variant}: {result}", entry.name);
@@ -41,10 +40,13 @@ fn main() -> Result<(), Errors> {
     std::process::exit(i32::from(failure_count > 0));
 }
 
+/// Compares the explorer with the brute-force search. Returns a line that starts with "ok" or
+/// "FAILED".
 fn compare(scenario: &Scenario, sample_size: Option<usize>) -> Result<String, Errors> {
     let budget = Budget { singles: BUDGET, pairs: BUDGET, shards: 1 };
     let conclusion = scenario.explore(Options { budget, ..Options::default() })?;
     let title = conclusion.answer.title();
+
     let mut search = BruteForce::default();
     if let Some(counterexample) = &conclusion.counterexample {
         let is_violated =
@@ -52,6 +54,8 @@ fn compare(scenario: &Scenario, sample_size: Option<usize>) -> Result<String, Er
         let status = if is_violated { "ok" } else { "FAILED: the counterexample has no violation" };
         return Ok(format!("{status}, {title}: {}", conclusion.sentence));
     }
+
+    // The explorer found no harm, so the brute-force search must not find any either.
     let mut grid = Grid {
         step: Duration::from_millis(100),
         max_duration: conclusion.coverage.bounds.max_duration,
@@ -62,17 +66,20 @@ fn compare(scenario: &Scenario, sample_size: Option<usize>) -> Result<String, Er
             grid.step = grid.step.times(2);
         }
         let changes = ChangeSpace::new(&base, &grid);
-        let mut base = MutablePlan::new(&base, grid.max_duration);
+        let mut plan = MutablePlan::new(&base, grid.max_duration);
+
         for index in 0..sample_size.unwrap_or(changes.count()) {
             let index = if sample_size.is_some() { rng.usize(..changes.count()) } else { index };
             let change = [changes.get(index)];
-            if search.violates_safety(&mut base, &change) {
+            if search.violates_safety(&mut plan, &change) {
                 return Ok(format!("FAILED, {title}, but found a violation: {change:?}"));
             }
         }
+
         for _ in 0..sample_size.unwrap_or(PAIRS) {
-            let pair = [0, 1].map(|_| changes.get(rng.usize(..changes.count())));
-            if search.violates_safety(&mut base, &pair) {
+            let mut random_change = || changes.get(rng.usize(..changes.count()));
+            let pair = [random_change(), random_change()];
+            if search.violates_safety(&mut plan, &pair) {
                 return Ok(format!("FAILED, {title}, but found a violation: {pair:?}"));
             }
         }

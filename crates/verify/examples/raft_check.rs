@@ -3,14 +3,14 @@
 //! Usage: `./dev raft-check [COUNT [ASSUMPTION]]`. The default is 100,000 schedules per read mode.
 //! With `ASSUMPTION`, drops that assumption and prints a minimized scenario with a stale read.
 
-use leaseline_verify::raft_schedules;
-
-use leaseline::run::Simulator;
-use leaseline::scenario::{Scenario, json, print};
+use leaseline::scenario::{Node, Scenario, json, print};
 use leaseline::sim::protocol::{ReadMode, SafetyRule};
 use leaseline::sim::setting::Keyword as _;
 use leaseline::sim::time::{Duration, Instant};
-use raft_schedules::{DroppedAssumptions, plan, run_and_check, scenario};
+use leaseline_verify::raft_schedules::{DroppedAssumptions, Totals, check_schedules, scenario};
+
+/// The number of scenarios with a stale read that are shrunk to find a small one.
+const SHRUNK_SCENARIOS: usize = 40;
 
 fn main() {
     let mut arguments = std::env::args().skip(1);
@@ -22,30 +22,17 @@ fn main() {
         }
         return;
     }
+
     let mut failed = false;
     for read_mode in ReadMode::ALL {
-        let mut simulator = Simulator::default();
-        let mut responses = 0;
-        let mut elections = 0;
-        let mut stale = 0;
-        for seed in 0..count {
-            let stats = run_and_check(
-                &mut simulator,
-                &plan(
-                    &mut fastrand::Rng::with_seed(seed),
-                    read_mode,
-                    &DroppedAssumptions::default(),
-                ),
-            );
-            responses += stats.response_count;
-            elections += stats.election_count;
-            stale += u64::from(stats.stale_reads > 0);
-        }
+        let Totals { response_count, election_count, stale_schedule_count } =
+            check_schedules(read_mode, count);
+        // An unsafe mode must show a stale read, or else the schedules are too tame.
         let may_be_stale = matches!(read_mode, ReadMode::LeaseWithoutClock | ReadMode::Local);
-        failed |= may_be_stale != (stale > 0);
+        failed |= may_be_stale != (stale_schedule_count > 0);
         println!(
-            "{}: {count} schedules, {elections} leaders, {responses} responses, \
-             {stale} schedules with a stale read",
+            "{}: {count} schedules, {election_count} leaders, {response_count} responses, \
+             {stale_schedule_count} schedules with a stale read",
             read_mode.keyword()
         );
     }
@@ -66,7 +53,7 @@ fn counterexample(assumption: &str, count: u64) -> Option<Scenario> {
     let dropped = parse_assumption(assumption);
     let scenarios = (0..count)
         .map(|seed| scenario(&mut fastrand::Rng::with_seed(seed), ReadMode::Lease, &dropped));
-    let candidates = scenarios.filter(has_stale_read).take(40).map(shrink);
+    let candidates = scenarios.filter(has_stale_read).take(SHRUNK_SCENARIOS).map(shrink);
     candidates.min_by_key(|candidate| print(candidate).to_string().len())
 }
 
@@ -86,16 +73,19 @@ fn shrink(mut scenario: Scenario) -> Scenario {
     }
 }
 
+/// Returns copies of the scenario that each lack one part, or that end a little earlier.
 fn shrink_candidates(scenario: &Scenario) -> impl Iterator<Item = Scenario> {
     let edit_scenario = |change: &dyn Fn(&mut Scenario)| {
         let mut candidate = scenario.clone();
         change(&mut candidate);
         candidate
     };
+
     let mut candidates = Vec::new();
     for index in 0..scenario.faults.len() {
         candidates.push(edit_scenario(&|candidate| drop(candidate.faults.remove(index))));
     }
+
     for (index, client) in scenario.clients.iter().enumerate() {
         if scenario.clients.len() > 1 {
             candidates.push(edit_scenario(&|candidate| drop(candidate.clients.remove(index))));
@@ -106,8 +96,9 @@ fn shrink_candidates(scenario: &Scenario) -> impl Iterator<Item = Scenario> {
             }));
         }
     }
+
     for (index, node) in scenario.nodes().iter().enumerate() {
-        let edit_node = |change: &dyn Fn(&mut leaseline::scenario::Node)| {
+        let edit_node = |change: &dyn Fn(&mut Node)| {
             edit_scenario(&|candidate| {
                 if let Some(group) = &mut candidate.group {
                     change(&mut group.replicas[index]);
@@ -119,6 +110,7 @@ fn shrink_candidates(scenario: &Scenario) -> impl Iterator<Item = Scenario> {
             candidates.push(edit_node(&|node| drop(node.pauses.remove(pause))));
         }
     }
+
     candidates.push(edit_scenario(&|candidate| {
         let duration = candidate.until.unwrap_or_default().since(Instant::ZERO);
         candidate.until = Some(Instant::ZERO + duration.saturating_sub(Duration::from_millis(100)));

@@ -30,10 +30,22 @@ pub struct BruteForce {
 /// A pause or fault added to a scenario.
 #[derive(Clone, Copy, Debug)]
 pub enum Change {
-    /// A client pause, with its start time and duration.
-    Pause(ProcessId, Instant, Duration),
+    /// A client pause.
+    Pause {
+        /// The client that is paused.
+        client: ProcessId,
+        /// The start of the pause.
+        at: Instant,
+        /// The length of the pause.
+        duration: Duration,
+    },
     /// A client crash without a restart.
-    Crash(ProcessId, Instant),
+    Crash {
+        /// The client that crashes.
+        client: ProcessId,
+        /// The time of the crash.
+        at: Instant,
+    },
     /// A dropped, delayed or duplicated message.
     Message(MessageName, MessageFault),
 }
@@ -53,8 +65,11 @@ impl BruteForce {
 /// A compiled scenario that is modified in place, because compiling takes longer than a run.
 pub struct MutablePlan {
     plan: Plan,
-    end: Instant,
+    /// The end of the unmodified scenario.
+    base_end: Instant,
+    /// The longest pause or delay that a change may add.
     max_duration: Duration,
+    // The scenario's own pauses and faults, which stay when changes are reverted.
     base_pause_count: usize,
     base_fault_count: usize,
     base_message_faults: Vec<(Label, MessageFault)>,
@@ -64,66 +79,67 @@ impl MutablePlan {
     /// Compiles a valid scenario. `max_duration` is the longest pause or delay a change may add.
     pub fn new(scenario: &Scenario, max_duration: Duration) -> Self {
         let plan = compile(scenario).expect("a valid scenario").plan;
-        let base_pause_count = plan.kernel.pauses.len();
-        let base_fault_count = plan.kernel.faults.len();
-        let base_message_faults = plan.kernel.message_faults.clone();
         Self {
-            end: plan.until(),
-            plan,
+            base_end: plan.until(),
             max_duration,
-            base_pause_count,
-            base_fault_count,
-            base_message_faults,
+            base_pause_count: plan.kernel.pauses.len(),
+            base_fault_count: plan.kernel.faults.len(),
+            base_message_faults: plan.kernel.message_faults.clone(),
+            plan,
         }
     }
 
     /// Reverts earlier changes, applies `changes`, and returns the plan.
     pub fn apply(&mut self, changes: &[Change]) -> &Plan {
-        let kernel = &mut self.plan.kernel;
-        let pauses = &mut self.plan.run_info.pauses;
-        kernel.until = self.end + self.max_duration.times(1 + changes.len() as u64);
-        kernel.pauses.truncate(self.base_pause_count);
-        pauses.truncate(self.base_pause_count);
-        kernel.faults.truncate(self.base_fault_count);
-        kernel.message_faults.clone_from(&self.base_message_faults);
+        self.revert();
         for change in changes {
             match *change {
-                Change::Pause(process, at, duration) => {
-                    let scope = Thread::Any;
-                    let stops_clock = false;
-                    let slices = None;
-                    let at = Some(at);
-                    kernel.pauses.push(PauseSetup {
-                        process,
-                        at,
-                        duration,
-                        scope,
-                        stops_clock,
-                        slices,
-                    });
-                    let index = pauses.len();
-                    let cause = "gc";
-                    let scope = Thread::Any;
-                    let pinned = false;
-                    pauses.push(PauseInfo {
-                        process,
-                        index,
-                        cause,
-                        scope,
-                        pinned,
-                        stops_clock,
-                        slices,
-                    });
+                Change::Pause { client, at, duration } => self.add_pause(client, at, duration),
+                Change::Crash { client, at } => {
+                    let kind = FaultKind::Crash(client, None);
+                    self.plan.kernel.faults.push(FaultSetup { at, duration: None, kind });
                 }
-                Change::Crash(process, at) => {
-                    let kind = FaultKind::Crash(process, None);
-                    kernel.faults.push(FaultSetup { at, duration: None, kind });
+                Change::Message(name, fault) => {
+                    self.plan.kernel.message_faults.push((name.label(), fault));
                 }
-                Change::Message(name, fault) => kernel.message_faults.push((name.label(), fault)),
             }
         }
+
+        let kernel = &mut self.plan.kernel;
         kernel.message_faults.sort_by_key(|(label, _)| *label);
+        // Each change can postpone the end of the work by up to `max_duration`.
+        kernel.until = self.base_end + self.max_duration.times(1 + changes.len() as u64);
         &self.plan
+    }
+
+    fn revert(&mut self) {
+        let Plan { kernel, run_info, .. } = &mut self.plan;
+        kernel.pauses.truncate(self.base_pause_count);
+        run_info.pauses.truncate(self.base_pause_count);
+        kernel.faults.truncate(self.base_fault_count);
+        kernel.message_faults.clone_from(&self.base_message_faults);
+    }
+
+    /// Adds a pause with the defaults of the scenario format, for the kernel and for the monitors.
+    fn add_pause(&mut self, process: ProcessId, at: Instant, duration: Duration) {
+        let Plan { kernel, run_info, .. } = &mut self.plan;
+        kernel.pauses.push(PauseSetup {
+            process,
+            at: Some(at),
+            duration,
+            scope: Thread::Any,
+            stops_clock: false,
+            slices: None,
+        });
+        run_info.pauses.push(PauseInfo {
+            process,
+            index: run_info.pauses.len(),
+            cause: "gc",
+            scope: Thread::Any,
+            pinned: false,
+            stops_clock: false,
+            slices: None,
+        });
     }
 }
 
@@ -144,6 +160,7 @@ pub struct ChangeSpace {
     /// Start times, in microseconds.
     instants: Vec<u64>,
     step: Duration,
+    /// The durations are the multiples of `step`, from 1 to this number.
     duration_count: usize,
 }
 
@@ -152,12 +169,14 @@ impl ChangeSpace {
     pub fn new(scenario: &Scenario, grid: &Grid) -> Self {
         let plan = compile(scenario).expect("a valid scenario").plan;
         let trace = simulate(&plan);
+
         let around = |at: Instant| [at.micros().saturating_sub(1), at.micros(), at.micros() + 1];
         let events = trace.records.iter().flat_map(|record| around(record.at));
         let on_grid = (0..plan.until().micros()).step_by(grid.step.micros() as usize);
         let mut instants: Vec<u64> = events.chain(on_grid).collect();
         instants.sort_unstable();
         instants.dedup();
+
         let names = trace.records.iter().filter_map(|record| match record.kind {
             RecordKind::Sent { label, .. } => Some(MessageName::from_label(label)),
             _ => None,
@@ -168,6 +187,7 @@ impl ChangeSpace {
         let mut messages: Vec<_> = names.filter(|name| kinds.contains(&name.kind)).collect();
         messages.sort_unstable();
         messages.dedup();
+
         let duration_count = (grid.max_duration.micros() / grid.step.micros()) as usize;
         Self {
             client_count: scenario.clients.len(),
@@ -180,31 +200,54 @@ impl ChangeSpace {
 
     /// Returns the number of changes.
     pub fn count(&self) -> usize {
-        self.client_change_count() + self.messages.len() * (2 * self.duration_count + 1)
+        self.client_change_count() + self.messages.len() * self.changes_per_message()
     }
 
-    /// Counts one crash, plus one pause per duration, for each client and start time.
     fn client_change_count(&self) -> usize {
-        self.client_count * self.instants.len() * (self.duration_count + 1)
+        self.client_count * self.instants.len() * self.changes_per_start()
+    }
+
+    /// Counts the changes for one client and start time: a crash, and a pause per duration.
+    fn changes_per_start(&self) -> usize {
+        1 + self.duration_count
+    }
+
+    /// Counts the changes for one message: a drop, and a delay and a duplicate per duration.
+    fn changes_per_message(&self) -> usize {
+        1 + 2 * self.duration_count
     }
 
     /// Returns the change at `index`, which must be less than [`Self::count`].
     pub fn get(&self, index: usize) -> Change {
-        let duration = |n: usize| self.step.times(n as u64);
-        if let Some(index) = index.checked_sub(self.client_change_count()) {
-            let message_index = index / (2 * self.duration_count + 1);
-            let kind = index % (2 * self.duration_count + 1);
-            let fault = match kind {
-                0 => MessageFault::Drop,
-                n if n <= self.duration_count => MessageFault::Delay(duration(n)),
-                n => MessageFault::Duplicate(duration(n - self.duration_count)),
-            };
-            return Change::Message(self.messages[message_index], fault);
+        match index.checked_sub(self.client_change_count()) {
+            None => self.client_change(index),
+            Some(index) => self.message_change(index),
         }
-        let slot = index / (self.duration_count + 1);
-        let n = index % (self.duration_count + 1);
-        let at = Instant::from_micros(self.instants[slot / self.client_count]);
-        let client = ProcessId((slot % self.client_count) as u8);
-        if n == 0 { Change::Crash(client, at) } else { Change::Pause(client, at, duration(n)) }
+    }
+
+    /// Returns a crash or a pause. They are ordered by start time, then client, then duration.
+    fn client_change(&self, index: usize) -> Change {
+        let start = index / self.changes_per_start();
+        let at = Instant::from_micros(self.instants[start / self.client_count]);
+        let client = ProcessId((start % self.client_count) as u8);
+        match index % self.changes_per_start() {
+            0 => Change::Crash { client, at },
+            steps => Change::Pause { client, at, duration: self.duration(steps) },
+        }
+    }
+
+    /// Returns a message fault. Each message has its drop, then its delays, then its duplicates.
+    fn message_change(&self, index: usize) -> Change {
+        let message = self.messages[index / self.changes_per_message()];
+        let fault = match index % self.changes_per_message() {
+            0 => MessageFault::Drop,
+            n if n <= self.duration_count => MessageFault::Delay(self.duration(n)),
+            n => MessageFault::Duplicate(self.duration(n - self.duration_count)),
+        };
+        Change::Message(message, fault)
+    }
+
+    fn duration(&self, steps: usize) -> Duration {
+        self.step.times(steps as u64)
     }
 }

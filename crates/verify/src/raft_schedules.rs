@@ -1,5 +1,6 @@
 //! Generates random Raft schedules and checks their safety properties and linearizability.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use fastrand::Rng;
@@ -8,7 +9,7 @@ use leaseline::report::Report;
 use leaseline::run::{Plan, Simulator, compile};
 use leaseline::scenario::{
     Action, Client, Clock, Cut, Fault, Group, GroupStart, Network, Node, Pause, PauseStart,
-    Scenario, Step, Transfer, Write,
+    ProcessName, Scenario, Step, Transfer, Write,
 };
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::MessageFault;
@@ -19,8 +20,16 @@ use leaseline::sim::protocol::{
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::{RecordKind, Trace};
 
+use crate::fixtures::has_finding;
+
 /// The clock drift that leader leases tolerate.
 const ALLOWANCE_PPM: usize = 100_000;
+/// The duration of a schedule.
+const END_MS: u64 = 5000;
+/// The time at the end of a schedule in which no fault starts.
+const QUIET_MS: u64 = 500;
+const REPLICAS: [&str; 5] = ["A", "B", "C", "D", "E"];
+const CLIENTS: [&str; 3] = ["P", "Q", "R"];
 
 /// The leader lease assumptions that a schedule may violate.
 #[derive(Clone, Debug, Default)]
@@ -38,82 +47,31 @@ fn millis(rng: &mut Rng, range: Range<u64>) -> Duration {
 }
 
 fn instant(rng: &mut Rng) -> Instant {
-    Instant::ZERO + millis(rng, 0..END_MS - 500)
+    Instant::ZERO + millis(rng, 0..END_MS - QUIET_MS)
 }
 
-/// The duration of a schedule.
-const END_MS: u64 = 5000;
+/// Returns true once in `n` calls on average.
+fn one_in(rng: &mut Rng, n: usize) -> bool {
+    rng.usize(..n) == 0
+}
 
-const NAMES: [&str; 5] = ["A", "B", "C", "D", "E"];
+fn any_replica(rng: &mut Rng, names: &[&str]) -> ProcessName {
+    names[rng.usize(..names.len())].into()
+}
+
+/// Picks two different replicas.
+fn two_replicas(rng: &mut Rng, names: &[&str]) -> [ProcessName; 2] {
+    let first = rng.usize(..names.len());
+    let second = (first + 1 + rng.usize(..names.len() - 1)) % names.len();
+    [names[first].into(), names[second].into()]
+}
 
 /// Generates a scenario with pauses, crashes, partitions, slow links and clock drift.
 pub fn scenario(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions) -> Scenario {
-    let names = if rng.usize(..3) == 0 { &NAMES[..] } else { &NAMES[..3] };
-    let name = |rng: &mut Rng| names[rng.usize(..names.len())].into();
-    let distinct_pair = |rng: &mut Rng| {
-        let left = rng.usize(..names.len());
-        let right = (left + 1 + rng.usize(..names.len() - 1)) % names.len();
-        [names[left].into(), names[right].into()]
-    };
-    let max_rate_ppm = if dropped.bounded_drift { 4 * ALLOWANCE_PPM } else { ALLOWANCE_PPM };
-    let node = |rng: &mut Rng, name: &str| {
-        let rate_ppm = Some(rng.usize(..=max_rate_ppm) as i32).filter(|_| rng.bool());
-        let pause = |rng: &mut Rng| Pause {
-            start: PauseStart::At(instant(rng)),
-            duration: millis(rng, 1..2500),
-            stops_clock: Some(true).filter(|_| dropped.running_clocks && rng.bool()),
-            ..Pause::default()
-        };
-        let pause_count = rng.usize(..5) / 2;
-        Node {
-            name: name.into(),
-            clock: Clock { rate_ppm, ..Clock::default() },
-            pauses: (0..pause_count).map(|_| pause(rng)).collect(),
-        }
-    };
-    let replicas = names.iter().map(|name| node(rng, name)).collect();
-    let leader = Some(names[0].into()).filter(|_| rng.usize(..4) > 0);
-    let [from, to] = distinct_pair(rng);
-    let transfer = Transfer { at: instant(rng), from, to };
-    let group = Group {
-        replicas,
-        reads: Some(read_mode),
-        disabled_rules: dropped.rules.clone(),
-        start: GroupStart { leader, ..GroupStart::default() },
-        transfers: (0..rng.usize(..2)).map(|_| transfer.clone()).collect(),
-        ..Group::default()
-    };
-    let mut faults = Vec::new();
-    for _ in 0..rng.usize(..4) {
-        let at = instant(rng);
-        let duration = Some(millis(rng, 1..3000));
-        faults.push(match rng.usize(..6) {
-            0 => Fault::Slow {
-                between: distinct_pair(rng),
-                one_way: millis(rng, 1..700),
-                at,
-                duration,
-            },
-            1 => {
-                let [from, to] = distinct_pair(rng);
-                Fault::Partition { cut: Cut::OneWay { from, to }, at, duration }
-            }
-            2 | 3 => Fault::Partition { cut: Cut::Between(distinct_pair(rng)), at, duration },
-            4 => Fault::Partition { cut: Cut::All(name(rng)), at, duration },
-            _ => Fault::Crash { process: name(rng), restart_after: duration, at },
-        });
-    }
-    let clients = ["P", "Q", "R"].map(|client| Client {
-        name: client.into(),
-        connects_to: Some(name(rng)),
-        lease: LeaseOverrides {
-            request_timeout: Some(Some(Duration::from_millis(600))),
-            retries: Some(2),
-            ..LeaseOverrides::default()
-        },
-        steps: steps(rng, client),
-        ..Client::default()
-    });
+    let names = if one_in(rng, 3) { &REPLICAS[..] } else { &REPLICAS[..3] };
+    let group = group(rng, names, read_mode, dropped);
+    let faults = (0..rng.usize(..4)).map(|_| fault(rng, names)).collect();
+    let clients = CLIENTS.map(|name| client(rng, name, names));
     Scenario {
         until: Some(Instant::ZERO + Duration::from_millis(END_MS)),
         seed: Some(rng.usize(..1 << 20) as u64),
@@ -125,13 +83,84 @@ pub fn scenario(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions
     }
 }
 
+fn group(
+    rng: &mut Rng,
+    names: &[&str],
+    read_mode: ReadMode,
+    dropped: &DroppedAssumptions,
+) -> Group {
+    let replicas = names.iter().map(|name| replica(rng, name, dropped)).collect();
+    let leader = (!one_in(rng, 4)).then(|| names[0].into());
+    let [from, to] = two_replicas(rng, names);
+    let transfer = Transfer { at: instant(rng), from, to };
+    Group {
+        replicas,
+        reads: Some(read_mode),
+        disabled_rules: dropped.rules.clone(),
+        start: GroupStart { leader, ..GroupStart::default() },
+        transfers: if one_in(rng, 2) { Vec::new() } else { vec![transfer] },
+        ..Group::default()
+    }
+}
+
+fn replica(rng: &mut Rng, name: &str, dropped: &DroppedAssumptions) -> Node {
+    let max_rate_ppm = if dropped.bounded_drift { 4 * ALLOWANCE_PPM } else { ALLOWANCE_PPM };
+    let rate_ppm = rng.usize(..=max_rate_ppm) as i32;
+    let clock = Clock { rate_ppm: rng.bool().then_some(rate_ppm), ..Clock::default() };
+
+    // Zero or one pause is twice as likely as two.
+    let pause_count = rng.usize(..5) / 2;
+    let pauses = (0..pause_count).map(|_| Pause {
+        start: PauseStart::At(instant(rng)),
+        duration: millis(rng, 1..2500),
+        stops_clock: (dropped.running_clocks && rng.bool()).then_some(true),
+        ..Pause::default()
+    });
+    Node { name: name.into(), clock, pauses: pauses.collect() }
+}
+
+fn fault(rng: &mut Rng, names: &[&str]) -> Fault {
+    let at = instant(rng);
+    let duration = Some(millis(rng, 1..3000));
+    match rng.usize(..6) {
+        0 => Fault::Slow {
+            between: two_replicas(rng, names),
+            one_way: millis(rng, 1..700),
+            at,
+            duration,
+        },
+        1 => {
+            let [from, to] = two_replicas(rng, names);
+            Fault::Partition { cut: Cut::OneWay { from, to }, at, duration }
+        }
+        2 | 3 => Fault::Partition { cut: Cut::Between(two_replicas(rng, names)), at, duration },
+        4 => Fault::Partition { cut: Cut::All(any_replica(rng, names)), at, duration },
+        _ => Fault::Crash { process: any_replica(rng, names), restart_after: duration, at },
+    }
+}
+
+fn client(rng: &mut Rng, name: &str, replicas: &[&str]) -> Client {
+    Client {
+        name: name.into(),
+        connects_to: Some(any_replica(rng, replicas)),
+        lease: LeaseOverrides {
+            request_timeout: Some(Some(Duration::from_millis(600))),
+            retries: Some(2),
+            ..LeaseOverrides::default()
+        },
+        steps: steps(rng, name),
+        ..Client::default()
+    }
+}
+
+/// Generates 3 to 10 reads and writes, each after a wait. No two writes have the same value.
 fn steps(rng: &mut Rng, client: &str) -> Vec<Step> {
     let mut steps = Vec::new();
     for n in 0..3 + rng.usize(..8) {
-        let write = || Write { value: format!("{client}{n}"), ..Write::default() };
-        let request = match rng.usize(..3) {
-            0 => Action::Write(write()),
-            _ => Action::Read { from: None, served_by: None },
+        let request = if one_in(rng, 3) {
+            Action::Write(Write { value: format!("{client}{n}"), ..Write::default() })
+        } else {
+            Action::Read { from: None, served_by: None }
         };
         for action in [Action::Wait(millis(rng, 1..900)), request] {
             steps.push(Step { label: None, action });
@@ -142,42 +171,100 @@ fn steps(rng: &mut Rng, client: &str) -> Vec<Step> {
 
 /// Compiles a random [`scenario`] and drops, delays or duplicates some messages between replicas.
 /// These faults are added to the plan because the scenario format cannot name such messages.
-pub fn plan(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions) -> Plan {
+fn plan(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions) -> Plan {
     let mut plan = compile(&scenario(rng, read_mode, dropped)).expect("a valid scenario").plan;
-    let first = plan.run_info.service().0;
+    let first_replica = plan.run_info.service().0;
     for _ in 0..rng.usize(..60) {
-        let client = ProcessId(first + rng.usize(..plan.run_info.node_count) as u8);
-        let kind = RequestKind::Peer;
+        let replica = ProcessId(first_replica + rng.usize(..plan.run_info.node_count) as u8);
         let n = 1 + rng.usize(..250) as u16;
-        let label = MessageName { client, kind, n, attempt: 1, reply: false }.label();
+        let message =
+            MessageName { client: replica, kind: RequestKind::Peer, n, attempt: 1, reply: false };
         let fault = match rng.usize(..3) {
             0 => MessageFault::Drop,
             1 => MessageFault::Delay(millis(rng, 1..1500)),
             _ => MessageFault::Duplicate(millis(rng, 1..1500)),
         };
-        plan.kernel.message_faults.push((label, fault));
+        plan.kernel.message_faults.push((message.label(), fault));
     }
     plan.kernel.message_faults.sort_by_key(|(label, _)| *label);
     plan
 }
 
-/// Statistics for one run.
+/// Statistics for a number of schedules.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct RunStats {
+pub struct Totals {
     /// The number of client operations that received a response.
     pub response_count: usize,
     /// The number of elections won.
     pub election_count: usize,
-    /// The number of reads that missed an acknowledged write.
-    pub stale_reads: u32,
+    /// The number of schedules in which a read missed an acknowledged write.
+    pub stale_schedule_count: usize,
 }
 
-/// Runs a plan and asserts the safety properties in Figure 3 of the Raft paper.
-pub fn run_and_check(simulator: &mut Simulator, plan: &Plan) -> RunStats {
+/// Runs `count` random schedules within the assumptions of leader leases.
+///
+/// # Panics
+///
+/// Panics if a run violates a safety property in Figure 3 of the Raft paper.
+pub fn check_schedules(read_mode: ReadMode, count: u64) -> Totals {
+    let mut simulator = Simulator::default();
+    let mut totals = Totals::default();
+    for seed in 0..count {
+        let plan = plan(&mut Rng::with_seed(seed), read_mode, &DroppedAssumptions::default());
+        run_and_check(&mut simulator, &plan, &mut totals);
+    }
+    totals
+}
+
+/// Runs a plan, asserts the safety properties, and adds the run to `totals`.
+fn run_and_check(simulator: &mut Simulator, plan: &Plan, totals: &mut Totals) {
     let mut trace = Trace::default();
     simulator.run(plan, &mut trace);
-    let mut leaders: Vec<(u32, ProcessId)> = Vec::new();
-    let mut applied: Vec<LogEntry> = Vec::new();
+
+    let leaders = check_election_safety(&trace);
+    let applied = check_state_machine_safety(plan, &trace);
+    let replicas = &simulator.group().replicas()[..plan.run_info.node_count];
+    for (position, replica) in replicas.iter().enumerate() {
+        for other in &replicas[position + 1..] {
+            check_log_matching(replica.log(), other.log());
+        }
+    }
+    if let Some(newest_leader) = leaders.values().next_back() {
+        let log = replicas[newest_leader.index() - plan.run_info.client_count].log();
+        assert!(log.starts_with(&applied), "leader completeness: the newest leader lacks entries");
+    }
+
+    let report = Report::new(&plan.run_info, &plan.config(), &trace);
+    let history = report.history.group.as_ref().expect("a Raft group");
+    // A non-linearizable history implies a stale read, but not the reverse: staleness is judged by
+    // log order, and concurrent writes may linearize in a different order.
+    assert!(
+        is_linearizable(history) || has_finding(&report, FindingId::StaleRead),
+        "the history is not linearizable, but no stale read was reported"
+    );
+
+    let answered = history.operations.iter().filter(|operation| operation.completed_at.is_some());
+    totals.response_count += answered.count();
+    totals.election_count += leaders.len();
+    totals.stale_schedule_count += usize::from(report.metrics.stale_reads > 0);
+}
+
+/// Asserts that no term has two leaders. Returns the winner of each term.
+fn check_election_safety(trace: &Trace) -> BTreeMap<u32, ProcessId> {
+    let mut leaders = BTreeMap::new();
+    for record in &trace.records {
+        let RecordKind::Note { note: Note::Raft(note), .. } = record.kind else { continue };
+        if let RaftNote::RoleChanged { role: ReplicaRole::Leader, term } = note {
+            let rival = leaders.insert(term, record.process);
+            assert!(rival.is_none(), "election safety: two leaders in term {term}");
+        }
+    }
+    leaders
+}
+
+/// Asserts that all replicas apply the same entry at each index. Returns those entries.
+fn check_state_machine_safety(plan: &Plan, trace: &Trace) -> Vec<LogEntry> {
+    let mut applied = Vec::new();
     let group = plan.coordinator.raft().expect("a Raft group");
     if group.leader.is_some() {
         // The leader's first entry was committed before the run.
@@ -185,65 +272,21 @@ pub fn run_and_check(simulator: &mut Simulator, plan: &Plan) -> RunStats {
     }
     for record in &trace.records {
         let RecordKind::Note { note: Note::Raft(note), .. } = record.kind else { continue };
-        match note {
-            RaftNote::RoleChanged { role: ReplicaRole::Leader, term } => {
-                let rival = leaders.iter().find(|(existing, _)| *existing == term);
-                assert!(rival.is_none(), "election safety: two leaders in term {term}");
-                leaders.push((term, record.process));
-            }
-            RaftNote::Applied { index, entry } => {
-                let position = index as usize - 1;
-                assert!(position <= applied.len(), "entries are applied in order");
-                match applied.get(position) {
-                    Some(existing) => {
-                        assert_eq!(*existing, entry, "state machine safety at {index}")
-                    }
-                    None => applied.push(entry),
-                }
-            }
-            _ => {}
+        let RaftNote::Applied { index, entry } = note else { continue };
+        // Log indexes start at 1.
+        let position = index as usize - 1;
+        assert!(position <= applied.len(), "entries are applied in order");
+        match applied.get(position) {
+            Some(existing) => assert_eq!(*existing, entry, "state machine safety at {index}"),
+            None => applied.push(entry),
         }
     }
-    check_logs(simulator, plan, &applied, leaders.iter().max());
-    let report = Report::new(&plan.run_info, &plan.config(), &trace);
-    let group = report.history.group.as_ref().expect("a Raft group");
-    let is_stale = report.findings.iter().any(|finding| finding.id == FindingId::StaleRead);
-    // A non-linearizable history implies a stale read, but not the reverse: staleness is judged by
-    // log order, and concurrent writes may linearize in a different order.
-    assert!(
-        is_linearizable(group) || is_stale,
-        "the history is not linearizable, but no stale read was reported"
-    );
-    RunStats {
-        response_count: group
-            .operations
-            .iter()
-            .filter(|operation| operation.completed_at.is_some())
-            .count(),
-        election_count: leaders.len(),
-        stale_reads: report.metrics.stale_reads,
-    }
+    applied
 }
 
-fn check_logs(
-    simulator: &Simulator,
-    plan: &Plan,
-    applied: &[LogEntry],
-    latest_leader: Option<&(u32, ProcessId)>,
-) {
-    let replicas = &simulator.group().replicas()[..plan.run_info.node_count];
-    for (position, left) in replicas.iter().enumerate() {
-        for right in &replicas[position + 1..] {
-            let left = left.log();
-            let right = right.log();
-            let pairs = left.iter().zip(right);
-            if let Some(last) = pairs.clone().rposition(|(a, b)| a.term == b.term) {
-                assert_eq!(left[..=last], right[..=last], "log matching");
-            }
-        }
-    }
-    if let Some((_, leader)) = latest_leader {
-        let log = replicas[leader.index() - plan.run_info.client_count].log();
-        assert!(log.starts_with(applied), "leader completeness: the newest leader lacks entries");
+/// Asserts that two logs are identical up to the last index at which their terms agree.
+fn check_log_matching(left: &[LogEntry], right: &[LogEntry]) {
+    if let Some(last) = left.iter().zip(right).rposition(|(a, b)| a.term == b.term) {
+        assert_eq!(left[..=last], right[..=last], "log matching");
     }
 }

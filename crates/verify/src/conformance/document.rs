@@ -1,6 +1,6 @@
 //! Generates `docs/evidence/conformance.md` from the recordings and the models.
 
-use super::{EXEMPTIONS, Probe, Recording, Response, Snippet, recorded_systems};
+use super::{EXEMPTIONS, Exemption, Probe, Recording, Response, Snippet, recorded_systems};
 
 const METHOD: &str = "
 `./dev conformance` starts these servers on loopback and runs each client of a scenario as a real
@@ -40,7 +40,7 @@ pub fn document() -> String {
     let mut sections = String::new();
     for key in recorded_systems() {
         let recording = Recording::load(&key);
-        let (text, difference_count) = section(&key, &recording);
+        let Section { text, difference_count } = section(&key, &recording);
         let Recording { system, version, client, behaviors, .. } = &recording;
         let client = client.as_deref().unwrap_or("raw requests");
         let count = behaviors.len();
@@ -57,24 +57,31 @@ fn exemptions() -> String {
         [standard behaviors](../../crates/conformance/libraries/README.md#behaviors),\n\
         except for these:\n\n| System | Behavior | Reason |\n|---|---|---|\n"
         .to_owned();
-    for (key, id, reason) in EXEMPTIONS {
-        text += &format!("| [{key}](#{key}) | `{id}` | {reason} |\n");
+    for Exemption { suite, behavior, reason } in EXEMPTIONS {
+        text += &format!("| [{suite}](#{suite}) | `{behavior}` | {reason} |\n");
     }
     text
 }
 
-/// Returns the section of one recording, and the number of behaviors in which the model differs.
-fn section(key: &str, recording: &Recording) -> (String, usize) {
+/// The part of the document about one recording.
+struct Section {
+    text: String,
+    /// The number of behaviors in which the model differs from the recording.
+    difference_count: usize,
+}
+
+fn section(key: &str, recording: &Recording) -> Section {
     let Recording { system, version, client, day, behaviors, found, snippets } = recording;
     let anchor = |id: &str| format!("<a id=\"{key}-{id}\"></a>");
     let client = client.as_deref().unwrap_or("raw requests");
     let mut text =
         format!("\n## {key}\n\n{system} {version} with {client}, recorded on {day}.\n\n");
+
     text += "| Behavior | Observed | Model | Verdict |\n|---|---|---|---|\n";
     let mut difference_count = 0;
     for observation in behaviors {
-        let model = recording.simulate(observation).unwrap_or_default();
-        let verdict = if observation.differences(&model).is_empty() {
+        let responses = recording.simulate(observation).unwrap_or_default();
+        let verdict = if observation.differences(&responses).is_empty() {
             "same".to_owned()
         } else {
             difference_count += 1;
@@ -82,21 +89,24 @@ fn section(key: &str, recording: &Recording) -> (String, usize) {
         };
         let title = anchor(&observation.id) + &observation.title;
         let observed = cell(&observation.answers);
-        let model = cell(&model);
+        let model = cell(&responses);
         text += &format!("| {title} | {observed} | {model} | {verdict} |\n");
     }
+
     for Probe { id, title } in found {
         text += &format!("\n{}{title}.\n", anchor(id));
     }
+
     if !snippets.is_empty() {
         text += "\n| Example | Client | Result |\n|---|---|---|\n";
     }
     for Snippet { title, language, client, result, .. } in snippets {
         text += &format!("| {title} | {language}, {client} | {result} |\n");
     }
-    (text, difference_count)
+    Section { text, difference_count }
 }
 
+/// Formats responses as a table cell, each preceded by the name of its client.
 fn cell(responses: &[Response]) -> String {
     let with_client = |response: &Response| {
         format!("{} {response}", response.to.split('.').next().unwrap_or_default())

@@ -49,8 +49,10 @@ impl EventLog {
     }
 }
 
+/// What a client is doing, which decides whether its program sees a grant.
 #[derive(Clone, Copy, Default)]
 struct ClientState {
+    /// Whether the current step is an `acquire` or a `try_acquire`.
     is_acquiring: bool,
     /// Whether a release is in progress. Releasing one of several holds is not a new grant.
     is_releasing: bool,
@@ -70,16 +72,21 @@ pub(super) fn of_run(run: &Run) -> Vec<Response> {
             log.push(info.name(client), kind, answer, at, token);
         };
         let client = record.process;
-        let state = &mut states[record.process.index()];
+        let state = &mut states[client.index()];
         match note {
             Note::StepStarted { .. } | Note::ProgramEnded | Note::Exited { .. } => {
+                // The step is over, and no grant has reset the flag.
                 if state.is_acquiring {
                     push(client, EventKind::Acquire, "denied", None);
                 }
-                state.is_acquiring = matches!(note, Note::StepStarted { step, .. }
-                    if info.steps[client.index()][step.index()].kind.ends_with("acquire"));
-                state.is_releasing = matches!(note, Note::StepStarted { step, .. }
-                    if info.steps[client.index()][step.index()].kind == "release");
+                let next_step = match note {
+                    Note::StepStarted { step, .. } => {
+                        Some(info.steps[client.index()][step.index()].kind)
+                    }
+                    _ => None,
+                };
+                state.is_acquiring = next_step.is_some_and(|kind| kind.ends_with("acquire"));
+                state.is_releasing = next_step == Some("release");
             }
             Note::BeliefEnded { reason: BeliefEnd::Replaced, .. } => state.is_replacing = true,
             Note::BeliefStarted { token, .. } => {

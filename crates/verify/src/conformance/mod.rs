@@ -10,7 +10,7 @@ pub use events::{EventKind, EventLog};
 pub use recording::{
     Arrival, Behavior, Intercept, Observation, Probe, Recording, Replay, Response, Snippet, Time,
 };
-pub use standard::{EXEMPTIONS, STANDARD_BEHAVIORS};
+pub use standard::{EXEMPTIONS, Exemption, STANDARD_BEHAVIORS};
 
 use leaseline::scenario::Errors;
 use leaseline::sim::protocol::{MessageName, Outcome, Payload, RequestKind};
@@ -26,7 +26,10 @@ const SEED_COUNT: u64 = 32;
 
 /// Returns the names of the recordings, in alphabetical order.
 pub fn recorded_systems() -> Vec<String> {
-    let name = |path: &String| Some(path.rsplit_once('/')?.1.strip_suffix(".json")?.to_owned());
+    let name = |path: &String| {
+        let (_, file_name) = path.rsplit_once('/')?;
+        file_name.strip_suffix(".json").map(str::to_owned)
+    };
     let mut names: Vec<_> =
         files::walk("crates/conformance/answers").iter().filter_map(name).collect();
     names.sort();
@@ -46,22 +49,29 @@ impl Recording {
         if self.client.is_none() {
             return model_responses(&observation.scenario);
         }
+        let matches_recording = |events: &[Response]| observation.differences(events).is_empty();
+
         let mut scenario = Document::from_value(observation.scenario.clone())?.scenario;
-        let first = events::of_run(&scenario.run()?);
-        let reseeded = (0..SEED_COUNT).filter_map(|seed| {
+        let with_own_seed = events::of_run(&scenario.run()?);
+        if matches_recording(&with_own_seed) {
+            return Ok(with_own_seed);
+        }
+        for seed in 0..SEED_COUNT {
             scenario.seed = Some(seed);
-            Some(events::of_run(&scenario.run().ok()?))
-        });
-        let mut runs = [first.clone()].into_iter().chain(reseeded);
-        Ok(runs.find(|events| observation.differences(events).is_empty()).unwrap_or(first))
+            let events = events::of_run(&scenario.run()?);
+            if matches_recording(&events) {
+                return Ok(events);
+            }
+        }
+        Ok(with_own_seed)
     }
 }
 
 /// Simulates a scenario and returns the responses that its clients received.
 fn model_responses(scenario: &Value) -> Result<Vec<Response>, Errors> {
     let Run { plan, report, .. } = Document::from_value(scenario.clone())?.scenario.run()?;
-    let mut responses = Vec::new();
-    let mut votes = Votes::default();
+    let has_independent_nodes =
+        plan.coordinator.lock().is_some_and(|service| service.system.has_independent_nodes);
     let mut delivered: Vec<_> = report
         .history
         .messages
@@ -69,13 +79,14 @@ fn model_responses(scenario: &Value) -> Result<Vec<Response>, Errors> {
         .filter_map(|message| Some((message.arrival?.at, message)))
         .collect();
     delivered.sort_by_key(|(at, _)| *at);
+
+    let mut responses = Vec::new();
+    let mut votes = Votes::default();
     for (at, message) in delivered {
         if plan.run_info.role(message.to) != Role::Client || !message.name.reply {
             continue;
         }
-        let is_vote =
-            plan.coordinator.lock().is_some_and(|service| service.system.has_independent_nodes)
-                && plan.run_info.role(message.from) == Role::Service;
+        let is_vote = has_independent_nodes && plan.run_info.role(message.from) == Role::Service;
         let (answer, token) = match message.payload {
             Payload::Vote { .. } | Payload::Denied { .. } if is_vote => {
                 let node_count = plan.run_info.node_count;
@@ -92,18 +103,31 @@ fn model_responses(scenario: &Value) -> Result<Vec<Response>, Errors> {
             Payload::WriteResponse { .. } => ("rejected", None),
             _ => continue,
         };
-        let name = MessageName { reply: false, attempt: 1, ..message.name };
-        let to = name.format(plan.run_info.name(message.name.client));
-        let at = Arrival::At(Time(at.since(Instant::ZERO)));
-        let token = token.map(|token| token.0);
-        Response { to, answer: answer.to_owned(), token, at, detail: None }.push_to(&mut responses);
+
+        // A recording names each response after the first attempt of its request.
+        let request = MessageName { reply: false, attempt: 1, ..message.name };
+        let response = Response {
+            to: request.format(plan.run_info.name(request.client)),
+            answer: answer.to_owned(),
+            at: Arrival::At(Time(at.since(Instant::ZERO))),
+            token: token.map(|token| token.0),
+            detail: None,
+        };
+        response.push_to(&mut responses);
     }
     Ok(responses)
 }
 
 /// Tallies the responses of independent nodes, as a Redlock client does.
 #[derive(Default)]
-struct Votes(Vec<(MessageName, bool)>);
+struct Votes(Vec<Vote>);
+
+/// One node's response to a request.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Vote {
+    response: MessageName,
+    is_yes: bool,
+}
 
 impl Votes {
     /// Adds a vote. Returns the outcome of the request if this vote decides it.
@@ -113,18 +137,21 @@ impl Votes {
         payload: Payload,
         node_count: usize,
     ) -> Option<&'static str> {
-        let is_yes = matches!(payload, Payload::Vote { .. });
-        self.0.push((name, is_yes));
-        let matching_votes = self.0.iter().filter(|vote| **vote == (name, is_yes)).count();
+        let vote = Vote { response: name, is_yes: matches!(payload, Payload::Vote { .. }) };
+        self.0.push(vote);
+        let matching_votes = self.0.iter().filter(|other| **other == vote).count();
+
         let majority = node_count / 2 + 1;
         let success = match name.kind {
             RequestKind::Acquire => "granted",
             RequestKind::Renew => "renewed",
             _ => "released",
         };
-        match is_yes {
-            true => (matching_votes == majority).then_some(success),
-            false => (matching_votes == node_count - majority + 1).then_some("refused"),
+        if vote.is_yes {
+            (matching_votes == majority).then_some(success)
+        } else {
+            // After this many denials, the remaining nodes are no longer a majority.
+            (matching_votes == node_count - majority + 1).then_some("refused")
         }
     }
 }
@@ -132,13 +159,15 @@ impl Votes {
 impl Observation {
     /// Returns whether a client was paused and had a write rejected.
     pub fn stops_paused_client(&self) -> bool {
+        let has_rejected_write = |client: &str| {
+            let writes = format!("{client}.write");
+            let mut responses = self.answers.iter();
+            responses
+                .any(|response| response.to.starts_with(&writes) && response.answer == "rejected")
+        };
         let clients = self.scenario["clients"].as_array().into_iter().flatten();
         let paused = clients.filter(|client| client["pauses"].is_array());
-        paused.filter_map(|client| client["name"].as_str()).any(|name| {
-            let writes = format!("{name}.write");
-            (self.answers.iter())
-                .any(|response| response.to.starts_with(&writes) && response.answer == "rejected")
-        })
+        paused.filter_map(|client| client["name"].as_str()).any(has_rejected_write)
     }
 
     /// Describes how `actual` differs from the recorded responses, one sentence per request.
@@ -148,8 +177,6 @@ impl Observation {
     pub fn differences(&self, actual: &[Response]) -> Vec<String> {
         let recorded = &self.answers;
         let Time(tolerance) = self.within;
-        let find =
-            |list: &[Response], to: &str| list.iter().find(|response| response.to == to).cloned();
         let agree = |old: &Response, new: &Response| {
             let [min, max] = old.at.bounds();
             let allowed = min.saturating_sub(tolerance)..=max + tolerance;
@@ -157,18 +184,31 @@ impl Observation {
                 && token_rank(old, recorded) == token_rank(new, actual)
                 && new.at.bounds().iter().all(|at| allowed.contains(at))
         };
+        let describe = |response: Option<&Response>| {
+            response.map_or("nothing".to_owned(), Response::to_string)
+        };
+
         let unexpected = actual.iter().filter(|response| find(recorded, &response.to).is_none());
         let mut differences = Vec::new();
         for Response { to, .. } in recorded.iter().chain(unexpected) {
-            let pair = [find(recorded, to), find(actual, to)];
-            if !matches!(&pair, [Some(old), Some(new)] if agree(old, new)) {
-                let [old, new] = pair
-                    .map(|found| found.map_or("nothing".into(), |response| response.to_string()));
-                differences.push(format!("{}: {to}: recorded {old}, got {new}", self.id));
+            let old = find(recorded, to);
+            let new = find(actual, to);
+            if !old.zip(new).is_some_and(|(old, new)| agree(old, new)) {
+                let id = &self.id;
+                differences.push(format!(
+                    "{id}: {to}: recorded {}, got {}",
+                    describe(old),
+                    describe(new)
+                ));
             }
         }
         differences
     }
+}
+
+/// Returns the response to the named request.
+fn find<'a>(responses: &'a [Response], request: &str) -> Option<&'a Response> {
+    responses.iter().find(|response| response.to == request)
 }
 
 /// Counts the responses with a lower token.
@@ -184,18 +224,24 @@ pub fn model_differences() -> Vec<String> {
     for system in recorded_systems() {
         let recording = Recording::load(&system);
         for observation in &recording.behaviors {
-            let id = &observation.id;
-            let simulated = recording.simulate(observation);
-            let differences = match simulated.map(|model| observation.differences(&model)) {
-                Err(errors) => vec![format!("{id}: {errors}")],
-                Ok(differences) if observation.not_modeled.is_none() => differences,
-                Ok(differences) if differences.is_empty() => {
-                    vec![format!("{id}: marked as not modeled, but the model agrees")]
-                }
-                Ok(_) => Vec::new(),
-            };
+            let differences = undeclared_differences(&recording, observation);
             all.extend(differences.iter().map(|difference| format!("{system}/{difference}")));
         }
     }
     all
+}
+
+fn undeclared_differences(recording: &Recording, observation: &Observation) -> Vec<String> {
+    let id = &observation.id;
+    let differences = match recording.simulate(observation) {
+        Ok(responses) => observation.differences(&responses),
+        Err(errors) => return vec![format!("{id}: {errors}")],
+    };
+    if observation.not_modeled.is_none() {
+        differences
+    } else if differences.is_empty() {
+        vec![format!("{id}: marked as not modeled, but the model agrees")]
+    } else {
+        Vec::new()
+    }
 }

@@ -238,10 +238,10 @@ impl Arrival {
 
     /// Returns the smallest range that covers both `self` and `other`.
     pub fn union(self, other: Self) -> Self {
-        let a = self.bounds();
-        let b = other.bounds();
-        let min = Time(a[0].min(b[0]));
-        let max = Time(a[1].max(b[1]));
+        let [own_min, own_max] = self.bounds();
+        let [other_min, other_max] = other.bounds();
+        let min = Time(own_min.min(other_min));
+        let max = Time(own_max.max(other_max));
         if min.0 == max.0 { self } else { Self::Between { min, max } }
     }
 }

@@ -17,13 +17,51 @@ pub const STANDARD_BEHAVIORS: [&str; 13] = [
     "long-idle",
 ];
 
-/// The standard behaviors that suites omit, as `(suite, behavior id, reason)`.
-pub const EXEMPTIONS: &[(&str, &str, &str)] = &[
-    ("dynamodb", "restart", "moto keeps its tables only in memory. The suite stalls it instead."),
-    ("job-queue", "forced-release", "Only the receiver has the handle that ends a timeout early."),
-    ("job-queue", "shared-identity", "A request for a job does not name the worker."),
-    ("kafka-controller", "acquire-twice", "A broker starts its controller only once."),
-    ("patroni", "acquire-twice", "Patroni runs its own loop, and has no call that takes the key."),
-    ("redisson", "shared-identity", "Each client generates a random id, which cannot be set."),
-    ("redsync", "shared-identity", "By default, each call to `Lock` generates a random value."),
+/// A standard behavior that one suite omits.
+pub struct Exemption {
+    /// The name of the suite's recording.
+    pub suite: &'static str,
+    /// One of the [`STANDARD_BEHAVIORS`].
+    pub behavior: &'static str,
+    /// Why the behavior cannot be tested, in full sentences.
+    pub reason: &'static str,
+}
+
+/// The standard behaviors that suites omit.
+pub const EXEMPTIONS: &[Exemption] = &[
+    Exemption {
+        suite: "dynamodb",
+        behavior: "restart",
+        reason: "moto keeps its tables only in memory. The suite stalls it instead.",
+    },
+    Exemption {
+        suite: "job-queue",
+        behavior: "forced-release",
+        reason: "Only the receiver has the handle that ends a timeout early.",
+    },
+    Exemption {
+        suite: "job-queue",
+        behavior: "shared-identity",
+        reason: "A request for a job does not name the worker.",
+    },
+    Exemption {
+        suite: "kafka-controller",
+        behavior: "acquire-twice",
+        reason: "A broker starts its controller only once.",
+    },
+    Exemption {
+        suite: "patroni",
+        behavior: "acquire-twice",
+        reason: "Patroni runs its own loop, and has no call that takes the key.",
+    },
+    Exemption {
+        suite: "redisson",
+        behavior: "shared-identity",
+        reason: "Each client generates a random id, which cannot be set.",
+    },
+    Exemption {
+        suite: "redsync",
+        behavior: "shared-identity",
+        reason: "By default, each call to `Lock` generates a random value.",
+    },
 ];

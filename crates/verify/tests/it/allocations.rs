@@ -30,9 +30,9 @@ fn a_warm_run_of_a_gallery_scenario_allocates_nothing() {
     for entry in gallery() {
         let plan = plan(entry.json);
         // A replica reallocates its request lists on a leader change, which is rare.
-        let max = if plan.run_info.group.is_some() { 10 } else { 0 };
+        let max_allocations = if plan.run_info.group.is_some() { 10 } else { 0 };
         let count = allocations_when_warm(&plan);
-        assert!(count <= max, "{}: {count}", entry.name);
+        assert!(count <= max_allocations, "{}: {count}", entry.name);
     }
 }
 
@@ -40,13 +40,26 @@ fn a_warm_run_of_a_gallery_scenario_allocates_nothing() {
 fn a_warm_run_of_many_clients_allocates_nothing() {
     let clients: Vec<_> = (0..64)
         .map(|n| {
-            json!({ "name": format!("c{n}"), "lease": { "renew_every": "1s" },
-                "steps": [ {"repeat": { "times": 5, "steps": [ {"acquire": {}}, {"write": "x"}, {"release": {}} ] }} ],
-                "pauses": [ { "at": format!("{}ms", 500 + n), "for": "3s" } ] })
+            json!({
+                "name": format!("c{n}"),
+                "lease": { "renew_every": "1s" },
+                "steps": [{
+                    "repeat": {
+                        "times": 5,
+                        "steps": [{ "acquire": {} }, { "write": "x" }, { "release": {} }],
+                    },
+                }],
+                "pauses": [{ "at": format!("{}ms", 500 + n), "for": "3s" }],
+            })
         })
         .collect();
-    let scenario = json!({ "leaseline": 1, "until": "60s", "clients": clients,
-        "service": { "ttl": "2s" }, "resources": [ { "name": "storage", "check": "token" } ] });
+    let scenario = json!({
+        "leaseline": 1,
+        "until": "60s",
+        "clients": clients,
+        "service": { "ttl": "2s" },
+        "resources": [{ "name": "storage", "check": "token" }],
+    });
     assert_eq!(allocations_when_warm(&plan(&scenario.to_string())), 0);
 }
 

@@ -17,12 +17,28 @@ fn analyze(file: &Value) -> Guarantee {
     parse(file.clone()).guarantee().expect("a valid scenario")
 }
 
-/// Returns the IDs of the assumptions if the design is covered, or else the first gap.
-fn cover(file: &Value) -> Result<Vec<&'static str>, Gap> {
+/// The IDs of the assumptions if a design is covered, or else its first gap.
+type Coverage = Result<Vec<&'static str>, Gap>;
+
+fn coverage(file: &Value) -> Coverage {
     let guarantee = analyze(file);
     let ids: Vec<_> = guarantee.assumptions.iter().map(|assumption| assumption.id).collect();
     assert!(ids.iter().all(|id| assumption_ids().contains(id)), "{ids:?}");
     guarantee.gaps().next().map_or(Ok(ids), |(_, gap)| Err(gap))
+}
+
+/// Asserts that the design is covered under exactly these assumptions, and does no harm in its run.
+#[track_caller]
+fn assert_covered_and_harmless(file: &Value, assumptions: &[&'static str]) {
+    assert_eq!(coverage(file), Ok(assumptions.to_vec()));
+    assert!(!does_harm(file), "{file}");
+}
+
+/// Asserts that the analysis finds `gap`, and that the run shows the gap to be real.
+#[track_caller]
+fn assert_harmful_gap(file: &Value, gap: Gap) {
+    assert_eq!(coverage(file), Err(gap));
+    assert!(does_harm(file), "{file}");
 }
 
 fn does_harm(file: &Value) -> bool {
@@ -61,6 +77,7 @@ fn design(system: &str, check: &str, program: &str) -> Value {
     })
 }
 
+/// Returns a [`design`] in which A is paused for `duration` between its acquire and its write.
 fn paused_writer(system: &str, check: &str, duration: &str) -> Value {
     let mut file = design(system, check, "acquire 3s write release");
     file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": duration }]);
@@ -73,6 +90,7 @@ fn a_fence_is_only_as_good_as_the_tokens() {
         (json!({ "system": "etcd" }), Ok(vec![])),
         (json!({ "system": "database" }), Ok(vec!["delete-record", "failover"])),
         (json!({ "system": "kafka" }), Ok(vec!["expire-id"])),
+        // The highest epoch of a Kafka producer, after which the epochs start over.
         (json!({ "system": "kafka", "first_token": 32_766 }), Err(Gap::TokensRepeat)),
         (json!({ "system": "kubernetes" }), Ok(vec!["delete-record"])),
         (json!({ "system": "kubernetes", "token_field": "resource-version" }), Ok(vec![])),
@@ -90,32 +108,56 @@ fn a_fence_is_only_as_good_as_the_tokens() {
     for (service, expected) in cases {
         let mut file = design("generic", "token", "acquire write");
         file["service"] = service;
+        // Every fence also assumes that the resource remembers its highest token.
         let expected = expected.map(|resets| [resets, vec!["durable-fence"]].concat());
-        assert_eq!(cover(&file), expected, "{file}");
+        assert_eq!(coverage(&file), expected, "{file}");
     }
 }
 
 #[test]
 fn coverage_depends_on_the_order_of_the_steps() {
+    struct Case {
+        check: &'static str,
+        program: &'static str,
+        expected: Coverage,
+    }
+
     let cases = [
-        ("lock-key", "acquire read update", Ok(vec![])),
-        ("lock-key", "read acquire update", Err(Gap::ReadOutsideLock)),
-        ("lock-key", "acquire read release acquire update", Err(Gap::ReadOutsideLock)),
-        ("lock-key", "acquire write write", Ok(vec!["own-writes-in-order"])),
-        ("lock-key", "acquire write cached", Err(Gap::CachedRead)),
-        ("token", "acquire read update", Err(Gap::ReadNotFenced)),
-        ("token", "read acquire update", Err(Gap::ReadOutsideLock)),
-        ("token", "acquire reread", Err(Gap::TokenReread)),
-        ("token", "acquire none", Err(Gap::NoToken)),
-        ("token", "write acquire", Err(Gap::NoLock)),
-        ("token", "try write", Ok(vec!["durable-fence"])),
-        ("token", "acquire release try write", Err(Gap::NoLock)),
-        ("version", "read update", Ok(vec![])),
-        ("version", "acquire read write", Err(Gap::BlindVersion)),
-        ("none", "acquire exit write", Ok(vec![])),
+        Case { check: "lock-key", program: "acquire read update", expected: Ok(vec![]) },
+        Case {
+            check: "lock-key",
+            program: "read acquire update",
+            expected: Err(Gap::ReadOutsideLock),
+        },
+        Case {
+            check: "lock-key",
+            program: "acquire read release acquire update",
+            expected: Err(Gap::ReadOutsideLock),
+        },
+        Case {
+            check: "lock-key",
+            program: "acquire write write",
+            expected: Ok(vec!["own-writes-in-order"]),
+        },
+        Case { check: "lock-key", program: "acquire write cached", expected: Err(Gap::CachedRead) },
+        Case { check: "token", program: "acquire read update", expected: Err(Gap::ReadNotFenced) },
+        Case {
+            check: "token",
+            program: "read acquire update",
+            expected: Err(Gap::ReadOutsideLock),
+        },
+        Case { check: "token", program: "acquire reread", expected: Err(Gap::TokenReread) },
+        Case { check: "token", program: "acquire none", expected: Err(Gap::NoToken) },
+        Case { check: "token", program: "write acquire", expected: Err(Gap::NoLock) },
+        Case { check: "token", program: "try write", expected: Ok(vec!["durable-fence"]) },
+        Case { check: "token", program: "acquire release try write", expected: Err(Gap::NoLock) },
+        Case { check: "version", program: "read update", expected: Ok(vec![]) },
+        Case { check: "version", program: "acquire read write", expected: Err(Gap::BlindVersion) },
+        Case { check: "none", program: "acquire exit write", expected: Ok(vec![]) },
     ];
-    for (check, program, expected) in cases {
-        assert_eq!(cover(&design("etcd", check, program)), expected, "{check}: {program}");
+
+    for Case { check, program, expected } in cases {
+        assert_eq!(coverage(&design("etcd", check, program)), expected, "{check}: {program}");
     }
 }
 
@@ -124,7 +166,7 @@ fn only_a_version_orders_two_additions_under_one_grant() {
     let gap = |check, program| {
         let mut file = design("generic", check, program);
         file["resources"][0]["initial"] = json!(100);
-        cover(&file).err()
+        coverage(&file).err()
     };
     assert_eq!(gap("lock-key", "acquire read add add"), Some(Gap::OwnWritesUnordered));
     assert_eq!(gap("lock-key", "acquire read add acquire read add"), None);
@@ -137,27 +179,33 @@ fn a_renewal_that_retakes_the_lock_defeats_a_transaction() {
         let mut file = design("generic", "lock-key", "acquire read 3s update release");
         file["clients"][0]["lease"] = json!({ "renew_every": "3s", "renewal_mode": mode });
         file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "20s" }]);
-        assert_eq!((cover(&file), does_harm(&file)), (Err(gap), true));
+        assert_harmful_gap(&file, gap);
     }
 }
 
 #[test]
 fn an_effect_needs_one_key_that_is_never_forgotten() {
-    let with_second = |value: &str, key: &str| {
+    // A writes the value "a" with the key "1", and B writes the given value and key.
+    let b_writes = |value: &str, key: &str| {
         let mut file = design("redis", "idempotency-key", "acquire write");
         file["resources"][0]["kind"] = json!("effects");
         file["clients"][0]["steps"][1]["write"] = json!({ "value": "a", "idempotency_key": "1" });
         file["clients"][1]["steps"][1]["write"] = json!({ "value": value, "idempotency_key": key });
         file
     };
-    assert_eq!(cover(&with_second("a", "2")), Err(Gap::KeysDiffer));
-    assert_eq!(cover(&with_second("b", "1")), Ok(vec!["keys-kept"]));
-    let mut file = with_second("b", "1");
+
+    assert_eq!(coverage(&b_writes("a", "2")), Err(Gap::KeysDiffer));
+    assert_eq!(coverage(&b_writes("b", "1")), Ok(vec!["keys-kept"]));
+
+    // B now sends both values under one key.
+    let mut file = b_writes("b", "1");
     file["clients"][1]["steps"][0] = file["clients"][0]["steps"][1].clone();
-    assert_eq!(cover(&file), Err(Gap::KeyReused));
-    let mut file = with_second("a", "1");
+    assert_eq!(coverage(&file), Err(Gap::KeyReused));
+
+    let mut file = b_writes("a", "1");
     file["clients"][0]["steps"][1]["write"]["depends_on_read"] = json!(true);
-    assert_eq!(cover(&file), Ok(vec!["keys-kept"]));
+    assert_eq!(coverage(&file), Ok(vec!["keys-kept"]));
+
     file["resources"][0]["retention"] = json!("2h");
     let limit = "A's write to storage is safe unless a repeat comes more than 2\u{a0}h later.";
     assert_eq!(analyze(&file).reason, limit);
@@ -165,42 +213,64 @@ fn an_effect_needs_one_key_that_is_never_forgotten() {
 
 #[test]
 fn a_fault_in_the_scenario_is_not_assumed_away() {
+    struct Case<'a> {
+        system: &'static str,
+        check: &'static str,
+        fault: &'a Value,
+        /// The ID of the assumption that the fault breaks.
+        assumption: &'static str,
+    }
+
     let failover = json!({ "at": "1s", "service": "failover" });
     let restart = json!({ "at": "20s", "forget_fence": { "resource": "storage" } });
     let expiry = json!({ "at": "1s", "service": "expire-id" });
-    for (system, check, fault, id) in [
-        ("database", "token", &failover, "failover"),
-        ("database", "lock-key", &failover, "failover"),
-        ("database", "token", &restart, "durable-fence"),
-        ("kafka", "token", &expiry, "expire-id"),
-    ] {
+    let cases = [
+        Case { system: "database", check: "token", fault: &failover, assumption: "failover" },
+        Case { system: "database", check: "lock-key", fault: &failover, assumption: "failover" },
+        Case { system: "database", check: "token", fault: &restart, assumption: "durable-fence" },
+        Case { system: "kafka", check: "token", fault: &expiry, assumption: "expire-id" },
+    ];
+
+    for Case { system, check, fault, assumption } in cases {
         let mut file = paused_writer(system, check, "20s");
         file["clients"][1]["steps"] = steps("acquire write");
         file["clients"][1]["starts"] = json!("15s");
-        assert!(cover(&file).is_ok_and(|ids| ids.contains(&id)) && !does_harm(&file), "{file}");
+        assert!(
+            coverage(&file).is_ok_and(|ids| ids.contains(&assumption)) && !does_harm(&file),
+            "{file}"
+        );
+
         file["faults"] = json!([fault]);
-        assert!(cover(&file).is_err() && does_harm(&file), "{file}");
-        assert_eq!(analyze(&file).broken[0].id, id);
+        assert!(coverage(&file).is_err() && does_harm(&file), "{file}");
+        assert_eq!(analyze(&file).broken[0].id, assumption);
     }
 }
 
 #[test]
 fn lease_reads_need_every_rule_and_bounded_relative_drift() {
     let mut file = json!({
-        "group": { "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }], "reads": "lease" },
+        "group": {
+            "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }],
+            "reads": "lease",
+        },
         "clients": [{ "name": "client", "steps": steps("write read") }],
     });
     file["group"]["replicas"][1]["clock"] = json!({ "rate_ppm": 100_000 });
-    assert_eq!(cover(&file), Ok(vec!["bounded-drift", "clocks-run"]));
+    assert_eq!(coverage(&file), Ok(vec!["bounded-drift", "clocks-run"]));
+
     file["group"]["replicas"][0]["pauses"] =
         json!([{ "at": "1s", "for": "1s", "cause": "suspend" }]);
-    assert_eq!(cover(&file), Err(Gap::ClockStops));
+    assert_eq!(coverage(&file), Err(Gap::ClockStops));
+
+    // The default allowance is 100,000 ppm, and the clocks now differ by one more.
     file["group"]["replicas"][0]["clock"] = json!({ "rate_ppm": -1 });
-    assert_eq!(cover(&file), Err(Gap::ClockDrift));
+    assert_eq!(coverage(&file), Err(Gap::ClockDrift));
+
     file["group"]["without"] = json!(["quiet-restart"]);
-    assert_eq!(cover(&file), Err(Gap::RuleOff(SafetyRule::QuietRestart)));
+    assert_eq!(coverage(&file), Err(Gap::RuleOff(SafetyRule::QuietRestart)));
+
     file["group"]["reads"] = json!("read-index");
-    assert_eq!(cover(&file), Ok(vec![]));
+    assert_eq!(coverage(&file), Ok(vec![]));
 }
 
 #[test]
@@ -208,9 +278,10 @@ fn azure_accepts_a_write_from_an_earlier_lease_with_the_same_id() {
     let mut file = design("azure-blob", "lock-key", "try-or-exit write release");
     file["clients"][1]["starts"] = json!("6s");
     file["faults"] = json!([{ "delay": { "message": "A.write#1", "by": "20s" } }]);
-    assert_eq!((cover(&file), does_harm(&file)), (Ok(vec!["fresh-identity"]), false));
+    assert_covered_and_harmless(&file, &["fresh-identity"]);
+
     file["clients"][0]["steps"] = steps("acquire write release 5s acquire");
-    assert_eq!((cover(&file), does_harm(&file)), (Err(Gap::ComparesIdentity), true));
+    assert_harmful_gap(&file, Gap::ComparesIdentity);
 }
 
 #[test]
@@ -223,29 +294,29 @@ fn a_shared_identity_defeats_checks_that_rely_on_it() {
         file
     };
     assert!(does_harm(&shared("dynamodb", "lock-key")));
-    assert_eq!(cover(&shared("dynamodb", "lock-key")), Err(Gap::ComparesIdentity));
-    assert_eq!(cover(&shared("kubernetes", "token")), Err(Gap::TokensRepeat));
-    assert_eq!(cover(&shared("kafka-group", "token")), Err(Gap::SharedSession));
-    assert_eq!(cover(&shared("redis", "lock-key")), Ok(vec![]));
+    assert_eq!(coverage(&shared("dynamodb", "lock-key")), Err(Gap::ComparesIdentity));
+    assert_eq!(coverage(&shared("kubernetes", "token")), Err(Gap::TokensRepeat));
+    assert_eq!(coverage(&shared("kafka-group", "token")), Err(Gap::SharedSession));
+    assert_eq!(coverage(&shared("redis", "lock-key")), Ok(vec![]));
 }
 
 #[test]
 fn a_kafka_consumer_that_rejoins_can_commit_unless_it_captured_its_generation() {
     let mut file = paused_writer("kafka-group", "lock-key", "60s");
-    assert_eq!((cover(&file), does_harm(&file)), (Err(Gap::ComparesMembership), true));
+    assert_harmful_gap(&file, Gap::ComparesMembership);
+
     file["service"]["group_metadata"] = json!("captured");
-    let assumptions = vec!["read-committed", "rebalance-listener"];
-    assert_eq!((cover(&file), does_harm(&file)), (Ok(assumptions), false));
+    assert_covered_and_harmless(&file, &["read-committed", "rebalance-listener"]);
 }
 
 #[test]
 fn a_classic_kafka_consumer_rejoins_only_when_it_polls() {
     let mut file = paused_writer("kafka-group", "lock-key", "60s");
     file["service"]["protocol"] = json!("classic");
-    let assumptions = vec!["read-committed", "no-poll-before-commit"];
-    assert_eq!((cover(&file), does_harm(&file)), (Ok(assumptions), false));
+    assert_covered_and_harmless(&file, &["read-committed", "no-poll-before-commit"]);
+
     file["clients"][0]["steps"].as_array_mut().unwrap().insert(2, json!({ "wait": "1s" }));
-    assert_eq!((cover(&file), does_harm(&file)), (Err(Gap::ComparesMembership), true));
+    assert_harmful_gap(&file, Gap::ComparesMembership);
 }
 
 #[test]
@@ -262,8 +333,10 @@ fn a_delayed_kafka_commit_carries_the_generation_with_which_it_was_sent() {
 fn the_cleanup_of_an_empty_kafka_group_resets_the_generation() {
     let mut file = paused_writer("kafka-group", "token", "15m");
     assert!(!does_harm(&file));
+
+    // An empty group is cleaned up every 10 minutes.
     file["clients"][1]["starts"] = json!("12m");
-    assert_eq!((cover(&file), does_harm(&file)), (Err(Gap::TokensReset("delete-group")), true));
+    assert_harmful_gap(&file, Gap::TokensReset("delete-group"));
 }
 
 #[test]
@@ -271,7 +344,7 @@ fn a_kubernetes_leader_that_silently_retakes_the_lease_keeps_its_token() {
     let mut file = design("kubernetes", "token", "acquire read 3s update release");
     file["resources"][0]["fence_on"] = json!("reads-and-writes");
     file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "100s" }]);
-    assert!(cover(&file).is_ok() && !does_harm(&file));
+    assert!(coverage(&file).is_ok() && !does_harm(&file));
 }
 
 #[test]
@@ -283,33 +356,60 @@ fn a_restarted_client_does_not_inherit_its_advisory_lock() {
         { "at": "1s", "for": "2s", "partition": "A" },
         { "at": "2s", "crash": { "process": "A", "restart_after": "2s" } },
     ]);
-    assert!(cover(&file).is_ok() && !does_harm(&file));
+    assert!(coverage(&file).is_ok() && !does_harm(&file));
 }
 
 #[test]
 fn a_persistent_redis_counter_is_lost_in_a_failover_but_not_in_a_restart() {
     let mut file = design("redis", "token", "acquire 1s write release");
     file["service"] = json!({ "system": "redis", "token": "counter", "appendonly": "yes" });
-    let options = Options { ..Options::default() };
-    let sentence = parse(file).explore(options).expect("a valid scenario").sentence;
+    let sentence = parse(file).explore(Options::default()).expect("a valid scenario").sentence;
     assert!(sentence.starts_with("If") && sentence.contains("failover"), "{sentence}");
 }
 
 #[test]
 fn a_client_that_may_be_granted_the_lock_twice_cannot_rely_on_its_owner_id() {
+    struct Case {
+        program: &'static str,
+        lease: Value,
+        expected: Coverage,
+    }
+
     let gap = Err(Gap::ComparesIdentity);
-    for (program, lease, expected) in [
-        ("try-or-exit write", json!({}), Ok(vec!["fresh-identity"])),
-        ("try-or-exit write", json!({ "retries": 1 }), gap.clone()),
-        ("try-or-exit write", json!({ "unknown_acquire": "adopt" }), gap.clone()),
-        ("acquire write", json!({}), gap.clone()),
-        ("acquire write", json!({ "on_unanswered_acquire": "fail" }), Ok(vec!["fresh-identity"])),
-        ("acquire write", json!({ "request_timeout": "never" }), Ok(vec!["fresh-identity"])),
-    ] {
+    let cases = [
+        Case {
+            program: "try-or-exit write",
+            lease: json!({}),
+            expected: Ok(vec!["fresh-identity"]),
+        },
+        Case {
+            program: "try-or-exit write",
+            lease: json!({ "retries": 1 }),
+            expected: gap.clone(),
+        },
+        Case {
+            program: "try-or-exit write",
+            lease: json!({ "unknown_acquire": "adopt" }),
+            expected: gap.clone(),
+        },
+        Case { program: "acquire write", lease: json!({}), expected: gap.clone() },
+        Case {
+            program: "acquire write",
+            lease: json!({ "on_unanswered_acquire": "fail" }),
+            expected: Ok(vec!["fresh-identity"]),
+        },
+        Case {
+            program: "acquire write",
+            lease: json!({ "request_timeout": "never" }),
+            expected: Ok(vec!["fresh-identity"]),
+        },
+    ];
+
+    for Case { program, lease, expected } in cases {
         let mut file = design("azure-blob", "lock-key", program);
         file["clients"][0]["lease"] = lease.clone();
         file["clients"][1]["lease"] = lease;
-        assert_eq!(cover(&file), expected, "{file}");
+        assert_eq!(coverage(&file), expected, "{file}");
     }
 }
 
@@ -319,38 +419,99 @@ fn jumps_and_restarts_are_paths_like_any_other() {
         let mut file = design("generic", "token", program);
         file["resources"][0]["fence_on"] = json!("reads-and-writes");
         file["clients"][0]["lease"] = lease;
-        cover(&file).err()
+        coverage(&file).err()
     };
     assert_eq!(gap("acquire read update-again", json!({})), None);
     assert_eq!(gap("try write", json!({ "on_loss": "restart" })), Some(Gap::NoLock));
     assert_eq!(gap("try write", json!({ "after_restart": "believe" })), Some(Gap::NoLock));
     assert_eq!(gap("acquire read update", json!({ "on_loss": "restart" })), None);
+
     // Only the jump leads from the denial to the first write.
     let mut file = design("generic", "token", "acquire read write release try update-again");
     let gaps: Vec<_> =
         analyze(&file).gaps().map(|(access, gap)| (access.step.index(), gap)).collect();
-    assert!(gaps.contains(&(2, Gap::NoLock)), "{gaps:?}");
+    let first_write = 2;
+    assert!(gaps.contains(&(first_write, Gap::NoLock)), "{gaps:?}");
+
     file["clients"][0]["steps"] = steps("acquire read write release try update");
     file["clients"][1]["steps"] = steps("acquire write");
-    assert!(analyze(&file).gaps().all(|(access, _)| access.step.index() == 5));
+    let last_write = 5;
+    assert!(analyze(&file).gaps().all(|(access, _)| access.step.index() == last_write));
 }
 
 #[test]
 fn else_again_must_not_repeat_an_addition_that_succeeded() {
+    struct Case {
+        system: &'static str,
+        checks: Value,
+        program: &'static str,
+        retries: u32,
+        expected: Option<Gap>,
+    }
+
     let gap = Some(Gap::CountedTwice);
-    for (system, checks, program, retries, expected) in [
-        ("generic", json!("version"), "read add-again", 0, None),
-        ("generic", json!("version"), "read add-again", 1, gap),
-        ("generic", json!("version"), "read add add-again", 0, gap),
-        ("generic", json!("token"), "acquire read add-again", 1, None),
-        ("etcd", json!("lock-key"), "acquire read add-again", 1, None),
-        ("database", json!("lock-key"), "acquire read add-again", 0, gap),
-        ("database", json!(["token", "lock-key"]), "acquire read add-again", 0, gap),
-    ] {
+    let cases = [
+        Case {
+            system: "generic",
+            checks: json!("version"),
+            program: "read add-again",
+            retries: 0,
+            expected: None,
+        },
+        Case {
+            system: "generic",
+            checks: json!("version"),
+            program: "read add-again",
+            retries: 1,
+            expected: gap,
+        },
+        Case {
+            system: "generic",
+            checks: json!("version"),
+            program: "read add add-again",
+            retries: 0,
+            expected: gap,
+        },
+        Case {
+            system: "generic",
+            checks: json!("token"),
+            program: "acquire read add-again",
+            retries: 1,
+            expected: None,
+        },
+        Case {
+            system: "etcd",
+            checks: json!("lock-key"),
+            program: "acquire read add-again",
+            retries: 1,
+            expected: None,
+        },
+        Case {
+            system: "database",
+            checks: json!("lock-key"),
+            program: "acquire read add-again",
+            retries: 0,
+            expected: gap,
+        },
+        Case {
+            system: "database",
+            checks: json!(["token", "lock-key"]),
+            program: "acquire read add-again",
+            retries: 0,
+            expected: gap,
+        },
+    ];
+
+    for Case { system, checks, program, retries, expected } in cases {
         let mut file = design(system, "none", program);
-        file["resources"][0] = json!({ "name": "storage", "check": checks, "initial": 0, "fence_on": "reads-and-writes" });
+        file["resources"][0] = json!({
+            "name": "storage",
+            "check": checks,
+            "initial": 0,
+            "fence_on": "reads-and-writes",
+        });
         file["clients"][0]["lease"] = json!({ "retries": retries });
-        assert_eq!(cover(&file).err(), expected, "{file}");
+        assert_eq!(coverage(&file).err(), expected, "{file}");
     }
 }
 
@@ -362,9 +523,10 @@ fn a_log_with_one_operation_needs_only_its_key() {
         file["clients"][client]["steps"][1]["write"] =
             json!({ "value": value, "idempotency_key": "mail" });
     }
-    assert_eq!(cover(&file), Ok(vec!["keys-kept"]));
+    assert_eq!(coverage(&file), Ok(vec!["keys-kept"]));
+
     file["clients"][1]["steps"][1]["write"]["idempotency_key"] = json!("another mail");
-    assert_eq!(cover(&file), Err(Gap::Unchecked));
+    assert_eq!(coverage(&file), Err(Gap::Unchecked));
 }
 
 #[test]
@@ -379,8 +541,12 @@ fn a_guarantee_that_depends_on_timing_does_not_claim_to_survive_every_delay() {
         "The fence at storage rejects writes with an old token. The data is safe as long as each \
          holder's own writes arrive in order."
     );
+
     let lease_reads = json!({
-        "group": { "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }], "reads": "lease" },
+        "group": {
+            "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }],
+            "reads": "lease",
+        },
         "clients": [{ "name": "client", "steps": steps("write read") }],
     });
     assert!(
@@ -397,9 +563,11 @@ fn every_key_and_keyword_of_a_scenario_has_been_considered() {
     let lines = text.lines().filter(|line| !line.starts_with('#'));
     let considered: BTreeSet<_> =
         lines.flat_map(str::split_whitespace).map(str::to_owned).collect();
+
     let schema = leaseline::scenario::schema();
     let mut terms = BTreeSet::new();
     collect_terms(&schema, &schema, "Scenario", &mut terms);
+
     let new: Vec<_> = terms.difference(&considered).collect();
     assert!(
         new.is_empty(),
@@ -417,18 +585,22 @@ fn collect_terms(root: &Value, schema: &Value, path: &str, terms: &mut BTreeSet<
     if NOT_PART_OF_A_DESIGN.contains(&path) {
         return;
     }
+
     // A repeat refers back to the type of its own step.
     let referenced = schema["$ref"].as_str().and_then(|target| target.strip_prefix("#/$defs/"));
     if let Some(name) = referenced.filter(|name| !path.starts_with(&format!("{name}."))) {
         collect_terms(root, &root["$defs"][name], name, terms);
     }
+
     for (key, value) in schema["properties"].as_object().into_iter().flatten() {
         let path = format!("{path}.{key}");
         collect_terms(root, value, &path, terms);
         terms.insert(path);
     }
+
     let keywords = schema["enum"].as_array().into_iter().flatten().filter_map(Value::as_str);
     terms.extend(keywords.map(|keyword| format!("{path}={keyword}")));
+
     let alternatives =
         ["anyOf", "oneOf"].into_iter().filter_map(|key| schema[key].as_array()).flatten();
     for inner in alternatives.chain(schema.get("items")) {
@@ -450,7 +622,7 @@ fn a_lock_that_is_regained_in_the_background_does_not_change_the_programs_token(
         { "delay": { "message": "A.renew#2.reply", "by": "6500ms" } },
         { "delay": { "message": "A.renew#4", "by": "2s" } },
     ]);
-    assert!(cover(&file).is_ok() && !does_harm(&file));
+    assert!(coverage(&file).is_ok() && !does_harm(&file));
 }
 
 #[test]
@@ -461,9 +633,14 @@ fn a_renewal_that_recognizes_its_owner_name_can_revive_a_replaced_grant() {
     file["service"]["condition"] = json!("nonce");
     file["clients"][0]["lease"] = lease.clone();
     file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "30s" }]);
-    file["clients"][1] = json!({ "name": "B", "starts": "1s", "lease": lease, "steps": steps("acquire read 1s update release") });
+    file["clients"][1] = json!({
+        "name": "B",
+        "starts": "1s",
+        "lease": lease,
+        "steps": steps("acquire read 1s update release"),
+    });
     file["faults"] = json!([{ "drop": { "message": "A.renew#1.try2.reply" } }]);
-    assert_eq!((cover(&file), does_harm(&file)), (Err(Gap::GrantRevived), true));
+    assert_harmful_gap(&file, Gap::GrantRevived);
 }
 
 #[test]
@@ -483,7 +660,8 @@ fn a_term_does_not_order_a_retried_write_and_another_clients_write() {
             { "name": "B", "lease": { "retries": 0 }, "steps": [{ "write": "new" }] },
         ],
     });
-    assert_eq!(cover(&file), Ok(vec!["durable-fence"]));
+    assert_eq!(coverage(&file), Ok(vec!["durable-fence"]));
+
     file["clients"][0]["lease"]["retries"] = json!(1);
-    assert_eq!(cover(&file), Ok(vec!["durable-fence", "own-writes-in-order"]));
+    assert_eq!(coverage(&file), Ok(vec!["durable-fence", "own-writes-in-order"]));
 }

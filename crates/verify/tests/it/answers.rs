@@ -1,17 +1,18 @@
 //! Tests that the answer describes the design rather than one timeline.
 
-use leaseline::analysis::explore::{Answer, Budget, Conclusion, Explorer, Options};
+use leaseline::analysis::explore::{Answer, Budget, Conclusion, Options};
 use leaseline::check::{FindingId, Verdict};
-use leaseline::course::gallery::{gallery, gallery_entry};
-use leaseline::report::Report;
-use leaseline::scenario::{Document, Fault, Scenario, print};
+use leaseline::scenario::{Fault, Scenario};
+use leaseline::sim::protocol::ReadMode;
 use leaseline::sim::time::Instant;
-
-use leaseline_verify::files;
+use leaseline::trace::describe::plain;
+use leaseline_verify::fixtures::{
+    NamedDocument, Version, explore_until_known, gallery_document, gallery_documents,
+    gallery_variant, has_finding, load, replay, versions,
+};
 
 fn design(name: &str) -> Scenario {
-    let text = files::read(&format!("crates/verify/tests/it/answers/{name}.json"));
-    Document::parse(&text).expect("a valid scenario").scenario
+    load(&format!("crates/verify/tests/it/answers/{name}.json")).scenario
 }
 
 /// Explores on a fraction of the default budget, which is enough for the races.
@@ -19,16 +20,6 @@ fn explore(scenario: &Scenario) -> Conclusion {
     let budget = Budget::QUICK.divided_by(20);
     let options = Options { moves: 1, budget, ..Options::default() };
     scenario.explore(options).expect("a valid scenario")
-}
-
-/// Runs a counterexample as if a user had opened it from a file.
-fn replay(counterexample: &Scenario) -> Report {
-    let document = Document::from_value(print(counterexample)).expect("a valid scenario");
-    document.scenario.run().expect("a valid scenario").report
-}
-
-fn has_finding(report: &Report, id: FindingId) -> bool {
-    report.findings.iter().any(|finding| finding.id == id)
 }
 
 #[test]
@@ -55,8 +46,7 @@ fn a_harmless_timeline_does_not_hide_a_gap() {
 
 #[test]
 fn an_everyday_pause_is_preferred_to_a_lock_service_fault() {
-    let options = Options { ..Options::default() };
-    let conclusion = design("unfenced-cron-job").explore(options).unwrap();
+    let conclusion = design("unfenced-cron-job").explore(Options::default()).unwrap();
     let faults = conclusion.counterexample.unwrap().faults;
     assert!(!faults.iter().any(|fault| matches!(fault, Fault::Service { .. })), "{faults:?}");
 }
@@ -73,8 +63,7 @@ fn a_write_that_is_always_swallowed_is_blocked() {
 
 #[test]
 fn the_search_moves_a_read_earlier_to_expose_a_fast_clock() {
-    let json = gallery_entry("fast-follower-clock").unwrap().json;
-    let mut scenario = Document::parse(json).unwrap().scenario;
+    let mut scenario = gallery_document("fast-follower-clock").scenario;
     scenario.group.as_mut().unwrap().disabled_rules.clear();
     let reader = scenario.clients.iter_mut().find(|client| client.name == "reader").unwrap();
     reader.starts = Some(Instant::from_micros(1_300_000));
@@ -86,13 +75,13 @@ fn the_search_moves_a_read_earlier_to_expose_a_fast_clock() {
 #[test]
 fn each_assumption_has_a_counterexample() {
     let mut leader_lease = design("lease-without-clock");
-    leader_lease.group.as_mut().unwrap().reads = Some(leaseline::sim::protocol::ReadMode::Lease);
-    let api = Document::parse(gallery_entry("external-api").unwrap().json).unwrap();
+    leader_lease.group.as_mut().unwrap().reads = Some(ReadMode::Lease);
+
     for (scenario, id) in [
         (design("database-counter"), "failover"),
         (design("two-writes-by-one-holder"), "own-writes-in-order"),
         (design("two-rounds-in-one-session"), "own-writes-in-order"),
-        (api.variant("idempotent").unwrap().scenario, "keys-kept"),
+        (gallery_variant("external-api", "idempotent"), "keys-kept"),
         (design("compare-and-set-loop"), "writes-arrive-once"),
         (leader_lease, "bounded-drift"),
     ] {
@@ -113,25 +102,21 @@ fn each_assumption_has_a_counterexample() {
 #[test]
 fn every_gallery_design_has_a_known_answer() {
     let mut unknown = Vec::new();
-    for entry in gallery() {
-        let document = Document::parse(entry.json).unwrap();
-        let variants = document.variants.iter().map(|variant| (&*variant.name, &variant.scenario));
-        for (variant, scenario) in variants.chain([("", &document.scenario)]) {
-            let mut explorer = Explorer::new(scenario, Options::default()).unwrap();
-            while explorer.conclusion().answer == Answer::NotKnown && explorer.step(10_000) {}
-            if explorer.conclusion().answer == Answer::NotKnown {
-                unknown.push(format!("{} {variant}", entry.name));
+    for NamedDocument { name, document } in gallery_documents() {
+        for Version { variant, scenario, .. } in versions(&document) {
+            let conclusion = explore_until_known(scenario, Options::default(), 10_000);
+            if conclusion.answer == Answer::NotKnown {
+                unknown.push(format!("{name} {variant}"));
             }
         }
     }
-    assert_eq!(unknown, [""; 0]);
+    assert!(unknown.is_empty(), "{unknown:?}");
 }
 
 /// Such a client waits for a whole TTL after it first sees the lease.
 #[test]
 fn a_client_that_times_the_lease_itself_is_not_blocked() {
-    let document = Document::parse(gallery_entry("kubernetes-split-brain").unwrap().json).unwrap();
-    let conclusion = explore(&document.variant("token checked").unwrap().scenario);
+    let conclusion = explore(&gallery_variant("kubernetes-split-brain", "token checked"));
     assert_eq!(conclusion.answer, Answer::Protected, "{}", conclusion.sentence);
 }
 
@@ -144,7 +129,7 @@ fn the_answer_says_why_a_check_fails() {
         ("redis-counter-lost", "because Redis was down for 0.1 s, and A was paused for 2 s."),
     ] {
         let sentence = explore(&design(name)).sentence;
-        assert!(leaseline::trace::describe::plain(&sentence).ends_with(reason), "{sentence}");
+        assert!(plain(&sentence).ends_with(reason), "{sentence}");
     }
 }
 
@@ -159,15 +144,14 @@ fn unusual_programs_and_retries_are_lucky() {
         "retried-lock-request",
         "two-additions-in-one-session",
     ] {
+        let known_harm = design(&format!("{name}.harm"));
         let design = design(name);
-        let known_harm = self::design(&format!("{name}.harm"));
         assert_eq!(known_harm.run().unwrap().report.verdict, Verdict::Violated, "{name}");
         assert!(!design.guarantee().unwrap().is_covered(), "{name}");
 
         let options = Options { moves: 1, ..Options::default() };
-        let mut explorer = Explorer::new(&design, options).unwrap();
-        while explorer.conclusion().answer == Answer::NotKnown && explorer.step(50_000) {}
-        let Conclusion { answer, sentence, counterexample, .. } = explorer.conclusion();
+        let Conclusion { answer, sentence, counterexample, .. } =
+            explore_until_known(&design, options, 50_000);
         assert_eq!(answer, Answer::Lucky, "{name}: {sentence}");
         assert_eq!(
             replay(&counterexample.unwrap()).verdict,

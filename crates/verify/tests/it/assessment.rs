@@ -7,18 +7,21 @@ use leaseline::analysis::assessment::{DesignReport, Detail, Fix, MAX_FIXES, Ques
 use leaseline::analysis::availability::{AvailabilityMetric, Design, FigureValue, Tuning};
 use leaseline::analysis::explore::{Budget, Options, Rating};
 use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
-use leaseline::course::gallery::gallery_entry;
 use leaseline::report::AvailabilityLimits;
-use leaseline::scenario::{Document, Library, Preset, Scenario, parse_duration};
+use leaseline::scenario::{Library, Preset, Scenario, parse_duration};
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;
-use leaseline_verify::conformance::{Recording, recorded_systems};
 use leaseline_verify::files;
+use leaseline_verify::fixtures::{gallery_document, gallery_variant, load};
 use regex::Regex;
+
+use crate::cards::recordings_of;
 
 /// Enough for the races, which find the usual counterexamples.
 const BUDGET: Budget = Budget { singles: 10_000, pairs: 0, shards: 1 };
+/// The command line adds one line to the report, and must fit in 25.
+const MAX_LINES: usize = 24;
 
 fn assess(scenario: &Scenario) -> DesignReport {
     let options = Options { moves: 1, budget: BUDGET, ..Options::default() };
@@ -29,7 +32,7 @@ fn duration(text: &str) -> Duration {
     parse_duration(text).expect("a duration")
 }
 
-/// Answers the three questions. `lock` is a preset followed by its settings, as for `leaseline new`.
+/// Answers the three questions. `lock` is a preset and its settings, as for `leaseline new`.
 fn answers(lock: &str, work: Work, takes: &str) -> Questionnaire {
     let mut words = lock.split(' ');
     let mut library = Library::new(words.next().and_then(Preset::named).expect("a preset"));
@@ -54,50 +57,60 @@ fn fixes(report: &DesignReport) -> &[Fix] {
 
 /// A public bug report, as its author would enter it.
 struct Reporter {
+    /// A preset and its settings.
     lock: &'static str,
     work: Work,
+    /// The duration of the work.
     takes: &'static str,
-    need: Option<(AvailabilityMetric, &'static str)>,
+    need: Option<Need>,
     /// Words that one of the two cards must contain.
     problem: &'static str,
     /// Words that the proposed settings or one of the fixes must contain.
     fix: &'static str,
 }
 
+/// A reporter's limit on one availability figure.
+struct Need {
+    metric: AvailabilityMetric,
+    limit: &'static str,
+}
+
+/// The defaults for a reporter who has no data to protect.
 const FAILOVER_ONLY: Reporter =
     Reporter { lock: "", work: Work::Failover, takes: "4s", need: None, problem: "", fix: "" };
 
 const REPORTERS: [Reporter; 8] = [
     Reporter {
         lock: "controller-runtime",
-        need: Some((AvailabilityMetric::OutageTolerance, "20s")),
+        need: Some(Need { metric: AvailabilityMetric::OutageTolerance, limit: "20s" }),
         problem: "Survives an outage of only 6.7 s",
         fix: "RenewDeadline",
         ..FAILOVER_ONLY
     },
     Reporter {
         lock: "controller-runtime LeaseDuration=137s RenewDeadline=107s RetryPeriod=26s",
-        need: Some((AvailabilityMetric::CleanFailover, "60s")),
+        need: Some(Need { metric: AvailabilityMetric::CleanFailover, limit: "60s" }),
         problem: "Failover after a shutdown takes",
         fix: "LeaderElectionReleaseOnCancel=true",
         ..FAILOVER_ONLY
     },
     Reporter {
         lock: "patroni ttl=120 loop_wait=20 retry_timeout=10",
-        need: Some((AvailabilityMetric::OutageTolerance, "40s")),
+        need: Some(Need { metric: AvailabilityMetric::OutageTolerance, limit: "40s" }),
         problem: "retry_timeout",
         fix: "Set `retry_timeout=",
         ..FAILOVER_ONLY
     },
     Reporter {
         lock: "consul-session",
-        need: Some((AvailabilityMetric::Failover, "35s")),
+        need: Some(Need { metric: AvailabilityMetric::Failover, limit: "35s" }),
         problem: "LockDelay",
         fix: "Set `",
         ..FAILOVER_ONLY
     },
     Reporter {
-        lock: "dynamodb-lock-client leaseDuration=1s heartbeatPeriod=200ms shouldSkipBlockingWait=true",
+        lock: "dynamodb-lock-client leaseDuration=1s heartbeatPeriod=200ms \
+               shouldSkipBlockingWait=true",
         problem: "The lock can get stuck",
         fix: "blocking `acquireLock`",
         ..FAILOVER_ONLY
@@ -135,12 +148,14 @@ fn each_reporter_sees_their_problem_and_its_fix() {
         // `leaseline new` adds a pause or a crash, which must not affect the report.
         let mut scenario =
             answers(reporter.lock, reporter.work, reporter.takes).scenario().unwrap();
-        if let Some((metric, need)) = reporter.need {
-            metric.set_need(&mut scenario.needs, Some(duration(need)));
+        if let Some(Need { metric, limit }) = reporter.need {
+            metric.set_need(&mut scenario.needs, Some(duration(limit)));
         }
+
         let report = assess(&scenario);
         let cards = report.answers_text();
         assert!(cards.contains(reporter.problem), "{}:\n{cards}", reporter.lock);
+
         let titles = match &report.tuning {
             Some(Tuning::Found(proposal)) => vec![&proposal.title],
             _ => fixes(&report).iter().map(|fix| &fix.title).collect(),
@@ -163,22 +178,21 @@ fn each_report_written_by_hand_gets_its_real_fix() {
         ("job-outlasts-lock", "KeepAliveLockProvider"),
         ("message-outlasts-poll-interval", "max.poll.interval.ms"),
     ] {
-        let file = files::read(&format!("crates/verify/tests/it/reports/{name}.json"));
-        let report = assess(&Document::parse(&file).unwrap().scenario);
+        let document = load(&format!("crates/verify/tests/it/reports/{name}.json"));
+        let report = assess(&document.scenario);
         assert!(fixes(&report)[0].title.contains(fix), "{name}:\n{}", text(&report));
     }
 }
 
 #[test]
 fn the_report_ignores_pauses_but_not_a_fault_that_breaks_an_assumption() {
-    let document = Document::parse(gallery_entry("paused-holder").unwrap().json).unwrap();
-    let unfenced = document.variant("fencing off").unwrap().scenario;
+    let unfenced = gallery_variant("paused-holder", "fencing off");
     let mut calm = unfenced.clone();
     calm.clients[0].pauses.clear();
     assert_eq!(assess(&unfenced).safety.rating, Rating::Lucky);
     assert_eq!(assess(&unfenced).cards(), assess(&calm).cards());
 
-    let reset = Document::parse(gallery_entry("forgotten-counter").unwrap().json).unwrap().scenario;
+    let reset = gallery_document("forgotten-counter").scenario;
     assert_eq!(reset.run().unwrap().report.verdict, Verdict::Violated);
     assert_eq!(assess(&reset).safety.rating, Rating::Lucky);
 }
@@ -216,13 +230,11 @@ fn a_fix_that_misses_a_need_says_so() {
     assert!(summary.ends_with("That does not meet your needs."), "{summary}");
 }
 
-/// The command line adds one line to the report, and must fit in 25.
-const MAX_LINES: usize = 24;
-
 /// Checks what a fix claims, without the code that made the claim.
 fn check_fix(design: &Scenario, fix: &Fix) {
     let context = format!("{} {}: {}", design.title, design.summary, fix.title);
     assert_ne!(fix.scenario, *design, "{context}");
+
     // Running validates the settings against the preset's rules.
     let run = fix.scenario.run().unwrap_or_else(|errors| panic!("{context}: {errors}"));
     assert_eq!(run.warnings, design.run().expect("a valid design").warnings, "{context}");
@@ -230,8 +242,10 @@ fn check_fix(design: &Scenario, fix: &Fix) {
         let mut writes = run.report.history.writes.iter();
         assert!(writes.any(|write| write.outcome == Outcome::Accepted), "{context}");
     }
+
     let is_covered = fix.scenario.guarantee().expect("a valid scenario").is_covered();
     assert_eq!(fix.rating.is_safe(), is_covered, "{context}");
+
     let figure = |metric| Design::of(&fix.scenario).expect("a valid scenario").figure(metric);
     let effect = plain(&fix.effect);
     if effect.starts_with("Protects the data") {
@@ -263,11 +277,11 @@ fn check_fix(design: &Scenario, fix: &Fix) {
 
 /// Returns whether the card of a scenario's lock service has a snippet with this title.
 fn card_has(scenario: &Scenario, title: &str) -> bool {
-    recorded_systems().iter().map(|name| Recording::load(name)).any(|recording| {
-        let recorded = Document::from_value(recording.behaviors[0].scenario.clone());
-        recorded.expect("a valid scenario").scenario.service.system == scenario.service.system
-            && recording.snippets.iter().any(|snippet| snippet.title == title)
-    })
+    let recordings = recordings_of(scenario.service.system);
+    recordings
+        .iter()
+        .flat_map(|recording| &recording.snippets)
+        .any(|snippet| snippet.title == title)
 }
 
 /// Checks the report on each design, and returns the distinct sentences with their numbers masked.
@@ -275,44 +289,27 @@ fn check_reports(designs: impl Iterator<Item = Questionnaire>) -> String {
     let time =
         Regex::new(r"\d[\d.]*( h| min| ms| s|ms|m|s|h)( ?\d+ ?(min|s|m))*\b").expect("a pattern");
     let mut sentences = BTreeSet::new();
-    let mut snippets = BTreeSet::new();
+    let mut checked_snippets = BTreeSet::new();
     for answers in designs {
         let design = answers.design().expect("valid answers");
         let report = assess(&design);
+        check_report(&answers, &report);
+
         let advice = report.advice.as_ref().expect("a finished report");
-        assert!(advice.fixes.len() <= MAX_FIXES && text(&report).lines().count() <= MAX_LINES);
-        assert!(
-            report.figures.iter().all(|figure| figure.value != FigureValue::NotKnown),
-            "{answers:?}"
-        );
-        let leads_with_availability = report.cards()[0].question == Question::Availability;
-        assert_eq!(leads_with_availability, answers.work == Work::Failover, "{answers:?}");
-        let has_problem = report.cards().iter().any(|card| card.is_bad);
-        assert!(
-            !has_problem || !advice.fixes.is_empty() || !advice.limits.is_empty(),
-            "{answers:?}"
-        );
         let mut texts = advice.limits.clone();
         texts.push(report.safety.sentence.clone());
         for fix in &advice.fixes {
             check_fix(&design, fix);
-            // The form on the page stays after any fix that needs no second check or extra code.
-            let checks =
-                fix.scenario.resources.first().and_then(|resource| resource.check.as_ref());
-            let is_simple = checks.is_none_or(|checks| checks.as_slice().len() == 1)
-                && fix.scenario.clients[0].lease == design.clients[0].lease;
-            let is_described = Questionnaire::describing(&fix.scenario).is_some();
-            assert!(
-                is_described || !is_simple || answers.guard != TargetCheck::None,
-                "{answers:?}: {}",
-                fix.title
-            );
+            check_form_stays(&answers, &design, fix);
             for title in &fix.snippets {
-                let is_new = snippets.insert(format!("{}: {title}", design.service.system.keyword));
+                // Loading the recordings is slow, so each snippet is looked up only once.
+                let is_new =
+                    checked_snippets.insert(format!("{}: {title}", design.service.system.keyword));
                 assert!(!is_new || card_has(&design, title), "{}: {title}", design.title);
             }
             texts.push(format!("{}. {}", fix.title, fix.explanation()));
         }
+
         for text in texts {
             let masked = time.replace_all(&plain(&text), "T").into_owned();
             sentences
@@ -320,6 +317,33 @@ fn check_reports(designs: impl Iterator<Item = Questionnaire>) -> String {
         }
     }
     sentences.into_iter().collect::<Vec<_>>().join("\n")
+}
+
+/// Checks that a report is short and complete, and that it offers something for every problem.
+fn check_report(answers: &Questionnaire, report: &DesignReport) {
+    let advice = report.advice.as_ref().expect("a finished report");
+    assert!(advice.fixes.len() <= MAX_FIXES, "{answers:?}");
+    assert!(text(report).lines().count() <= MAX_LINES, "{answers:?}");
+    for figure in &report.figures {
+        assert_ne!(figure.value, FigureValue::NotKnown, "{answers:?}");
+    }
+
+    let cards = report.cards();
+    let leads_with_availability = cards[0].question == Question::Availability;
+    assert_eq!(leads_with_availability, answers.work == Work::Failover, "{answers:?}");
+    if cards.iter().any(|card| card.is_bad) {
+        assert!(!advice.fixes.is_empty() || !advice.limits.is_empty(), "{answers:?}");
+    }
+}
+
+/// Checks that the form on the page stays after a fix that needs no second check or extra code.
+fn check_form_stays(answers: &Questionnaire, design: &Scenario, fix: &Fix) {
+    let checks = fix.scenario.resources.first().and_then(|resource| resource.check.as_ref());
+    let has_single_check = checks.is_none_or(|checks| checks.as_slice().len() == 1);
+    let keeps_client_code = fix.scenario.clients[0].lease == design.clients[0].lease;
+    if answers.guard == TargetCheck::None && has_single_check && keeps_client_code {
+        assert!(Questionnaire::describing(&fix.scenario).is_some(), "{answers:?}: {}", fix.title);
+    }
 }
 
 fn every_preset_and_check(work: Work) -> impl Iterator<Item = Questionnaire> {

@@ -4,26 +4,28 @@ use leaseline::analysis::availability::{AvailabilityMetric, Design, Figure, Figu
 use leaseline::model::service::System;
 use leaseline::run::{compile, simulate};
 use leaseline::scenario::{Preset, parse_duration, print};
+use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{BeliefEnd, Note, RaftNote, ReplicaRole};
 use leaseline::sim::time::{Duration, Instant};
+use leaseline::trace::describe::plain;
 use leaseline::trace::{Record, RecordKind};
 use leaseline::{Document, Scenario};
 use leaseline_verify::files;
-use serde_json::{Value as Json, json};
+use leaseline_verify::fixtures::parse;
+use serde_json::{Value, json};
 
+/// The number of fault times that a sweep tries. It is prime, so every stride visits each phase.
 const PHASES: u64 = 23;
 
-fn parse(file: &Json) -> Scenario {
-    Document::parse(&file.to_string()).expect("a valid scenario").scenario
-}
-
-fn lock(service: &Json, lease: &Json) -> Json {
+/// Returns a design in which A and B each hold the lock for 500 ms, with the same lease settings.
+fn lock(service: &Value, lease: &Value) -> Value {
     let steps = json!([{ "acquire": {} }, { "work": "500ms" }, { "release": {} }]);
     let clients = ["A", "B"].map(|name| json!({ "name": name, "lease": lease, "steps": steps }));
     json!({ "leaseline": 1, "service": service, "clients": clients })
 }
 
-fn group() -> Json {
+/// Returns a Raft group of three replicas, led by A.
+fn group() -> Value {
     let replicas = ["A", "B", "C"].map(|name| json!({ "name": name }));
     json!({
         "leaseline": 1, "clients": [{ "name": "reader" }],
@@ -32,13 +34,18 @@ fn group() -> Json {
 }
 
 /// Returns every system on its defaults, some custom clients, and a Raft group.
-fn designs() -> Vec<Json> {
+fn designs() -> Vec<Value> {
     let defaults = System::ALL.iter().map(|system| (system.keyword, json!({})));
     let custom = [
         ("redis", json!({ "ttl": "9s", "renew_every": "2s", "request_timeout": "700ms" })),
         (
             "database",
-            json!({ "ttl": "9s", "renew_every": "3s", "safety_margin": "2s", "retry_jitter": "1s" }),
+            json!({
+                "ttl": "9s",
+                "renew_every": "3s",
+                "safety_margin": "2s",
+                "retry_jitter": "1s",
+            }),
         ),
         ("etcd", json!({ "ttl": "30s", "safety_margin": "5s" })),
         ("consul", json!({ "ttl": "15s", "retry_jitter": "3s" })),
@@ -51,12 +58,17 @@ fn designs() -> Vec<Json> {
     locks.chain([group()]).collect()
 }
 
-fn design(file: &Json) -> Design {
+fn design(file: &Value) -> Design {
     Design::of(&parse(file)).expect("a valid scenario")
 }
 
-fn millis(file: &Json, metric: AvailabilityMetric) -> u64 {
+fn millis(file: &Value, metric: AvailabilityMetric) -> u64 {
     design(file).figure(metric).value.duration().expect("a time").micros() / 1000
+}
+
+/// Returns a figure in tenths of a second, rounded down.
+fn tenths(file: &Value, metric: AvailabilityMetric) -> u64 {
+    millis(file, metric) / 100
 }
 
 /// Returns the figure's schedule after a round trip through the file format.
@@ -74,63 +86,114 @@ struct Events {
 
 fn events(scenario: &Scenario) -> Events {
     let trace = simulate(&compile(scenario).expect("a valid scenario").plan);
-    let holder = usize::from(scenario.group.is_some());
+    // Clients come first, so replica A follows the only client of a group.
+    let holder = if scenario.group.is_some() { ProcessId(1) } else { ProcessId(0) };
+
     let mut events = Events { stop: None, loss: None, takeover: None };
-    for &Record { at, process, kind, .. } in &trace.records {
-        let is_holder = process.index() == holder;
-        let event = match kind {
-            RecordKind::Crashed if is_holder => &mut events.stop,
-            RecordKind::Note { note, .. } => match note {
-                Note::BeliefEnded { reason: BeliefEnd::Released, .. }
-                | Note::Raft(RaftNote::TransferStarted { .. }) => &mut events.stop,
-                Note::BeliefStarted { .. } | Note::Raft(RaftNote::RoundAcked { .. })
-                    if !is_holder =>
-                {
-                    &mut events.takeover
-                }
-                _ if events.stop.is_some() || at == Instant::ZERO => continue,
-                Note::GrantEnded { .. } | Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. } => {
-                    &mut events.loss
-                }
-                Note::Raft(RaftNote::RoleChanged { role: ReplicaRole::Follower, .. })
-                    if is_holder =>
-                {
-                    &mut events.loss
-                }
-                _ => continue,
-            },
-            _ => continue,
-        };
-        event.get_or_insert(at);
+    for record in &trace.records {
+        let is_holder = record.process == holder;
+        // Neither an end after the holder has stopped nor a replica's initial role is a loss.
+        let can_lose = events.stop.is_none() && record.at != Instant::ZERO;
+        if is_stop(record, is_holder) {
+            events.stop.get_or_insert(record.at);
+        } else if !is_holder && starts_to_lead(record) {
+            events.takeover.get_or_insert(record.at);
+        } else if can_lose && is_loss(record, is_holder) {
+            events.loss.get_or_insert(record.at);
+        }
     }
     events
 }
 
-/// Returns copies of `file` with different seeds and start times, each with a time for a fault.
-fn phases(file: &Json) -> Vec<(Json, Duration)> {
+/// Returns whether the record is the holder's crash, a release, or a transfer of leadership.
+fn is_stop(record: &Record, is_holder: bool) -> bool {
+    match record.kind {
+        RecordKind::Crashed => is_holder,
+        RecordKind::Note { note, .. } => matches!(
+            note,
+            Note::BeliefEnded { reason: BeliefEnd::Released, .. }
+                | Note::Raft(RaftNote::TransferStarted { .. })
+        ),
+        _ => false,
+    }
+}
+
+fn starts_to_lead(record: &Record) -> bool {
+    let RecordKind::Note { note, .. } = record.kind else { return false };
+    matches!(note, Note::BeliefStarted { .. } | Note::Raft(RaftNote::RoundAcked { .. }))
+}
+
+fn is_loss(record: &Record, is_holder: bool) -> bool {
+    let RecordKind::Note { note, .. } = record.kind else { return false };
+    match note {
+        Note::GrantEnded { .. } | Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. } => true,
+        Note::Raft(RaftNote::RoleChanged { role: ReplicaRole::Follower, .. }) => is_holder,
+        _ => false,
+    }
+}
+
+/// A copy of a design with its own seed and start times.
+struct Phase {
+    file: Value,
+    /// A time for a fault, at which A holds the lock.
+    fault_at: Duration,
+}
+
+/// Returns copies of `file` that spread the start times and the time of the fault evenly.
+fn phases(file: &Value) -> Vec<Phase> {
     let plan = compile(&parse(file)).expect("a valid scenario").plan;
     let scale = design(file).ttl().unwrap_or(Duration::from_seconds(1));
     let renews = plan.clients[0].lease.renew_every.is_some() || file["group"].is_object();
+    // The fault must come while A holds the lock, which is for 500 ms if A does not renew.
     let window = if renews { scale } else { Duration::from_millis(400) };
+
     let phase = |n: u64| {
+        // Different strides keep the three times from moving in step.
         let part =
             |whole: Duration, stride: u64| whole.times(n * stride % PHASES).divided_by(PHASES);
+        let holder_starts = part(scale, 7);
+        let acquired = holder_starts + Duration::from_millis(10);
+        let until_fault = part(window, 1);
+        let rival_starts = acquired + part(until_fault, 5);
+
         let mut file = file.clone();
-        let starts = part(scale, 7);
-        let acquired = starts + Duration::from_millis(10);
         file["seed"] = json!(n);
         file["until"] = json!(scale.times(7));
         if file["service"].is_object() {
-            file["clients"][0]["starts"] = json!(starts);
-            file["clients"][1]["starts"] = json!(acquired + part(part(window, 1), 5));
+            file["clients"][0]["starts"] = json!(holder_starts);
+            file["clients"][1]["starts"] = json!(rival_starts);
             if renews {
+                // A works beyond the end of the run.
                 file["clients"][0]["steps"][1] = json!({ "work": scale.times(8) });
                 file["clients"][0]["lease"]["work_limit"] = json!("never");
             }
         }
-        (file, acquired + part(window, 1))
+        Phase { file, fault_at: acquired + until_fault }
     };
     (0..PHASES).map(phase).collect()
+}
+
+/// Returns the duration of the longest fault or pause in a schedule.
+fn longest_disturbance(schedule: &Scenario) -> Duration {
+    let plan = compile(schedule).expect("a valid schedule").plan;
+    let faults = plan.run_info.faults.iter().filter_map(|fault| fault.duration);
+    let pauses = plan.kernel.pauses.iter().map(|pause| pause.duration);
+    faults.chain(pauses).max().expect("a fault")
+}
+
+/// Returns the phase's file with the pause or the outage that `metric` is about.
+fn disturbed(phase: Phase, metric: AvailabilityMetric, duration: Duration) -> Value {
+    let Phase { mut file, fault_at } = phase;
+    let is_group = file["group"].is_object();
+    if metric == AvailabilityMetric::PauseTolerance {
+        let holder =
+            if is_group { &mut file["group"]["replicas"][0] } else { &mut file["clients"][0] };
+        holder["pauses"] = json!([{ "at": fault_at, "for": duration }]);
+    } else {
+        let cut_off = if is_group { "A" } else { "service" };
+        file["faults"] = json!([{ "at": fault_at, "for": duration, "partition": cut_off }]);
+    }
+    file
 }
 
 #[test]
@@ -139,36 +202,21 @@ fn the_holder_survives_each_tolerance_at_every_phase_and_fails_just_above_it() {
         for metric in [AvailabilityMetric::OutageTolerance, AvailabilityMetric::PauseTolerance] {
             let figure = design(&file).figure(metric);
             let worst = schedule(&figure);
-            let FigureValue::Time(time) = figure.value else {
-                assert_eq!(
-                    (figure.value, events(&worst).loss),
-                    (FigureValue::Unlimited, None),
-                    "{file}"
-                );
+            let FigureValue::Time(tolerance) = figure.value else {
+                assert_eq!(figure.value, FigureValue::Unlimited, "{file}");
+                assert_eq!(events(&worst).loss, None, "{file}");
                 continue;
             };
-            let plan = compile(&worst).expect("a valid schedule").plan;
-            let faults = plan.run_info.faults.iter().filter_map(|fault| fault.duration);
-            let length = faults.chain(plan.kernel.pauses.iter().map(|pause| pause.duration)).max();
-            assert!(
-                length.expect("a fault") < time + Duration::from_millis(2),
-                "{metric:?} {file}"
-            );
+
+            let just_above = tolerance + Duration::from_millis(2);
+            assert!(longest_disturbance(&worst) < just_above, "{metric:?} {file}");
             assert!(events(&worst).loss.is_some(), "{metric:?} {file}");
-            for (mut file, at) in phases(&file).into_iter().filter(|_| time > Duration::ZERO) {
-                let pauses = json!([{ "at": at, "for": time }]);
-                match (metric, file["group"].is_object()) {
-                    (AvailabilityMetric::PauseTolerance, true) => {
-                        file["group"]["replicas"][0]["pauses"] = pauses
-                    }
-                    (AvailabilityMetric::PauseTolerance, false) => {
-                        file["clients"][0]["pauses"] = pauses
-                    }
-                    (_, is_group) => {
-                        let cut = if is_group { "A" } else { "service" };
-                        file["faults"] = json!([{ "at": at, "for": time, "partition": cut }]);
-                    }
-                }
+
+            if tolerance == Duration::ZERO {
+                continue;
+            }
+            for phase in phases(&file) {
+                let file = disturbed(phase, metric, tolerance);
                 assert_eq!(events(&parse(&file)).loss, None, "{file}");
             }
         }
@@ -196,8 +244,9 @@ fn each_failover_time_is_reached_but_never_exceeded() {
             let reached = failover(&schedule(&figure));
             let rounded = reached.map(|time| Duration::from_millis(time.micros().div_ceil(1000)));
             assert_eq!(rounded, figure.value.duration(), "{metric:?} {file}");
+
             let FigureValue::Time(bound) = figure.value else { continue };
-            for (mut file, at) in phases(&file) {
+            for Phase { mut file, fault_at: at } in phases(&file) {
                 if metric == AvailabilityMetric::Failover {
                     file["faults"] = json!([{ "at": at, "crash": { "process": "A" } }]);
                 } else if file["group"].is_object() {
@@ -205,6 +254,7 @@ fn each_failover_time_is_reached_but_never_exceeded() {
                 } else {
                     file["clients"][0]["steps"][1] = json!({ "wait_until": at });
                 }
+
                 if file["service"]["system"] == "dynamodb" {
                     assert!(figure.sentence.contains("Assumes that it keeps trying"), "{file}");
                     file["clients"][1]["lease"]["acquire_timeout"] = json!("never");
@@ -220,14 +270,24 @@ fn each_failover_time_is_reached_but_never_exceeded() {
 fn the_kubernetes_failover_bound_covers_the_measured_times() {
     // A real API server took 15.7 s to 21.0 s. The bound is the lease plus two intervals of 4.4 s.
     let file = lock(&json!({ "system": "kubernetes" }), &json!({}));
-    assert_eq!(millis(&file, AvailabilityMetric::Failover) / 100, 238);
+    assert_eq!(tenths(&file, AvailabilityMetric::Failover), 238);
 }
 
 #[test]
 fn the_openshift_tolerance_depends_on_the_deadline_and_the_request_timeout() {
-    for (counted_from, timeout, expected) in
-        [("reply", "1s", 78_000), ("renewal", "1s", 104_000), ("renewal", "53500ms", 53_500)]
-    {
+    struct Case {
+        counted_from: &'static str,
+        timeout: &'static str,
+        expected_ms: u64,
+    }
+
+    let cases = [
+        Case { counted_from: "reply", timeout: "1s", expected_ms: 78_000 },
+        Case { counted_from: "renewal", timeout: "1s", expected_ms: 104_000 },
+        Case { counted_from: "renewal", timeout: "53500ms", expected_ms: 53_500 },
+    ];
+
+    for Case { counted_from, timeout, expected_ms } in cases {
         let lease = json!({
             "ttl": "137s", "renew_deadline": "107s", "renew_every": "26s", "retry_every": "26s",
             "counted_from": counted_from, "request_timeout": timeout, "transport": "datagram"
@@ -236,57 +296,93 @@ fn the_openshift_tolerance_depends_on_the_deadline_and_the_request_timeout() {
             &lock(&json!({ "system": "kubernetes" }), &lease),
             AvailabilityMetric::OutageTolerance,
         );
-        assert!(found.abs_diff(expected) < 5, "{found} with {lease}");
+        assert!(found.abs_diff(expected_ms) < 5, "{found} with {lease}");
     }
 }
 
 #[test]
 fn the_client_go_preset_has_the_documented_figures() {
-    let tenths =
-        |preset, metric| millis(&lock(&json!({ "preset": preset }), &json!({})), metric) / 100;
-    let openshift = json!({ "name": "client-go", "LeaseDuration": 137, "RenewDeadline": 107, "RetryPeriod": 26 });
-    assert_eq!(tenths(openshift, AvailabilityMetric::OutageTolerance), 803);
-    assert_eq!(tenths(json!("client-go"), AvailabilityMetric::OutageTolerance), 67);
-    assert_eq!(tenths(json!("client-go"), AvailabilityMetric::PauseTolerance), 99);
+    let tuned = lock(&json!({ "preset": openshift("client-go") }), &json!({}));
+    assert_eq!(tenths(&tuned, AvailabilityMetric::OutageTolerance), 803);
+
+    let defaults = lock(&json!({ "preset": "client-go" }), &json!({}));
+    assert_eq!(tenths(&defaults, AvailabilityMetric::OutageTolerance), 67);
+    assert_eq!(tenths(&defaults, AvailabilityMetric::PauseTolerance), 99);
 }
 
 #[test]
 fn release_on_cancel_shortens_the_failover_after_a_shutdown() {
-    for (releases, expected) in [(false, 238), (true, 44)] {
+    // With a release, the successor waits for one retry interval of 4.4 s instead of the lease.
+    for (releases, expected_tenths) in [(false, 238), (true, 44)] {
         let service = json!({ "preset": { "name": "client-go", "ReleaseOnCancel": releases } });
         let clients = json!([{ "name": "A", "steps": [{ "acquire": {} }] }]);
         let file = json!({ "leaseline": 1, "service": service, "clients": clients });
-        assert_eq!(millis(&file, AvailabilityMetric::CleanFailover) / 100, expected);
+        assert_eq!(tenths(&file, AvailabilityMetric::CleanFailover), expected_tenths);
     }
 }
 
 #[test]
 fn a_stuck_lock_comes_with_its_cause() {
+    struct Case {
+        service: Value,
+        lease: Value,
+        is_stuck: FigureValue,
+        /// Words in the description of the schedule.
+        cause: &'static str,
+    }
+
     let leaked_renewals = json!({ "renew_every": "1s", "renews_until": "for-ever" });
-    for (service, lease, value, cause) in [
-        (json!({}), json!({}), FigureValue::No, "resumes"),
-        (json!({ "ttl": "24h" }), json!({}), FigureValue::No, "resumes"),
-        (json!({ "ttl": "never" }), json!({}), FigureValue::Yes, "crashes"),
-        (json!({ "system": "advisory-lock" }), json!({}), FigureValue::Yes, "machine dies"),
-        (json!({ "system": "database" }), json!({}), FigureValue::No, "resumes"),
-        (
-            json!({ "system": "database", "autocommit": "no" }),
-            json!({}),
-            FigureValue::Yes,
-            "commits",
-        ),
-        (json!({}), leaked_renewals, FigureValue::Yes, "release is lost"),
-    ] {
+    let cases = [
+        Case { service: json!({}), lease: json!({}), is_stuck: FigureValue::No, cause: "resumes" },
+        Case {
+            service: json!({ "ttl": "24h" }),
+            lease: json!({}),
+            is_stuck: FigureValue::No,
+            cause: "resumes",
+        },
+        Case {
+            service: json!({ "ttl": "never" }),
+            lease: json!({}),
+            is_stuck: FigureValue::Yes,
+            cause: "crashes",
+        },
+        Case {
+            service: json!({ "system": "advisory-lock" }),
+            lease: json!({}),
+            is_stuck: FigureValue::Yes,
+            cause: "machine dies",
+        },
+        Case {
+            service: json!({ "system": "database" }),
+            lease: json!({}),
+            is_stuck: FigureValue::No,
+            cause: "resumes",
+        },
+        Case {
+            service: json!({ "system": "database", "autocommit": "no" }),
+            lease: json!({}),
+            is_stuck: FigureValue::Yes,
+            cause: "commits",
+        },
+        Case {
+            service: json!({}),
+            lease: leaked_renewals,
+            is_stuck: FigureValue::Yes,
+            cause: "release is lost",
+        },
+    ];
+
+    for Case { service, lease, is_stuck, cause } in cases {
         let figure = design(&lock(&service, &lease)).figure(AvailabilityMetric::StuckLock);
-        assert!(figure.value == value && figure.consequence.contains(cause), "{figure:?}");
-        assert_eq!(events(&schedule(&figure)).takeover.is_none(), value == FigureValue::Yes);
+        assert!(figure.value == is_stuck && figure.consequence.contains(cause), "{figure:?}");
+        assert_eq!(events(&schedule(&figure)).takeover.is_none(), is_stuck == FigureValue::Yes);
     }
 }
 
 #[test]
 fn a_design_without_a_number_says_why() {
     let pause_tolerance =
-        |file: &Json| design(file).figure(AvailabilityMetric::PauseTolerance).value;
+        |file: &Value| design(file).figure(AvailabilityMetric::PauseTolerance).value;
     for (lease, expected) in [
         (json!({ "ttl": "400ms" }), FigureValue::Never),
         (json!({ "ttl": "5s", "renew_every": "5s" }), FigureValue::Never),
@@ -326,14 +422,17 @@ fn the_worst_client_decides() {
     let mut file = lock(&json!({ "ttl": "10s" }), &json!({}));
     file["clients"][0]["lease"] = json!({ "ttl": "20s" });
     file["clients"][1]["lease"] = json!({ "retry_every": "3s" });
+
+    // A's TTL of 20 s, plus B's retry interval of 3 s.
     assert_eq!(millis(&file, AvailabilityMetric::Failover), 23_000);
+    // Just under B's TTL of 10 s, less 500 ms of work.
     assert_eq!(millis(&file, AvailabilityMetric::PauseTolerance) / 10, 949);
 }
 
 #[test]
 fn the_schedule_is_not_part_of_the_design() {
     let file = lock(&json!({}), &json!({}));
-    for (mut other, at) in phases(&file) {
+    for Phase { file: mut other, fault_at: at } in phases(&file) {
         other["faults"] = json!([{ "at": at, "crash": { "process": "A" } }]);
         other["clients"][1]["pauses"] = json!([{ "at": at, "for": "1s" }]);
         assert_eq!(design(&other), design(&file));
@@ -350,7 +449,9 @@ fn a_shorter_ttl_leaves_time_to_retry_before_the_deadline() {
 #[test]
 fn a_longer_ttl_trades_failover_time_for_tolerance() {
     for file in [lock(&json!({ "system": "kubernetes" }), &json!({})), group()] {
-        let (design, series) = (design(&file), design(&file).ttl_series());
+        let design = design(&file);
+        // The design's own TTL is in the middle, between two shorter and two longer ones.
+        let series = design.ttl_series();
         assert_eq!(series.len(), 5);
         assert_eq!(series[2].failover, design.figure(AvailabilityMetric::Failover).value);
         for pair in series.windows(2) {
@@ -360,27 +461,39 @@ fn a_longer_ttl_trades_failover_time_for_tolerance() {
     }
 }
 
+/// Returns a Kubernetes preset with the leader election settings that OpenShift uses.
+pub(crate) fn openshift(preset: &str) -> Value {
+    json!({ "name": preset, "LeaseDuration": 137, "RenewDeadline": 107, "RetryPeriod": 26 })
+}
+
 /// Returns a design in which a client of a library works once.
-pub(crate) fn library(preset: &Json, work: &str) -> Json {
+pub(crate) fn library(preset: &Value, work: &str) -> Value {
     let name = preset.get("name").unwrap_or(preset).as_str().expect("a name");
     let description = Preset::named(name).expect("a preset");
     let acquire = if description.tries_once { "try_acquire" } else { "acquire" };
     let mut steps = vec![json!({ acquire: {} }), json!({ "work": work })];
     steps.extend((!description.keeps_lock).then(|| json!({ "release": {} })));
-    json!({ "leaseline": 1, "service": { "preset": preset }, "clients": [{ "name": "A", "steps": steps }] })
+    json!({
+        "leaseline": 1,
+        "service": { "preset": preset },
+        "clients": [{ "name": "A", "steps": steps }],
+    })
 }
 
-fn sentence(file: &Json, metric: AvailabilityMetric) -> String {
-    design(file).figure(metric).sentence.replace('\u{a0}', " ")
+fn sentence(file: &Value, metric: AvailabilityMetric) -> String {
+    plain(&design(file).figure(metric).sentence)
 }
 
 /// Adds up the durations in a text, as a reader would.
 fn displayed_total(text: &str) -> Duration {
     let words: Vec<_> = text.split([' ', '\u{a0}']).collect();
-    let part = |pair: &[&str]| match pair[1] {
-        "min" => parse_duration(&format!("{}m", pair[0])).ok(),
-        "d" => Some(parse_duration(&format!("{}h", pair[0])).ok()?.times(24)),
-        unit => parse_duration(&format!("{}{unit}", pair[0])).ok(),
+    let part = |pair: &[&str]| {
+        let &[number, unit] = pair else { return None };
+        match unit {
+            "min" => parse_duration(&format!("{number}m")).ok(),
+            "d" => Some(parse_duration(&format!("{number}h")).ok()?.times(24)),
+            _ => parse_duration(&format!("{number}{unit}")).ok(),
+        }
     };
     words.windows(2).filter_map(part).fold(Duration::ZERO, |sum, part| sum + part)
 }
@@ -389,7 +502,7 @@ fn displayed_total(text: &str) -> Duration {
 fn the_displayed_parts_of_a_failover_time_add_up() {
     let defaults = Preset::names().into_iter().map(|name| json!(name));
     let others = [
-        json!({ "name": "client-go", "LeaseDuration": 137, "RenewDeadline": 107, "RetryPeriod": 26 }),
+        openshift("client-go"),
         json!({ "name": "consul-session", "SessionTTL": "70s", "LockDelay": "1500ms" }),
         json!({ "name": "curator", "sessionTimeoutMs": "5m" }),
         json!({ "name": "etcd-concurrency", "WithTTL": "2500ms" }),
@@ -398,9 +511,11 @@ fn the_displayed_parts_of_a_failover_time_add_up() {
         json!({ "name": "azure-storage-blob", "lease_duration": 15 }),
         json!({ "name": "sqs", "VisibilityTimeout": "1h1s" }),
     ];
+
     let mut without_sum = Vec::new();
     for preset in defaults.chain(others) {
         let figure = design(&library(&preset, "4s")).figure(AvailabilityMetric::Failover);
+        // The first sentence is a sum if it has a term such as "15 s of `LeaseDuration`".
         let sum = figure.sentence.split(". ").next().expect("a sentence");
         if !sum.contains(" of `") {
             without_sum.push(preset);
@@ -411,6 +526,7 @@ fn the_displayed_parts_of_a_failover_time_add_up() {
         let total = sum.split(", plus ").map(part).fold(Duration::ZERO, |sum, part| sum + part);
         assert_eq!(total, displayed_total(&figure.text()), "{sum}");
     }
+
     let without_ttl =
         ["redis-py", "psycopg", "kafka-producer", "azure-storage-blob", "terraform-s3"];
     assert_eq!(without_sum, without_ttl);
@@ -429,25 +545,50 @@ fn no_sum_is_shown_if_rounding_or_clocks_would_make_it_wrong() {
 
 #[test]
 fn a_figure_names_the_setting_that_limits_it() {
-    for (preset, metric, setting) in [
-        (json!("controller-runtime"), AvailabilityMetric::OutageTolerance, "`RenewDeadline`"),
-        (
-            json!("controller-runtime"),
-            AvailabilityMetric::CleanFailover,
-            "`LeaderElectionReleaseOnCancel`",
-        ),
-        (json!("curator"), AvailabilityMetric::OutageTolerance, "`connectionStateErrorPolicy`"),
-        (json!("redis-py"), AvailabilityMetric::StuckLock, "`timeout`"),
-        (json!("dynamodb-lock-client"), AvailabilityMetric::OutageTolerance, "`leaseDuration`"),
-        (
-            json!({ "name": "dynamodb-lock-client", "leaseDuration": "2m" }),
-            AvailabilityMetric::OutageTolerance,
-            "`socketTimeout`",
-        ),
-    ] {
+    struct Case {
+        preset: Value,
+        metric: AvailabilityMetric,
+        setting: &'static str,
+    }
+
+    let cases = [
+        Case {
+            preset: json!("controller-runtime"),
+            metric: AvailabilityMetric::OutageTolerance,
+            setting: "`RenewDeadline`",
+        },
+        Case {
+            preset: json!("controller-runtime"),
+            metric: AvailabilityMetric::CleanFailover,
+            setting: "`LeaderElectionReleaseOnCancel`",
+        },
+        Case {
+            preset: json!("curator"),
+            metric: AvailabilityMetric::OutageTolerance,
+            setting: "`connectionStateErrorPolicy`",
+        },
+        Case {
+            preset: json!("redis-py"),
+            metric: AvailabilityMetric::StuckLock,
+            setting: "`timeout`",
+        },
+        Case {
+            preset: json!("dynamodb-lock-client"),
+            metric: AvailabilityMetric::OutageTolerance,
+            setting: "`leaseDuration`",
+        },
+        Case {
+            preset: json!({ "name": "dynamodb-lock-client", "leaseDuration": "2m" }),
+            metric: AvailabilityMetric::OutageTolerance,
+            setting: "`socketTimeout`",
+        },
+    ];
+
+    for Case { preset, metric, setting } in cases {
         let sentence = sentence(&library(&preset, "4s"), metric);
         assert!(sentence.contains(setting), "{sentence}");
     }
+
     let mut overridden = library(&json!("redsync"), "4s");
     overridden["service"]["ttl"] = json!("20s");
     assert!(sentence(&overridden, AvailabilityMetric::Failover).starts_with("20 s of TTL"));
@@ -455,11 +596,31 @@ fn a_figure_names_the_setting_that_limits_it() {
 
 #[test]
 fn a_job_that_outlasts_its_lock_is_named_as_the_cause() {
-    for (preset, work, limit) in [
-        (json!({ "name": "shedlock", "lockAtMostFor": "PT2H" }), "2h10m", "`lockAtMostFor` (2 h)"),
-        (json!("kafka-consumer"), "7m", "`max.poll.interval.ms` (5 min)"),
-        (json!({ "name": "redisson", "leaseTime": 10 }), "20s", "`leaseTime` (10 s)"),
-    ] {
+    struct Case {
+        preset: Value,
+        work: &'static str,
+        limit: &'static str,
+    }
+
+    let cases = [
+        Case {
+            preset: json!({ "name": "shedlock", "lockAtMostFor": "PT2H" }),
+            work: "2h10m",
+            limit: "`lockAtMostFor` (2 h)",
+        },
+        Case {
+            preset: json!("kafka-consumer"),
+            work: "7m",
+            limit: "`max.poll.interval.ms` (5 min)",
+        },
+        Case {
+            preset: json!({ "name": "redisson", "leaseTime": 10 }),
+            work: "20s",
+            limit: "`leaseTime` (10 s)",
+        },
+    ];
+
+    for Case { preset, work, limit } in cases {
         for metric in [AvailabilityMetric::OutageTolerance, AvailabilityMetric::PauseTolerance] {
             let expected = format!("The job takes longer than {limit}.");
             assert_eq!(sentence(&library(&preset, work), metric), expected);
@@ -483,23 +644,37 @@ fn every_figure_is_known_for_a_lease_of_hours() {
 
 #[test]
 fn callers_that_never_watch_a_whole_lease_leave_the_lock_stuck() {
+    struct Case {
+        file: Value,
+        is_stuck: bool,
+    }
+
     let report = files::read("crates/verify/tests/it/reports/single-attempts-never-take-over.json");
-    let report: Json = serde_json::from_str(&report).expect("JSON");
+    let report: Value = serde_json::from_str(&report).expect("JSON");
+    // B gets the steps that the report's fix gives it.
     let mut remembers = report.clone();
     remembers["clients"][1]["steps"] = report["variants"]["fixed"]["patch"][2]["value"].clone();
     remembers["variants"] = json!({});
+
     let impatient = lock(&json!({ "system": "kubernetes" }), &json!({ "acquire_timeout": "10s" }));
     let mut with_patient_client = impatient.clone();
     with_patient_client["clients"][1]["lease"] = json!({ "retry_every": "3s" });
+
     let skips = json!({ "name": "dynamodb-lock-client", "shouldSkipBlockingWait": true });
-    for (file, is_stuck) in [
-        (report, true),
-        (remembers, false),
-        (library(&skips, "4s"), true),
-        (impatient, true),
-        (with_patient_client, false),
-        (lock(&json!({ "system": "redis" }), &json!({ "acquire_attempts": 1 })), false),
-    ] {
+
+    let cases = [
+        Case { file: report, is_stuck: true },
+        Case { file: remembers, is_stuck: false },
+        Case { file: library(&skips, "4s"), is_stuck: true },
+        Case { file: impatient, is_stuck: true },
+        Case { file: with_patient_client, is_stuck: false },
+        Case {
+            file: lock(&json!({ "system": "redis" }), &json!({ "acquire_attempts": 1 })),
+            is_stuck: false,
+        },
+    ];
+
+    for Case { file, is_stuck } in cases {
         let figure = design(&file).figure(AvailabilityMetric::StuckLock);
         assert_eq!(figure.value == FigureValue::Yes, is_stuck, "{file}");
         assert_eq!(events(&schedule(&figure)).takeover.is_none(), is_stuck, "{file}");

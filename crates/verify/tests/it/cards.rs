@@ -2,38 +2,47 @@
 
 use leaseline::Document;
 use leaseline::model::service::System;
-use serde_json::Value;
-
 use leaseline_verify::conformance::{Recording, recorded_systems};
 use leaseline_verify::files;
+use serde_json::Value;
 
 /// The maximum number of code lines that fit on a card.
 const MAX_LINES: usize = 14;
 
+/// The length in bytes that an answer must stay below.
+const ANSWER_LIMIT: usize = 200;
+
 const QUESTIONS: [&str; 5] = ["token", "grows", "checked_by", "at_expiry", "loser"];
+
+fn card_path(system: System) -> String {
+    format!("www/cards/{}.json", system.keyword)
+}
 
 #[test]
 fn every_lock_service_has_a_card_that_answers_every_question() {
     let cards = files::walk("www/cards");
     for system in System::ALL {
-        let file = format!("www/cards/{}.json", system.keyword);
+        let file = card_path(*system);
         assert!(cards.contains(&file), "{file} is missing");
     }
     for file in cards {
-        let matches_file = |system: &&System| file == format!("www/cards/{}.json", system.keyword);
-        assert!(
-            System::ALL.iter().any(|system| matches_file(&system)),
-            "{file}: there is no such lock service"
-        );
+        let is_known = System::ALL.iter().any(|system| card_path(*system) == file);
+        assert!(is_known, "{file}: there is no such lock service");
+
         let card: Value = serde_json::from_str(&files::read(&file)).expect("a card is JSON");
         let mut keys: Vec<&str> = QUESTIONS.to_vec();
         keys.push("sources");
         let actual_keys: Vec<&String> = card.as_object().expect("an object").keys().collect();
         assert_eq!(actual_keys, keys, "{file}");
+
         for question in QUESTIONS {
             let answer = card[question].as_str().unwrap_or_default();
-            assert!(answer.ends_with('.') && answer.len() < 200, "{file}: {question}: {answer}");
+            assert!(
+                answer.ends_with('.') && answer.len() < ANSWER_LIMIT,
+                "{file}: {question}: {answer}"
+            );
         }
+
         let sources = card["sources"].as_array().expect("a list");
         let is_https_url =
             |source: &Value| source.as_str().is_some_and(|source| source.starts_with("https://"));
@@ -42,7 +51,7 @@ fn every_lock_service_has_a_card_that_answers_every_question() {
 }
 
 /// Returns the recordings that are compared with a lock service.
-fn recordings_of(system: System) -> Vec<Recording> {
+pub(crate) fn recordings_of(system: System) -> Vec<Recording> {
     let is_match = |recording: &Recording| {
         let document = Document::from_value(recording.behaviors[0].scenario.clone());
         document.expect("a valid scenario").scenario.service.system == system
@@ -62,14 +71,17 @@ fn every_card_has_snippets_and_only_executed_ones_have_results() {
             assert!(has_code, "{keyword}: its card has no code");
             continue;
         }
+
         let file: Value = files::read(&handwritten).parse().unwrap();
         for snippet in file["snippets"].as_array().unwrap() {
             let title = &snippet["title"];
+            // This snippet is borrowed from the recording of another system.
             if let Some(other) = snippet["as_run_for"].as_str() {
                 let was_run = Recording::load(other).snippets.iter().any(|run| run.title == *title);
                 assert!(was_run, "{keyword}: {title} was not run for {other}");
                 continue;
             }
+
             for key in ["title", "language", "client", "code"] {
                 assert!(snippet[key].is_string(), "{keyword}: {title}: no {key}");
             }

@@ -1,5 +1,6 @@
 //! Explanations name the faults and settings that the outcome depends on, and no others.
 
+use leaseline::analysis::questionnaire::most_instructive;
 use leaseline::check::FindingId;
 use leaseline::course::gallery::gallery;
 use leaseline::report::CauseKind;
@@ -7,8 +8,10 @@ use leaseline::trace::ascii;
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Run, Verdict};
 use leaseline_verify::files;
+use leaseline_verify::fixtures::{has_finding, parse};
 use serde_json::{Value, json};
 
+/// Runs a scenario and looks for its causes. Unless it has resources, it gets one without checks.
 fn explain(mut scenario: Value) -> Run {
     scenario["leaseline"] = json!(1);
     if scenario["resources"].is_null() {
@@ -21,6 +24,7 @@ fn explain_file(text: &str) -> Run {
     Document::parse(text).expect("a valid file").scenario.explain().expect("a valid scenario")
 }
 
+/// Returns the places in the file that the report names as causes.
 fn paths(run: &Run) -> Vec<&str> {
     run.report.causes.iter().map(|cause| cause.path.as_str()).collect()
 }
@@ -33,10 +37,17 @@ fn assert_says(run: &Run, phrase: &str) {
 
 /// Returns a scenario in which A is paused past its TTL and then writes after B.
 fn paused_holder() -> Value {
-    json!({ "until": "60s", "clients": [
-        { "name": "A", "steps": [{ "acquire": {} }, { "work": "2s" }, { "write": "a" }],
-          "pauses": [{ "at": "1s", "for": "15s" }] },
-        { "name": "B", "starts": "11s", "steps": [{ "acquire": {} }, { "write": "b" }] } ] })
+    json!({
+        "until": "60s",
+        "clients": [
+            {
+                "name": "A",
+                "steps": [{ "acquire": {} }, { "work": "2s" }, { "write": "a" }],
+                "pauses": [{ "at": "1s", "for": "15s" }],
+            },
+            { "name": "B", "starts": "11s", "steps": [{ "acquire": {} }, { "write": "b" }] },
+        ],
+    })
 }
 
 #[test]
@@ -70,8 +81,11 @@ fn a_pause_is_not_blamed_if_the_work_outlasts_the_lease_anyway() {
 #[test]
 fn a_lost_renewal_is_named() {
     let mut scenario = paused_holder();
-    scenario["clients"][0] = json!({ "name": "A", "lease": { "renew_every": "5s", "request_timeout": "9s" },
-        "steps": [{ "acquire": {} }, { "work": "12s" }, { "write": "a" }] });
+    scenario["clients"][0] = json!({
+        "name": "A",
+        "lease": { "renew_every": "5s", "request_timeout": "9s" },
+        "steps": [{ "acquire": {} }, { "work": "12s" }, { "write": "a" }],
+    });
     scenario["faults"] = json!([{ "drop": { "message": "A.renew#1" } }]);
     assert_says(
         &explain(scenario),
@@ -82,6 +96,7 @@ fn a_lost_renewal_is_named() {
 #[test]
 fn reruns_are_limited_and_the_report_says_so() {
     let mut scenario = paused_holder();
+    // Each fault needs a rerun, and the limit is 48 reruns.
     scenario["faults"] = vec![json!({ "at": "2s", "for": "1s", "partition": "B" }); 60].into();
     let run = explain(scenario);
     assert!(run.report.has_untested_causes);
@@ -91,15 +106,26 @@ fn reruns_are_limited_and_the_report_says_so() {
 #[test]
 fn a_lease_revived_by_an_overwriting_renewal_has_one_end() {
     let client = |name: &str, starts: &str| {
-        json!({ "name": name, "starts": starts,
-            "lease": { "renew_every": "5s", "retry_every": "5s", "renewal_mode": "overwrite",
-                "transport": "datagram" },
-            "steps": [{ "acquire": {} },
-                { "repeat": { "times": 8, "every": "5s", "steps": [{ "write": name }] } }] })
+        json!({
+            "name": name,
+            "starts": starts,
+            "lease": {
+                "renew_every": "5s",
+                "retry_every": "5s",
+                "renewal_mode": "overwrite",
+                "transport": "datagram",
+            },
+            "steps": [
+                { "acquire": {} },
+                { "repeat": { "times": 8, "every": "5s", "steps": [{ "write": name }] } },
+            ],
+        })
     };
-    let run = explain(json!({ "service": { "system": "redis", "ttl": "10s" },
+    let run = explain(json!({
+        "service": { "system": "redis", "ttl": "10s" },
         "clients": [client("A", "0s"), client("B", "1s")],
-        "faults": [{ "partition": "A", "at": "6s", "for": "16s" }] }));
+        "faults": [{ "partition": "A", "at": "6s", "for": "16s" }],
+    }));
     assert_says(&run, "A was cut off by a partition");
     assert_says(&run, "A overwrote the lock when it renewed");
     assert_says(&run, "renewed until 15.0 s");
@@ -111,8 +137,11 @@ fn a_lease_revived_by_an_overwriting_renewal_has_one_end() {
 fn a_wait_is_explained_by_an_outage_of_the_lock_service() {
     let crash = json!({ "at": "1s", "crash": { "process": "service", "restart_after": "30s" } });
     for fault in [crash, json!({ "at": "1s", "for": "30s", "service": "restart" })] {
-        let run = explain(json!({ "until": "60s", "faults": [fault],
-            "clients": [{ "name": "A", "starts": "2s", "steps": [{ "acquire": {} }] }] }));
+        let run = explain(json!({
+            "until": "60s",
+            "faults": [fault],
+            "clients": [{ "name": "A", "starts": "2s", "steps": [{ "acquire": {} }] }],
+        }));
         assert_eq!(paths(&run), ["faults[0]"]);
         assert_says(&run, "At 1.0 s the lock service went down for 30.0 s.");
     }
@@ -129,16 +158,22 @@ fn every_check_of_a_list_is_explained() {
 #[test]
 fn a_finished_client_whose_lease_expired_does_not_overlap_with_its_successor() {
     let mut scenario = paused_holder();
-    assert_eq!(explain(scenario.clone()).report.overlaps[0].range.to.micros() / 1_000_000, 17);
+    // With its pause of 15 s and its 2 s of work, A finishes at 17 s.
+    let overlap = explain(scenario.clone()).report.overlaps[0].range;
+    assert_eq!(overlap.to.micros() / 1_000_000, 17);
+
     scenario["clients"][0]["pauses"] = json!([]);
-    let findings = explain(scenario).report.findings;
-    assert!(findings.iter().all(|finding| finding.id != FindingId::Overlap));
+    assert!(!has_finding(&explain(scenario).report, FindingId::Overlap));
 }
 
 #[test]
 fn the_text_timeline_marks_a_cached_read_as_a_read() {
-    let run = explain(json!({ "until": "2s",
-        "clients": [{ "name": "A", "starts": "1s", "steps": [{ "read": { "served_by": "own-copy" } }] }] }));
+    let run = explain(json!({
+        "until": "2s",
+        "clients": [
+            { "name": "A", "starts": "1s", "steps": [{ "read": { "served_by": "own-copy" } }] },
+        ],
+    }));
     let text = ascii(&run.plan.run_info, &run.trace, &run.report.history);
     let lanes = text.split("\n\n").next().expect("the lanes");
     let has_mark = |mark| lanes.split([' ', '|', '\n']).any(|word| word == mark);
@@ -151,25 +186,20 @@ fn every_harmful_incident_and_gallery_scenario_has_a_cause() {
     for text in incidents.chain(gallery().iter().map(|entry| entry.json.to_owned())) {
         let report = explain_file(&text).report;
         assert!(!report.has_untested_causes, "{}", report.headline);
-        assert!(
-            report.verdict != Verdict::Violated
-                || report.causes.iter().any(|cause| cause.kind != CauseKind::Aggravating),
-            "{}",
-            report.headline
-        );
+        if report.verdict == Verdict::Violated {
+            let has_cause = report.causes.iter().any(|cause| cause.kind != CauseKind::Aggravating);
+            assert!(has_cause, "{}", report.headline);
+        }
     }
 }
 
 #[test]
 fn headlines_of_the_incidents() {
-    let mut incidents = files::walk("scenarios/cases");
-    incidents.sort();
+    let incidents = files::walk("scenarios/cases");
     let line = |file: &String| {
         let name = file.trim_start_matches("scenarios/cases/").trim_end_matches(".json");
-        format!(
-            "{name}\n  {}",
-            plain(&explain_file(&files::read(file)).report.headline.to_string())
-        )
+        let headline = explain_file(&files::read(file)).report.headline;
+        format!("{name}\n  {}", plain(&headline.to_string()))
     };
     let headlines = incidents.iter().map(line).collect::<Vec<_>>().join("\n");
     insta::assert_snapshot!(headlines);
@@ -177,9 +207,16 @@ fn headlines_of_the_incidents() {
 
 #[test]
 fn a_duplicate_under_a_second_key_is_blamed_on_the_key() {
-    let client = |name: &str| json!({ "name": name, "steps": [{ "write": { "value": "charge", "idempotency_key": name } }] });
-    let run = explain(json!({ "clients": [client("A"), client("B")],
-        "resources": [{ "name": "payments", "kind": "effects", "check": "idempotency-key" }] }));
+    let client = |name: &str| {
+        json!({
+            "name": name,
+            "steps": [{ "write": { "value": "charge", "idempotency_key": name } }],
+        })
+    };
+    let run = explain(json!({
+        "clients": [client("A"), client("B")],
+        "resources": [{ "name": "payments", "kind": "effects", "check": "idempotency-key" }],
+    }));
     assert_says(&run, "because the idempotency key was new");
 }
 
@@ -196,7 +233,6 @@ fn a_forgotten_fence_is_explained() {
 
 #[test]
 fn a_stale_write_is_not_blamed_on_the_rightful_holders_deadline() {
-    use leaseline::analysis::questionnaire::most_instructive;
     let client = |name: &str, starts: &str| {
         let steps =
             json!([{ "acquire": {} }, { "work": "4s" }, { "write": name }, { "release": {} }]);
@@ -207,7 +243,7 @@ fn a_stale_write_is_not_blamed_on_the_rightful_holders_deadline() {
         "resources": [{ "name": "storage", "check": "none" }],
         "clients": [client("A", "0s"), client("B", "1s")],
     });
-    let run = most_instructive(&Document::from_value(design).unwrap().scenario).explain().unwrap();
+    let run = most_instructive(&parse(&design)).explain().unwrap();
     assert_eq!(run.report.verdict, Verdict::Violated);
     assert!(paths(&run).iter().all(|path| !path.starts_with("clients[1]")), "{:?}", paths(&run));
 }

@@ -1,20 +1,28 @@
 //! Tests leases whose expiry is stamped with one machine's clock and compared with another's.
 
 use fastrand::Rng;
-use leaseline::course::gallery::gallery_entry;
 use leaseline::model::service::System;
 use leaseline::run::{compile, simulate};
 use leaseline::scenario::{Changes, Clock};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
 use leaseline::trace::describe::plain;
-use leaseline::{Document, Run, Scenario};
+use leaseline::{Run, Scenario};
 use leaseline_verify::advice::{NO_SEARCH, changes};
+use leaseline_verify::fixtures::{gallery_document, gallery_variant, parse, run};
 use leaseline_verify::random::{self, Coordinator};
 use serde_json::{Value, json};
 
 const SYSTEMS_WITH_TIMESTAMPS: [&str; 3] = ["generic", "database", "object-store"];
-const PROCESSES: [&str; 3] = ["/service", "/clients/0", "/clients/1"];
+
+// JSON Pointers to the processes of a `handover`.
+const SERVICE: &str = "/service";
+const HOLDER: &str = "/clients/0";
+const RIVAL: &str = "/clients/1";
+const PROCESSES: [&str; 3] = [SERVICE, HOLDER, RIVAL];
+
+/// The TTL in a [`handover`].
+const TTL_SECONDS: i64 = 20;
 
 /// Returns a scenario in which A holds a 20 s lease until its deadline, while B keeps asking for
 /// it.
@@ -22,23 +30,24 @@ fn handover(system: &str, counted_from: &str) -> Value {
     let lease = json!({
         "loss_detection": "deadline", "counted_from": counted_from, "in_flight": "cancel",
     });
-    json!({ "leaseline": 1, "until": "40s", "service": { "system": system, "ttl": "20s" },
+    json!({
+        "leaseline": 1,
+        "until": "40s",
+        "service": { "system": system, "ttl": "20s" },
         "clients": [
             { "name": "A", "lease": lease, "steps": [{ "acquire": {} }, { "work": "1m" }] },
-            { "name": "B", "starts": "1100ms", "lease": { "retry_every": "1s" },
-              "steps": [{ "acquire": {} }, { "work": "1m" }] } ] })
+            {
+                "name": "B",
+                "starts": "1100ms",
+                "lease": { "retry_every": "1s" },
+                "steps": [{ "acquire": {} }, { "work": "1m" }],
+            },
+        ],
+    })
 }
 
 fn set_clock(file: &mut Value, process: &str, clock: Value) {
     file.pointer_mut(process).expect("a process")["clock"] = clock;
-}
-
-fn parse(file: &Value) -> Scenario {
-    Document::from_value(file.clone()).expect("a valid file").scenario
-}
-
-fn run(file: &Value) -> Run {
-    parse(file).run().expect("a valid scenario")
 }
 
 /// The whole seconds at which A stopped and B got the lock.
@@ -77,21 +86,21 @@ fn designs(system: &str) -> Vec<Value> {
 
 /// Computes the handover of one of the [`designs`], given each process's offset in seconds.
 fn expected_handover(file: &Value, offset_of: impl Fn(&str) -> i64) -> Handover {
-    let offset_by = |key: &str, client| match file["service"][key] == "client" {
-        true => offset_of(client),
-        false => offset_of("/service"),
+    // The setting `key` chooses between the clock of `client` and that of the service.
+    let offset_by = |key: &str, client| {
+        offset_of(if file["service"][key] == "client" { client } else { SERVICE })
     };
-    let expiry = 20 + offset_by("stamped_by", "/clients/0");
+    let expiry = TTL_SECONDS + offset_by("stamped_by", HOLDER);
     let reads_timestamp = file["clients"][0]["lease"]["counted_from"] == "timestamp";
     Handover {
-        stop: if reads_timestamp { expiry - offset_of("/clients/0") } else { 20 },
-        takeover: expiry - offset_by("compared_by", "/clients/1"),
+        stop: if reads_timestamp { expiry - offset_of(HOLDER) } else { TTL_SECONDS },
+        takeover: expiry - offset_by("compared_by", RIVAL),
     }
 }
 
 #[test]
 fn an_offset_moves_the_handover_or_causes_a_warning() {
-    let unmoved = Handover { stop: 20, takeover: 20 };
+    let unmoved = Handover { stop: TTL_SECONDS, takeover: TTL_SECONDS };
     for design in SYSTEMS_WITH_TIMESTAMPS.into_iter().flat_map(designs) {
         for process in PROCESSES {
             for offset in [-5, 5] {
@@ -99,13 +108,14 @@ fn an_offset_moves_the_handover_or_causes_a_warning() {
                 set_clock(&mut file, process, json!({ "offset": format!("{offset}s") }));
                 let run = run(&file);
                 let expected =
-                    expected_handover(&file, |other| offset * i64::from(other == process));
+                    expected_handover(&file, |other| if other == process { offset } else { 0 });
                 assert_eq!(Handover::of(&run), expected, "{file}");
                 assert!(run.warnings.is_empty() || expected == unmoved, "{file}");
+
                 // The clients could swap roles, so the clock of each may matter.
                 let keys = ["stamped_by", "compared_by"];
                 let has_role = keys.iter().any(|key| file["service"][key] == "client");
-                if expected == unmoved && (process == "/service" || !has_role) {
+                if expected == unmoved && (process == SERVICE || !has_role) {
                     assert_eq!(run.warnings.len(), 1, "{file}");
                 }
             }
@@ -125,14 +135,19 @@ fn drift_and_steps_move_a_comparison_of_wall_clocks() {
         };
         let forward = json!({ "steps": [{ "at": "3s", "by": "5s" }] });
         let back = json!({ "steps": [{ "at": "3s", "by": "-5s" }] });
-        assert_eq!(handover_with("/clients/0", &back, "wall").stop, 25);
-        assert_eq!(handover_with("/clients/0", &back, "monotonic").stop, 20);
-        assert_eq!(handover_with("/clients/0", &json!({ "rate_ppm": -200_000 }), "wall").stop, 25);
-        assert_eq!(handover_with("/clients/1", &forward, "wall").takeover, 15);
+
+        // A clock that is set back by 5 s, or runs 20% slow, stretches 20 s to 25 s.
+        assert_eq!(handover_with(HOLDER, &back, "wall").stop, 25);
+        assert_eq!(handover_with(HOLDER, &back, "monotonic").stop, 20);
+        assert_eq!(handover_with(HOLDER, &json!({ "rate_ppm": -200_000 }), "wall").stop, 25);
+
+        // A jump of 5 s shortens 20 s to 15 s, and a clock that runs 25% fast shortens it to 16 s.
+        assert_eq!(handover_with(RIVAL, &forward, "wall").takeover, 15);
         let fast = json!({ "rate_ppm": 250_000 });
-        assert_eq!(handover_with("/clients/1", &fast, "wall").takeover, 16);
-        let after_stamping = handover_with("/service", &forward, "wall");
-        assert_eq!(after_stamping, Handover { stop: 20, takeover: 20 });
+        assert_eq!(handover_with(RIVAL, &fast, "wall").takeover, 16);
+
+        let after_stamping = handover_with(SERVICE, &forward, "wall");
+        assert_eq!(after_stamping, Handover { stop: TTL_SECONDS, takeover: TTL_SECONDS });
     }
 }
 
@@ -143,9 +158,10 @@ fn each_renewal_gives_the_holder_a_new_timestamp() {
         file["clients"][0]["lease"]["renew_every"] = json!("4s");
         file["clients"][0]["lease"]["renewal_mode"] = json!(renewal_mode);
         file["faults"] = json!([{ "at": "10s", "partition": "A" }]);
-        set_clock(&mut file, "/clients/0", json!({ "offset": "-5s" }));
+        set_clock(&mut file, HOLDER, json!({ "offset": "-5s" }));
         let history = run(&file).report.history;
         let stop = history.clients[0].beliefs.last().expect("A gets the lock").range.to;
+        // The last renewal is at 8 s and lasts 20 s, and the holder's clock is 5 s behind.
         assert_eq!(stop.micros() / 1_000_000, 8 + 20 + 5, "{renewal_mode}");
     }
 }
@@ -161,7 +177,7 @@ fn a_token_or_a_lock_check_rejects_a_holder_that_a_fast_clock_replaced() {
             json!([{ "acquire": {} }, { "work": "15s" }, { "write": "a" }]);
         file["clients"][1]["steps"] =
             json!([{ "acquire": {} }, { "write": "b" }, { "work": "1m" }]);
-        set_clock(&mut file, "/clients/1", json!({ "offset": "10s" }));
+        set_clock(&mut file, RIVAL, json!({ "offset": "10s" }));
         let story = story(&parse(&file));
         assert!(story.starts_with("Storage rejected A's late write."), "{story}");
         assert!(
@@ -179,6 +195,7 @@ fn a_retry_adopts_its_own_lock_when_clients_compare_the_expiry() {
     file["faults"] = json!([{ "drop": { "message": "A.acquire#1.reply" } }]);
     let history = run(&file).report.history;
     let start = history.clients[0].beliefs.first().map(|belief| belief.range.from);
+    // The timeout of 1 s, plus the round trip of the retry.
     assert_eq!(start, Some(Instant::ZERO + Duration::from_millis(1002)));
 }
 
@@ -188,14 +205,6 @@ fn story(scenario: &Scenario) -> String {
     let chain = report.chain.iter().map(|link| link.sentence.clone());
     let lines = [report.headline.to_string()].into_iter().chain(chain).chain(report.notes.clone());
     plain(&lines.collect::<Vec<_>>().join("\n"))
-}
-
-fn classic(name: &str) -> Document {
-    Document::parse(gallery_entry(name).expect("a gallery scenario").json).expect("a valid file")
-}
-
-fn classic_variant(name: &str, variant: &str) -> Scenario {
-    classic(name).variant(variant).expect("a known variant").scenario
 }
 
 /// Leaves each client only its first and last step, so that two leaders overlap without writing.
@@ -212,10 +221,10 @@ fn without_writes(mut scenario: Scenario) -> Scenario {
 #[test]
 fn the_story_names_the_wrong_clock() {
     let stories = [
-        classic_variant("ddia-lease-loop", "clock 15 s behind"),
-        without_writes(classic("morling-clocks").scenario),
-        without_writes(classic_variant("morling-clocks", "other ahead")),
-        without_writes(classic_variant(
+        gallery_variant("ddia-lease-loop", "clock 15 s behind"),
+        without_writes(gallery_document("morling-clocks").scenario),
+        without_writes(gallery_variant("morling-clocks", "other ahead")),
+        without_writes(gallery_variant(
             "morling-clocks",
             "leader behind, as a row that it stamps itself",
         )),
@@ -227,7 +236,7 @@ fn the_story_names_the_wrong_clock() {
 fn a_clock_is_not_blamed_for_an_overlap_that_a_pause_caused() {
     let mut file = handover("generic", "timestamp");
     file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "35s" }]);
-    set_clock(&mut file, "/clients/0", json!({ "offset": "-5s" }));
+    set_clock(&mut file, HOLDER, json!({ "offset": "-5s" }));
     let report = parse(&file).explain().expect("a valid scenario").report;
     assert!(!report.overlaps.is_empty());
     assert_eq!(report.causes, []);
@@ -235,14 +244,14 @@ fn a_clock_is_not_blamed_for_an_overlap_that_a_pause_caused() {
 
 #[test]
 fn a_remedy_stops_the_holder_from_trusting_the_timestamp() {
-    let scenario = classic_variant("ddia-lease-loop", "clock 15 s behind");
+    let scenario = gallery_variant("ddia-lease-loop", "clock 15 s behind");
     let remedies = changes(&scenario, NO_SEARCH);
     let remedy = remedies.iter().find(|remedy| remedy.id == "server-clock").expect("a remedy");
     assert!(remedy.scenario.run().unwrap().report.overlaps.is_empty());
 }
 
-/// Returns the times and processes of a run's records, with the notes. Messages carry clock
-/// readings.
+/// Returns the times and processes of a run's records, with the notes. The contents of messages are
+/// left out, because they include clock readings.
 fn behavior(scenario: &Scenario) -> Vec<String> {
     let plan = compile(scenario).expect("a valid scenario").plan;
     let records = simulate(&plan).records.into_iter();
@@ -259,6 +268,7 @@ fn assert_warnings_are_true(scenario: &Scenario) -> usize {
     let compiled = compile(scenario).expect("a valid scenario");
     // The default end of a run allows for clock errors.
     let original = Scenario { until: Some(compiled.plan.until()), ..scenario.clone() };
+
     let mut corrected = original.clone();
     let mut count = 0;
     let mut correct = |path: String, clock: &mut Clock| {
@@ -268,6 +278,7 @@ fn assert_warnings_are_true(scenario: &Scenario) -> usize {
             count += 1;
         }
     };
+
     correct("service".to_owned(), &mut corrected.service.clock);
     for (index, node) in corrected.service.nodes.iter_mut().enumerate() {
         correct(format!("service.nodes[{index}]"), &mut node.clock);
@@ -279,6 +290,7 @@ fn assert_warnings_are_true(scenario: &Scenario) -> usize {
     for (index, client) in corrected.clients.iter_mut().enumerate() {
         correct(format!("clients[{index}]"), &mut client.clock);
     }
+
     let file = || leaseline::scenario::print(&original);
     assert!(count == 0 || behavior(&original) == behavior(&corrected), "{}", file());
     count
@@ -319,5 +331,5 @@ fn a_jump_of_a_clock_that_the_client_never_reads_gets_a_warning() {
         parse(&json!({ "leaseline": 1, "clients": [client] })).run().unwrap().warnings
     };
     assert!(warnings(json!({}))[0].starts_with("clients[0].clock.steps: has no effect"));
-    assert_eq!(warnings(json!({ "deadline_clock": "wall" })), [""; 0]);
+    assert_eq!(warnings(json!({ "deadline_clock": "wall" })), Vec::<String>::new());
 }

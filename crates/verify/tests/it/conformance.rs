@@ -2,22 +2,32 @@
 
 use std::collections::BTreeSet;
 
+use leaseline::Verdict;
 use leaseline::analysis::availability::{AvailabilityMetric, Design};
 use leaseline::scenario::Fault;
-use leaseline::{Document, Scenario, Verdict};
-use serde_json::Value;
-
-use crate::documents::assert_up_to_date;
 use leaseline_verify::conformance::{
-    Behavior, EXEMPTIONS, Observation, Recording, STANDARD_BEHAVIORS, Snippet, document,
+    Behavior, EXEMPTIONS, Observation, Recording, Response, STANDARD_BEHAVIORS, Snippet, document,
     model_differences, recorded_systems,
 };
 use leaseline_verify::files;
+use leaseline_verify::fixtures::{parse, run};
+use serde_json::Value;
+
+use crate::documents::assert_up_to_date;
 
 #[test]
 fn models_match_recorded_responses() {
     let differences = model_differences();
     assert!(differences.is_empty(), "\n{}", differences.join("\n"));
+}
+
+/// Sets the value at a JSON Pointer, which may add a key to an object.
+fn set(file: &mut Value, pointer: &str, value: Value) {
+    let (parent, key) = pointer.rsplit_once('/').expect("a JSON Pointer");
+    match file.pointer_mut(parent).expect(parent) {
+        Value::Array(items) => items[key.parse::<usize>().expect("an index")] = value,
+        object => object[key] = value,
+    }
 }
 
 /// A `Behavior` test case proves nothing if the model still passes with the tested rule disabled.
@@ -27,17 +37,14 @@ fn each_behavior_fails_without_the_rule_it_tests() {
     for system in &recorded_systems() {
         let behaviors = Behavior::load(system);
         let recording = Recording::load(system);
-        let observations = Recording::load(system).behaviors.into_iter();
-        for mut observation in observations.filter(|observation| observation.not_modeled.is_none())
-        {
+        for mut observation in Recording::load(system).behaviors {
+            if observation.not_modeled.is_some() {
+                continue;
+            }
             let id = &observation.id;
             let behavior = behaviors.iter().find(|behavior| behavior.id == *id).unwrap();
             for (pointer, value) in behavior.broken_by.clone() {
-                let (parent, key) = pointer.rsplit_once('/').unwrap();
-                match observation.scenario.pointer_mut(parent).expect(parent) {
-                    Value::Array(items) => items[key.parse::<usize>().unwrap()] = value,
-                    object => object[key] = value,
-                }
+                set(&mut observation.scenario, &pointer, value);
             }
             let responses = recording
                 .simulate(&observation)
@@ -73,36 +80,46 @@ fn every_library_suite_covers_the_standard_behaviors_unless_it_is_exempt() {
         let ids = STANDARD_BEHAVIORS.into_iter().filter(is_missing);
         missing.extend(ids.map(|id| format!("{system}/{id}")));
     }
-    let exempt = EXEMPTIONS.iter().map(|(system, id, _)| format!("{system}/{id}")).collect();
+    let exempt = EXEMPTIONS
+        .iter()
+        .map(|exemption| format!("{}/{}", exemption.suite, exemption.behavior))
+        .collect();
     assert_eq!(missing, exempt, "record the behavior, or update `EXEMPTIONS`");
 }
 
-fn scenario_of(observation: &Observation) -> Scenario {
-    Document::from_value(observation.scenario.clone()).expect("a valid scenario").scenario
-}
-
-/// Returns the times, in microseconds, and the answers of the recorded events of one kind.
-fn events<'a>(observation: &'a Observation, kind: &str) -> Vec<(u64, &'a str)> {
-    let events = observation.answers.iter().filter(|event| event.to.contains(kind));
-    events.map(|event| (event.at.bounds()[1].micros(), event.answer.as_str())).collect()
+/// Returns the recorded events whose names contain `name`.
+fn events<'a>(observation: &'a Observation, name: &str) -> Vec<&'a Response> {
+    observation.answers.iter().filter(|event| event.to.contains(name)).collect()
 }
 
 #[test]
 fn counterexamples_and_remedies_work_on_real_servers() {
+    struct Case {
+        id: &'static str,
+        is_harmful: bool,
+        last_write: &'static str,
+    }
+
+    let cases = [
+        Case { id: "counterexample", is_harmful: true, last_write: "accepted" },
+        Case { id: "remedy", is_harmful: false, last_write: "rejected" },
+    ];
+
     for system in ["redis-py", "etcd-concurrency", "curator", "kubernetes"] {
         let observations = Recording::load(system).behaviors;
         let find = |id| observations.iter().find(|observation| observation.id == id).expect(system);
-        for (id, is_harmful, last_write) in
-            [("counterexample", true, "accepted"), ("remedy", false, "rejected")]
-        {
-            let writes: Vec<_> = events(find(id), ".write").iter().map(|write| write.1).collect();
+        for &Case { id, is_harmful, last_write } in &cases {
+            let writes: Vec<_> =
+                events(find(id), ".write").iter().map(|write| write.answer.as_str()).collect();
             assert_eq!(writes, ["accepted", last_write], "{system}/{id}");
-            let report = scenario_of(find(id)).run().unwrap().report;
+            let report = run(&find(id).scenario).report;
             assert_eq!(report.verdict == Verdict::Violated, is_harmful, "{system}/{id}");
         }
-        let scenario = scenario_of(find("failover"));
+
+        let scenario = parse(&find("failover").scenario);
         let [Fault::Crash { at, .. }] = scenario.faults[..] else { panic!("{system}: no crash") };
-        let measured = events(find("failover"), "successor.acquire")[0].0 - at.micros();
+        let [_, latest_takeover] = events(find("failover"), "successor.acquire")[0].at.bounds();
+        let measured = latest_takeover.micros() - at.micros();
         let predicted =
             Design::of(&scenario).unwrap().figure(AvailabilityMetric::Failover).value.duration();
         assert!(measured <= predicted.unwrap().micros(), "{system}: {measured} µs, {predicted:?}");

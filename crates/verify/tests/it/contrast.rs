@@ -4,46 +4,75 @@ use std::collections::BTreeMap;
 
 const TOKENS: &str = include_str!("../../../../www/tokens.css");
 
-type Tokens = BTreeMap<&'static str, [f64; 3]>;
+/// The lowest contrast ratio for text.
+const TEXT: f64 = 4.5;
+/// The lowest contrast ratio for lines and fills.
+const GRAPHICS: f64 = 3.0;
 
-/// Parses the colors in a CSS block.
-fn tokens(block: &str) -> Tokens {
-    let (_, rest) = TOKENS.split_once(block).expect("a block for the theme");
+/// An sRGB color with channels from 0 to 1.
+#[derive(Clone, Copy)]
+struct Color {
+    red: f64,
+    green: f64,
+    blue: f64,
+}
+
+impl Color {
+    /// Parses six hexadecimal digits.
+    fn parse(hex: &str) -> Self {
+        let channel = |digits| {
+            f64::from(u8::from_str_radix(digits, 16).expect("a color in hexadecimal")) / 255.0
+        };
+        Self { red: channel(&hex[0..2]), green: channel(&hex[2..4]), blue: channel(&hex[4..6]) }
+    }
+
+    /// Returns the relative luminance, as WCAG 2 defines it.
+    fn luminance(self) -> f64 {
+        let linear =
+            |c: f64| if c <= 0.040_45 { c / 12.92 } else { ((c + 0.055) / 1.055).powf(2.4) };
+        0.2126 * linear(self.red) + 0.7152 * linear(self.green) + 0.0722 * linear(self.blue)
+    }
+
+    /// Returns the contrast ratio, as WCAG 2 defines it.
+    fn contrast(self, other: Self) -> f64 {
+        let lighter = self.luminance().max(other.luminance());
+        let darker = self.luminance().min(other.luminance());
+        (lighter + 0.05) / (darker + 0.05)
+    }
+}
+
+/// Returns the colors in the CSS block of `selector`, by the name of their custom property.
+fn colors(selector: &str) -> BTreeMap<&'static str, Color> {
+    let (_, rest) = TOKENS.split_once(&format!("{selector} {{")).expect("a block for the theme");
     let (block, _) = rest.split_once('}').expect("a closing brace");
     let pairs = block.split(';').filter_map(|declaration| declaration.trim().split_once(": #"));
-    pairs.map(|(name, hex)| (name, color(hex))).collect()
+    pairs.map(|(name, hex)| (name, Color::parse(hex))).collect()
 }
 
-fn color(hex: &str) -> [f64; 3] {
-    [0, 2, 4].map(|at| {
-        f64::from(u8::from_str_radix(&hex[at..at + 2], 16).expect("a color in hexadecimal")) / 255.0
-    })
+/// Two custom properties whose colors appear together.
+struct Pair {
+    foreground: String,
+    background: String,
+    min_ratio: f64,
 }
 
-/// Returns the WCAG contrast ratio.
-fn contrast(a: [f64; 3], b: [f64; 3]) -> f64 {
-    let linear = |c: f64| if c <= 0.040_45 { c / 12.92 } else { ((c + 0.055) / 1.055).powf(2.4) };
-    let luminance =
-        |[r, g, b]: [f64; 3]| 0.2126 * linear(r) + 0.7152 * linear(g) + 0.0722 * linear(b);
-    let a = luminance(a);
-    let b = luminance(b);
-    (a.max(b) + 0.05) / (a.min(b) + 0.05)
-}
-
-/// Returns pairs of foreground and background, with the contrast ratio that each needs.
-fn pairs() -> Vec<(String, String, f64)> {
+fn pairs() -> Vec<Pair> {
     let mut list = Vec::new();
     let mut add = |foreground: &str, background: &str, min_ratio| {
-        list.push((foreground.to_owned(), background.to_owned(), min_ratio))
+        list.push(Pair {
+            foreground: foreground.to_owned(),
+            background: background.to_owned(),
+            min_ratio,
+        });
     };
     for hue in ["a", "b", "c", "d", "e", "f"] {
-        add(&format!("--{hue}-ink"), "--surface", 4.5);
-        add(&format!("--{hue}-ink"), "--both", 4.5);
-        add(&format!("--{hue}-on"), &format!("--{hue}"), 4.5);
-        add(&format!("--{hue}-edge"), "--surface", 3.0);
+        add(&format!("--{hue}-ink"), "--surface", TEXT);
+        add(&format!("--{hue}-ink"), "--both", TEXT);
+        add(&format!("--{hue}-on"), &format!("--{hue}"), TEXT);
+        add(&format!("--{hue}-edge"), "--surface", GRAPHICS);
     }
     for ink in ["--ink", "--ink2", "--ink3", "--ok-ink", "--bad-ink", "--fence-ink"] {
-        add(ink, "--surface", 4.5);
+        add(ink, "--surface", TEXT);
     }
     for (ink, background) in [
         ("--ink", "--both"),
@@ -56,22 +85,26 @@ fn pairs() -> Vec<(String, String, f64)> {
         ("--bad-ink", "--bad-tint"),
         ("--surface", "--ink"),
     ] {
-        add(ink, background, 4.5);
+        add(ink, background, TEXT);
     }
     for mark in ["--ok", "--bad", "--fence", "--ctl", "--pause-b", "--both-edge", "--focus"] {
-        add(mark, "--surface", 3.0);
+        add(mark, "--surface", GRAPHICS);
     }
     list
 }
 
 #[test]
 fn every_theme_has_enough_contrast() {
-    let themes = [":root {", ":root[data-theme=\"dark\"] {", ":root[data-theme=\"print\"] {"];
+    let themes = [
+        ("light", ":root"),
+        ("dark", ":root[data-theme=\"dark\"]"),
+        ("print", ":root[data-theme=\"print\"]"),
+    ];
     let mut failures = Vec::new();
-    for (theme, block) in ["light", "dark", "print"].into_iter().zip(themes) {
-        let tokens = tokens(block);
-        for (foreground, background, min_ratio) in pairs() {
-            let ratio = contrast(tokens[&*foreground], tokens[&*background]);
+    for (theme, selector) in themes {
+        let colors = colors(selector);
+        for Pair { foreground, background, min_ratio } in pairs() {
+            let ratio = colors[foreground.as_str()].contrast(colors[background.as_str()]);
             if ratio < min_ratio {
                 failures.push(format!(
                     "{theme}: {foreground} on {background} is {ratio:.2}, needs {min_ratio}"

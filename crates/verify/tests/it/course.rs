@@ -11,6 +11,7 @@ use leaseline::course::judge::{attack, judge};
 use leaseline::scenario::{Changes, Document, LessonStep, Scenario, Span, Task};
 use serde_json::{Value, json};
 
+// JSON Pointers to the values that the handles of several tasks change.
 const PAUSE: &str = "/clients/0/pauses/0/for";
 const FAULT: &str = "/faults/0/at";
 const TTL: &str = "/service/ttl";
@@ -20,18 +21,26 @@ const RETENTION: &str = "/resources/0/retention";
 const READ: &str = "/clients/0/steps/0/work";
 const ALLOWANCE: &str = "/group/drift_allowance_ppm";
 
-/// Every step with its number, such as "5.3".
-static STEPS: LazyLock<Vec<(String, LessonStep)>> = LazyLock::new(|| {
-    let lessons = course().iter().zip(1..).flat_map(|(entry, lesson)| {
-        let steps =
-            Document::parse(entry.json).expect("a valid file").lesson.expect("a lesson").steps;
-        steps.into_iter().zip(1..).map(move |(step, n)| (format!("{lesson}.{n}"), step))
-    });
-    lessons.collect()
+struct NumberedStep {
+    /// The numbers of the lesson and the step, such as "5.3".
+    number: String,
+    step: LessonStep,
+}
+
+/// Every step of the course.
+static STEPS: LazyLock<Vec<NumberedStep>> = LazyLock::new(|| {
+    let mut steps = Vec::new();
+    for (lesson_number, entry) in (1..).zip(course()) {
+        let lesson = Document::parse(entry.json).expect("a valid file").lesson.expect("a lesson");
+        for (step_number, step) in (1..).zip(lesson.steps) {
+            steps.push(NumberedStep { number: format!("{lesson_number}.{step_number}"), step });
+        }
+    }
+    steps
 });
 
 fn step(number: &str) -> &'static LessonStep {
-    &STEPS.iter().find(|(own, _)| own == number).expect("a step of the course").1
+    &STEPS.iter().find(|step| step.number == number).expect("a step of the course").step
 }
 
 /// Returns a step's start state with new values.
@@ -43,20 +52,29 @@ fn attempt(number: &str, values: Value) -> Scenario {
 /// Returns whether an attempt solves a task. An attack that is meant to succeed gets no search,
 /// because the step's text describes the task's own schedule.
 fn solves(task: &Task, attempt: &Scenario) -> bool {
-    let search = || {
-        // Protected comes from the analysis, so a short search gives the same result.
-        let budget = Budget { singles: 1_000, pairs: 0, shards: 1 };
-        let options = Options { budget, ..Options::default() };
-        attack(task, attempt, Some(&attempt.explore(options).expect("a valid attempt").into()))
-    };
-    let result = || attack(task, attempt, None).or_else(|| task.wants_protection().then(search)?);
-    judge(task, attempt, None).is_ok()
-        && (!task.has_attack() || result().is_some_and(|result| result.passed))
+    if judge(task, attempt, None).is_err() {
+        return false;
+    }
+    if !task.has_attack() {
+        return true;
+    }
+    if let Some(result) = attack(task, attempt, None) {
+        return result.passed;
+    }
+    if !task.wants_protection() {
+        return false;
+    }
+
+    // Protected comes from the analysis, so a short search gives the same result.
+    let budget = Budget { singles: 1_000, pairs: 0, shards: 1 };
+    let options = Options { budget, ..Options::default() };
+    let conclusion = attempt.explore(options).expect("a valid attempt");
+    attack(task, attempt, Some(&conclusion.into())).is_some_and(|result| result.passed)
 }
 
 #[test]
 fn every_step_has_one_instruction_and_claims_its_outcome() {
-    for (number, step) in &*STEPS {
+    for NumberedStep { number, step } in &*STEPS {
         let instructions = step.say.iter().flatten().filter(|span| matches!(span, Span::Strong(_)));
         assert_eq!(instructions.count(), 1, "{number}");
         assert!(step.task.is_some() || !step.recap.is_empty(), "{number} has nothing to do");
@@ -67,44 +85,173 @@ fn every_step_has_one_instruction_and_claims_its_outcome() {
     }
 }
 
+/// Values of a handle on both sides of the boundaries of a step's first task.
+struct Boundary {
+    number: &'static str,
+    pointer: &'static str,
+    solving: Value,
+    failing: Value,
+}
+
+/// Returns the boundaries in the lessons on lock services.
+fn lock_boundaries() -> Vec<Boundary> {
+    vec![
+        Boundary {
+            number: "1.1",
+            pointer: PAUSE,
+            solving: json!(["7.1s", "15s"]),
+            failing: json!(["7s"]),
+        },
+        Boundary {
+            number: "1.3",
+            pointer: PAUSE,
+            solving: json!(["1s", "7s"]),
+            failing: json!(["7.1s"]),
+        },
+        Boundary {
+            number: "2.1",
+            pointer: FAULT,
+            solving: json!(["500ms", "4s"]),
+            failing: json!(["4.2s"]),
+        },
+        Boundary {
+            number: "2.2",
+            pointer: TTL,
+            solving: json!(["4s", "7.9s"]),
+            failing: json!(["1s", "3.9s", "8s"]),
+        },
+        Boundary {
+            number: "2.3",
+            pointer: TTL,
+            solving: json!(["4s", "7.9s"]),
+            failing: json!([]),
+        },
+        Boundary {
+            number: "3.1",
+            pointer: FAULT,
+            solving: json!(["5.3s", "9.2s"]),
+            failing: json!(["5.2s", "9.4s"]),
+        },
+        Boundary {
+            number: "3.2",
+            pointer: "/clients/0/lease/renew_every",
+            solving: json!(["1s", "5.7s"]),
+            failing: json!(["5.8s"]),
+        },
+        Boundary {
+            number: "3.3",
+            pointer: TTL,
+            solving: json!(["15.8s", "25s", "30s"]),
+            failing: json!(["15.7s"]),
+        },
+        Boundary {
+            number: "4.1",
+            pointer: "/clients/0/pauses/0/at",
+            solving: json!(["2.9s", "4.8s"]),
+            failing: json!(["2.7s", "5s"]),
+        },
+        Boundary {
+            number: "4.3",
+            pointer: "/faults/0/delay/by",
+            solving: json!(["6.1s", "14s"]),
+            failing: json!(["6s"]),
+        },
+        Boundary {
+            number: "6.1",
+            pointer: MARGIN,
+            solving: json!(["1s", "2s"]),
+            failing: json!(["0s", "3s", "9.9s"]),
+        },
+        Boundary {
+            number: "6.2",
+            pointer: "/clients/0/clock/steps/0/by",
+            solving: json!(["-1.9s", "-4s"]),
+            failing: json!(["-1.8s"]),
+        },
+        Boundary {
+            number: "7.1",
+            pointer: PAUSE,
+            solving: json!(["23s", "50s"]),
+            failing: json!(["22s"]),
+        },
+        Boundary {
+            number: "7.3",
+            pointer: RETENTION,
+            solving: json!(["5s", "32s"]),
+            failing: json!(["33s"]),
+        },
+        Boundary {
+            number: "8.1",
+            pointer: FAULT,
+            solving: json!(["1s", "10.4s"]),
+            failing: json!(["10.6s"]),
+        },
+    ]
+}
+
+/// Returns the boundaries in the tasks on Raft groups.
+fn raft_boundaries() -> Vec<Boundary> {
+    vec![
+        Boundary {
+            number: "9.1",
+            pointer: "/group/replicas/0/pauses/0/for",
+            solving: json!(["1.1s", "1.6s"]),
+            failing: json!(["950ms"]),
+        },
+        Boundary {
+            number: "9.4",
+            pointer: READ,
+            solving: json!(["1.8s", "1.9s"]),
+            failing: json!(["1.7s"]),
+        },
+        Boundary {
+            number: "9.6",
+            pointer: READ,
+            solving: json!(["400ms", "1.1s"]),
+            failing: json!(["350ms", "1.25s"]),
+        },
+        Boundary {
+            number: "9.7",
+            pointer: "/group/replicas/1/clock/rate_ppm",
+            solving: json!([210_000, 400_000]),
+            failing: json!([200_000]),
+        },
+        Boundary {
+            number: "9.8",
+            pointer: ALLOWANCE,
+            solving: json!([300_000, 500_000]),
+            failing: json!([160_000, 250_000]),
+        },
+        Boundary {
+            number: "10.3",
+            pointer: ALLOWANCE,
+            solving: json!([300_000, 450_000]),
+            failing: json!([250_000, 500_000]),
+        },
+    ]
+}
+
 #[test]
 fn a_handle_solves_its_task_only_within_the_boundaries() {
-    // Each row lists the values that solve the step's first task, and then values that do not.
-    let boundaries = [
-        ("1.1", PAUSE, json!([["7.1s", "15s"], ["7s"]])),
-        ("1.3", PAUSE, json!([["1s", "7s"], ["7.1s"]])),
-        ("2.1", FAULT, json!([["500ms", "4s"], ["4.2s"]])),
-        ("2.2", TTL, json!([["4s", "7.9s"], ["1s", "3.9s", "8s"]])),
-        ("2.3", TTL, json!([["4s", "7.9s"], []])),
-        ("3.1", FAULT, json!([["5.3s", "9.2s"], ["5.2s", "9.4s"]])),
-        ("3.2", "/clients/0/lease/renew_every", json!([["1s", "5.7s"], ["5.8s"]])),
-        ("3.3", TTL, json!([["15.8s", "25s", "30s"], ["15.7s"]])),
-        ("4.1", "/clients/0/pauses/0/at", json!([["2.9s", "4.8s"], ["2.7s", "5s"]])),
-        ("4.3", "/faults/0/delay/by", json!([["6.1s", "14s"], ["6s"]])),
-        ("6.1", MARGIN, json!([["1s", "2s"], ["0s", "3s", "9.9s"]])),
-        ("6.2", "/clients/0/clock/steps/0/by", json!([["-1.9s", "-4s"], ["-1.8s"]])),
-        ("7.1", PAUSE, json!([["23s", "50s"], ["22s"]])),
-        ("7.3", RETENTION, json!([["5s", "32s"], ["33s"]])),
-        ("8.1", FAULT, json!([["1s", "10.4s"], ["10.6s"]])),
-        ("9.1", "/group/replicas/0/pauses/0/for", json!([["1.1s", "1.6s"], ["950ms"]])),
-        ("9.4", READ, json!([["1.8s", "1.9s"], ["1.7s"]])),
-        ("9.6", READ, json!([["400ms", "1.1s"], ["350ms", "1.25s"]])),
-        ("9.7", "/group/replicas/1/clock/rate_ppm", json!([[210_000, 400_000], [200_000]])),
-        ("9.8", ALLOWANCE, json!([[300_000, 500_000], [160_000, 250_000]])),
-        ("10.3", ALLOWANCE, json!([[300_000, 450_000], [250_000, 500_000]])),
-    ];
     let mut failures = Vec::new();
-    for (number, pointer, values) in boundaries {
+    for Boundary { number, pointer, solving, failing } in
+        lock_boundaries().into_iter().chain(raft_boundaries())
+    {
         let task = step(number).task.as_ref().unwrap();
-        for (values, expected) in [(&values[0], true), (&values[1], false)] {
-            for value in values.as_array().unwrap() {
-                if solves(task, &attempt(number, json!({ pointer: value }))) != expected {
-                    failures.push(format!("{number} with {value}: expected {expected}"));
-                }
+        let is_solved_by =
+            |value: &Value| solves(task, &attempt(number, json!({ pointer: value })));
+        for value in solving.as_array().unwrap() {
+            if !is_solved_by(value) {
+                failures.push(format!("{value} should solve {number}"));
+            }
+        }
+        for value in failing.as_array().unwrap() {
+            if is_solved_by(value) {
+                failures.push(format!("{value} should not solve {number}"));
             }
         }
     }
-    assert_eq!(failures, [""; 0]);
+    assert!(failures.is_empty(), "{failures:#?}");
 }
 
 #[test]
@@ -121,6 +268,7 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
         ("10.3", json!({ ALLOWANCE: 250_000 })),
     ];
     for (number, values) in shortcuts {
+        // The last task of the step that is not a question.
         let task = step(number).tasks().filter(|task| task.ask.is_empty()).last().unwrap();
         let attempt = attempt(number, values.clone());
         assert_ne!(
@@ -144,36 +292,42 @@ fn a_guided_fix_names_what_is_missing_before_any_attack() {
 
 #[test]
 fn the_length_of_an_answer_does_not_give_it_away() {
-    for (number, step) in &*STEPS {
+    for NumberedStep { number, step } in &*STEPS {
         for task in step.tasks().filter(|task| !task.ask.is_empty()) {
-            let longest = |right: bool| {
-                let answers = task.ask.iter().filter(|answer| answer.right == right);
-                answers
-                    .map(|answer| answer.answer.iter().map(|span| span.text().len()).sum::<usize>())
-                    .max()
-            };
-            assert!(longest(true) <= longest(false), "{number}");
+            let mut longest_right = None;
+            let mut longest_wrong = None;
+            for answer in &task.ask {
+                let length: usize = answer.answer.iter().map(|span| span.text().len()).sum();
+                let longest = if answer.right { &mut longest_right } else { &mut longest_wrong };
+                *longest = Some(length).max(*longest);
+            }
+            assert!(longest_right <= longest_wrong, "{number}");
         }
     }
+}
+
+/// An attempt, and the labels of the options that were selected to get it.
+struct Selection {
+    labels: Vec<&'static str>,
+    scenario: Scenario,
 }
 
 /// Tries every combination of a step's switches, and returns the labels of those that solve it.
 fn solving_switches(number: &str, values: Value) -> Vec<Vec<&'static str>> {
     let task = step(number).task.as_ref().expect("a task");
-    let mut attempts = vec![(Vec::new(), attempt(number, values))];
+    let mut selections = vec![Selection { labels: Vec::new(), scenario: attempt(number, values) }];
     for switch in task.controls.iter().filter(|control| control.is_switch()) {
-        for (labels, scenario) in std::mem::take(&mut attempts) {
+        for earlier in std::mem::take(&mut selections) {
             for (index, option) in switch.options.iter().enumerate() {
-                let selected = switch.select(index, &scenario).expect("a valid option");
-                attempts.push(([&labels[..], &[option.label.as_str()]].concat(), selected));
+                let mut labels = earlier.labels.clone();
+                labels.push(&option.label);
+                let scenario = switch.select(index, &earlier.scenario).expect("a valid option");
+                selections.push(Selection { labels, scenario });
             }
         }
     }
-    attempts
-        .into_iter()
-        .filter(|(_, attempt)| solves(task, attempt))
-        .map(|(labels, _)| labels)
-        .collect()
+    selections.retain(|selection| solves(task, &selection.scenario));
+    selections.into_iter().map(|selection| selection.labels).collect()
 }
 
 #[test]

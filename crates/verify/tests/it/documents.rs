@@ -5,8 +5,7 @@ use std::fs;
 use leaseline::model::service::{Description, FaultEffect, System};
 use leaseline::scenario::json::pretty_print;
 use leaseline::sim::protocol::{LeaseOverrides, LeaseSettings};
-use leaseline::sim::setting::{self, Setting};
-
+use leaseline::sim::setting::{Setting, SettingValue};
 use leaseline_verify::files;
 
 const SCHEMA: &str = "docs/scenario.schema.json";
@@ -29,22 +28,21 @@ fn the_schema_is_generated_from_the_types() {
 
 #[test]
 fn the_format_describes_every_setting_and_every_lock_service() {
-    let text = files::read(FORMAT);
-    let text = replace_section(&text, "lease", &lease_table());
     let systems: Vec<String> = System::ALL.iter().map(|system| system_section(system)).collect();
-    let text = replace_section(&text, "lock services", &systems.join("\n"));
-    let text = replace_section(&text, "faults of the lock service", &fault_table());
+    let mut text = files::read(FORMAT);
+    text = replace_section(&text, "lease", &lease_table());
+    text = replace_section(&text, "lock services", &systems.join("\n"));
+    text = replace_section(&text, "faults of the lock service", &fault_table());
     assert_up_to_date(FORMAT, &text);
 }
 
 /// Replaces the generated section called `name`.
 pub(crate) fn replace_section(text: &str, name: &str, section: &str) -> String {
-    let markers =
-        [format!("<!-- written from the source: {name} -->\n"), "<!-- end -->".to_owned()];
-    let (before, rest) =
-        text.split_once(&markers[0]).unwrap_or_else(|| panic!("no {}", markers[0]));
-    let (_, after) = rest.split_once(&markers[1]).expect("an end marker");
-    format!("{before}{}\n{section}\n{}{after}", markers[0], markers[1])
+    let start = format!("<!-- written from the source: {name} -->\n");
+    let end = "<!-- end -->";
+    let (before, rest) = text.split_once(&start).unwrap_or_else(|| panic!("no {start}"));
+    let (_, after) = rest.split_once(end).expect("an end marker");
+    format!("{before}{start}\n{section}\n{end}{after}")
 }
 
 fn row(cells: [&str; 3]) -> String {
@@ -68,12 +66,12 @@ fn client_defaults(system: &Description) -> LeaseOverrides {
     (system.client_defaults)(system.ttl).into()
 }
 
-fn format_value(value: setting::SettingValue) -> String {
+fn format_value(value: SettingValue) -> String {
     match value {
-        setting::SettingValue::Duration(duration) => format!("`\"{duration}\"`"),
-        setting::SettingValue::Never => "`\"never\"`".to_owned(),
-        setting::SettingValue::Number(number) => number.to_string(),
-        setting::SettingValue::Keyword(keyword) => format!("`{keyword}`"),
+        SettingValue::Duration(duration) => format!("`\"{duration}\"`"),
+        SettingValue::Never => "`\"never\"`".to_owned(),
+        SettingValue::Number(number) => number.to_string(),
+        SettingValue::Keyword(keyword) => format!("`{keyword}`"),
     }
 }
 
@@ -84,10 +82,12 @@ fn system_section(system: &Description) -> String {
     if !system.settings.is_empty() {
         text += &format!("\n{}|---|---|---|\n", row(["Setting", "Meaning", "Default"]));
         for (setting, default) in system.settings {
-            let default = self::format_value(*default);
+            let default = format_value(*default);
             text += &row([&format!("`{}`", setting.key), setting.description.trim(), &default]);
         }
     }
+
+    // List only the defaults that differ from those of a plain client.
     let plain: LeaseOverrides = LeaseSettings::plain(system.ttl).into();
     let defaults = client_defaults(system);
     let differs = |setting: &&Setting| defaults.get(setting.key) != plain.get(setting.key);
@@ -95,7 +95,7 @@ fn system_section(system: &Description) -> String {
         .iter()
         .filter(differs)
         .filter_map(|setting| {
-            Some(format!("`{}` {}", setting.key, self::format_value(defaults.get(setting.key)?)))
+            Some(format!("`{}` {}", setting.key, format_value(defaults.get(setting.key)?)))
         })
         .collect();
     if !differences.is_empty() {
@@ -112,6 +112,7 @@ fn fault_table() -> String {
             continue;
         }
         seen.push(fault.keyword);
+
         let supporting = System::ALL.iter().filter(|system| system.fault(fault.keyword).is_some());
         let names: Vec<&str> = supporting.map(|system| system.name).collect();
         let systems =

@@ -2,25 +2,24 @@
 
 use leaseline::analysis::explore::{Answer, Budget, Conclusion, Explorer, Options};
 use leaseline::check::{FindingId, Verdict};
-use leaseline::course::gallery::gallery_entry;
-use leaseline::report::Report;
 use leaseline::run::compile;
-use leaseline::scenario::{Document, Fault, Pause, PauseStart, Scenario};
+use leaseline::scenario::{Fault, Pause, PauseStart, Scenario};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::MessageFault;
 use leaseline::sim::time::Duration;
-
 use leaseline_verify::brute_force::{
     BruteForce, Change, ChangeSpace, Grid, MutablePlan, without_faults,
 };
+use leaseline_verify::fixtures::{
+    explore_until_known, gallery_document, gallery_variant, has_finding, parse, replay,
+};
+use serde_json::json;
 
 /// Loads a gallery scenario. An empty `variant` selects the base scenario.
 fn scenario(name: &str, variant: &str) -> Scenario {
-    let entry = gallery_entry(name).expect("a gallery entry");
-    let document = Document::parse(entry.json).expect("the gallery is valid");
     match variant {
-        "" => document.scenario,
-        _ => document.variant(variant).expect("the variant exists").scenario,
+        "" => gallery_document(name).scenario,
+        _ => gallery_variant(name, variant),
     }
 }
 
@@ -32,36 +31,48 @@ fn explore(scenario: &Scenario) -> Conclusion {
     scenario.explore(single_moves()).expect("a valid scenario")
 }
 
-/// Serializes, parses and runs the scenario, as if a user had opened it from a file.
-fn round_trip_report(scenario: &Scenario) -> Report {
-    let text = leaseline::scenario::print(scenario).to_string();
-    let document = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}\n{text}"));
-    document.scenario.run().expect("a valid scenario").report
+struct KnownAnswer {
+    name: &'static str,
+    /// Empty for the base scenario.
+    variant: &'static str,
+    expected: Answer,
 }
 
 /// Scenarios that run quickly, with their expected answers.
-const ANSWERS: [(&str, &str, Answer); 14] = [
-    ("paused-holder", "", Answer::Protected),
-    ("paused-holder", "fencing off", Answer::Unsafe),
-    ("paused-holder", "token equality", Answer::Blocked),
-    ("crashed-holder", "ttl never", Answer::Blocked),
-    ("two-holders", "", Answer::Unsafe),
-    ("two-holders-fenced", "", Answer::Protected),
-    ("check-then-write", "paused before the check", Answer::Lucky),
-    ("external-api", "", Answer::Unsafe),
-    ("external-api", "idempotent", Answer::Protected),
-    ("fence-not-yet-raised", "compare and set", Answer::Protected),
-    ("one-identity-two-processes", "names of their own", Answer::Lucky),
-    ("plain-file", "stop in time", Answer::Lucky),
-    ("write-in-flight", "fencing on", Answer::Protected),
-    ("old-leader", "reads", Answer::Lucky),
+const ANSWERS: [KnownAnswer; 14] = [
+    KnownAnswer { name: "paused-holder", variant: "", expected: Answer::Protected },
+    KnownAnswer { name: "paused-holder", variant: "fencing off", expected: Answer::Unsafe },
+    KnownAnswer { name: "paused-holder", variant: "token equality", expected: Answer::Blocked },
+    KnownAnswer { name: "crashed-holder", variant: "ttl never", expected: Answer::Blocked },
+    KnownAnswer { name: "two-holders", variant: "", expected: Answer::Unsafe },
+    KnownAnswer { name: "two-holders-fenced", variant: "", expected: Answer::Protected },
+    KnownAnswer {
+        name: "check-then-write",
+        variant: "paused before the check",
+        expected: Answer::Lucky,
+    },
+    KnownAnswer { name: "external-api", variant: "", expected: Answer::Unsafe },
+    KnownAnswer { name: "external-api", variant: "idempotent", expected: Answer::Protected },
+    KnownAnswer {
+        name: "fence-not-yet-raised",
+        variant: "compare and set",
+        expected: Answer::Protected,
+    },
+    KnownAnswer {
+        name: "one-identity-two-processes",
+        variant: "names of their own",
+        expected: Answer::Lucky,
+    },
+    KnownAnswer { name: "plain-file", variant: "stop in time", expected: Answer::Lucky },
+    KnownAnswer { name: "write-in-flight", variant: "fencing on", expected: Answer::Protected },
+    KnownAnswer { name: "old-leader", variant: "reads", expected: Answer::Lucky },
 ];
 
 #[test]
 fn brute_force_agrees_with_the_explorer() {
     let mut search = BruteForce::default();
     let mut rng = fastrand::Rng::with_seed(1);
-    for (name, variant, expected) in ANSWERS {
+    for KnownAnswer { name, variant, expected } in ANSWERS {
         let scenario = scenario(name, variant);
         let conclusion = explore(&scenario);
         assert_eq!(conclusion.answer, expected, "{name}, {variant}: {}", conclusion.sentence);
@@ -71,21 +82,23 @@ fn brute_force_agrees_with_the_explorer() {
             "{name}, {variant}"
         );
         if let Some(counterexample) = &conclusion.counterexample {
-            let verdict = round_trip_report(counterexample).verdict;
+            let verdict = replay(counterexample).verdict;
             assert_eq!(verdict, Verdict::Violated, "{name}, {variant}: {}", conclusion.sentence);
             continue;
         }
+
+        // The explorer found no harm, so a sample of single changes must not find any either.
         let grid = Grid {
             step: Duration::from_millis(500),
             max_duration: conclusion.coverage.bounds.max_duration,
         };
         for base in [without_faults(&scenario), scenario] {
             let changes = ChangeSpace::new(&base, &grid);
-            let mut base = MutablePlan::new(&base, grid.max_duration);
+            let mut plan = MutablePlan::new(&base, grid.max_duration);
             for _ in 0..300 {
                 let change = changes.get(rng.usize(..changes.count()));
                 assert!(
-                    !search.violates_safety(&mut base, &[change]),
+                    !search.violates_safety(&mut plan, &[change]),
                     "{name}, {variant}: {change:?}"
                 );
             }
@@ -104,14 +117,15 @@ fn a_brute_force_change_equals_adding_a_pause_or_fault() {
     for _ in 0..500 {
         let change = changes.get(rng.usize(..changes.count()));
         let actual = plan.apply(&[change]);
+
         let mut expected = Scenario { until: Some(actual.until()), ..base.clone() };
         let name = |client: ProcessId| actual.run_info.name(client).to_owned();
         match change {
-            Change::Pause(client, at, duration) => {
+            Change::Pause { client, at, duration } => {
                 let pause = Pause { start: PauseStart::At(at), duration, ..Pause::default() };
                 expected.clients[client.index()].pauses.push(pause);
             }
-            Change::Crash(client, at) => {
+            Change::Crash { client, at } => {
                 let process = name(client).into();
                 expected.faults.push(Fault::Crash { process, restart_after: None, at });
             }
@@ -124,63 +138,66 @@ fn a_brute_force_change_equals_adding_a_pause_or_fault() {
                 });
             }
         }
+
         let expected = compile(&expected).expect("a valid scenario").plan;
         assert_eq!(actual.kernel, expected.kernel, "{change:?}");
         assert_eq!(actual.run_info.pauses, expected.run_info.pauses, "{change:?}");
     }
 }
 
-/// Builds a scenario in which two clients take turns. `ttl` is in seconds.
-fn two_clients(ttl: u64, check: &str) -> Scenario {
-    two_clients_with_work(ttl, 1, check)
+/// Builds a scenario in which two clients take turns, and each works for a second.
+fn two_clients(ttl: &str, check: &str) -> Scenario {
+    two_clients_with_work(ttl, "1s", check)
 }
 
-/// Builds [`two_clients`] with `work` seconds of work per client.
-fn two_clients_with_work(ttl: u64, work: u64, check: &str) -> Scenario {
-    let text = format!(
-        r#"{{ "leaseline": 1, "service": {{ "ttl": "{ttl}s" }},
-            "resources": [ {{ "name": "storage", "check": "{check}" }} ],
-            "clients": [
-              {{ "name": "A", "steps": [ {{ "acquire": {{}} }}, {{ "work": "{work}s" }}, {{ "write": "a" }}, {{ "release": {{}} }} ] }},
-              {{ "name": "B", "starts": "500ms", "lease": {{ "retry_every": "{ttl}s" }},
-                 "steps": [ {{ "acquire": {{}} }}, {{ "work": "{work}s" }}, {{ "write": "b" }}, {{ "release": {{}} }} ] }} ] }}"#
-    );
-    Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}")).scenario
+fn two_clients_with_work(ttl: &str, work: &str, check: &str) -> Scenario {
+    let steps =
+        |value| json!([{ "acquire": {} }, { "work": work }, { "write": value }, { "release": {} }]);
+    parse(&json!({
+        "leaseline": 1,
+        "service": { "ttl": ttl },
+        "resources": [{ "name": "storage", "check": check }],
+        "clients": [
+            { "name": "A", "steps": steps("a") },
+            {
+                "name": "B",
+                "starts": "500ms",
+                "lease": { "retry_every": ttl },
+                "steps": steps("b"),
+            },
+        ],
+    }))
 }
 
 #[test]
 fn an_unfenced_lease_is_unprotected_at_any_ttl() {
-    for ttl in [1, 2, 10, 60, 3600, 36_000] {
+    for ttl in ["1s", "2s", "10s", "1m", "1h", "10h"] {
         let unfenced = explore(&two_clients(ttl, "none"));
-        assert_eq!(unfenced.answer, Answer::Lucky, "{ttl} s: {}", unfenced.sentence);
+        assert_eq!(unfenced.answer, Answer::Lucky, "{ttl}: {}", unfenced.sentence);
         let fenced = explore(&two_clients(ttl, "token"));
-        assert_eq!(fenced.answer, Answer::Protected, "{ttl} s: {}", fenced.sentence);
+        assert_eq!(fenced.answer, Answer::Protected, "{ttl}: {}", fenced.sentence);
     }
 }
 
 /// A pause causes a violation only if it outlasts the next holder's work.
 #[test]
 fn long_work_needs_longer_pauses() {
-    let mut scenario = two_clients_with_work(10, 60, "none");
+    let mut scenario = two_clients_with_work("10s", "1m", "none");
     for client in &mut scenario.clients {
         client.lease.renew_every = Some(Some(Duration::from_seconds(3)));
     }
-    let mut explorer = Explorer::new(&scenario, single_moves()).unwrap();
-    while explorer.conclusion().answer == Answer::NotKnown && explorer.step(100_000) {}
-    assert_eq!(explorer.conclusion().answer, Answer::Lucky);
+    assert_eq!(explore_until_known(&scenario, single_moves(), 100_000).answer, Answer::Lucky);
 }
 
 #[test]
 fn enabling_token_resets_defeats_fencing() {
-    let scenario = two_clients(10, "token");
+    let scenario = two_clients("10s", "token");
     let budget = Budget { shards: 1, ..Options::default().budget };
     let options = Options { resets_tokens: true, budget, ..Options::default() };
     let conclusion = scenario.explore(options).unwrap();
     assert_eq!(conclusion.answer, Answer::Lucky, "{}", conclusion.sentence);
-    let report = round_trip_report(&conclusion.counterexample.expect("a counterexample"));
-    let is_stale =
-        |finding: &leaseline::report::Finding| finding.id == FindingId::StaleWriteAccepted;
-    assert!(report.findings.iter().any(is_stale), "{}", conclusion.sentence);
+    let report = replay(&conclusion.counterexample.expect("a counterexample"));
+    assert!(has_finding(&report, FindingId::StaleWriteAccepted), "{}", conclusion.sentence);
 }
 
 #[test]
@@ -190,7 +207,7 @@ fn only_the_analysis_decides_whether_a_design_is_protected() {
     for options in
         [Options { budget, ..single_moves() }, Options { max_duration, ..single_moves() }]
     {
-        let answer = |check| two_clients(10, check).explore(options).unwrap().answer;
+        let answer = |check| two_clients("10s", check).explore(options).unwrap().answer;
         assert_eq!(answer("token"), Answer::Protected);
         assert!(matches!(answer("none"), Answer::NotKnown | Answer::Lucky));
     }
@@ -200,8 +217,9 @@ fn only_the_analysis_decides_whether_a_design_is_protected() {
 fn the_result_does_not_depend_on_slicing_or_task_order() {
     let defaults = Options::default();
     let options = Options { budget: Budget { pairs: 100_000, ..defaults.budget }, ..defaults };
-    for scenario in [two_clients(10, "none"), two_clients(10, "token")] {
+    for scenario in [two_clients("10s", "none"), two_clients("10s", "token")] {
         let mut explorer = Explorer::new(&scenario, options).unwrap();
+        // Run the tasks in reverse order, and in small slices.
         while explorer.step_with(|tasks| tasks.iter_mut().rev().for_each(|task| task.step(500))) {}
         assert_eq!(explorer.conclusion(), scenario.explore(options).unwrap());
     }
@@ -211,14 +229,29 @@ fn the_result_does_not_depend_on_slicing_or_task_order() {
 /// makes B write while A holds the lock.
 #[test]
 fn writes_are_reordered_around_grants_from_any_node() {
-    let text = r#"{ "leaseline": 1, "service": { "system": "advisory-lock", "nodes": 2 },
-        "resources": [ { "name": "storage", "check": "none" } ],
-        "network": { "links": [ { "between": ["B", "node-2"], "one_way": "10s" } ] },
+    let file = json!({
+        "leaseline": 1,
+        "service": { "system": "advisory-lock", "nodes": 2 },
+        "resources": [{ "name": "storage", "check": "none" }],
+        "network": { "links": [{ "between": ["B", "node-2"], "one_way": "10s" }] },
         "clients": [
-          { "name": "A", "starts": "1s", "connects_to": "node-2",
-            "steps": [ { "acquire": {} }, { "work": "1s" }, { "release": {} } ] },
-          { "name": "B", "lease": { "request_timeout": "100ms" }, "connects_to": "node-2",
-            "steps": [ { "try_acquire": { "else": "continue" } }, { "write": "b" }, { "exit": {} } ] } ] }"#;
-    let scenario = Document::parse(text).expect("a valid scenario").scenario;
-    assert_eq!(explore(&scenario).answer, Answer::Lucky);
+            {
+                "name": "A",
+                "starts": "1s",
+                "connects_to": "node-2",
+                "steps": [{ "acquire": {} }, { "work": "1s" }, { "release": {} }],
+            },
+            {
+                "name": "B",
+                "lease": { "request_timeout": "100ms" },
+                "connects_to": "node-2",
+                "steps": [
+                    { "try_acquire": { "else": "continue" } },
+                    { "write": "b" },
+                    { "exit": {} },
+                ],
+            },
+        ],
+    });
+    assert_eq!(explore(&parse(&file)).answer, Answer::Lucky);
 }

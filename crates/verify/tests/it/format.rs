@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 
 use leaseline::course::gallery::{DEFAULT_SCENARIO, gallery, gallery_entry};
+use leaseline::report::compare;
 use leaseline::run::compile;
 use leaseline::scenario::{Document, Scenario, print};
+use leaseline_verify::strategy::scenarios;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
 use serde_json::{Value, json};
-
-use leaseline_verify::strategy::scenarios;
 
 proptest! {
     #[test]
@@ -62,6 +62,7 @@ fn single_check_is_printed_as_a_string() {
 
 #[test]
 fn an_expected_token_may_be_a_range() {
+    // The first token is 1, so only the first range includes it.
     for (min, mismatch_count) in [(1, 0), (2, 1)] {
         let file = json!({
             "leaseline": 1,
@@ -70,8 +71,7 @@ fn an_expected_token_may_be_a_range() {
         });
         let document = Document::from_value(file).unwrap();
         let run = document.scenario.run().unwrap();
-        let mismatches =
-            leaseline::report::compare(&document.expect.unwrap(), &run.report, &run.plan.run_info);
+        let mismatches = compare(&document.expect.unwrap(), &run.report, &run.plan.run_info);
         assert_eq!(mismatches.len(), mismatch_count);
     }
 }
@@ -97,8 +97,10 @@ fn random_scenarios_use_every_key() {
         let scenario = scenarios().new_tree(&mut runner).unwrap().current();
         collect_key_paths(&print(&scenario), "", &mut paths);
     }
+
     let used: BTreeSet<&str> =
         paths.iter().filter_map(|path| path.rsplit_once('.')).map(|(_, key)| key).collect();
+
     // Random scenarios have no variants, expectations or lessons.
     let skipped = [
         "Variant",

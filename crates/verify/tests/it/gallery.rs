@@ -8,13 +8,14 @@ use leaseline::report::{Expectation, compare};
 use leaseline::run::{compile, unmatched_faults, write_outcome};
 use leaseline::scenario::{Document, Scenario};
 use leaseline::sim::time::{Duration, Instant};
-use leaseline_verify::files;
+use leaseline_verify::fixtures::{
+    NamedDocument, Version, documents_in, gallery_documents, versions,
+};
 
-/// Returns the differences between a run and its expectation.
-pub(crate) fn differences(document: &Document) -> Vec<String> {
-    let Run { plan, trace, report, .. } = document.scenario.run().expect("a document is valid");
-    let expect = document.expect.as_ref().expect("every gallery scenario has an expectation");
-    let mismatches = compare(expect, &report, &plan.run_info);
+/// Returns the differences between the run of a scenario and its expectation.
+pub(crate) fn differences(scenario: &Scenario, expect: Option<&Expectation>) -> Vec<String> {
+    let Run { plan, trace, report, .. } = scenario.run().expect("a valid scenario");
+    let mismatches = compare(expect.expect("an `expect` block"), &report, &plan.run_info);
     let mut differences: Vec<String> = mismatches.iter().map(ToString::to_string).collect();
     differences.extend(unmatched_faults(&plan, &trace));
     differences
@@ -22,23 +23,13 @@ pub(crate) fn differences(document: &Document) -> Vec<String> {
 
 #[test]
 fn every_scenario_and_variant_meets_its_expectation() {
-    let gallery = gallery().iter().map(|entry| (entry.name.to_owned(), entry.json.to_owned()));
-    let cases = files::walk("scenarios/cases").into_iter().map(|file| {
-        let text = files::read(&file);
-        (file, text)
-    });
     let mut failures = Vec::new();
-    for (file, json) in gallery.chain(cases) {
-        let base = Document::parse(&json).unwrap_or_else(|errors| panic!("{file}: {errors}"));
-        let variants = base
-            .variants
-            .iter()
-            .map(|variant| base.variant(&variant.name).expect("a known variant"));
-        let names = base.variants.iter().map(|variant| format!(", {}", variant.name));
-        let all = [base.clone()].into_iter().chain(variants);
-        for (document, name) in all.zip([String::new()].into_iter().chain(names)) {
-            for difference in differences(&document) {
-                failures.push(format!("{file}{name}: {difference}"));
+    for NamedDocument { name, document } in
+        gallery_documents().chain(documents_in("scenarios/cases"))
+    {
+        for Version { variant, scenario, expect } in versions(&document) {
+            for difference in differences(scenario, expect) {
+                failures.push(format!("{name} {variant}: {difference}"));
             }
         }
     }
@@ -57,33 +48,51 @@ fn a_classic_figure_cites_its_source_and_has_a_summary_of_two_sentences() {
     }
 }
 
-/// Runs a scenario. Returns a summary of its outcome and any mismatches with `expect`.
-fn outcome(scenario: &Scenario, expect: &Expectation) -> (String, Vec<String>) {
-    let Run { plan, report, .. } = scenario.run().expect("a valid scenario");
+/// The result of a run, compared with an expectation.
+struct Outcome {
+    /// The facts that a recorded expectation must pin down, one per line.
+    facts: String,
+    mismatches: Vec<String>,
+}
+
+fn outcome(scenario: &Scenario, expect: &Expectation) -> Outcome {
+    let run = scenario.run().expect("a valid scenario");
+    let mismatches = compare(expect, &run.report, &run.plan.run_info);
+    Outcome { facts: facts(&run), mismatches: mismatches.iter().map(ToString::to_string).collect() }
+}
+
+fn facts(Run { plan, report, .. }: &Run) -> String {
     let history = &report.history;
-    let grants = history.grants.iter().map(|grant| (grant.client, grant.token, grant.at));
-    let writes = history.writes.iter();
-    let writes = writes
-        .map(|write| (write.client, write.resource, write.outcome, write.reason, write.decided_at));
-    let data = plan.run_info.resources().map(|resource| history.data_at(resource, Instant::MAX));
-    let harms = report.findings.iter().filter(|finding| finding.id.severity() == Severity::Harm);
-    let group = history.group.iter().map(|group| {
-        let leaders: Vec<_> =
-            group.leaders().map(|leader| (leader.replica, leader.range.from)).collect();
-        let reads: Vec<_> =
-            group.reads().map(|read| (read.client, read.completed_at, &read.value)).collect();
-        format!("{leaders:?}{reads:?}")
-    });
-    let facts = (
-        group.collect::<String>(),
-        report.verdict,
-        grants.collect::<Vec<_>>(),
-        writes.collect::<Vec<_>>(),
-        data.collect::<Vec<_>>(),
-        harms.map(|finding| finding.id).collect::<Vec<_>>(),
-    );
-    let differences = compare(expect, &report, &plan.run_info);
-    (format!("{facts:?}"), differences.iter().map(ToString::to_string).collect())
+    let mut facts = format!("{:?}\n", report.verdict);
+    for grant in &history.grants {
+        facts += &format!("grant to {:?} of {:?} at {:?}\n", grant.client, grant.token, grant.at);
+    }
+    for write in &history.writes {
+        facts += &format!(
+            "write by {:?} to {:?}: {:?} ({:?}) at {:?}\n",
+            write.client, write.resource, write.outcome, write.reason, write.decided_at
+        );
+    }
+    for resource in plan.run_info.resources() {
+        facts += &format!("data {:?}\n", history.data_at(resource, Instant::MAX));
+    }
+    for finding in &report.findings {
+        if finding.id.severity() == Severity::Harm {
+            facts += &format!("harm {:?}\n", finding.id);
+        }
+    }
+    if let Some(group) = &history.group {
+        for leader in group.leaders() {
+            facts += &format!("leader {:?} from {:?}\n", leader.replica, leader.range.from);
+        }
+        for read in group.reads() {
+            facts += &format!(
+                "read by {:?} of {:?} at {:?}\n",
+                read.client, read.value, read.completed_at
+            );
+        }
+    }
+    facts
 }
 
 /// Returns modified copies of a scenario, at least one of which should have a different outcome.
@@ -118,26 +127,25 @@ fn recorded_outcome_detects_changes() {
         let json = write_outcome(entry.json).expect("a valid scenario");
         assert_eq!(write_outcome(&json).as_ref(), Ok(&json), "{}", entry.name);
         let base = Document::parse(&json).expect("a valid scenario");
-        let variants =
-            base.variants.iter().map(|variant| (&variant.scenario, variant.expect.as_ref()));
-        for (scenario, expect) in
-            [(&base.scenario, base.expect.as_ref())].into_iter().chain(variants)
-        {
+
+        for Version { scenario, expect, .. } in versions(&base) {
             let expect = expect.expect("the outcome was recorded");
-            let (before, differences) = outcome(scenario, expect);
-            assert!(differences.is_empty(), "{}: {differences:?}", entry.name);
+            let before = outcome(scenario, expect);
+            assert!(before.mismatches.is_empty(), "{}: {:?}", entry.name, before.mismatches);
+
             let mut altered_count = 0;
-            for mutant in mutants(scenario) {
-                if compile(&mutant).is_err() {
-                    continue;
-                }
-                let (after, differences) = outcome(&mutant, expect);
-                altered_count += usize::from(after != before);
+            for mutant in mutants(scenario).iter().filter(|mutant| compile(mutant).is_ok()) {
+                let after = outcome(mutant, expect);
+                let is_altered = after.facts != before.facts;
+                altered_count += usize::from(is_altered);
                 assert_eq!(
-                    after != before,
-                    !differences.is_empty(),
-                    "{}: {differences:?}\n{before}\n{after}",
-                    entry.name
+                    is_altered,
+                    !after.mismatches.is_empty(),
+                    "{}: {:?}\n{}\n{}",
+                    entry.name,
+                    after.mismatches,
+                    before.facts,
+                    after.facts
                 );
             }
             assert!(altered_count > 0, "{}: no mutant changed the outcome", entry.name);

@@ -4,8 +4,10 @@
 
 use leaseline::Run;
 use leaseline::report::Report;
-use leaseline::scenario::{Document, Scenario};
+use leaseline::scenario::Scenario;
 use leaseline::trace::ascii;
+use leaseline::trace::describe::plain;
+use leaseline_verify::fixtures::{NamedDocument, gallery_documents, versions};
 
 /// The scenarios whose list of events is part of the snapshot. They pin its wording; the
 /// fingerprints pin the events of the others.
@@ -30,25 +32,33 @@ pub(crate) fn format_report(report: &Report) -> String {
     text
 }
 
+/// Returns settings that store each snapshot in `dir`, under its plain name.
+pub(crate) fn snapshot_settings(dir: &str) -> insta::Settings {
+    let mut settings = insta::Settings::clone_current();
+    settings.set_snapshot_path(dir);
+    settings.set_prepend_module_to_snapshot(false);
+    settings.set_omit_expression(true);
+    settings
+}
+
+/// Renders the lanes of the timeline, followed by the list of events.
+fn timeline(run: &Run) -> String {
+    ascii(&run.plan.run_info, &run.trace, &run.report.history)
+}
+
 /// Renders only the lanes of the timeline.
 fn lanes(run: &Run) -> String {
-    let text = ascii(&run.plan.run_info, &run.trace, &run.report.history);
+    let text = timeline(run);
     text.split_once("\n\n").map_or(text.clone(), |(lanes, _)| format!("{lanes}\n"))
 }
 
 #[test]
 fn golden_timelines_of_the_gallery() {
-    let mut settings = insta::Settings::clone_current();
-    settings.set_snapshot_path("golden");
-    settings.set_prepend_module_to_snapshot(false);
-    settings.set_omit_expression(true);
-    for entry in leaseline::course::gallery::gallery() {
-        let document = Document::parse(entry.json).expect("a gallery scenario is valid");
+    let settings = snapshot_settings("golden");
+    for NamedDocument { name, document } in gallery_documents() {
         let base = run(&document.scenario);
-        let timeline = match WITH_EVENTS.contains(&entry.name) {
-            true => ascii(&base.plan.run_info, &base.trace, &base.report.history),
-            false => lanes(&base),
-        };
+        let timeline =
+            if WITH_EVENTS.contains(&name.as_str()) { timeline(&base) } else { lanes(&base) };
         let mut text = format!("{}\n{timeline}", format_report(&base.report));
         for variant in &document.variants {
             let run = run(&variant.scenario);
@@ -59,20 +69,16 @@ fn golden_timelines_of_the_gallery() {
                 lanes(&run)
             );
         }
-        settings.bind(|| insta::assert_snapshot!(entry.name, text.replace('\u{a0}', " ")));
+        settings.bind(|| insta::assert_snapshot!(name.as_str(), plain(&text)));
     }
 }
 
 #[test]
 fn timelines_stay_within_100_columns() {
-    for entry in leaseline::course::gallery::gallery() {
-        let document = Document::parse(entry.json).expect("a gallery scenario is valid");
-        for scenario in
-            document.variants.iter().map(|variant| &variant.scenario).chain([&document.scenario])
-        {
-            let run = run(scenario);
-            for line in ascii(&run.plan.run_info, &run.trace, &run.report.history).lines() {
-                assert!(line.chars().count() <= 100, "{}: {line}", entry.name);
+    for NamedDocument { name, document } in gallery_documents() {
+        for version in versions(&document) {
+            for line in timeline(&run(version.scenario)).lines() {
+                assert!(line.chars().count() <= 100, "{name}: {line}");
             }
         }
     }
@@ -80,29 +86,22 @@ fn timelines_stay_within_100_columns() {
 
 #[test]
 fn a_band_shows_a_whole_token_or_none() {
-    for entry in leaseline::course::gallery::gallery() {
-        let document = Document::parse(entry.json).expect("a gallery scenario is valid");
+    for NamedDocument { name, document } in gallery_documents() {
         if document.scenario.group.is_some() {
             continue;
         }
-        for scenario in
-            document.variants.iter().map(|variant| &variant.scenario).chain([&document.scenario])
-        {
-            let run = run(scenario);
-            let tokens: Vec<String> = run
-                .report
-                .history
-                .grants
-                .iter()
-                .filter_map(|grant| grant.token)
-                .map(|token| token.to_string())
-                .collect();
+        for version in versions(&document) {
+            let run = run(version.scenario);
+            let tokens = run.report.history.grants.iter().filter_map(|grant| grant.token);
+            let tokens: Vec<String> = tokens.map(|token| token.to_string()).collect();
+
             let lanes = lanes(&run);
             let is_service = |line: &&str| line.starts_with("service") || line.starts_with("node-");
-            let service = lanes.lines().find(is_service);
-            for band in service.expect("a service lane").split('[').skip(1) {
+            let service_lane = lanes.lines().find(is_service).expect("a service lane");
+            // Each band starts with `[`, followed by its token if there is room.
+            for band in service_lane.split('[').skip(1) {
                 let digits: String = band.chars().take_while(char::is_ascii_digit).collect();
-                assert!(digits.is_empty() || tokens.contains(&digits), "{}: [{band}", entry.name);
+                assert!(digits.is_empty() || tokens.contains(&digits), "{name}: [{band}");
             }
         }
     }

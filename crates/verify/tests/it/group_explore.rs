@@ -4,17 +4,18 @@ use leaseline::analysis::explore::{Answer, Budget, Clocks, Conclusion, Options};
 use leaseline::check::{FindingId, Verdict};
 use leaseline::course::gallery::gallery_entry;
 use leaseline::report::Report;
-use leaseline::scenario::{Document, Scenario, print};
+use leaseline::scenario::{Document, Scenario};
 use leaseline::sim::protocol::ReadMode;
 use leaseline_verify::advice::changes;
-
-use leaseline_verify::files;
+use leaseline_verify::fixtures::{gallery_document, has_finding, load, parse, replay};
+use serde_json::json;
 
 fn document(file: &str) -> Document {
     // Some counterexamples are not in the gallery.
-    let in_gallery = gallery_entry(file).map(|entry| entry.json.to_owned());
-    let text = in_gallery.unwrap_or_else(|| files::read(&format!("scenarios/group/{file}.json")));
-    Document::parse(&text).unwrap_or_else(|errors| panic!("{file}:\n{errors}"))
+    match gallery_entry(file) {
+        Some(_) => gallery_document(file),
+        None => load(&format!("scenarios/group/{file}.json")),
+    }
 }
 
 /// Explores races and a small sample of single moves.
@@ -26,9 +27,7 @@ fn explore(scenario: &Scenario, clocks: Option<Clocks>) -> Conclusion {
 
 /// Serializes, parses and runs the counterexample, as if a user had opened it from a file.
 fn replay_counterexample(conclusion: &Conclusion) -> Report {
-    let counterexample = conclusion.counterexample.as_ref().expect("a counterexample");
-    let scenario = Document::from_value(print(counterexample)).expect("a valid scenario").scenario;
-    scenario.run().expect("a valid scenario").report
+    replay(conclusion.counterexample.as_ref().expect("a counterexample"))
 }
 
 /// One scenario per leader lease assumption, with the clock bounds to explore. Exploring a
@@ -51,7 +50,7 @@ fn dropping_any_lease_assumption_allows_a_stale_read() {
         let conclusion = explore(&baseline, clocks);
         assert_eq!(conclusion.answer, Answer::Lucky, "{file}: {}", conclusion.sentence);
         let report = replay_counterexample(&conclusion);
-        assert!(report.findings.iter().any(|finding| finding.id == FindingId::StaleRead), "{file}");
+        assert!(has_finding(&report, FindingId::StaleRead), "{file}");
     }
 }
 
@@ -70,17 +69,29 @@ fn a_fast_clock_is_reported_as_a_cause() {
 /// writes to an external resource.
 #[test]
 fn skipping_the_per_request_check_violates_safety() {
-    for (file, variant, violation) in [
-        ("leader-paused", "shorter pause", FindingId::StaleRead),
-        ("term-as-token", "term not checked", FindingId::StaleWriteAccepted),
-    ] {
+    struct Case {
+        file: &'static str,
+        variant: &'static str,
+        violation: FindingId,
+    }
+
+    let cases = [
+        Case { file: "leader-paused", variant: "shorter pause", violation: FindingId::StaleRead },
+        Case {
+            file: "term-as-token",
+            variant: "term not checked",
+            violation: FindingId::StaleWriteAccepted,
+        },
+    ];
+
+    for Case { file, variant, violation } in cases {
         let mut scenario = document(file).variant(variant).expect("the variant exists").scenario;
         scenario.group.iter_mut().for_each(|group| group.replicas[0].pauses.clear());
         let conclusion = explore(&scenario, None);
         assert_eq!(conclusion.answer, Answer::Lucky, "{file}: {}", conclusion.sentence);
         let report = replay_counterexample(&conclusion);
         assert_eq!(report.verdict, Verdict::Violated, "{file}");
-        assert!(report.findings.iter().any(|finding| finding.id == violation), "{file}");
+        assert!(has_finding(&report, violation), "{file}");
     }
 }
 
@@ -130,17 +141,21 @@ fn token_checks_do_not_depend_on_clocks() {
 
 #[test]
 fn a_duplicate_write_forwarded_by_the_leader_is_unsafe() {
-    let text = r#"{
-        "leaseline": 1, "until": "2s",
+    let file = json!({
+        "leaseline": 1,
+        "until": "2s",
         "group": {
             "replicas": [{ "name": "A" }, { "name": "B" }, { "name": "C" }],
-            "writes_to": "api", "start": { "leader": "A" }
+            "writes_to": "api",
+            "start": { "leader": "A" },
         },
         "resources": [{ "name": "api", "check": "token" }],
-        "clients": [{ "name": "w", "steps": [{ "write": { "value": "x", "idempotency_key": "k" } }] }],
-        "faults": [{ "duplicate": { "message": "w.write#1", "after": "100ms" } }]
-    }"#;
-    let mut scenario = Document::parse(text).unwrap().scenario;
+        "clients": [
+            { "name": "w", "steps": [{ "write": { "value": "x", "idempotency_key": "k" } }] },
+        ],
+        "faults": [{ "duplicate": { "message": "w.write#1", "after": "100ms" } }],
+    });
+    let mut scenario = parse(&file);
     assert_eq!(explore(&scenario, None).answer, Answer::Unsafe);
     scenario.faults.clear();
     assert_eq!(explore(&scenario, None).answer, Answer::Lucky);

@@ -1,9 +1,9 @@
 //! Headlines are short, and keep names as the user typed them.
 
-use leaseline::course::gallery::gallery_entry;
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Headline, Scenario, Verdict};
 use leaseline_verify::files;
+use leaseline_verify::fixtures::{gallery_document, parse};
 use leaseline_verify::strategy::scenarios;
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -59,13 +59,23 @@ proptest! {
 
 /// Returns the headline of a run in which `cron-1` is paused past its TTL and then writes.
 fn paused_holder(resource: &Value, rival_starts: &str) -> String {
-    let file = json!({ "leaseline": 1, "resources": [resource], "clients": [
-        { "name": "cron-1", "steps": [{ "acquire": {} }, { "work": "2s" }, { "write": "a" }],
-          "pauses": [{ "at": "1s", "for": "15s" }] },
-        { "name": "cron-2", "starts": rival_starts, "steps": [{ "acquire": {} }, { "write": "b" }] }
-    ] });
-    let scenario = Document::from_value(file).expect("a valid file").scenario;
-    plain(&scenario.explain().expect("a valid scenario").report.headline.to_string())
+    let file = json!({
+        "leaseline": 1,
+        "resources": [resource],
+        "clients": [
+            {
+                "name": "cron-1",
+                "steps": [{ "acquire": {} }, { "work": "2s" }, { "write": "a" }],
+                "pauses": [{ "at": "1s", "for": "15s" }],
+            },
+            {
+                "name": "cron-2",
+                "starts": rival_starts,
+                "steps": [{ "acquire": {} }, { "write": "b" }],
+            },
+        ],
+    });
+    headline(&file)
 }
 
 #[test]
@@ -89,18 +99,25 @@ fn the_outcome_comes_first_and_names_keep_their_spelling() {
     );
 }
 
-fn headline(file: Value) -> String {
-    let scenario = Document::from_value(file).expect("a valid file").scenario;
-    plain(&scenario.explain().expect("a valid scenario").report.headline.to_string())
+fn headline(file: &Value) -> String {
+    plain(&parse(file).explain().expect("a valid scenario").report.headline.to_string())
 }
 
 #[test]
 fn a_long_job_is_blamed_on_the_limit_as_its_library_calls_it() {
-    let preset =
-        |name: &str, key: &str| (json!({ "preset": { "name": name, key: "20s" } }), key.to_owned());
+    struct Case {
+        service: Value,
+        /// The name by which the headline must refer to the limit of 20 s.
+        limit: &'static str,
+    }
+
+    let preset = |name: &str, limit: &'static str| Case {
+        service: json!({ "preset": { "name": name, limit: "20s" } }),
+        limit,
+    };
     let system =
-        |name: &str, noun: &str| (json!({ "system": name, "ttl": "20s" }), noun.to_owned());
-    for (service, limit) in [
+        |name: &str, limit| Case { service: json!({ "system": name, "ttl": "20s" }), limit };
+    for Case { service, limit } in [
         preset("azure-storage-blob", "lease_duration"),
         preset("kafka-consumer", "max.poll.interval.ms"),
         preset("psycopg", "idle_session_timeout"),
@@ -114,11 +131,24 @@ fn a_long_job_is_blamed_on_the_limit_as_its_library_calls_it() {
     ] {
         // With three clients, changing only one of them would not prevent the harm.
         let clients = [("A", "0s"), ("B", "25s"), ("C", "50s")].map(|(name, starts)| {
-            json!({ "name": name, "starts": starts, "steps": [{ "try_acquire": {} }, { "read": {} },
-                { "work": "1m" }, { "write": { "add": 1 } }, { "release": {} }] })
+            json!({
+                "name": name,
+                "starts": starts,
+                "steps": [
+                    { "try_acquire": {} },
+                    { "read": {} },
+                    { "work": "1m" },
+                    { "write": { "add": 1 } },
+                    { "release": {} },
+                ],
+            })
         });
-        let text = headline(json!({ "leaseline": 1, "service": service, "clients": clients,
-            "resources": [{ "name": "storage", "initial": 0 }] }));
+        let text = headline(&json!({
+            "leaseline": 1,
+            "service": service,
+            "clients": clients,
+            "resources": [{ "name": "storage", "initial": 0 }],
+        }));
         assert!(text.ends_with(&format!(". The job took longer than {limit} (20 s).")), "{text}");
     }
 }
@@ -127,10 +157,15 @@ fn a_long_job_is_blamed_on_the_limit_as_its_library_calls_it() {
 fn a_wait_lasts_until_the_successor_has_the_lock() {
     // The lease expires at 12.5 s, because the service's clock is slow, but B asks only every 25 s.
     let service = json!({ "ttl": "10s", "clock": { "rate_ppm": -200_000 } });
-    let text = headline(json!({ "leaseline": 1, "service": service, "clients": [
-        { "name": "A", "steps": [{ "acquire": {} }, { "work": "1m" }] },
-        { "name": "B", "starts": "1s", "steps": [{ "acquire": { "retry_every": "25s" } }] }
-    ], "faults": [{ "at": "1s", "crash": { "process": "A" } }] }));
+    let text = headline(&json!({
+        "leaseline": 1,
+        "service": service,
+        "clients": [
+            { "name": "A", "steps": [{ "acquire": {} }, { "work": "1m" }] },
+            { "name": "B", "starts": "1s", "steps": [{ "acquire": { "retry_every": "25s" } }] },
+        ],
+        "faults": [{ "at": "1s", "crash": { "process": "A" } }],
+    }));
     assert!(text.starts_with("No client could work for 25 s."), "{text}");
 }
 
@@ -140,16 +175,28 @@ fn a_check_that_did_its_job_is_not_blamed_for_a_wait() {
     for (check, rival_works) in
         [("token", "0s"), ("lock-key", "0s"), ("version", "0s"), ("token", "1m")]
     {
-        let file = json!({ "leaseline": 1, "service": { "ttl": "10s" },
+        let file = json!({
+            "leaseline": 1,
+            "service": { "ttl": "10s" },
             "resources": [{ "name": "storage", "kind": "register", "check": check }],
             "clients": [
-                { "name": "A", "steps": [{ "acquire": {} }, { "work": "2s" }, { "write": "a" }],
-                  "pauses": [{ "at": "1s", "for": "30s" }] },
-                { "name": "B", "starts": "1s", "steps": [{ "acquire": { "retry_every": "20s" } },
-                    { "work": rival_works }, { "write": "b" }] }
-            ] });
-        let scenario = Document::from_value(file).expect("a valid file").scenario;
-        let report = scenario.explain().expect("a valid scenario").report;
+                {
+                    "name": "A",
+                    "steps": [{ "acquire": {} }, { "work": "2s" }, { "write": "a" }],
+                    "pauses": [{ "at": "1s", "for": "30s" }],
+                },
+                {
+                    "name": "B",
+                    "starts": "1s",
+                    "steps": [
+                        { "acquire": { "retry_every": "20s" } },
+                        { "work": rival_works },
+                        { "write": "b" },
+                    ],
+                },
+            ],
+        });
+        let report = parse(&file).explain().expect("a valid scenario").report;
         let text = plain(&report.headline.to_string());
         assert_eq!(report.verdict, Verdict::Degraded, "{check}: {text}");
         assert!(!text.contains("Storage rejected A") && !text.contains("accepted"), "{text}");
@@ -159,8 +206,7 @@ fn a_check_that_did_its_job_is_not_blamed_for_a_wait() {
 
 #[test]
 fn the_exam_question_blames_the_pause_for_the_wait_and_credits_the_guard() {
-    let entry = gallery_entry("mit-2024-zookeeper").expect("a gallery scenario");
-    let scenario = Document::parse(entry.json).expect("a valid file").scenario;
+    let scenario = gallery_document("mit-2024-zookeeper").scenario;
     let report = scenario.explain().expect("a valid scenario").report;
     let text = plain(&report.headline.to_string());
     assert!(text.contains("for 11 s") && text.contains("paused"), "{text}");

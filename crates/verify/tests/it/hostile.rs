@@ -6,10 +6,17 @@ use leaseline::course::judge::{Grader, grades_to_csv, parse_submissions};
 use leaseline::scenario::link::decode;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline_draw::view::{Folding, Layout, Scene, ViewMode};
+use leaseline_verify::fixtures::run;
 use leaseline_verify::fuzz::{assert_draws, assert_judges};
 use leaseline_verify::{files, hostile_links};
+use serde_json::json;
 
+/// The number of findings of one kind that a report explains.
+const MAX_EXPLAINED: usize = 200;
 const NOTICE: &str = "This run is too long to draw.";
+/// The widths of the timeline on a phone and on a desktop, in pixels.
+const NARROW: u32 = 390;
+const WIDE: u32 = 1034;
 const VIEWS: [ViewMode; 2] = [ViewMode::Simple, ViewMode::Detailed];
 
 fn has_notice(scene: &Scene) -> bool {
@@ -22,7 +29,7 @@ fn a_run_that_is_too_long_to_draw_says_so() {
         let scenario = decode(&file.link()).expect(file.name).scenario;
         let run = scenario.run().expect(file.name);
         for view in VIEWS {
-            let svg = assert_draws(&scenario, &run, &Layout::full(390).with_view(view));
+            let svg = assert_draws(&scenario, &run, &Layout::full(NARROW).with_view(view));
             assert!(svg.contains(NOTICE), "{}, {view:?}", file.name);
         }
     }
@@ -30,15 +37,34 @@ fn a_run_that_is_too_long_to_draw_says_so() {
 
 #[test]
 fn a_long_run_is_drawn_in_full_while_its_renewals_are_folded() {
-    let json = r#"{ "leaseline": 1, "resources": [{ "name": "db" }], "clients": [
-        { "name": "A", "lease": { "renew_every": "1s" },
-          "steps": [{ "acquire": {} }, { "work": "1200s" }, { "write": "a" }, { "release": {} }] },
-        { "name": "B", "starts": "1s", "lease": { "retry_every": "1s" }, "steps": [{ "acquire": {} }] } ] }"#;
-    let run = Document::parse(json).unwrap().scenario.run().unwrap();
+    let file = json!({
+        "leaseline": 1,
+        "resources": [{ "name": "db" }],
+        "clients": [
+            {
+                "name": "A",
+                "lease": { "renew_every": "1s" },
+                "steps": [
+                    { "acquire": {} },
+                    { "work": "1200s" },
+                    { "write": "a" },
+                    { "release": {} },
+                ],
+            },
+            {
+                "name": "B",
+                "starts": "1s",
+                "lease": { "retry_every": "1s" },
+                "steps": [{ "acquire": {} }],
+            },
+        ],
+    });
+    let run = run(&file);
     for view in VIEWS {
-        assert!(!has_notice(&Scene::new(&run, &Layout::full(1034).with_view(view))), "{view:?}");
+        assert!(!has_notice(&Scene::new(&run, &Layout::full(WIDE).with_view(view))), "{view:?}");
     }
-    let mut unfolded = Layout::full(1034);
+
+    let mut unfolded = Layout::full(WIDE);
     unfolded.layers.folds = Folding::Nothing;
     assert!(has_notice(&Scene::new(&run, &unfolded)));
 
@@ -51,7 +77,7 @@ fn a_long_run_is_drawn_in_full_while_its_renewals_are_folded() {
 
 #[test]
 fn no_shipped_scenario_is_too_long_to_draw() {
-    let mut layout = Layout::full(1034);
+    let mut layout = Layout::full(WIDE);
     layout.layers.folds = Folding::Nothing;
     for path in files::walk("scenarios").into_iter().filter(|path| path.ends_with(".json")) {
         let document = Document::parse(&files::read(&path)).expect(&path);
@@ -72,12 +98,11 @@ fn findings_beyond_a_limit_are_counted_but_not_explained() {
     let duplicates: Vec<_> =
         report.findings.iter().filter(|finding| finding.id == FindingId::DuplicateEffect).collect();
     assert_eq!(duplicates.len(), report.metrics.duplicate_effects as usize);
-    assert!(!duplicates[199].sentence.contains("of this kind"));
-    assert!(
-        duplicates[200].sentence.starts_with("Finding 201 of this kind"),
-        "{}",
-        duplicates[200].sentence
-    );
+
+    let last_explained = &duplicates[MAX_EXPLAINED - 1].sentence;
+    let first_unexplained = &duplicates[MAX_EXPLAINED].sentence;
+    assert!(!last_explained.contains("of this kind"));
+    assert!(first_unexplained.starts_with("Finding 201 of this kind"), "{first_unexplained}");
 }
 
 #[test]
@@ -98,7 +123,10 @@ fn a_solution_cannot_hide_a_formula_after_a_semicolon() {
         files::read(&format!("crates/verify/hostile/formula-after-semicolon.{extension}"))
     };
     let mut grader = Grader::new(Document::parse(&read("json")).unwrap()).unwrap();
-    let csv = grades_to_csv(&[grader.grade(&parse_submissions(&read("txt")).unwrap()[0])]);
+    let submissions = parse_submissions(&read("txt")).unwrap();
+    let csv = grades_to_csv(&[grader.grade(&submissions[0])]);
+
+    // Some spreadsheets split cells at semicolons. An apostrophe keeps a cell from being a formula.
     assert!(csv.contains(";'="), "{csv}");
     assert!(
         !csv.split([',', ';']).any(|cell| cell.trim_start_matches('"').starts_with('=')),

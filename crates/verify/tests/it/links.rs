@@ -5,10 +5,9 @@ use std::collections::BTreeSet;
 use leaseline::course::gallery::gallery;
 use leaseline::scenario::Document;
 use leaseline::scenario::link::{LinkError, MAX_LINK_LEN, decode, encode};
-use proptest::prelude::*;
-
 use leaseline_verify::hostile_links;
 use leaseline_verify::strategy::scenarios;
+use proptest::prelude::*;
 
 /// One tab-separated verdict and link per line. Each release appends lines but never changes them,
 /// because a published link must keep giving the same verdict.
@@ -38,7 +37,9 @@ proptest! {
         end in "(\\.|,|;|:|!|\\?|\\)|\\]|>|\"|'|”|»|…| |\n|%20|%22|%3E|%E2%80%9D){1,4}",
     ) {
         let link = encode(&Document::parse(gallery()[0].json).unwrap().scenario).unwrap();
-        for link in [format!("#{link}{end}"), format!("(https://a.example/v1/?ui=min#{link}{end}")] {
+        let fragment = format!("#{link}{end}");
+        let in_parentheses = format!("(https://a.example/v1/?ui=min#{link}{end}");
+        for link in [fragment, in_parentheses] {
             prop_assert!(decode(&link).is_ok(), "{link}");
         }
     }
@@ -85,6 +86,7 @@ fn hostile_links_are_rejected_with_a_reason() {
         };
         let message = error.to_string();
         assert!(message.contains(hostile.expected_error), "{}: {message}", hostile.name);
+        // The message must not repeat a huge input.
         assert!(message.len() < 20_000, "{}: {} bytes", hostile.name, message.len());
         let is_printable = |c: char| c == '\n' || !c.is_control();
         assert!(

@@ -78,6 +78,7 @@ fn the_text_timeline_gives_wide_characters_two_columns() {
         let run = document(client, "storage").unwrap().scenario.run().unwrap();
         ascii(&run.plan.run_info, &run.trace, &run.report.history)
     };
+    // Six wide characters take as many columns as the twelve of "twelve-cells".
     assert_eq!(
         timeline("クライアント").replace("クライアント", "twelve-cells"),
         timeline("twelve-cells")

@@ -5,30 +5,32 @@ use leaseline::analysis::availability::{
 };
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::{Preset, print};
+use leaseline::trace::describe::plain;
 use leaseline::{Document, Scenario};
-use serde_json::{Value as Json, json};
+use leaseline_verify::fixtures::parse;
+use serde_json::{Value, json};
 
-use crate::availability::library;
+use crate::availability::{library, openshift};
 
 /// A scenario and its figures.
 struct Measured {
     scenario: Scenario,
-    figures: Availability,
+    availability: Availability,
 }
 
 impl Measured {
-    fn new(file: &Json) -> Self {
-        let scenario = Document::parse(&file.to_string()).expect("a valid scenario").scenario;
-        let figures = scenario.availability().expect("a valid scenario");
-        Self { scenario, figures }
+    fn new(file: &Value) -> Self {
+        let scenario = parse(file);
+        let availability = scenario.availability().expect("a valid scenario");
+        Self { scenario, availability }
     }
 
-    fn tune(&self, needs: &Json) -> Tuning {
-        self.scenario.tune(&limits(needs), &self.figures).expect("a valid scenario")
+    fn tune(&self, needs: &Value) -> Tuning {
+        self.scenario.tune(&limits(needs), &self.availability).expect("a valid scenario")
     }
 
     /// Returns the title of the proposal, or the sentence and the titles of a conflict.
-    fn answer(&self, needs: &Json) -> Vec<String> {
+    fn answer(&self, needs: &Value) -> Vec<String> {
         let texts = match self.tune(needs) {
             Tuning::Met => Vec::new(),
             Tuning::Found(proposal) => vec![proposal.title],
@@ -37,26 +39,30 @@ impl Measured {
                 .chain(closest.into_iter().map(|option| option.title))
                 .collect(),
         };
-        texts.iter().map(|text| text.replace('\u{a0}', " ")).collect()
+        texts.iter().map(|text| plain(text)).collect()
     }
 }
 
-fn limits(needs: &Json) -> AvailabilityLimits {
+fn limits(needs: &Value) -> AvailabilityLimits {
     serde_json::from_value(needs.clone()).expect("valid limits")
 }
 
 /// Checks a proposal as a user would: by saving it, opening it again and measuring it.
 fn confirm(before: &Measured, proposal: &Proposal, needs: &AvailabilityLimits) {
-    let Proposal { title, effect, figures, .. } = proposal;
+    let Proposal { title, effect, .. } = proposal;
     let saved = Document::parse(&print(&proposal.scenario).to_string()).expect("valid settings");
     let design = Design::of(&saved.scenario).expect("valid settings");
+
+    // Every need is met, and the description gives the new figure.
     for metric in AvailabilityMetric::ALL.into_iter().filter(|metric| metric.need(needs).is_some())
     {
         let figure = design.figure(metric);
         assert_eq!(figure.meets(needs), Some(true), "{title}");
         assert!(effect.contains(&figure.text()), "{effect}");
     }
-    for (old, new) in before.figures.figures.iter().zip(&figures.figures) {
+
+    // No other figure turns bad, and the description mentions each one that gets worse.
+    for (old, new) in before.availability.figures.iter().zip(&proposal.figures.figures) {
         assert!(old.is_bad() || !new.is_bad(), "{title}: {new:?}");
         let mut as_before = AvailabilityLimits::default();
         old.metric.set_need(&mut as_before, old.value.duration());
@@ -64,6 +70,8 @@ fn confirm(before: &Measured, proposal: &Proposal, needs: &AvailabilityLimits) {
             assert!(effect.contains(&new.text()), "{effect} omits {new:?}");
         }
     }
+
+    // Only the settings of the preset have changed.
     let mut restored = saved.scenario;
     restored.service.preset.clone_from(&before.scenario.service.preset);
     assert_eq!(restored, before.scenario, "{title}");
@@ -75,12 +83,15 @@ fn every_library_gets_confirmed_settings_or_a_limit() {
     for name in Preset::names() {
         let design = Measured::new(&library(&json!(name), "4s"));
         assert!(
-            design.figures.figures.iter().all(|figure| figure.value != FigureValue::NotKnown),
+            design.availability.figures.iter().all(|figure| figure.value != FigureValue::NotKnown),
             "{name}"
         );
         for needs in [json!({ "failover": "22s" }), json!({ "pause_tolerance": "45s" })] {
             match design.tune(&needs) {
-                Tuning::Met => assert_eq!(design.figures.shortfalls(&limits(&needs)), [""; 0]),
+                Tuning::Met => assert_eq!(
+                    design.availability.shortfalls(&limits(&needs)),
+                    Vec::<String>::new()
+                ),
                 Tuning::Found(proposal) => confirm(&design, &proposal, &limits(&needs)),
                 Tuning::Conflict { .. } => conflicts.push(name),
             }
@@ -91,29 +102,42 @@ fn every_library_gets_confirmed_settings_or_a_limit() {
 
 #[test]
 fn the_proposal_is_the_fix_of_the_public_report() {
-    let openshift = json!({ "name": "controller-runtime", "LeaseDuration": 137, "RenewDeadline": 107, "RetryPeriod": 26 });
+    struct Case {
+        preset: Value,
+        work: &'static str,
+        needs: Value,
+        title: &'static str,
+    }
+
     let spilo = json!({ "name": "patroni", "ttl": 120, "loop_wait": 20, "retry_timeout": 10 });
-    for (preset, work, needs, title) in [
-        (
-            openshift,
-            "4s",
-            json!({ "clean_failover": "60s" }),
-            "Set `LeaderElectionReleaseOnCancel=true`",
-        ),
-        (spilo, "4s", json!({ "outage_tolerance": "40s" }), "Set `retry_timeout=45`"),
-        (
-            json!("kafka-consumer"),
-            "7m",
-            json!({ "pause_tolerance": "30s" }),
-            "Set `max.poll.interval.ms=480000`",
-        ),
-        (
-            json!({ "name": "redisson", "leaseTime": 10 }),
-            "20s",
-            json!({ "pause_tolerance": "5s" }),
-            "Drop `leaseTime`",
-        ),
-    ] {
+    let cases = [
+        Case {
+            preset: openshift("controller-runtime"),
+            work: "4s",
+            needs: json!({ "clean_failover": "60s" }),
+            title: "Set `LeaderElectionReleaseOnCancel=true`",
+        },
+        Case {
+            preset: spilo,
+            work: "4s",
+            needs: json!({ "outage_tolerance": "40s" }),
+            title: "Set `retry_timeout=45`",
+        },
+        Case {
+            preset: json!("kafka-consumer"),
+            work: "7m",
+            needs: json!({ "pause_tolerance": "30s" }),
+            title: "Set `max.poll.interval.ms=480000`",
+        },
+        Case {
+            preset: json!({ "name": "redisson", "leaseTime": 10 }),
+            work: "20s",
+            needs: json!({ "pause_tolerance": "5s" }),
+            title: "Drop `leaseTime`",
+        },
+    ];
+
+    for Case { preset, work, needs, title } in cases {
         assert_eq!(Measured::new(&library(&preset, work)).answer(&needs), [title]);
     }
 }
@@ -143,12 +167,17 @@ fn an_impossible_need_gets_the_limit_and_the_closest_settings() {
         "Set `lease_duration=15`",
     ];
     assert_eq!(azure.answer(&json!({ "failover": "0s" })), expected);
+
     let long_job = Measured::new(&library(&json!("azure-storage-blob"), "2m"));
     assert_eq!(
         long_job.answer(&json!({ "failover": "20s" })),
         ["Set `lease_duration=15` and `renew=5s`"]
     );
-    let bare = json!({ "leaseline": 1, "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "4s" }] }] });
+
+    let bare = json!({
+        "leaseline": 1,
+        "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "4s" }] }],
+    });
     let bare = Measured::new(&bare);
     assert!(bare.answer(&json!({ "failover": "3s" }))[0].ends_with("longer than the job (4 s)."));
     assert!(bare.answer(&json!({ "pause_tolerance": "720h" }))[0].contains("beyond what"));
@@ -159,7 +188,11 @@ fn without_a_preset_the_ttl_or_the_election_timeout_changes() {
     let clients = json!([{ "name": "A", "steps": [{ "acquire": {} }] }]);
     let lock = json!({ "leaseline": 1, "service": { "system": "kubernetes" }, "clients": clients });
     let replicas = ["A", "B", "C"].map(|name| json!({ "name": name }));
-    let group = json!({ "leaseline": 1, "clients": [{ "name": "reader" }], "group": { "replicas": replicas } });
+    let group = json!({
+        "leaseline": 1,
+        "clients": [{ "name": "reader" }],
+        "group": { "replicas": replicas },
+    });
     for (file, title) in [
         (lock, "Set `ttl=35s` and scale the clients' intervals and deadlines with it"),
         (group, "Set `election_timeout=25s` and `heartbeat=2500ms`"),

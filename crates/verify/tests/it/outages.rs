@@ -1,24 +1,22 @@
 //! Tests the findings and remedies for needless step-downs and stuck locks.
 
 use leaseline::analysis::assessment::Fix;
+use leaseline::analysis::availability::{AvailabilityMetric, Design};
 use leaseline::analysis::explore::Rating;
 use leaseline::check::{FindingId, Verdict};
 use leaseline::report::Report;
 use leaseline::scenario::{Document, Scenario};
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::files;
+use leaseline_verify::fixtures::{has_finding, parse};
 use serde_json::{Value, json};
-
-fn parse(file: &Value) -> Scenario {
-    Document::from_value(file.clone()).expect("the scenario is valid").scenario
-}
 
 fn report(scenario: &Scenario) -> Report {
     scenario.run().expect("the scenario is valid").report
 }
 
 fn has(file: &Value, id: FindingId) -> bool {
-    report(&parse(file)).findings.iter().any(|finding| finding.id == id)
+    has_finding(&report(&parse(file)), id)
 }
 
 fn remedies(scenario: &Scenario) -> Vec<Fix> {
@@ -27,18 +25,30 @@ fn remedies(scenario: &Scenario) -> Vec<Fix> {
 
 /// Builds a scenario in which one leader works for a minute under a 15 s lease.
 fn leader(system: &str, lease: &Value, faults: &Value) -> Value {
-    json!({ "leaseline": 1, "service": { "system": system, "ttl": "15s" }, "faults": faults,
+    json!({
+        "leaseline": 1,
+        "service": { "system": system, "ttl": "15s" },
+        "faults": faults,
         "resources": [{ "name": "storage" }],
-        "clients": [{ "name": "A", "lease": lease, "steps": [{ "acquire": {} }, { "work": "1m" }] }] })
+        "clients": [
+            { "name": "A", "lease": lease, "steps": [{ "acquire": {} }, { "work": "1m" }] },
+        ],
+    })
 }
 
 /// Builds a scenario in which A tries the lock at the start, and B tries it 9 s later.
 fn two_jobs(service: &Value, lease: &Value, faults: &Value) -> Value {
     let steps = |name| json!([{ "try_acquire": {} }, { "write": name }, { "release": {} }]);
-    json!({ "leaseline": 1, "service": service, "faults": faults,
+    json!({
+        "leaseline": 1,
+        "service": service,
+        "faults": faults,
         "resources": [{ "name": "storage" }],
-        "clients": [{ "name": "A", "lease": lease, "steps": steps("A") },
-            { "name": "B", "starts": "9s", "steps": steps("B") }] })
+        "clients": [
+            { "name": "A", "lease": lease, "steps": steps("A") },
+            { "name": "B", "starts": "9s", "steps": steps("B") },
+        ],
+    })
 }
 
 #[test]
@@ -60,6 +70,7 @@ fn reported_outages_are_flagged_and_their_real_fixes_are_among_the_first_remedie
             assert_eq!(fixed.verdict, Verdict::Safe, "{path}");
             assert!(!fixed.history.writes.is_empty(), "{path}");
         }
+
         let remedies = remedies(&document.scenario);
         let remedy = remedies.iter().take(3).find(|remedy| remedy.id == fix).expect(path);
         assert_eq!(report(&remedy.scenario).verdict, Verdict::Safe, "{path}");
@@ -106,6 +117,7 @@ fn an_unanswered_acquire_can_be_released_or_adopted() {
         ("zookeeper", "A.acquire#1.reply"),
         ("dynamodb", "A.acquire#1.try2.reply"),
     ] {
+        // A lock that A ignores also stops B. A release lets B write, and adoption lets both write.
         for (mode, write_count) in [("ignore", 0), ("release", 1), ("adopt", 2)] {
             let lease = json!({ "unknown_acquire": mode, "request_timeout": "1s", "retries": 0 });
             let faults = json!([{ "drop": { "message": response } }]);
@@ -132,8 +144,10 @@ fn a_denied_try_acquire_counts_as_waiting_only_if_the_lock_is_unused() {
     let mut file = two_jobs(&json!({ "ttl": "never" }), &json!({}), &json!([]));
     file["clients"][0]["steps"] = json!([{ "acquire": {} }, { "work": "1m" }, { "release": {} }]);
     assert_eq!(report(&parse(&file)).verdict, Verdict::Safe);
+
     file["clients"][0]["steps"] = json!([{ "acquire": {} }, { "work": "1s" }]);
     assert!(has(&file, FindingId::OrphanedLock));
+
     file["faults"] = json!([{ "at": "1m", "service": "admin-release" }]);
     assert!(has(&file, FindingId::OrphanedLock), "a long wait counts even if it ends");
 }
@@ -153,36 +167,45 @@ fn a_remedy_makes_no_claim_about_data_that_the_scenario_lacks() {
         "leaseline": 1, "service": { "preset": "client-go" },
         "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }],
     });
-    let design = leaseline::analysis::availability::Design::of(&parse(&file)).unwrap();
-    let figure =
-        design.figure(leaseline::analysis::availability::AvailabilityMetric::OutageTolerance);
+    let design = Design::of(&parse(&file)).unwrap();
+    let figure = design.figure(AvailabilityMetric::OutageTolerance);
     let remedies = remedies(&figure.schedule.unwrap());
     assert!(!remedies.is_empty());
     assert!(remedies.iter().all(|remedy| !remedy.explanation().contains("data")), "{remedies:?}");
 }
 
+/// Returns each way to cut A off from the lock service at 5 s: for 35 s, for 2 min, and forever.
+fn outages() -> Vec<Value> {
+    let one_way = json!({ "from": "service", "to": "A" });
+    let mut outages = vec![
+        json!({ "at": "5s", "service": "stall" }),
+        json!({ "at": "5s", "crash": { "process": "service" } }),
+        json!({ "at": "5s", "partition": "A" }),
+        json!({ "at": "5s", "partition": one_way }),
+    ];
+    for duration in ["35s", "2m"] {
+        outages.extend([
+            json!({ "at": "5s", "for": duration, "service": "stall" }),
+            json!({ "at": "5s", "for": duration, "service": "restart" }),
+            json!({ "at": "5s", "for": duration, "partition": "A" }),
+            json!({ "at": "5s", "for": duration, "partition": one_way }),
+        ]);
+    }
+    outages
+}
+
 #[test]
 fn an_outage_that_ends_the_only_holder_is_degraded_however_long_it_lasts() {
-    let lease = json!({ "renew_every": "3s", "renew_deadline": "10s", "loss_detection": "deadline",
-        "on_loss": "stop" });
+    let lease = json!({
+        "renew_every": "3s",
+        "renew_deadline": "10s",
+        "loss_detection": "deadline",
+        "on_loss": "stop",
+    });
     for system in ["generic", "etcd", "zookeeper", "consul", "redis", "kubernetes", "dynamodb"] {
-        for duration in [json!("35s"), json!("2m"), Value::Null] {
-            for mut fault in [
-                json!({ "service": "stall" }),
-                json!({ "service": "restart" }),
-                json!({ "partition": "A" }),
-                json!({ "partition": { "from": "service", "to": "A" } }),
-            ] {
-                if fault["service"] == "restart" && duration.is_null() {
-                    fault = json!({ "crash": { "process": "service" } });
-                }
-                fault["at"] = json!("5s");
-                if !duration.is_null() {
-                    fault["for"] = duration.clone();
-                }
-                let file = leader(system, &lease, &json!([fault]));
-                assert!(has(&file, FindingId::WorkStopped), "{file}");
-            }
+        for fault in outages() {
+            let file = leader(system, &lease, &json!([fault]));
+            assert!(has(&file, FindingId::WorkStopped), "{file}");
         }
     }
 }

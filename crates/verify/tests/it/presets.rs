@@ -3,15 +3,17 @@
 use leaseline::run::compile;
 use leaseline::scenario::{Preset, PresetSetting, print};
 use leaseline::sim::protocol::{LeaseOverrides, OnDoubt, Ttl};
-use leaseline::sim::setting::SettingValue as Setting;
+use leaseline::sim::setting::SettingValue;
 use leaseline::sim::time::Duration;
 use leaseline::{Document, Errors, Scenario};
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 
+use crate::availability::openshift;
 use crate::documents::{assert_up_to_date, replace_section, wrap};
 
+/// Parses a scenario in which two clients of `service` each write once.
 fn parse(service: &Value) -> Result<Scenario, Errors> {
     let clients = ["A", "B"].map(|name| {
         let steps =
@@ -28,6 +30,7 @@ fn with_preset(preset: &Value) -> Scenario {
     parse(&json!({ "preset": preset })).unwrap_or_else(|errors| panic!("{preset}: {errors}"))
 }
 
+/// Returns the first client's lease settings, with all defaults filled in.
 fn lease(scenario: &Scenario) -> LeaseOverrides {
     compile(scenario).expect("a valid scenario").plan.clients[0].lease.into()
 }
@@ -51,6 +54,7 @@ fn every_file_is_listed_under_its_name() {
 
 /// Returns the preset with a valid value for `setting` that is not the default.
 fn with_other_value(preset: &Preset, setting: &'static PresetSetting) -> Scenario {
+    // A setting without choices accepts at least one of the three extra values.
     let mut values = setting.choices.iter().map(String::as_str).chain(["7s", "40s", "7"]);
     let scenario = values.find_map(|value| {
         let service = json!({ "preset": { "name": preset.name, &setting.name: value } });
@@ -71,6 +75,7 @@ fn every_setting_takes_effect_or_is_reported_as_not_modeled() {
                 assert!(preset.not_modeled.contains(&setting.name), "{}", setting.name);
             }
             assert_eq!(Document::from_value(print(&changed)).unwrap().scenario, changed);
+
             // A formula of the wrong type would be dropped.
             let actual = lease(&changed);
             for key in LeaseOverrides::KEYS {
@@ -101,20 +106,40 @@ fn extreme_values_round_trip_or_give_an_error_at_the_preset() {
 
 #[test]
 fn derived_values_follow_the_librarys_settings() {
-    let openshift = json!({ "name": "client-go", "LeaseDuration": 137, "RenewDeadline": 107, "RetryPeriod": 26 });
-    for (preset, key, expected) in [
-        (openshift.clone(), "retry_jitter", "31.2s"),
-        (openshift, "request_timeout", "53.5s"),
-        (
-            json!({ "name": "client-go", "RenewDeadline": 1.5, "RetryPeriod": 1 }),
-            "request_timeout",
-            "1s",
-        ),
-        (json!({ "name": "redisson", "lockWatchdogTimeout": 9000 }), "renew_every", "3s"),
-        (json!({ "name": "redisson", "leaseTime": "30s" }), "renew_every", "never"),
+    struct Case {
+        preset: Value,
+        /// A general lease setting.
+        key: &'static str,
+        expected: &'static str,
+    }
+
+    let cases = [
+        Case { preset: openshift("client-go"), key: "retry_jitter", expected: "31.2s" },
+        Case { preset: openshift("client-go"), key: "request_timeout", expected: "53.5s" },
+        Case {
+            preset: json!({ "name": "client-go", "RenewDeadline": 1.5, "RetryPeriod": 1 }),
+            key: "request_timeout",
+            expected: "1s",
+        },
+        Case {
+            preset: json!({ "name": "redisson", "lockWatchdogTimeout": 9000 }),
+            key: "renew_every",
+            expected: "3s",
+        },
+        Case {
+            preset: json!({ "name": "redisson", "leaseTime": "30s" }),
+            key: "renew_every",
+            expected: "never",
+        },
         // The server limits the session to 20 ticks.
-        (json!({ "name": "curator", "sessionTimeoutMs": "5m" }), "grace_period", "40s"),
-    ] {
+        Case {
+            preset: json!({ "name": "curator", "sessionTimeoutMs": "5m" }),
+            key: "grace_period",
+            expected: "40s",
+        },
+    ];
+
+    for Case { preset, key, expected } in cases {
         assert_eq!(
             lease(&with_preset(&preset)).get(key).unwrap().to_string(),
             expected,
@@ -154,11 +179,17 @@ fn an_edit_becomes_a_library_setting_once_it_applies_to_every_holder() {
     let mut edited = before.clone();
     edited.clients[0].lease.on_doubt = Some(OnDoubt::Ignore);
     assert_eq!(edited.fold_into_preset(&before), []);
+
     edited.clients[1].lease.on_doubt = Some(OnDoubt::Ignore);
     edited.set_ttl(Ttl::After(Duration::from_seconds(30)));
     assert_eq!(edited.clone().fold_into_preset(&edited), [], "the author's own overrides stay");
+
     edited.fold_into_preset(&before);
-    let expected = json!({ "name": "curator", "sessionTimeoutMs": 30000, "connectionStateErrorPolicy": "session" });
+    let expected = json!({
+        "name": "curator",
+        "sessionTimeoutMs": 30000,
+        "connectionStateErrorPolicy": "session",
+    });
     assert_eq!(edited, with_preset(&expected));
 }
 
@@ -178,16 +209,19 @@ fn the_reference_is_up_to_date() {
     assert_up_to_date(FILE, &replace_section(&files::read(FILE), "presets", &sections.join("\n")));
 }
 
+/// Renders a preset's section of the reference.
 fn section(preset: &'static Preset) -> String {
     let Preset { name, title, version, source, summary, not_modeled, .. } = preset;
     let url = source.url.as_ref().expect("a preset links to its source");
     let mut text = format!("### {title} (`{name}`)\n\n{}\n\n", wrap(summary));
     text += "| Setting | Meaning | Default | Unit |\n|---|---|---|---|\n";
     for setting @ PresetSetting { name, description, default, unit, .. } in &preset.settings {
-        let is_time = matches!(setting.default_value(), Setting::Duration(_) | Setting::Never);
+        let is_time =
+            matches!(setting.default_value(), SettingValue::Duration(_) | SettingValue::Never);
         let unit = if is_time { unit.as_deref().unwrap_or("s") } else { "" };
         text += &format!("| `{name}` | {description} | `{default}` | {unit} |\n");
     }
+
     let formulas = |sets: &[(String, String)]| {
         sets.iter()
             .map(|(key, formula)| format!("`{key} = {formula}`"))
@@ -210,12 +244,23 @@ fn section(preset: &'static Preset) -> String {
 
 #[test]
 fn values_can_use_the_librarys_notation() {
-    for (name, key, theirs, ours) in [
-        ("shedlock", "lockAtMostFor", "PT1M30S", "90s"),
-        ("redis-py", "timeout", "None", "never"),
-        ("redisson", "leaseTime", "-1", "never"),
-    ] {
-        let with = |value| with_preset(&json!({ "name": name, key: value }));
+    struct Case {
+        preset: &'static str,
+        key: &'static str,
+        /// The value as the library writes it.
+        theirs: &'static str,
+        /// The same value in the scenario format.
+        ours: &'static str,
+    }
+
+    let cases = [
+        Case { preset: "shedlock", key: "lockAtMostFor", theirs: "PT1M30S", ours: "90s" },
+        Case { preset: "redis-py", key: "timeout", theirs: "None", ours: "never" },
+        Case { preset: "redisson", key: "leaseTime", theirs: "-1", ours: "never" },
+    ];
+
+    for Case { preset, key, theirs, ours } in cases {
+        let with = |value| with_preset(&json!({ "name": preset, key: value }));
         assert_eq!(with(theirs), with(ours));
     }
 }

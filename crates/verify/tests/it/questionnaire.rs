@@ -1,10 +1,10 @@
 //! Tests the scenarios that "Check my design" builds.
 
-use leaseline::analysis::explore::Explorer;
 use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::scenario::{Fault, Library, Preset, Service};
 use leaseline::sim::protocol::Ttl;
 use leaseline::{Answer, Options, Verdict};
+use leaseline_verify::fixtures::explore_until_known;
 
 fn answers(preset: &'static Preset, work: Work, guard: TargetCheck) -> Questionnaire {
     let service = Service::from(Library::new(preset));
@@ -13,34 +13,42 @@ fn answers(preset: &'static Preset, work: Work, guard: TargetCheck) -> Questionn
 
 #[test]
 fn the_schedule_does_harm_unless_the_design_is_protected() {
-    for (preset, work) in
-        Preset::all().iter().flat_map(|preset| Work::ALL.map(|work| (preset, work)))
-    {
-        // Checks that fail in subtle ways need a search, which is too slow for every preset.
-        let guards = match (preset.name.as_str(), work) {
-            (_, Work::Failover) => continue,
-            ("etcd-concurrency", _) => TargetCheck::choices(preset.system, work),
-            (_, Work::Overwrite) => vec![TargetCheck::None],
-            (_, Work::Update) => vec![TargetCheck::None, TargetCheck::Version],
-            (_, Work::Effect) => vec![TargetCheck::None, TargetCheck::IdempotencyKey],
-        };
-        for guard in guards {
-            let answers = answers(preset, work, guard);
-            let healthy = answers.design().unwrap().run().unwrap();
-            // A new producer takes over without waiting, so harm needs no fault.
-            let preempts = preset.system.keyword == "kafka";
-            assert!(preempts || healthy.report.verdict == Verdict::Safe, "{answers:?}");
-            let scenario = answers.scenario().unwrap();
-            let run = scenario.run().unwrap();
-            assert_eq!(run.warnings, [""; 0], "{answers:?}");
-            let crash_frees_lock = preempts || preset.system.keyword == "advisory-lock";
-            if scenario.service.effective_ttl() == Ttl::Never && !crash_frees_lock {
-                assert!(matches!(scenario.faults[..], [Fault::Crash { .. }]), "{answers:?}");
-            } else {
-                let is_protected = scenario.guarantee().unwrap().is_covered();
-                assert_eq!(run.report.verdict != Verdict::Violated, is_protected, "{answers:?}");
+    for preset in Preset::all() {
+        for work in Work::ALL {
+            // Checks that fail in subtle ways need a search, which is too slow for every preset.
+            let guards = match (preset.name.as_str(), work) {
+                (_, Work::Failover) => continue,
+                ("etcd-concurrency", _) => TargetCheck::choices(preset.system, work),
+                (_, Work::Overwrite) => vec![TargetCheck::None],
+                (_, Work::Update) => vec![TargetCheck::None, TargetCheck::Version],
+                (_, Work::Effect) => vec![TargetCheck::None, TargetCheck::IdempotencyKey],
+            };
+            for guard in guards {
+                check_schedule(preset, &answers(preset, work, guard));
             }
         }
+    }
+}
+
+/// Checks that the design is safe without faults, and that its schedule exposes any weakness.
+fn check_schedule(preset: &Preset, answers: &Questionnaire) {
+    let design = answers.design().expect("valid answers");
+    let healthy = design.run().expect("a valid design");
+    // A new producer takes over without waiting, so harm needs no fault.
+    let preempts = preset.system.keyword == "kafka";
+    assert!(preempts || healthy.report.verdict == Verdict::Safe, "{answers:?}");
+
+    let scenario = answers.scenario().expect("valid answers");
+    let run = scenario.run().expect("a valid scenario");
+    assert!(run.warnings.is_empty(), "{answers:?}: {:?}", run.warnings);
+
+    let crash_frees_lock = preempts || preset.system.keyword == "advisory-lock";
+    if scenario.service.effective_ttl() == Ttl::Never && !crash_frees_lock {
+        // The weakness of a lock that never expires is that a crash leaves it stuck.
+        assert!(matches!(scenario.faults[..], [Fault::Crash { .. }]), "{answers:?}");
+    } else {
+        let is_protected = scenario.guarantee().expect("a valid scenario").is_covered();
+        assert_eq!(run.report.verdict != Verdict::Violated, is_protected, "{answers:?}");
     }
 }
 
@@ -71,8 +79,7 @@ fn an_update_under_a_librarys_own_check_has_a_known_answer() {
         let design = answers(Preset::named(preset).unwrap(), Work::Update, TargetCheck::LockKey)
             .design()
             .unwrap();
-        let mut explorer = Explorer::new(&design, Options::default()).unwrap();
-        while explorer.conclusion().answer == Answer::NotKnown && explorer.step(10_000) {}
-        assert_eq!(explorer.conclusion().answer, expected, "{preset}");
+        let conclusion = explore_until_known(&design, Options::default(), 10_000);
+        assert_eq!(conclusion.answer, expected, "{preset}");
     }
 }

@@ -5,20 +5,23 @@ use std::collections::BTreeSet;
 use fastrand::Rng;
 use leaseline::analysis::explore::Budget;
 use leaseline::scenario::FenceOn;
-use leaseline::{Answer, Document, Options};
+use leaseline::{Answer, Options};
+use leaseline_verify::fixtures::{parse, run};
 use leaseline_verify::guarantees::{
     Damage, check_monitors, check_soundness, check_stable_analysis, check_stable_answer, damage,
     harmful_schedules,
 };
 use serde_json::json;
 
+/// Asserts that `check` passes for each of the first `count` seeds.
 fn assert_passes(count: u64, check: impl Fn(u64) -> Result<(), String>) {
     (0..count).try_for_each(check).unwrap_or_else(|failure| panic!("{failure}"));
 }
 
 #[test]
 fn no_schedule_within_the_assumptions_harms_a_covered_design() {
-    assert_passes(42, |seed| check_soundness(seed, 50));
+    const SCHEDULES_PER_DESIGN: usize = 50;
+    assert_passes(42, |seed| check_soundness(seed, SCHEDULES_PER_DESIGN));
 }
 
 #[test]
@@ -49,13 +52,14 @@ fn the_oracle_sees_a_deposit_that_is_added_twice() {
     let file = json!({
         "leaseline": 1,
         "resources": [{ "name": "account", "check": "version", "initial": 100 }],
-        "clients": [{ "name": "A", "lease": { "retries": 1 }, "steps": [
-            { "read": {} }, { "write": { "add": 50, "else": "again" } },
-        ] }],
+        "clients": [{
+            "name": "A",
+            "lease": { "retries": 1 },
+            "steps": [{ "read": {} }, { "write": { "add": 50, "else": "again" } }],
+        }],
         "faults": [{ "drop": { "message": "A.write#1.reply" } }],
     });
-    let run = Document::from_value(file).unwrap().scenario.run().unwrap();
-    assert_eq!(damage(&run), [Damage::AddedTwice].into());
+    assert_eq!(damage(&run(&file)), [Damage::AddedTwice].into());
 }
 
 /// Random schedules that did no harm to broken designs would say nothing about covered designs.
@@ -65,11 +69,19 @@ fn random_schedules_expose_a_fence_that_ignores_reads() {
         "leaseline": 1,
         "until": "80s",
         "resources": [{ "name": "account", "check": "token", "initial": 100 }],
-        "clients": [{ "name": "A", "steps": [
-            { "acquire": {} }, { "read": {} }, { "work": "2s" }, { "write": { "add": 20 } },
-        ] }],
+        "clients": [{
+            "name": "A",
+            "steps": [
+                { "acquire": {} },
+                { "read": {} },
+                { "work": "2s" },
+                { "write": { "add": 20 } },
+            ],
+        }],
     });
-    let design = Document::from_value(design).unwrap().scenario;
+    let design = parse(&design);
+
+    // Allow only the faults that the repaired design survives.
     let mut fixed = design.clone();
     fixed.resources[0].fence_on = Some(FenceOn::ReadsAndWrites);
     let assumptions = fixed.guarantee().unwrap().assumptions;
@@ -93,7 +105,7 @@ fn being_blocked_does_not_depend_on_the_number_of_instances() {
             });
             let budget = Budget { singles: 1, pairs: 1, shards: 1 };
             let options = Options { budget, ..Options::default() };
-            let conclusion = Document::from_value(file).unwrap().scenario.explore(options).unwrap();
+            let conclusion = parse(&file).explore(options).unwrap();
             assert_eq!(conclusion.answer, expected, "{count} of {steps}");
         }
     }

@@ -4,15 +4,16 @@ use leaseline::analysis::assessment::{Detail, Fix};
 use leaseline::analysis::explore::{Budget, Options, Rating};
 use leaseline::course::gallery::gallery_entry;
 use leaseline::model::service::System;
-use leaseline::scenario::Document;
+use leaseline::scenario::{Document, print};
 use leaseline::trace::describe::plain;
 use leaseline_verify::advice::{NO_SEARCH, changes};
+use leaseline_verify::files;
+use leaseline_verify::fixtures::{gallery_document, parse};
 use serde_json::{Value, json};
 
+/// Returns the file of a variant in the gallery.
 fn gallery(name: &str, variant: &str) -> Value {
-    let document = Document::parse(gallery_entry(name).expect("a gallery name").json)
-        .expect("the scenario is valid");
-    document.variant(variant).expect("the variant exists").value
+    gallery_document(name).variant(variant).expect("the variant exists").value
 }
 
 /// Builds a design in which two clients do `steps` under the lock. `ME` is the client's name.
@@ -23,8 +24,12 @@ fn design(system: &str, resource: &Value, steps: &[Value]) -> Value {
             steps.to_string().replace("ME", name).parse().expect("the scenario is valid");
         json!({ "name": name, "starts": starts, "steps": steps })
     };
-    let mut design = json!({ "leaseline": 1, "service": { "system": system },
-        "resources": [resource], "clients": [client("A", "0s"), client("B", "500ms")] });
+    let mut design = json!({
+        "leaseline": 1,
+        "service": { "system": system },
+        "resources": [resource],
+        "clients": [client("A", "0s"), client("B", "500ms")],
+    });
     design["resources"][0]["name"] = json!("storage");
     design
 }
@@ -40,9 +45,10 @@ fn read_modify_write() -> Vec<Value> {
 
 /// Returns a file's remedies, after checking what must hold for every remedy.
 fn remedies(file: &Value, budget: Budget) -> Vec<Fix> {
-    let scenario = Document::from_value(file.clone()).expect("the scenario is valid").scenario;
+    let scenario = parse(file);
     let remedies = changes(&scenario, budget);
     for remedy in &remedies {
+        // A remedy can be saved as a variant.
         let mut file = file.clone();
         file["variants"] = json!({ "changed": { "patch": scenario.patch_to(&remedy.scenario) } });
         let patched = Document::from_value(file)
@@ -51,6 +57,8 @@ fn remedies(file: &Value, budget: Budget) -> Vec<Fix> {
             .expect("the variant exists")
             .scenario;
         assert_eq!(patched, remedy.scenario, "{}", remedy.id);
+
+        // It keeps the kind of each resource, and no other remedy makes the same change.
         for index in 0..scenario.resources.len() {
             assert_eq!(patched.resource_kind(index), scenario.resource_kind(index));
         }
@@ -59,6 +67,7 @@ fn remedies(file: &Value, budget: Budget) -> Vec<Fix> {
     remedies
 }
 
+/// Returns the IDs of the remedies that make the design Protected.
 fn protective(remedies: &[Fix]) -> Vec<&str> {
     let protective = remedies.iter().filter(|remedy| remedy.rating == Rating::Protected);
     protective.map(|remedy| remedy.id.as_str()).collect()
@@ -112,7 +121,8 @@ fn a_combination_covers_every_resource() {
     let mailer = json!({ "name": "mailer", "check": "external" });
     file["resources"].as_array_mut().unwrap().push(mailer);
     let best = remedies(&file, NO_SEARCH).remove(0);
-    let title = "Send a fencing token with every write to storage. Send an idempotency key that names the work to mailer";
+    let title = "Send a fencing token with every write to storage. \
+                 Send an idempotency key that names the work to mailer";
     assert_eq!((best.title.as_str(), best.rating), (title, Rating::Protected));
 }
 
@@ -131,7 +141,7 @@ fn only_idempotency_keys_protect_an_external_api() {
 
 #[test]
 fn extending_a_visibility_timeout_helps_but_only_a_key_protects() {
-    let file = leaseline_verify::files::read("scenarios/cases/wolverine-4023-slow-handler.json");
+    let file = files::read("scenarios/cases/wolverine-4023-slow-handler.json");
     let remedies = remedies(&file.parse().unwrap(), NO_SEARCH);
     assert_eq!(protective(&remedies), ["idempotency-key"]);
     assert!(find(&remedies[..3], "renew").is_some());
@@ -142,7 +152,7 @@ fn an_idle_timeout_is_treated_like_a_ttl() {
     let mut file = design("advisory-lock", &json!({}), &overwrite());
     file["service"]["idle_timeout"] = json!("15s");
     let remedies = remedies(&file, NO_SEARCH);
-    let longer = leaseline::scenario::print(&find(&remedies, "longer-ttl").unwrap().scenario);
+    let longer = print(&find(&remedies, "longer-ttl").unwrap().scenario);
     assert_eq!(longer["service"], json!({ "system": "advisory-lock", "idle_timeout": "1m" }));
     assert!(find(&remedies, "renew").is_some());
 }
@@ -175,17 +185,26 @@ fn rejecting_a_stale_write_is_not_blocking() {
 
 #[test]
 fn a_longer_ttl_stays_within_the_limit_of_the_server() {
-    for (system, ttl, expected) in [
-        ("zookeeper", "60s", None),
-        ("zookeeper", "30s", Some("1m")),
-        ("azure-blob", "60s", None),
-        ("azure-blob", "20s", Some("1m")),
-    ] {
+    struct Case {
+        system: &'static str,
+        ttl: &'static str,
+        /// The TTL that the remedy proposes, if there is room to raise it.
+        expected: Option<&'static str>,
+    }
+
+    let cases = [
+        Case { system: "zookeeper", ttl: "60s", expected: None },
+        Case { system: "zookeeper", ttl: "30s", expected: Some("1m") },
+        Case { system: "azure-blob", ttl: "60s", expected: None },
+        Case { system: "azure-blob", ttl: "20s", expected: Some("1m") },
+    ];
+
+    for Case { system, ttl, expected } in cases {
         let mut file = design(system, &json!({}), &overwrite());
         file["service"]["ttl"] = json!(ttl);
         let remedies = remedies(&file, NO_SEARCH);
         let longer = find(&remedies, "longer-ttl")
-            .map(|remedy| leaseline::scenario::print(&remedy.scenario)["service"]["ttl"].take());
+            .map(|remedy| print(&remedy.scenario)["service"]["ttl"].take());
         assert_eq!(longer, expected.map(Value::from), "{system}, {ttl}");
     }
 }
@@ -217,7 +236,7 @@ fn a_protected_design_lists_only_the_safeguards_that_it_needs() {
     ] {
         let file = design("generic", &resource, &read_modify_write());
         let options = Options { moves: 1, budget: NO_SEARCH, ..Options::default() };
-        let report = Document::from_value(file).unwrap().scenario.assess(options, Detail::Full);
+        let report = parse(&file).assess(options, Detail::Full);
         let safeguards = report.unwrap().advice.unwrap().safeguards;
         assert_eq!(safeguards.iter().map(|safeguard| &safeguard.id).collect::<Vec<_>>(), expected);
     }

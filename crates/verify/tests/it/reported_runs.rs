@@ -1,34 +1,24 @@
 //! Runs the public bug reports in `reports/`, each with the reporter's settings and the real fix.
 
 use leaseline::report::compare;
-use leaseline::scenario::Document;
 use leaseline::trace::describe::plain;
-use leaseline_verify::files;
+use leaseline_verify::fixtures::{NamedDocument, Version, documents_in, load, versions};
 
 const DIRECTORY: &str = "crates/verify/tests/it/reports";
-
-fn parse(path: &str) -> Document {
-    Document::parse(&files::read(path)).unwrap_or_else(|errors| panic!("{path}: {errors}"))
-}
 
 #[test]
 fn every_report_and_its_fixes_run_as_expected() {
     let mut failures = Vec::new();
-    for path in files::walk(DIRECTORY) {
-        let document = parse(&path);
-        let base = ("base", &document.scenario, &document.expect);
-        let variants = document.variants.iter();
-        let variants =
-            variants.map(|variant| (variant.name.as_str(), &variant.scenario, &variant.expect));
-        for (name, scenario, expect) in variants.chain([base]) {
+    for NamedDocument { name, document } in documents_in(DIRECTORY) {
+        for Version { variant, scenario, expect } in versions(&document) {
             let run = scenario.run().expect("a valid scenario");
-            let expect = expect.as_ref().expect("an `expect` block");
+            let expect = expect.expect("an `expect` block");
             let mismatches = compare(expect, &run.report, &run.plan.run_info);
-            failures.extend(mismatches.iter().map(|text| format!("{path}, {name}: {text}")));
+            failures.extend(mismatches.iter().map(|text| format!("{name} {variant}: {text}")));
             if !expect.availability.is_empty() {
                 let figures = scenario.availability().expect("a valid scenario");
                 let shortfalls = figures.shortfalls(&expect.availability);
-                failures.extend(shortfalls.iter().map(|text| format!("{path}, {name}: {text}")));
+                failures.extend(shortfalls.iter().map(|text| format!("{name} {variant}: {text}")));
             }
         }
     }
@@ -57,7 +47,7 @@ fn headlines_use_the_terms_of_the_library() {
              releasing the lock.",
         ),
     ] {
-        let scenario = parse(&format!("{DIRECTORY}/{name}.json")).scenario;
+        let scenario = load(&format!("{DIRECTORY}/{name}.json")).scenario;
         let headline = scenario.explain().expect("a valid scenario").report.headline;
         assert_eq!(plain(&headline.to_string()), expected);
     }

@@ -8,12 +8,12 @@ use leaseline::check::FindingId;
 use leaseline::course::gallery::gallery;
 use leaseline::course::judge::verify_lesson;
 use leaseline::scenario::{Document, print, schema};
+use leaseline_verify::strategy::scenarios;
+use leaseline_verify::{files, fuzz};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
 use crate::group;
-use leaseline_verify::strategy::scenarios;
-use leaseline_verify::{files, fuzz};
 
 static VALIDATOR: LazyLock<Validator> =
     LazyLock::new(|| jsonschema::validator_for(&schema()).expect("the schema is valid"));
@@ -24,6 +24,7 @@ pub(crate) fn vocabulary(include: impl Fn(&str) -> bool, keyword: &str) -> BTree
     let types = schema["$defs"].as_object().into_iter().flatten();
     let mut pending: Vec<&Value> =
         types.filter(|(name, _)| include(name)).map(|(_, schema)| schema).collect();
+
     let mut terms = BTreeSet::new();
     while let Some(value) = pending.pop() {
         match &value[keyword] {
@@ -48,6 +49,7 @@ fn reference_mentions_every_key_and_keyword() {
     let mut terms = vocabulary(|_| true, "properties");
     terms.extend(schema()["properties"].as_object().unwrap().keys().cloned());
     terms.extend(vocabulary(|name| matches!(name, "Checks" | "ExpectedFindings"), "enum"));
+
     let missing: Vec<_> = terms.iter().filter(|term| !is_mentioned(term)).collect();
     assert!(missing.is_empty(), "docs/reference/scenario-format.md does not mention {missing:?}");
 }
@@ -77,7 +79,7 @@ fn the_guides_exercises_can_be_solved() {
     let text = files::read("docs/guides/exercises.md");
     let examples = text.split("```json\n").skip(1).filter_map(|rest| rest.split("```").next());
     let problems = examples.map(|example| verify_lesson(&Document::parse(example).unwrap()));
-    assert_eq!(problems.collect::<Vec<_>>(), [[], []]);
+    assert_eq!(problems.collect::<Vec<_>>(), [[], []], "two exercises without problems");
 }
 
 #[track_caller]
@@ -119,18 +121,28 @@ fn gallery_matches_the_schema() {
     for entry in gallery() {
         assert_matches_schema(&Document::parse(entry.json).unwrap().value);
     }
-    for (_, document) in group::documents() {
-        assert_matches_schema(&document.value);
+    for file in group::documents() {
+        assert_matches_schema(&file.document.value);
     }
 }
 
 #[test]
 fn schema_accepts_everything_the_parser_accepts() {
-    let good: Vec<Document> =
-        (0..1500).filter_map(|n| Document::parse(&fuzz::input(n, |_| false)).ok()).collect();
-    assert!(good.len() > 500);
+    // If no mutation counts as valid, only the last one is applied.
+    let inputs = (0..1500).map(|seed| fuzz::input(seed, |_| false));
+    let good: Vec<Document> = inputs.filter_map(|text| Document::parse(&text).ok()).collect();
+    assert!(good.len() > 500, "too few inputs are valid");
     for document in good {
         assert_matches_schema(&document.value);
+    }
+}
+
+/// Counts the objects in `value`, at any depth.
+fn count_objects(value: &Value) -> usize {
+    match value {
+        Value::Array(items) => items.iter().map(count_objects).sum(),
+        Value::Object(map) => 1 + map.values().map(count_objects).sum::<usize>(),
+        _ => 0,
     }
 }
 
@@ -152,11 +164,13 @@ fn insert_unknown_key(value: &mut Value, n: &mut usize) -> bool {
 
 proptest! {
     #[test]
-    fn an_unknown_key_fails_in_both(scenario in scenarios(), target in any::<prop::sample::Index>()) {
+    fn an_unknown_key_fails_in_both(
+        scenario in scenarios(),
+        target in any::<prop::sample::Index>(),
+    ) {
         let good = print(&scenario);
-        let objects = (0..).take_while(|n| insert_unknown_key(&mut good.clone(), &mut n.clone())).count();
         let mut bad = good.clone();
-        prop_assert!(insert_unknown_key(&mut bad, &mut target.index(objects)));
+        prop_assert!(insert_unknown_key(&mut bad, &mut target.index(count_objects(&good))));
         assert_matches_schema(&good);
         prop_assert!(!VALIDATOR.is_valid(&bad));
         let errors = Document::from_value(bad).unwrap_err();

@@ -13,7 +13,7 @@ use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{LeaseOverrides, Note};
 use leaseline::sim::setting::{Setting, SettingKind};
 use leaseline::sim::time::Instant;
-use leaseline::trace::RecordKind;
+use leaseline::trace::{Record, RecordKind};
 use leaseline::{Document, Errors};
 use leaseline_verify::files;
 use serde_json::{Value, json};
@@ -26,14 +26,17 @@ fn entries(object: &Value) -> impl Iterator<Item = (&String, &Value)> {
     object.as_object().expect("an object").iter()
 }
 
+/// Returns a copy of `file` with the values in `edit`. Missing objects on the way are created.
 fn edited(file: &Value, edit: &Value) -> Value {
     let mut file = file.clone();
     for (pointer, value) in entries(edit) {
-        let target =
-            pointer.split('/').skip(1).fold(&mut file, |parent, key| match key.parse::<usize>() {
-                Ok(index) => &mut parent[index],
-                Err(_) => &mut parent[key],
-            });
+        let mut target = &mut file;
+        for key in pointer.split('/').skip(1) {
+            target = match key.parse::<usize>() {
+                Ok(index) => &mut target[index],
+                Err(_) => &mut target[key],
+            };
+        }
         *target = value.clone();
     }
     file
@@ -43,62 +46,88 @@ fn compiled(file: Value) -> Result<Compiled, Errors> {
     compile(&Document::from_value(file)?.scenario)
 }
 
-/// The notes of a run, and the times of its messages. The contents of messages are left out,
-/// because a request can carry a setting that the server ignores.
-type Behavior = Vec<(Instant, ProcessId, Option<(Note, Option<Instant>)>)>;
+/// An observable part of a run.
+#[derive(PartialEq)]
+enum Event {
+    Note {
+        at: Instant,
+        process: ProcessId,
+        note: Note,
+        refers_to: Option<Instant>,
+    },
+    /// A message. Its content is left out, because a request can carry a setting that the server
+    /// ignores.
+    Sent {
+        at: Instant,
+        process: ProcessId,
+    },
+}
 
-fn behavior(file: Value) -> Option<Behavior> {
-    let records = simulate(&compiled(file).ok()?.plan).records.into_iter();
-    let events = records.filter_map(|record| match record.kind {
-        RecordKind::Note { note, refers_to } => {
-            Some((record.at, record.process, Some((note, refers_to))))
-        }
-        RecordKind::Sent { .. } => Some((record.at, record.process, None)),
+/// Returns the events of a run, or `None` if the file is invalid.
+fn behavior(file: Value) -> Option<Vec<Event>> {
+    let Ok(Compiled { plan, .. }) = compiled(file) else { return None };
+    let event = |Record { at, process, kind, .. }| match kind {
+        RecordKind::Note { note, refers_to } => Some(Event::Note { at, process, note, refers_to }),
+        RecordKind::Sent { .. } => Some(Event::Sent { at, process }),
         _ => None,
-    });
-    Some(events.collect())
+    };
+    Some(simulate(&plan).records.into_iter().filter_map(event).collect())
+}
+
+/// A design in one situation, before any setting is changed.
+struct Situation {
+    file: Value,
+    behavior: Vec<Event>,
+}
+
+impl Situation {
+    fn is_affected_by(&self, edit: &Value) -> bool {
+        behavior(edited(&self.file, edit)).is_some_and(|after| after != self.behavior)
+    }
 }
 
 /// A design, and its behavior in each situation that its system supports.
 struct Design {
     name: String,
     file: Value,
+    /// The warnings that the design has before any setting is changed.
     warnings: Vec<String>,
-    situations: Vec<(Value, Behavior)>,
+    situations: Vec<Situation>,
 }
 
 impl Design {
     fn new(name: String, file: Value, situations: &Value) -> Self {
         let warnings = compiled(file.clone()).expect(&name).warnings;
-        let situations = entries(situations).map(|(_, edit)| edited(&file, edit));
-        let situations =
-            situations.filter_map(|file| Some((file.clone(), behavior(file)?))).collect();
+        let situation = |(_, edit)| {
+            let file = edited(&file, edit);
+            behavior(file.clone()).map(|behavior| Situation { file, behavior })
+        };
+        let situations = entries(situations).filter_map(situation).collect();
         Self { name, file, warnings, situations }
     }
 
     /// Returns a complaint if the setting is silently ignored, or wrongly said to have no effect.
     fn check(&self, pointer: &str, value: &Value) -> Option<String> {
         let edit = json!({ pointer: value });
-        let key = pointer.rsplit('/').next()?;
-        let messages = match compiled(edited(&self.file, &edit)) {
+        let (_, key) = pointer.rsplit_once('/').expect("a JSON Pointer");
+        let warnings = match compiled(edited(&self.file, &edit)) {
             Ok(compiled) => compiled.warnings,
             Err(errors) => {
+                // An error is not silent, unless it means that this test has a wrong pointer.
                 assert!(!errors.to_string().contains("unknown key"), "{errors}");
                 return None;
             }
         };
-        let message =
-            messages.iter().find(|text| text.contains(key) && !self.warnings.contains(text));
-        let differs = |(file, before): &(Value, Behavior)| {
-            behavior(edited(file, &edit)).is_some_and(|after| after != *before)
-        };
-        let complaint = match message {
-            None if !self.situations.iter().any(differs) => "is silently ignored",
+
+        let new_warning =
+            warnings.iter().find(|text| text.contains(key) && !self.warnings.contains(text));
+        let claims_no_effect = |text: &str| text.contains(&format!("{key}: has no effect"));
+        let complaint = match new_warning {
+            None if !self.situations.iter().any(|situation| situation.is_affected_by(&edit)) => {
+                "is silently ignored"
+            }
             // Only the first situation is tried, to keep the test fast.
-            Some(text)
-                if text.contains(&format!("{key}: has no effect"))
-                    && differs(&self.situations[0]) =>
-            {
+            Some(text) if claims_no_effect(text) && self.situations[0].is_affected_by(&edit) => {
                 "has an effect despite its warning"
             }
             _ => return None,
@@ -118,6 +147,7 @@ impl Design {
         values.filter_map(|value| self.check(&pointer, value)).collect()
     }
 
+    /// Tries each lease setting that the design leaves at its default.
     fn check_lease_settings(&self) -> Vec<String> {
         let plan = compiled(self.file.clone()).expect("a valid design").plan;
         let current = LeaseOverrides::from(plan.clients[0].lease);
@@ -125,10 +155,11 @@ impl Design {
             let current = current.get(setting.key).expect("a complete lease").to_string();
             self.check_setting("/clients/0/lease", setting, &current)
         };
-        let is_open = |setting: &&Setting| self.file["clients"][0]["lease"][setting.key].is_null();
-        LeaseOverrides::SETTINGS.iter().filter(is_open).flat_map(check).collect()
+        let is_unset = |setting: &&Setting| self.file["clients"][0]["lease"][setting.key].is_null();
+        LeaseOverrides::SETTINGS.iter().filter(is_unset).flat_map(check).collect()
     }
 
+    /// Tries each value in `samples`, which maps JSON Pointers to lists of values.
     fn check_samples(&self, samples: &Value) -> Vec<String> {
         let check = |(pointer, values): (&String, &Value)| -> Vec<String> {
             let values = values.as_array().expect("a list of values").iter();
@@ -148,10 +179,8 @@ fn check_systems(design: &str, check: impl Fn(System, &Design) -> Vec<String>) {
         if system.ttl.duration().is_some() || system.keyword == "object-store" {
             file["service"]["ttl"] = "15s".into();
         }
-        complaints.extend(check(
-            *system,
-            &Design::new(system.keyword.into(), file, &input["situations"]),
-        ));
+        let design = Design::new(system.keyword.into(), file, &input["situations"]);
+        complaints.extend(check(*system, &design));
     }
     assert!(complaints.is_empty(), "{}", complaints.join("\n"));
 }
@@ -201,10 +230,12 @@ fn every_key_of_the_format_has_a_sample_or_a_reason_to_have_none() {
         &INPUT["group"]["samples"],
         &INPUT["exempt"],
     ];
+    // The trailing slash keeps a key from matching a longer key that starts with it.
     let mut known: Vec<String> =
         lists.into_iter().flat_map(entries).map(|(key, _)| format!("{key}/")).collect();
     let specific = System::ALL.iter().flat_map(|system| system.settings);
     known.extend(specific.map(|(setting, _)| format!("/service/{}/", setting.key)));
+
     for (name, parent) in [
         ("Service", "/service"),
         ("Group", "/group"),

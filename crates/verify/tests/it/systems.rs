@@ -8,9 +8,10 @@ use leaseline::scenario::Document;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::Outcome;
 use leaseline::trace::ascii;
+use leaseline::trace::describe::plain;
 use serde_json::json;
 
-use crate::golden::{format_report, run};
+use crate::golden::{format_report, run, snapshot_settings};
 
 /// Runs a scenario in which A releases the lock, B acquires it and crashes, and A reacquires it.
 fn run_contended(system: System, until: &str) -> Run {
@@ -20,14 +21,30 @@ fn run_contended(system: System, until: &str) -> Run {
         "service": { "system": system.keyword },
         "resources": [{ "name": "storage" }],
         "clients": [
-            { "name": "A", "steps": [
-                { "acquire": {} }, { "work": "2s" }, { "write": "from A" }, { "release": {} },
-                { "wait": "10s" },
-                { "acquire": {} }, { "work": "2s" }, { "write": "from A again" }, { "release": {} },
-            ] },
-            { "name": "B", "starts": "1s", "steps": [
-                { "acquire": {} }, { "work": "20s" }, { "write": "from B" }, { "release": {} },
-            ] },
+            {
+                "name": "A",
+                "steps": [
+                    { "acquire": {} },
+                    { "work": "2s" },
+                    { "write": "from A" },
+                    { "release": {} },
+                    { "wait": "10s" },
+                    { "acquire": {} },
+                    { "work": "2s" },
+                    { "write": "from A again" },
+                    { "release": {} },
+                ],
+            },
+            {
+                "name": "B",
+                "starts": "1s",
+                "steps": [
+                    { "acquire": {} },
+                    { "work": "20s" },
+                    { "write": "from B" },
+                    { "release": {} },
+                ],
+            },
         ],
         "faults": [{ "at": "9s", "crash": { "process": "B" } }],
     });
@@ -48,24 +65,23 @@ fn run_contended(system: System, until: &str) -> Run {
 #[test]
 fn golden_traces_of_every_lock_service() {
     const A: ProcessId = ProcessId(0);
-    let mut settings = insta::Settings::clone_current();
-    settings.set_snapshot_path("systems");
-    settings.set_prepend_module_to_snapshot(false);
-    settings.set_omit_expression(true);
+    const B: ProcessId = ProcessId(1);
+    let settings = snapshot_settings("systems");
     for system in System::ALL {
         let keyword = system.keyword;
         let history = run_contended(*system, "10m").report.history;
         let holders: Vec<_> = history.grants.iter().map(|grant| grant.client).collect();
-        assert_eq!(holders, [A, ProcessId(1), A], "{keyword}: the order of holders");
+        assert_eq!(holders, [A, B, A], "{keyword}: the order of holders");
         let last = history.writes.last().map(|write| (write.client, write.outcome));
         assert_eq!(last, Some((A, Outcome::Accepted)), "{keyword}: the last write");
         let finished_at = history.clients[A.index()].program_end;
         let finished_at = finished_at.unwrap_or_else(|| panic!("{keyword}: A did not finish"));
+
         // Run again without the idle time at the end.
         let seconds = finished_at.micros() / 1_000_000 + 1;
         let run = run_contended(*system, &format!("{seconds}s"));
         let timeline = ascii(&run.plan.run_info, &run.trace, &run.report.history);
         let text = format!("{}\n{timeline}", format_report(&run.report));
-        settings.bind(|| insta::assert_snapshot!(keyword, text.replace('\u{a0}', " ")));
+        settings.bind(|| insta::assert_snapshot!(keyword, plain(&text)));
     }
 }
