@@ -3,37 +3,43 @@
 //! Any browser API may be unavailable. Storage, for example, throws in a sandboxed frame and is
 //! then treated as empty.
 
+mod dom;
 mod panic;
 pub(crate) mod session;
 mod standalone;
 pub(crate) mod url;
 
+pub(crate) use dom::{
+    active_element, capture_pointer, closest, document, find, find_all_in, find_by_id, find_in,
+    focus, focus_closest, has_shortcut_modifier, is_inside, leave_field, matches, ok_or_log,
+    remove_attribute, scroll_to_top, set_attribute, set_style, window_height, window_width,
+};
 pub(crate) use panic::install_panic_hook;
 pub(crate) use standalone::is_standalone;
 
 use js_sys::{Function, Object, Promise, Reflect};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Document, Element, FocusOptions, HtmlElement, HtmlInputElement, Response, window};
-
-/// Returns the DOM document.
-pub(crate) fn document() -> Option<Document> {
-    window()?.document()
-}
+use web_sys::{Element, HtmlElement, Response, window};
 
 /// Returns the element that the page is mounted in.
 pub(crate) fn mount_point() -> Option<Element> {
-    document()?.get_element_by_id("app")
+    find_by_id("app")
 }
 
 /// Sets or removes a `data-*` attribute of the `<html>` element.
 pub(crate) fn set_root_data(name: &str, value: Option<&str>) {
     let Some(root) = document().and_then(|document| document.document_element()) else { return };
     let name = format!("data-{name}");
-    let _ = match value {
-        Some(value) => root.set_attribute(&name, value),
-        None => root.remove_attribute(&name),
-    };
+    match value {
+        Some(value) => set_attribute(&root, &name, value),
+        None => remove_attribute(&root, &name),
+    }
+}
+
+/// Returns a global that one of the page's scripts defines, or `undefined` if it has not loaded.
+pub(crate) fn script_global(name: &str) -> JsValue {
+    ok_or_log("read a global", Reflect::get(&js_sys::global(), &name.into())).unwrap_or_default()
 }
 
 /// The title and language of the page.
@@ -57,12 +63,12 @@ pub(crate) fn replace_page_label(label: &PageLabel) -> Option<PageLabel> {
 /// Returns whether a sandbox may discard downloads, which it does without telling the page. Returns
 /// `None` if `www/export.js`, which makes this decision and saves most files, has not loaded.
 pub(crate) fn may_block_downloads() -> Option<bool> {
-    Reflect::get(&js_sys::global(), &"leaselineMayBlockDownloads".into()).ok()?.as_bool()
+    script_global("leaselineMayBlockDownloads").as_bool()
 }
 
 /// Removes the prerendered placeholder and signals to tests that the page is ready.
 pub(crate) fn mark_ready() {
-    if let Some(placeholder) = document().and_then(|page| page.get_element_by_id("first-paint")) {
+    if let Some(placeholder) = find_by_id("first-paint") {
         placeholder.remove();
     }
     set_root_data("leaseline", Some("ready"));
@@ -82,59 +88,32 @@ pub(crate) fn install_idle_hook(is_idle: fn() -> bool) {
             Ok(JsValue::UNDEFINED)
         })
     });
-    let object = Object::new();
-    let _ = Reflect::set(&object, &"idle".into(), &idle.into_js_value());
-    let _ = Reflect::set(&window, &"leaseline".into(), &object);
+
+    let hooks = Object::new();
+    let installed = Reflect::set(&hooks, &"idle".into(), &idle.into_js_value())
+        .and_then(|_| Reflect::set(&window, &"leaseline".into(), &hooks));
+    ok_or_log("install the idle hook", installed);
 }
 
+/// Waits for the next animation frame.
 async fn next_frame() {
-    let frame = Promise::new(&mut |resolve: Function, _: Function| {
+    let frame = Promise::new(&mut |resolve: Function, _reject: Function| {
         if let Some(window) = window() {
-            let _ = window.request_animation_frame(&resolve);
+            ok_or_log("request a frame", window.request_animation_frame(&resolve));
         }
     });
-    let _ = JsFuture::from(frame).await;
+    ok_or_log("wait for a frame", JsFuture::from(frame).await);
 }
 
-/// Scrolls to the top of the page.
-pub(crate) fn scroll_to_top() {
-    if let Some(window) = web_sys::window() {
-        window.scroll_to_with_x_and_y(0.0, 0.0);
-    }
-}
-
-/// Takes the focus out of a text field, which makes the field apply what was typed.
-pub(crate) fn leave_field() {
-    let active = document().and_then(|document| document.active_element());
-    if let Some(field) = active.and_then(|element| element.dyn_into::<HtmlInputElement>().ok()) {
-        let _ = field.blur();
-    }
-}
-
-/// Focuses `element` or its closest focusable ancestor, without scrolling.
-pub(crate) fn focus_closest(element: &Element) {
-    let Ok(Some(focusable)) = element.closest("a, button, input, select, [tabindex]") else {
-        return;
-    };
-    let options = FocusOptions::new();
-    options.set_prevent_scroll(true);
-    // SVG elements are not `HtmlElement`s, but they have the same `focus` method.
-    let _ = focusable.unchecked_into::<HtmlElement>().focus_with_options(&options);
-}
-
-/// Focuses an element and scrolls it into view.
-pub(crate) fn focus(element: &Element) {
-    let _ = element.unchecked_ref::<HtmlElement>().focus();
-}
-
-/// Returns the first element that matches a CSS selector.
-pub(crate) fn find(selector: &str) -> Option<Element> {
-    document()?.query_selector(selector).ok()?
-}
-
-/// Downloads a text file of the site. Returns `None` if that fails.
+/// Downloads a text file of the site.
+///
+/// Returns `None` if that fails. The browser itself logs network errors and HTTP errors.
 pub(crate) async fn fetch_text(url: &str) -> Option<String> {
-    let response: Response =
-        JsFuture::from(window()?.fetch_with_str(url)).await.ok()?.unchecked_into();
-    JsFuture::from(response.text().ok().filter(|_| response.ok())?).await.ok()?.as_string()
+    let request = window()?.fetch_with_str(url);
+    let response: Response = JsFuture::from(request).await.ok()?.unchecked_into();
+    if !response.ok() {
+        return None;
+    }
+    let text = ok_or_log("read a response", response.text())?;
+    JsFuture::from(text).await.ok()?.as_string()
 }

@@ -8,7 +8,7 @@
 //! Both storage writes are synchronous, so saving never depends on a timer or an unload event.
 
 use crate::app::{App, CourseProgress, Draft, Navigation};
-use crate::web::{is_standalone, url};
+use crate::web::{is_standalone, ok_or_log, url};
 use gloo_timers::callback::Timeout;
 use leaseline_draw::Shared;
 use serde::de::DeserializeOwned;
@@ -37,16 +37,31 @@ struct Entry {
     draft: Draft,
 }
 
+/// A change that has not reached its history entry yet.
+struct PendingUpdate {
+    /// The entry's key in the log.
+    key: String,
+    app: Shared<App>,
+}
+
+/// What writing a history entry does to its URL.
+#[derive(Clone, Copy)]
+enum UrlChange {
+    Keep,
+    Update,
+}
+
 thread_local! {
     /// Whether the browser refused to store the latest draft.
     static IS_UNSAVED: Cell<bool> = const { Cell::new(false) };
-    /// The log key and the state of an update that has not reached its history entry yet.
-    static PENDING_UPDATE: RefCell<Option<(String, Shared<App>)>> = const { RefCell::new(None) };
+    /// The change that the next `flush` writes.
+    static PENDING_UPDATE: RefCell<Option<PendingUpdate>> = const { RefCell::new(None) };
     /// The timer that holds back the next history update for `THROTTLE_MS`.
     static THROTTLE: RefCell<Option<Timeout>> = const { RefCell::new(None) };
     /// The most recently saved state.
     static LAST_SAVED: RefCell<Option<Shared<App>>> = const { RefCell::new(None) };
-    static IS_CLOSED: Cell<bool> = const { Cell::new(false) };
+    /// Whether a panic has stopped all saving.
+static IS_CLOSED: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Restores the state for this page load.
@@ -56,11 +71,13 @@ pub(crate) fn open() -> Shared<App> {
     app.course.merge(stored_progress());
     let app = Shared::new(app);
     LAST_SAVED.set(Some(app.clone()));
+
     // Merely opening a page does not overwrite the latest draft or rewrite an accurate URL.
     if !app.settings.is_embedded() {
-        let is_stale =
-            app.document.is_edited() || read::<Draft>(session_storage(), &entry_key()).is_some();
-        write_entry(&app, Navigation::Replace, is_stale);
+        let has_logged_draft = read::<Draft>(session_storage(), &entry_key()).is_some();
+        let is_url_stale = app.document.is_edited() || has_logged_draft;
+        let url_change = if is_url_stale { UrlChange::Update } else { UrlChange::Keep };
+        write_entry(&app, Navigation::Replace, url_change);
     }
     app
 }
@@ -82,20 +99,27 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
     if app.settings.is_embedded() {
         return;
     }
+
     let draft = Draft::new(app);
-    IS_UNSAVED.set(!write(local_storage(), &latest_draft_key(), &draft));
+    let is_stored = write(local_storage(), &latest_draft_key(), &draft);
+    IS_UNSAVED.set(!is_stored);
+
     // If the current entry has no draft, the browser has just created it for a link pasted into
     // the address bar. Fill in that entry instead of pushing another.
     if navigation == Navigation::Push && entry_draft().is_some_and(|current| current != draft) {
         flush();
-        if write_entry(app, Navigation::Push, true) {
+        if write_entry(app, Navigation::Push, UrlChange::Update) {
             return;
         }
     }
+
     let key = entry_key();
     let is_logged = write(session_storage(), &key, &draft);
-    PENDING_UPDATE.set(Some((key, app.clone())));
-    if !is_logged || entry().is_none() || THROTTLE.with_borrow(Option::is_none) {
+    PENDING_UPDATE.set(Some(PendingUpdate { key, app: app.clone() }));
+    // The update can wait only if it is safe in the log and its entry already has a key.
+    let can_wait = is_logged && entry().is_some();
+    let is_throttled = THROTTLE.with_borrow(Option::is_some);
+    if !can_wait || !is_throttled {
         flush();
     }
 }
@@ -154,48 +178,65 @@ pub(crate) fn is_flushed() -> bool {
 fn flush() {
     THROTTLE.set(None);
     // If the user has left the entry, its draft stays in the log until they return.
-    let Some((key, app)) = PENDING_UPDATE.take().filter(|(key, _)| *key == entry_key()) else {
+    let Some(update) = PENDING_UPDATE.take().filter(|update| update.key == entry_key()) else {
         return;
     };
+    let is_written = write_entry(&update.app, Navigation::Replace, UrlChange::Update);
     // Retry when rate-limited, but not in a sandbox that never accepts an update.
-    if !write_entry(&app, Navigation::Replace, true) && entry().is_some() {
-        PENDING_UPDATE.set(Some((key, app)));
+    if !is_written && entry().is_some() {
+        PENDING_UPDATE.set(Some(update));
     }
     THROTTLE.set(Some(Timeout::new(THROTTLE_MS, flush)));
 }
 
 /// Adds or replaces a history entry. Returns `false` if the browser rejected it.
-fn write_entry(app: &App, navigation: Navigation, update_url: bool) -> bool {
+fn write_entry(app: &App, navigation: Navigation, url_change: UrlChange) -> bool {
     let Some(history) = window().and_then(|window| window.history().ok()) else { return false };
     let old_key = entry_key();
     let key = match entry() {
         Some(entry) if navigation == Navigation::Replace => entry.key,
-        _ => format!("leaseline.entry.{}", (js_sys::Math::random() * 1e15) as u64),
+        _ => random_entry_key(),
     };
     let Ok(json) = serde_json::to_string(&Entry { key, draft: Draft::new(app) }) else {
         return false;
     };
     let state = JsValue::from_str(&json);
-    let url = update_url.then(|| url::format(app)).flatten();
+    let url = match url_change {
+        UrlChange::Keep => None,
+        UrlChange::Update => url::format(app),
+    };
+
+    // The result says too little: Chromium drops rate-limited updates without throwing. Reading the
+    // state back detects every kind of rejection.
     let _ = match navigation {
         Navigation::Push => history.push_state_with_url(&state, "", url.as_deref()),
         Navigation::Replace => history.replace_state_with_url(&state, "", url.as_deref()),
     };
-    // Chromium drops rate-limited updates without throwing.
     let is_written = history_state() == Some(json);
+
+    // The entry is now up to date, so its draft in the log is no longer needed.
     if is_written
         && navigation == Navigation::Replace
         && let Some(log) = session_storage()
     {
-        let _ = log.remove_item(&old_key);
+        ok_or_log("remove a saved draft", log.remove_item(&old_key));
     }
     is_written
 }
 
+/// Returns a log key that no other history entry has.
+fn random_entry_key() -> String {
+    /// The number of possible keys. An `f64` holds every integer up to this one exactly.
+    const KEY_COUNT: f64 = 1e15;
+    format!("leaseline.entry.{}", (js_sys::Math::random() * KEY_COUNT) as u64)
+}
+
+/// Returns the JSON in the current history entry, unless it has none or a sandbox hides it.
 fn history_state() -> Option<String> {
     window()?.history().ok()?.state().ok()?.as_string()
 }
 
+/// Parses the state of the current history entry.
 fn entry() -> Option<Entry> {
     serde_json::from_str(&history_state()?).ok()
 }
@@ -215,20 +256,24 @@ fn latest_draft_key() -> String {
     }
 }
 
+/// Returns `localStorage`, or `None` if the browser denies access to it.
 fn local_storage() -> Option<Storage> {
     window()?.local_storage().ok()?
 }
 
+/// Returns `sessionStorage`, or `None` if the browser denies access to it.
 fn session_storage() -> Option<Storage> {
     window()?.session_storage().ok()?
 }
 
+/// Reads a JSON value. A value that does not parse, perhaps from another release, counts as absent.
 fn read<T: DeserializeOwned>(storage: Option<Storage>, key: &str) -> Option<T> {
-    serde_json::from_str(&storage?.get_item(key).ok()??).ok()
+    let json = storage?.get_item(key).ok().flatten()?;
+    serde_json::from_str(&json).ok()
 }
 
 /// Stores a value as JSON. Returns `false` if the storage is unavailable or full.
 fn write(storage: Option<Storage>, key: &str, value: &impl Serialize) -> bool {
-    let json = serde_json::to_string(value).ok();
-    storage.zip(json).is_some_and(|(storage, json)| storage.set_item(key, &json).is_ok())
+    let Some(storage) = storage else { return false };
+    serde_json::to_string(value).is_ok_and(|json| storage.set_item(key, &json).is_ok())
 }

@@ -2,27 +2,39 @@
 
 use crate::app::share::snippet::LinkTarget;
 use crate::app::{App, Place, Route};
-use crate::web::{is_standalone, standalone};
-use web_sys::{UrlSearchParams, window};
+use crate::web::{is_standalone, ok_or_log, standalone};
+use web_sys::{Location, UrlSearchParams, window};
 
 /// Parses the current URL.
 pub(crate) fn parse() -> Route {
     let Some(location) = window().map(|window| window.location()) else {
         return Route::default();
     };
-    let query = location.search().and_then(|query| UrlSearchParams::new_with_str(&query)).ok();
-    let link = location.hash().ok().filter(|fragment| fragment.len() > 1);
+    let query = query_of(&location);
+    // A fragment includes its `#`.
+    let link = ok_or_log("read the URL", location.hash()).filter(|fragment| fragment.len() > 1);
     let mut route = Route { link, ..Route::from_query(|name| query.as_ref()?.get(name)) };
-    let Some(Ok(saved)) = standalone::query().map(|query| UrlSearchParams::new_with_str(&query))
-    else {
-        return route;
-    };
-    let saved =
-        Route { document: standalone::scenario(), ..Route::from_query(|name| saved.get(name)) };
-    if !query.is_some_and(|query| query.has("view")) {
+
+    let Some(saved) = saved_route() else { return route };
+    let url_sets_view = query.is_some_and(|query| query.has("view"));
+    if !url_sets_view {
         route.settings.view = saved.settings.view;
     }
     route.in_file(saved)
+}
+
+/// Returns the route that a single HTML file was saved with, or `None` on a hosted site.
+fn saved_route() -> Option<Route> {
+    let query = parse_query(&standalone::query()?)?;
+    Some(Route { document: standalone::scenario(), ..Route::from_query(|name| query.get(name)) })
+}
+
+fn query_of(location: &Location) -> Option<UrlSearchParams> {
+    parse_query(&ok_or_log("read the URL", location.search())?)
+}
+
+fn parse_query(query: &str) -> Option<UrlSearchParams> {
+    ok_or_log("parse the URL", UrlSearchParams::new_with_str(query))
 }
 
 /// Returns the URL for `app`, keeping the current display options.
@@ -33,8 +45,9 @@ pub(super) fn format(app: &App) -> Option<String> {
     if is_standalone() {
         return None;
     }
+
     let location = window()?.location();
-    let query = UrlSearchParams::new_with_str(&location.search().ok()?).ok()?;
+    let query = query_of(&location)?;
     for key in ["page", "scenario", "variant", "lesson", "step"] {
         query.delete(key);
     }
@@ -45,6 +58,7 @@ pub(super) fn format(app: &App) -> Option<String> {
     if let Some(page) = app.place().parameter() {
         query.set("page", page);
     }
+
     let mut fragment = String::new();
     match app.link_target() {
         _ if app.place() == Place::Examples => {}
@@ -61,18 +75,24 @@ pub(super) fn format(app: &App) -> Option<String> {
         Ok(LinkTarget::Link(link)) => {
             fragment = format!("#{link}");
             if let Some(lesson) = app.lesson() {
-                query.set("step", &lesson.route().1.to_string());
+                let step_number = lesson.index() + 1;
+                query.set("step", &step_number.to_string());
             }
         }
         Err(_) => {}
     }
+
     let query = query.to_string().as_string()?;
     let query = if query.is_empty() { query } else { format!("?{query}") };
-    Some(format!("{}{query}{fragment}", location.pathname().ok()?))
+    let path = ok_or_log("read the URL", location.pathname())?;
+    Some(format!("{path}{query}{fragment}"))
 }
 
+/// Returns the page's full URL.
 pub(super) fn href() -> String {
-    window().and_then(|window| window.location().href().ok()).unwrap_or_default()
+    window()
+        .and_then(|window| ok_or_log("read the URL", window.location().href()))
+        .unwrap_or_default()
 }
 
 /// Returns the URL of the page's directory, with a trailing slash, or the URL of a single file.
