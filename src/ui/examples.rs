@@ -5,6 +5,7 @@ use crate::app::{Command, Example, PanelState};
 use crate::ui::RELOAD_ADVICE;
 use crate::ui::navigation::follow;
 use crate::ui::pending::Pending;
+use crate::ui::widgets::input_text;
 use crate::web;
 use js_sys::Array;
 use leaseline_draw::render::{TimelineProps, timeline};
@@ -12,10 +13,7 @@ use leaseline_draw::view::{Layout, Scene, ViewMode};
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::spawn_local;
-use web_sys::{
-    Element, HtmlInputElement, IntersectionObserver, IntersectionObserverEntry,
-    IntersectionObserverInit,
-};
+use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, IntersectionObserverInit};
 use yew::prelude::*;
 
 /// The incidents' scenario files. The build collects them, to keep them out of the module.
@@ -24,6 +22,7 @@ const INCIDENTS_URL: &str = "incidents.json";
 /// The layout of a card's picture.
 const PICTURE: Layout = Layout::minimal(420).with_view(ViewMode::Simple);
 
+/// The state of the download of the incidents.
 enum Incidents {
     Loading,
     Failed,
@@ -36,7 +35,7 @@ pub(super) struct ExamplesProps {
     pub dispatch: Callback<Command>,
 }
 
-/// The page.
+/// The Examples page.
 #[component]
 pub(super) fn Examples(ExamplesProps { panels, dispatch }: &ExamplesProps) -> Html {
     let gallery = use_memo((), |()| Example::gallery());
@@ -44,7 +43,7 @@ pub(super) fn Examples(ExamplesProps { panels, dispatch }: &ExamplesProps) -> Ht
     let query = &panels.search;
     let panels = panels.clone();
     let oninput = dispatch.reform(move |event: InputEvent| {
-        let search = event.target_unchecked_into::<HtmlInputElement>().value();
+        let search = input_text(event);
         panels.update(|panels| panels.search = search)
     });
 
@@ -54,10 +53,13 @@ pub(super) fn Examples(ExamplesProps { panels, dispatch }: &ExamplesProps) -> Ht
     let groups = found.chunk_by(|one, next| one.group == next.group).map(|examples| {
         let group = examples[0].group.as_str();
         let cards = examples.iter().map(|example| {
-            html! { <ExampleCard key={example.id.as_str()} example={Rc::clone(example)} {dispatch} /> }
+            html! {
+                <ExampleCard key={example.id.as_str()} example={Rc::clone(example)} {dispatch} />
+            }
         });
         html! { <section key={group}><h2>{ typeset(group) }</h2><ul>{ for cards }</ul></section> }
     });
+
     let status = match &*incidents {
         Incidents::Loading => "Loading the incidents…".to_owned(),
         Incidents::Failed => {
@@ -72,8 +74,10 @@ pub(super) fn Examples(ExamplesProps { panels, dispatch }: &ExamplesProps) -> Ht
         <main class="examples" data-testid="examples">
             <header>
                 <h1>{ "Examples" }</h1>
-                <input type="search" class="text-box" placeholder="Search: a system, a fault, “incident”…" aria-label="Search the examples"
-                    data-testid="search" value={query.clone()} {oninput} />
+                <input type="search" class="text-box"
+                    placeholder="Search: a system, a fault, “incident”…"
+                    aria-label="Search the examples" data-testid="search" value={query.clone()}
+                    {oninput} />
             </header>
             <div>{ for groups }</div>
             <p class="none" role="status">{ status }</p>
@@ -114,14 +118,18 @@ struct CardProps {
 fn ExampleCard(CardProps { example, dispatch }: &CardProps) -> Html {
     let node = use_node_ref();
     let scenario = &example.scenario;
-    let run = use_is_near(&node).then(|| scenario.run().ok()).flatten();
+    let is_near = use_is_near(&node);
+    // An example that cannot run just has no picture.
+    let run = if is_near { scenario.run().ok() } else { None };
     let picture = run.map(|run| {
-        timeline(&TimelineProps::picture(Rc::new(Scene::new(&run, &PICTURE)), example.id.clone()))
+        let scene = Rc::new(Scene::new(&run, &PICTURE));
+        timeline(&TimelineProps::picture(scene, example.id.clone()))
     });
+    let onclick = follow(dispatch, example.command.clone());
     html! {
         <li ref={node}>
             <a class="card" href={example.url.clone()} title={scenario.summary.clone()}
-                data-testid={format!("example-{}", example.id)} onclick={follow(dispatch, example.command.clone())}>
+                data-testid={format!("example-{}", example.id)} {onclick}>
                 <span class="picture" aria-hidden="true">{ picture }</span>
                 <b>{ typeset(&scenario.title) }</b>
                 if let Some(source) = &scenario.source { <small>{ &source.label }</small> }
@@ -138,23 +146,26 @@ fn use_is_near(node: &NodeRef) -> bool {
     let setter = is_near.setter();
     use_effect_with((), move |()| {
         let callback = Closure::<dyn Fn(Array)>::new(move |entries: Array| {
-            if entries
-                .iter()
-                .any(|entry| entry.unchecked_into::<IntersectionObserverEntry>().is_intersecting())
-            {
+            let mut entries = entries.iter().map(IntersectionObserverEntry::unchecked_from_js);
+            if entries.any(|entry| entry.is_intersecting()) {
                 setter.set(true);
             }
         });
         let options = IntersectionObserverInit::new();
         options.set_root_margin("400px");
         let observer =
-            IntersectionObserver::new_with_options(callback.as_ref().unchecked_ref(), &options)
-                .ok();
-        if let Some((observer, element)) = observer.as_ref().zip(node.cast::<Element>()) {
+            IntersectionObserver::new_with_options(callback.as_ref().unchecked_ref(), &options);
+        let observer = web::ok_or_log("observe an example", observer);
+        if let Some(observer) = &observer
+            && let Some(element) = node.cast::<Element>()
+        {
             observer.observe(&element);
         }
+
         move || {
-            observer.iter().for_each(IntersectionObserver::disconnect);
+            if let Some(observer) = observer {
+                observer.disconnect();
+            }
             drop(callback);
         }
     });

@@ -24,6 +24,18 @@ impl Drop for Pending {
     }
 }
 
+/// A timer or an animation frame that counts as pending work. Dropping it cancels the callback.
+pub(crate) struct Scheduled<T> {
+    _handle: T,
+    _pending: Pending,
+}
+
+impl<T> Scheduled<T> {
+    pub(crate) fn new(handle: T) -> Self {
+        Self { _handle: handle, _pending: Pending::start() }
+    }
+}
+
 /// Returns whether no work is pending.
 pub(crate) fn is_idle() -> bool {
     PENDING.get() == 0

@@ -2,17 +2,16 @@
 
 use crate::ui::worker::{self, Listener};
 use gloo_timers::callback::Timeout;
-use leaseline_worker::{RequestId, WorkerRequest, WorkerResponse, decode, encode};
+use leaseline_worker::{RequestId, WorkerRequest, WorkerResponse, decode};
 use std::cell::Cell;
 use std::rc::Rc;
-use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
 /// The pause in typing after which a request is sent, in milliseconds.
 const DEBOUNCE_MS: u32 = 250;
 
 thread_local! {
-    static LAST_ID: Cell<RequestId> = const { Cell::new(0) };
+    static NEXT_ID: Cell<RequestId> = const { Cell::new(0) };
 }
 
 /// The state of a request.
@@ -22,38 +21,52 @@ pub(super) enum Reply {
     Ready(WorkerResponse),
 }
 
+/// A reply, and the request that it belongs to.
+struct Received {
+    id: RequestId,
+    reply: Rc<Reply>,
+}
+
 /// Returns the reply to the request for `input`. A reply for an earlier input is never returned.
 #[hook]
 pub(super) fn use_reply<T>(input: T, request: fn(RequestId, T) -> WorkerRequest) -> Rc<Reply>
 where
     T: Clone + PartialEq + 'static,
 {
-    let id = *use_memo(input.clone(), |_| LAST_ID.replace(LAST_ID.get() + 1));
-    let latest = use_state(|| None::<(RequestId, Rc<Reply>)>);
+    let id = *use_memo(input.clone(), |_| NEXT_ID.replace(NEXT_ID.get() + 1));
+    let latest = use_state(|| None::<Received>);
     let setter = latest.setter();
     use_effect_with(id, move |_| {
-        let listener: Rc<Listener> = Rc::new(move |text| {
-            let reply = match text.map(decode) {
-                None => Reply::Failed,
-                Some(Some(
-                    response @ (WorkerResponse::Problems(to, _)
-                    | WorkerResponse::Grades(to, _)
-                    | WorkerResponse::TtlSeries(to, _)
-                    | WorkerResponse::Schedule(to, _)),
-                )) if to == id => Reply::Ready(response),
-                Some(_) => return,
-            };
-            setter.set(Some((id, Rc::new(reply))));
+        let listener: Rc<Listener> = Rc::new(move |message| {
+            if let Some(reply) = reply_to(id, message) {
+                setter.set(Some(Received { id, reply: Rc::new(reply) }));
+            }
         });
+        // The worker holds its listeners weakly, so keep this one alive until the input changes.
         let subscription = listener.clone();
         let timer = Timeout::new(DEBOUNCE_MS, move || match worker::connect(&listener) {
-            Some(post) => drop(post.call1(&JsValue::NULL, &encode(&request(id, input)).into())),
+            Some(sender) => sender.send(&request(id, input)),
             None => listener(None),
         });
         move || drop((timer, subscription))
     });
+
     match &*latest {
-        Some((to, reply)) if *to == id => reply.clone(),
+        Some(received) if received.id == id => received.reply.clone(),
         _ => Rc::new(Reply::Waiting),
     }
+}
+
+/// Interprets a message of the worker. Returns `None` if it is not about the request `id`.
+fn reply_to(id: RequestId, message: Option<&str>) -> Option<Reply> {
+    let Some(message) = message else { return Some(Reply::Failed) };
+    let response = decode(message)?;
+    let answered_id = match &response {
+        WorkerResponse::Problems(id, _)
+        | WorkerResponse::Grades(id, _)
+        | WorkerResponse::TtlSeries(id, _)
+        | WorkerResponse::Schedule(id, _) => *id,
+        _ => return None,
+    };
+    (answered_id == id).then_some(Reply::Ready(response))
 }

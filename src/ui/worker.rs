@@ -1,6 +1,8 @@
 //! The page's one connection to the worker, which several components share.
 
-use js_sys::{Function, Reflect};
+use crate::web;
+use js_sys::Function;
+use leaseline_worker::{WorkerRequest, encode};
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 use wasm_bindgen::prelude::*;
@@ -8,34 +10,56 @@ use wasm_bindgen::prelude::*;
 /// A function that receives each of the worker's messages, or `None` if the worker has failed.
 pub(crate) type Listener = dyn Fn(Option<&str>);
 
+/// A handle that sends requests to the worker.
+#[derive(Clone)]
+pub(crate) struct Sender {
+    post_message: Function,
+}
+
+impl Sender {
+    pub(crate) fn send(&self, request: &WorkerRequest) {
+        let message = JsValue::from(encode(request));
+        web::ok_or_log("reach the worker", self.post_message.call1(&JsValue::NULL, &message));
+    }
+}
+
 thread_local! {
-    static POST: RefCell<Option<Function>> = const { RefCell::new(None) };
+    /// The handle to the worker, while it is running.
+    static SENDER: RefCell<Option<Sender>> = const { RefCell::new(None) };
     static LISTENERS: RefCell<Vec<Weak<Listener>>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Starts the worker through `www/explorer.js` unless it is running, and returns the function that
-/// sends it messages. `listener` stays subscribed until it is dropped.
-pub(crate) fn connect(listener: &Rc<Listener>) -> Option<Function> {
+/// Starts the worker unless it is running. `listener` stays subscribed until it is dropped.
+///
+/// Returns `None` if the worker cannot be started, which the caller must report to the user.
+pub(crate) fn connect(listener: &Rc<Listener>) -> Option<Sender> {
     LISTENERS.with_borrow_mut(|listeners| {
         listeners.retain(|listener| listener.strong_count() > 0);
         listeners.push(Rc::downgrade(listener));
     });
-    let post = POST.take().or_else(start);
-    POST.set(post.clone());
-    post
+    let sender = SENDER.take().or_else(start);
+    SENDER.set(sender.clone());
+    sender
 }
 
-fn start() -> Option<Function> {
-    let on_message = Closure::<dyn Fn(Option<String>)>::new(|text: Option<String>| {
-        if text.is_none() {
-            POST.set(None);
-        }
-        for listener in LISTENERS.with_borrow(Vec::clone).iter().filter_map(Weak::upgrade) {
-            listener(text.as_deref());
-        }
-    });
-    let start = Reflect::get(&js_sys::global(), &"leaselineExplorer".into()).ok()?;
-    let post =
-        start.dyn_into::<Function>().ok()?.call1(&JsValue::NULL, &on_message.into_js_value());
-    post.ok()?.dyn_into().ok()
+/// Starts the worker through `www/explorer.js`. Returns `None` if that script is missing or fails.
+fn start() -> Option<Sender> {
+    let start_worker: Function = web::script_global("leaselineExplorer").dyn_into().ok()?;
+    let on_message = Closure::<dyn Fn(Option<String>)>::new(broadcast).into_js_value();
+    let started = start_worker.call1(&JsValue::NULL, &on_message);
+    let post_message = web::ok_or_log("start the worker", started)?.dyn_into().ok()?;
+    Some(Sender { post_message })
+}
+
+/// Passes a message, or `None` for a failure, to every listener.
+fn broadcast(message: Option<String>) {
+    if message.is_none() {
+        // Make the next `connect` start a new worker.
+        SENDER.set(None);
+    }
+    // Iterate over a copy, so that the list is not borrowed if a listener calls `connect`.
+    let listeners = LISTENERS.with_borrow(Vec::clone);
+    for listener in listeners.iter().filter_map(Weak::upgrade) {
+        listener(message.as_deref());
+    }
 }

@@ -3,10 +3,11 @@
 use crate::app::{App, Command, Version};
 use crate::ui::dialogs::figure::FigureExport;
 use crate::ui::dialogs::standalone::standalone_form;
-use crate::ui::widgets::dialog;
+use crate::ui::widgets::{close_dialog, dialog};
 use crate::web;
 use leaseline::analysis::availability::AvailabilityMetric;
 use leaseline::analysis::explore::Answer;
+use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::Errors;
 use leaseline::trace::describe::short_duration;
 use yew::prelude::*;
@@ -14,8 +15,25 @@ use yew::prelude::*;
 /// The repository URL from `Cargo.toml`. May be empty.
 const REPOSITORY: &str = env!("CARGO_PKG_REPOSITORY");
 
+/// The scenario as a JSON file to download.
+#[derive(Clone)]
+pub(crate) struct ScenarioFile {
+    name: AttrValue,
+    /// A `data:` URL with the file's contents.
+    url: AttrValue,
+}
+
+impl ScenarioFile {
+    pub(crate) fn new(version: &Version) -> Self {
+        Self {
+            name: format!("{}.json", version.file_name()).into(),
+            url: data_url(&version.text()).into(),
+        }
+    }
+}
+
 /// Encodes JSON as a `data:` URL.
-pub(crate) fn data_url(text: &str) -> String {
+fn data_url(text: &str) -> String {
     format!("data:application/json,{}", js_sys::encode_uri_component(text))
 }
 
@@ -24,46 +42,48 @@ pub(crate) fn blocked_download_notice() -> Html {
     html! {
         if web::may_block_downloads() == Some(true) {
             <p class="warnings" data-testid="download-notice">
-                { "This page is in a frame or sandbox, which may block downloads. If no file appears, copy \
-                   a link with Share and open it in a new tab." }
+                { "This page is in a frame or sandbox, which may block downloads. If no file \
+                   appears, copy a link with Share and open it in a new tab." }
             </p>
         }
     }
 }
 
-/// Renders the export dialog. `file` is the scenario's file name and download URL.
-pub(crate) fn export_card(
+/// Renders the Export dialog. `answer` is `None` while the search is still running.
+pub(crate) fn export_dialog(
     app: &App,
     answer: Option<Answer>,
-    file: &(AttrValue, AttrValue),
+    file: &ScenarioFile,
     dispatch: &Callback<Command>,
 ) -> Html {
-    let run = app.shown().run();
-    let check = app.document.version().to_regression_check(answer == Some(Answer::Protected));
-    let children = html! {
-        <div data-export="" data-title={title(app.document.version())} data-desc={run.report.description()}>
+    let version = app.document.version();
+    let description = app.shown().run().report.description();
+    let is_protected = answer == Some(Answer::Protected);
+    let check = version.to_regression_check(is_protected);
+
+    let downloads = html! {
+        <div data-export="" data-title={title(version)} data-desc={description}>
             <p class="row">
-                <a class="button" data-testid="export-json" download={&file.0} href={&file.1}>{ "Scenario (JSON)" }</a>
+                <a class="button" data-testid="export-json" download={&file.name} href={&file.url}>
+                    { "Scenario (JSON)" }
+                </a>
                 { check_link(app, check, "As a check (JSON)") }
             </p>
             <p class="about-check" data-testid="about-check">
                 <b>{ "As a check: " }</b>{ check_scope(app, answer) }{ " " }{ check_usage(app) }
             </p>
-            <FigureExport shown={app.shown().clone()} name={app.document.version().figure_name()} view={app.settings.view} {dispatch} />
+            <FigureExport shown={app.shown().clone()} name={version.figure_name()}
+                view={app.settings.view} {dispatch} />
         </div>
     };
-    dialog(
-        "Export",
-        "sheet",
-        dispatch,
-        app.panels.layout.update(|panels| panels.card = None),
-        html! { <>{ standalone_form(app, dispatch) }{ children }</> },
-    )
+    let children = html! { <>{ standalone_form(app, dispatch) }{ downloads }</> };
+    dialog("Export", "sheet", dispatch, close_dialog(app), children)
 }
 
 /// Renders the dialog that exports only the check.
-pub(crate) fn ci_card(app: &App, answer: Option<Answer>, dispatch: &Callback<Command>) -> Html {
-    let check = app.document.version().to_design_check(answer == Some(Answer::Protected));
+pub(crate) fn ci_dialog(app: &App, answer: Option<Answer>, dispatch: &Callback<Command>) -> Html {
+    let is_protected = answer == Some(Answer::Protected);
+    let check = app.document.version().to_design_check(is_protected);
     let children = html! {
         <div class="about-check" data-testid="about-check">
             <p class="row">{ check_link(app, check, "Download the check (JSON)") }</p>
@@ -72,7 +92,7 @@ pub(crate) fn ci_card(app: &App, answer: Option<Answer>, dispatch: &Callback<Com
             <p>{ check_usage(app) }</p>
         </div>
     };
-    let close = app.panels.layout.update(|panels| panels.card = None);
+    let close = close_dialog(app);
     dialog("Check it in CI", "sheet", dispatch, close, children)
 }
 
@@ -80,37 +100,59 @@ fn check_file_name(app: &App) -> String {
     format!("{}-check.json", app.document.version().file_name())
 }
 
+/// Renders the link that downloads `check`, the JSON of a scenario with its expected outcome.
 fn check_link(app: &App, check: Result<String, Errors>, label: &'static str) -> Html {
-    match check {
-        Ok(text) => html! {
-            <a class="button" data-testid="export-check" download={check_file_name(app)} href={data_url(&text)}>{ label }</a>
-        },
-        Err(errors) => html! {
-            <span class="warnings">{ format!("The check cannot be exported: {errors}") }</span>
-        },
+    let json = match check {
+        Ok(json) => json,
+        Err(errors) => {
+            let message = format!("The check cannot be exported: {errors}");
+            return html! { <span class="warnings">{ message }</span> };
+        }
+    };
+    html! {
+        <a class="button" data-testid="export-check" download={check_file_name(app)}
+            href={data_url(&json)}>
+            { label }
+        </a>
     }
 }
 
 /// Says what makes the exported check fail.
 fn check_scope(app: &App, answer: Option<Answer>) -> String {
-    let safety = match answer {
-        _ if !app.has_accesses() => None,
+    let needs = describe_needs(&app.scenario().needs);
+    let requires_protection = app.has_accesses() && answer == Some(Answer::Protected);
+
+    let mut sentences = Vec::new();
+    if !needs.is_empty() {
+        let needs = needs.join(", ");
+        sentences.push(format!("The check fails unless the design meets your needs: {needs}."));
+    } else if !requires_protection {
+        sentences.push("The check only detects changes in the scenario’s outcome.".to_owned());
+    }
+    if app.has_accesses() {
+        sentences.push(protection_scope(answer).to_owned());
+    }
+    sentences.join(" ")
+}
+
+/// Says whether the check requires the design to be protected, or why it cannot.
+const fn protection_scope(answer: Option<Answer>) -> &'static str {
+    match answer {
         Some(Answer::Protected) => {
-            Some("The design must stay protected, without any new assumption, or the check fails.")
-        }
-        None => {
-            Some("The search is still running. Wait for it if the check should require protection.")
+            "The design must stay protected, without any new assumption, or the check fails."
         }
         Some(Answer::Blocked) => {
-            Some("The check cannot require protection while a client can be blocked.")
+            "The check cannot require protection while a client can be blocked."
         }
-        Some(_) => {
-            Some("The check cannot require protection, because this design does not have it.")
-        }
-    };
-    let needs = app.scenario().needs;
-    let need = |metric: AvailabilityMetric| {
-        let time = short_duration(metric.need(&needs)?);
+        Some(_) => "The check cannot require protection, because this design does not have it.",
+        None => "The search is still running. Wait for it if the check should require protection.",
+    }
+}
+
+/// Returns a phrase for each availability need that the user has set.
+fn describe_needs(needs: &AvailabilityLimits) -> Vec<String> {
+    let describe = |metric: AvailabilityMetric| {
+        let time = short_duration(metric.need(needs)?);
         Some(match metric {
             AvailabilityMetric::Failover => format!("failover within {time}"),
             AvailabilityMetric::CleanFailover => format!("failover within {time} of a shutdown"),
@@ -118,18 +160,10 @@ fn check_scope(app: &App, answer: Option<Answer>) -> String {
             _ => format!("surviving a pause of {time}"),
         })
     };
-    let needs: Vec<_> = AvailabilityMetric::ALL.into_iter().filter_map(need).collect();
-    let scope = match (needs.is_empty(), answer) {
-        (false, _) => Some(format!(
-            "The check fails unless the design meets your needs: {}.",
-            needs.join(", ")
-        )),
-        (true, Some(Answer::Protected)) if app.has_accesses() => None,
-        (true, _) => Some("The check only detects changes in the scenario’s outcome.".to_owned()),
-    };
-    scope.as_deref().into_iter().chain(safety).collect::<Vec<_>>().join(" ")
+    AvailabilityMetric::ALL.into_iter().filter_map(describe).collect()
 }
 
+/// Renders the instructions for running the check in CI.
 fn check_usage(app: &App) -> Html {
     let repository_url = if REPOSITORY.is_empty() { "REPO_URL" } else { REPOSITORY };
     html! {
@@ -139,13 +173,15 @@ fn check_usage(app: &App) -> Html {
             { ". It checks the scenario, not your code. Install the CLI from source: " }
             <code>{ format!("cargo install --locked --git {repository_url} leaseline-cli") }</code>
             if REPOSITORY.is_empty() {
-                { ". Replace REPO_URL with the Leaseline repository’s URL, which this site’s owner can give you" }
+                { ". Replace REPO_URL with the Leaseline repository’s URL, which this site’s \
+                   owner can give you" }
             }
             { "." }
         </>
     }
 }
 
+/// Returns the title of an exported image, which names the variant unless it has been edited.
 fn title(version: &Version) -> String {
     let title = match version.scenario.title.as_str() {
         "" => "Leaseline",

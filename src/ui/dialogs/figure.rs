@@ -3,30 +3,37 @@
 //! This module renders the SVG; `www/export.js` adds the theme's style sheet and saves the file.
 //! The style sheets are separate build outputs to keep the WebAssembly binary small.
 
-use std::rc::Rc;
-
 use crate::app::{Command, ShownScenario};
-use crate::ui::widgets::{Choice, keyword_menu, menu};
+use crate::ui::widgets::{Choice, input_text, menu, view_menu};
 use crate::web::session;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
 use leaseline_draw::view::{SceneOptions, Slide, ViewMode};
 use leaseline_draw::{Shared, Width};
 use serde::{Deserialize, Serialize};
-use web_sys::HtmlInputElement;
+use std::rc::Rc;
 use yew::prelude::*;
 
 /// Common widths and their uses. The first is the default, which is readable on any text page.
-const PRESETS: [(&str, &str); 4] = [
-    ("12 cm", "LaTeX article"),
-    ("16 cm", "Word processor"),
-    ("slide", "Slide (16:9)"),
-    ("1034 px", "Wide screen"),
+const PRESETS: [Offer; 4] = [
+    Offer { value: "12 cm", label: "LaTeX article" },
+    Offer { value: "16 cm", label: "Word processor" },
+    Offer { value: "slide", label: "Slide (16:9)" },
+    Offer { value: "1034 px", label: "Wide screen" },
 ];
 
 /// The style sheets in `pictures/` and their labels. The first is the default.
-const THEMES: [(&str, &str); 3] =
-    [("light", "light"), ("dark", "dark"), ("print", "black and white, for print")];
+const THEMES: [Offer; 3] = [
+    Offer { value: "light", label: "light" },
+    Offer { value: "dark", label: "dark" },
+    Offer { value: "print", label: "black and white, for print" },
+];
+
+/// A value that the dialog offers for a preference.
+struct Offer {
+    value: &'static str,
+    label: &'static str,
+}
 
 /// The choices that are remembered for the next figure.
 #[derive(Clone, Serialize, Deserialize)]
@@ -39,7 +46,11 @@ struct Preferences {
 
 impl Default for Preferences {
     fn default() -> Self {
-        Self { width: PRESETS[0].0.to_owned(), theme: THEMES[0].0.to_owned(), has_heading: true }
+        Self {
+            width: PRESETS[0].value.to_owned(),
+            theme: THEMES[0].value.to_owned(),
+            has_heading: true,
+        }
     }
 }
 
@@ -57,22 +68,24 @@ pub(super) struct Props {
 pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Html {
     let preferences =
         use_state(|| session::figure_preferences::<Preferences>().unwrap_or_default());
+    let width = preferences.width.parse::<Width>();
+
     // The slides are rendered only after a click, and only until their settings change.
     let requested_story = use_state(|| None::<StorySettings>);
-    let width = preferences.width.parse::<Width>();
     let story = width.ok().map(|width| StorySettings { shown: shown.clone(), view: *view, width });
-    let slides = story.clone().filter(|_| story == *requested_story);
+    let is_story_requested = story == *requested_story;
+    let slides = story.clone().filter(|_| is_story_requested);
     let request_story = Callback::from(move |_| requested_story.set(story.clone()));
+
     let has_heading = preferences.has_heading;
-    let (scene, problem) = match width {
-        Ok(width) => {
-            let run = shown.run();
-            let options = SceneOptions { shows_summary: has_heading, ..SceneOptions::default() };
-            let scene = width.lay_out_at(run, run.plan.until(), *view, options);
-            let warning = width.warning(&scene);
-            (Some(Rc::new(scene)), warning)
-        }
-        Err(reason) => (None, Some(format!("The width {reason}."))),
+    let scene = width.ok().map(|width| {
+        let run = shown.run();
+        let options = SceneOptions { shows_summary: has_heading, ..SceneOptions::default() };
+        Rc::new(width.lay_out_at(run, run.plan.until(), *view, options))
+    });
+    let problem = match width {
+        Ok(width) => scene.as_ref().and_then(|scene| width.warning(scene)),
+        Err(reason) => Some(format!("The width {reason}.")),
     };
     let disabled = scene.is_none();
 
@@ -81,22 +94,23 @@ pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Htm
     let toggle_heading = setter(&preferences, |preferences, _: Event| {
         preferences.has_heading = !preferences.has_heading;
     });
-    let oninput = set_width
-        .reform(|event: InputEvent| event.target_unchecked_into::<HtmlInputElement>().value());
-    let presets = PRESETS.map(|(width, name)| {
+    let oninput = set_width.reform(input_text::<InputEvent>);
+    let presets = PRESETS.map(|Offer { value, label }| {
+        let is_current = preferences.width == value;
         html! {
-            <button type="button" class="button" aria-pressed={(preferences.width == width).to_string()}
-                onclick={set_width.reform(move |_| width.to_owned())}>{ name }</button>
+            <button type="button" class="button" aria-pressed={is_current.to_string()}
+                onclick={set_width.reform(move |_| value.to_owned())}>{ label }</button>
         }
     });
-    let themes = THEMES.map(|(value, label)| Choice::new(value, label)).into();
+    let themes = THEMES.map(|theme| Choice::new(theme.value, theme.label)).into();
 
     let view_suffix = if *view == ViewMode::Detailed { "-detailed" } else { "" };
     let slide_suffix = if width == Ok(Width::SLIDE) { "-slide" } else { "" };
     let story_name = format!("{name}{view_suffix}{slide_suffix}");
     let image_name = format!("{story_name}{}", if has_heading { "" } else { "-no-heading" });
     html! {
-        <section class="figure-export" data-colors={preferences.theme.clone()} data-image-name={image_name} data-story-name={story_name}>
+        <section class="figure-export" data-colors={preferences.theme.clone()}
+            data-image-name={image_name} data-story-name={story_name}>
             <h3>{ "Figure for a handout or slide" }</h3>
             <p class="row">
                 <label class="menu"><span class="label">{ "Width" }</span>
@@ -105,20 +119,34 @@ pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Htm
                 </label>
                 { for presets }
             </p>
-            <p id="width-problem" data-testid="export-width-problem" aria-live="polite">{ problem }</p>
+            <p id="width-problem" data-testid="export-width-problem" aria-live="polite">
+                { problem }
+            </p>
             <p class="row">
-                { keyword_menu("View", "export-view", *view, |view| view.keyword().into(), dispatch.reform(Command::SetView)) }
+                { view_menu("export-view", *view, dispatch) }
                 { menu("Theme", "export-theme", &preferences.theme, themes, set_theme) }
                 <label class="check">
-                    <input type="checkbox" data-testid="export-heading" checked={has_heading} onchange={toggle_heading} />{ "Heading" }
+                    <input type="checkbox" data-testid="export-heading" checked={has_heading}
+                        onchange={toggle_heading} />
+                    { "Heading" }
                 </label>
-                <button type="button" class="button" data-picture="svg" {disabled}>{ "Image (SVG)" }</button>
-                <button type="button" class="button" data-picture="png" {disabled}>{ "Image (PNG)" }</button>
+                <button type="button" class="button" data-picture="svg" {disabled}>
+                    { "Image (SVG)" }
+                </button>
+                <button type="button" class="button" data-picture="png" {disabled}>
+                    { "Image (PNG)" }
+                </button>
             </p>
             <p class="row">
                 <span>{ "One captioned image per event, for slides:" }</span>
-                <button type="button" class="button" data-story="svg" {disabled} onclick={&request_story}>{ "Story (SVG)" }</button>
-                <button type="button" class="button" data-story="png" {disabled} onclick={&request_story}>{ "Story (PNG)" }</button>
+                <button type="button" class="button" data-story="svg" {disabled}
+                    onclick={&request_story}>
+                    { "Story (SVG)" }
+                </button>
+                <button type="button" class="button" data-story="png" {disabled}
+                    onclick={&request_story}>
+                    { "Story (PNG)" }
+                </button>
             </p>
             <p role="status" />
             <div class="preview picture">
@@ -153,11 +181,12 @@ struct StorySettings {
 
 /// Renders the images of a story for `www/export.js` to save.
 fn story_slides(StorySettings { shown, view, width }: &StorySettings) -> Html {
-    let slides = width.slides(shown.run(), *view).into_iter().zip(1..);
-    let render = |(slide, number): (Slide, u32)| {
-        let file = TimelineProps::file(slide.scene, format!("slide{number}"));
-        let props = TimelineProps { playhead: slide.playhead, ..file };
-        html! { <div data-caption={slide.caption}>{ part(props, timeline) }</div> }
-    };
-    slides.map(render).collect()
+    let slides = width.slides(shown.run(), *view).into_iter().enumerate();
+    slides.map(|(index, slide)| slide_image(slide, index + 1)).collect()
+}
+
+fn slide_image(slide: Slide, number: usize) -> Html {
+    let file = TimelineProps::file(slide.scene, format!("slide{number}"));
+    let props = TimelineProps { playhead: slide.playhead, ..file };
+    html! { <div data-caption={slide.caption}>{ part(props, timeline) }</div> }
 }

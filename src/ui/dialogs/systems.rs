@@ -1,7 +1,7 @@
-//! The lock service's info card, and the comparison of all lock services.
+//! The dialog about one lock service, and the comparison of all lock services.
 
-use crate::app::{App, Card, Command, Edit, SystemRun, describe};
-use crate::ui::widgets::{click, dialog, verdict_glyph};
+use crate::app::{App, Card, Command, Edit, Run, SystemRun, describe};
+use crate::ui::widgets::{click, close_dialog, dialog, verdict_glyph};
 use leaseline::check::Verdict;
 use leaseline::model::service::System;
 use leaseline::scenario::{Preset, PresetSetting};
@@ -11,28 +11,39 @@ use leaseline_draw::view::{Layout, Scene, ViewMode};
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Renders the current lock service's info card. `www/system-card.js` loads its text on demand.
-pub(crate) fn system_card(app: &App, dispatch: &Callback<Command>) -> Html {
+/// A small layout that still shows the holder, the pauses and the outcome of each write.
+const THUMBNAIL: Layout = Layout::minimal(440).with_view(ViewMode::Simple);
+
+/// Renders the dialog about the current lock service. `www/system-card.js` loads its text.
+pub(crate) fn system_dialog(app: &App, dispatch: &Callback<Command>) -> Html {
     let system = app.scenario().service.system;
-    let library = app.scenario().service.preset.as_ref().map(|library| library.preset);
-    let close = app.panels.layout.update(|panels| panels.card = None);
+    let current = app.scenario().service.preset.as_ref().map(|library| library.preset);
+    let presets_props = PresetsProps { system, current, dispatch: dispatch.clone() };
+    let close = close_dialog(app);
     let compare_all = app.panels.layout.update(|panels| panels.card = Some(Card::Systems));
     let content = html! {
         <div class="system">
-            <button type="button" class="button" data-testid="every-system" onclick={click(dispatch, compare_all)}>
+            <button type="button" class="button" data-testid="every-system"
+                onclick={click(dispatch, compare_all)}>
                 { "Same pause, every system" }
             </button>
-            { part((system, library, dispatch.clone()), presets) }
+            { part(presets_props, presets) }
             <system-card system={system.keyword}></system-card>
         </div>
     };
     dialog(system.name, "system", dispatch, close, content)
 }
 
+#[derive(PartialEq)]
+struct PresetsProps {
+    system: System,
+    /// The preset that the scenario uses, if any.
+    current: Option<&'static Preset>,
+    dispatch: Callback<Command>,
+}
+
 /// Renders the libraries for a lock service, each with a button that switches to its preset.
-fn presets(
-    (system, current, dispatch): &(System, Option<&'static Preset>, Callback<Command>),
-) -> Html {
+fn presets(PresetsProps { system, current, dispatch }: &PresetsProps) -> Html {
     let presets: Vec<_> = Preset::all().iter().filter(|preset| preset.system == *system).collect();
     let row = |preset: &'static Preset| {
         let is_current = *current == Some(preset);
@@ -40,15 +51,24 @@ fn presets(
         let label = if is_current { "In use" } else { "Use" };
         html! {
             <li key={preset.name.as_str()} data-testid={format!("preset-{}", preset.name)}>
-                <details open={is_current}><summary>{ &preset.title }</summary>{ preset_notes(preset) }</details>
-                <button type="button" class="button" {onclick} aria-disabled={is_current.then_some("true")}
-                    aria-label={format!("{label}: {}", preset.title)}>{ label }</button>
+                <details open={is_current}>
+                    <summary>{ &preset.title }</summary>
+                    { preset_notes(preset) }
+                </details>
+                <button type="button" class="button" {onclick}
+                    aria-disabled={is_current.then_some("true")}
+                    aria-label={format!("{label}: {}", preset.title)}>
+                    { label }
+                </button>
             </li>
         }
     };
     html! {
         if !presets.is_empty() {
-            <div class="presets"><h3>{ "Libraries" }</h3><ul>{ for presets.into_iter().map(row) }</ul></div>
+            <div class="presets">
+                <h3>{ "Libraries" }</h3>
+                <ul>{ for presets.into_iter().map(row) }</ul>
+            </div>
         }
     }
 }
@@ -65,7 +85,9 @@ pub(crate) fn preset_notes(preset: &Preset) -> Html {
             <p><b>{ "Not modeled: " }</b>{ with_code(&preset.not_modeled) }</p>
             <p>
                 <b>{ "Source: " }</b>
-                <a href={preset.source.url.clone()} target="_blank" rel="noopener">{ &preset.source.label }</a>
+                <a href={preset.source.url.clone()} target="_blank" rel="noopener">
+                    { &preset.source.label }
+                </a>
                 { format!(", version {}", preset.version) }
             </p>
         </div>
@@ -74,10 +96,11 @@ pub(crate) fn preset_notes(preset: &Preset) -> Html {
 
 /// Renders the text between backticks as code.
 pub(crate) fn with_code(text: &str) -> Html {
-    let spans = text.split('`').zip([false, true].into_iter().cycle());
-    spans
-        .map(|(span, is_code)| html! { if is_code { <code>{ span }</code> } else { { describe::typeset(span) } } })
-        .collect()
+    let spans = text.split('`').enumerate().map(|(index, span)| {
+        let is_code = index % 2 == 1;
+        html! { if is_code { <code>{ span }</code> } else { { describe::typeset(span) } } }
+    });
+    spans.collect()
 }
 
 /// Renders the scenario's run under each lock service simulated so far.
@@ -86,7 +109,7 @@ pub(crate) fn system_comparison(
     system_runs: &[SystemRun],
     dispatch: &Callback<Command>,
 ) -> Html {
-    let close = app.panels.layout.update(|panels| panels.card = None);
+    let close = close_dialog(app);
     let current = app.scenario().service.system;
     let remaining = System::ALL.len() - system_runs.len();
     let cards = system_runs.iter().map(|system_run| {
@@ -100,8 +123,11 @@ pub(crate) fn system_comparison(
     });
     let content = html! {
         <>
-            <p>{ "The clients and pauses are the same. Systems differ in how they expire a lease, pick the next holder and notify clients." }</p>
-            <ul class="replays" data-testid="replays" data-left={remaining.to_string()}>{ for cards }</ul>
+            <p>{ "The clients and pauses are the same. Systems differ in how they expire a lease, \
+                  pick the next holder and notify clients." }</p>
+            <ul class="replays" data-testid="replays" data-left={remaining.to_string()}>
+                { for cards }
+            </ul>
             if remaining > 0 { <p role="status">{ format!("{remaining} more to run…") }</p> }
         </>
     };
@@ -116,6 +142,7 @@ struct SystemRunProps {
     close: Command,
 }
 
+/// Renders the outcome under one lock service, with a button that switches to that service.
 fn system_run_card(props: &SystemRunProps) -> Html {
     let SystemRunProps { system_run, is_current, dispatch, close } = props;
     let SystemRun { system, scenario, run } = system_run;
@@ -128,39 +155,48 @@ fn system_run_card(props: &SystemRunProps) -> Html {
             dispatch.emit(close.clone());
         })
     });
-    let ttl = run.as_ref().ok().and_then(|run| run.plan.ttl);
-    let (summary, verdict, drawing) = match run {
-        Ok(run) => {
-            let report = &run.report;
-            // The dialog has many drawings, so it leaves out even the beginnings of long runs.
-            let drawing = if Scene::is_complete(run, &THUMBNAIL) {
-                let scene = Rc::new(Scene::new(run, &THUMBNAIL));
-                part(TimelineProps::picture(scene, format!("replay-{}", system.keyword)), timeline)
-            } else {
-                html! { <p>{ "This run is too long to draw." }</p> }
-            };
-            let summary = describe::typeset(&report.headline.to_string());
-            (summary, Some(report.verdict), drawing)
-        }
-        Err(error) => (error.clone(), None, Html::default()),
+
+    let id = format!("replay-{}", system.keyword);
+    let summary = match run {
+        Ok(run) => describe::typeset(&run.report.headline.to_string()),
+        Err(error) => error.clone(),
     };
+    let run = run.as_ref().ok();
+    let ttl = run.and_then(|run| run.plan.ttl);
+    let verdict = run.map(|run| run.report.verdict);
+    let drawing = run.map(|run| thumbnail(run, id.clone())).unwrap_or_default();
+
     html! {
-        <li class={classes!(is_current.then_some("current"))} data-testid={format!("replay-{}", system.keyword)}
+        <li class={classes!(is_current.then_some("current"))} data-testid={id}
             data-verdict={verdict.map(Verdict::keyword)}>
             <div class="row">
                 <h3>{ system.name }</h3>
-                if let Some(ttl) = ttl { <span class="default">{ format!("TTL {}", describe::duration(ttl)) }</span> }
+                if let Some(ttl) = ttl {
+                    <span class="default">{ format!("TTL {}", describe::duration(ttl)) }</span>
+                }
                 if let Some(onclick) = choose {
-                    <button type="button" class="button" {onclick} aria-label={format!("Show the run with {}", system.name)}>{ "Show" }</button>
+                    <button type="button" class="button" {onclick}
+                        aria-label={format!("Show the run with {}", system.name)}>
+                        { "Show" }
+                    </button>
                 } else {
                     <span class="default">{ "current" }</span>
                 }
             </div>
-            <p class="row">{ for verdict.map(|verdict| verdict_glyph(verdict, 16)) }<span>{ summary }</span></p>
+            <p class="row">
+                { for verdict.map(|verdict| verdict_glyph(verdict, 16)) }
+                <span>{ summary }</span>
+            </p>
             <div class="stage">{ drawing }</div>
         </li>
     }
 }
 
-/// A small layout that still shows the holder, the pauses and the outcome of each write.
-const THUMBNAIL: Layout = Layout::minimal(440).with_view(ViewMode::Simple);
+fn thumbnail(run: &Run, id: String) -> Html {
+    // The dialog has many drawings, so it leaves out even the beginnings of long runs.
+    if !Scene::is_complete(run, &THUMBNAIL) {
+        return html! { <p>{ "This run is too long to draw." }</p> };
+    }
+    let scene = Rc::new(Scene::new(run, &THUMBNAIL));
+    part(TimelineProps::picture(scene, id), timeline)
+}

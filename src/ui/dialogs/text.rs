@@ -7,10 +7,18 @@ use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
+/// The id of the editor's text area.
 pub(crate) const TEXT_FIELD_ID: &str = "source-text";
 
+/// Properties of [`text_editor`].
+#[derive(PartialEq)]
+pub(crate) struct TextEditorProps {
+    pub source: SourceText,
+    pub dispatch: Callback<Command>,
+}
+
 /// Renders the editor and its error list.
-pub(crate) fn text_editor((source, dispatch): &(SourceText, Callback<Command>)) -> Html {
+pub(crate) fn text_editor(TextEditorProps { source, dispatch }: &TextEditorProps) -> Html {
     let SourceText { text, problems } = source;
     let oninput = dispatch.reform(|event: InputEvent| {
         Command::CheckText(event.target_unchecked_into::<HtmlTextAreaElement>().value())
@@ -20,7 +28,8 @@ pub(crate) fn text_editor((source, dispatch): &(SourceText, Callback<Command>)) 
     html! {
         <section class="text-card" aria-label="Scenario as text" data-testid="text">
             <div class="text-and-problems">
-                <textarea id={TEXT_FIELD_ID} rows="22" spellcheck="false" aria-label="Scenario as JSON"
+                <textarea id={TEXT_FIELD_ID} rows="22" spellcheck="false"
+                    aria-label="Scenario as JSON"
                     aria-invalid={(!problems.is_empty()).then_some("true")} value={text.clone()}
                     {oninput} />
                 <div class="problems" role="region" aria-label="Errors in the text">
@@ -36,36 +45,34 @@ pub(crate) fn text_editor((source, dispatch): &(SourceText, Callback<Command>)) 
             <p class="row">
                 <button type="button" class="button" disabled={!problems.is_empty()} onclick={show}
                     data-testid="text-show">{ "Run it" }</button>
-                </p>
+            </p>
         </section>
     }
 }
 
 /// Explains the keys of a task.
 fn exercise_guide() -> Html {
-    let keys = [
-        (
+    let entry = |key: &str, meaning: &str| html! { <><dt>{ key }</dt><dd>{ meaning }</dd></> };
+    let entries = [
+        entry(
             "clients",
             "Each client’s program and pauses. Click “Run it” to see them on the timeline.",
         ),
-        ("say", "What students should change and achieve."),
-        (
+        entry("say", "What students should change and achieve."),
+        entry(
             "expect",
-            "The goal, such as \"verdict\": \"violated\", \"stale_writes_accepted\": 0 or \"protected\": true.",
+            "The goal, such as \"verdict\": \"violated\", \"stale_writes_accepted\": 0 or \
+             \"protected\": true.",
         ),
-        (
+        entry(
             "answer",
             "Values that solve the task, such as \"/service/ttl\": \"20s\". Lists count from 0. \
-                    Students can edit only these values.",
+             Students can edit only these values.",
         ),
-        ("hint", "Shown when a student asks for it."),
-        ("done", "Shown when the task is solved."),
+        entry("hint", "Shown when a student asks for it."),
+        entry("done", "Shown when the task is solved."),
     ];
-    html! {
-        <dl class="exercise-guide">
-            { for keys.map(|(key, meaning)| html! { <><dt>{ key }</dt><dd>{ meaning }</dd></> }) }
-        </dl>
-    }
+    html! { <dl class="exercise-guide">{ for entries }</dl> }
 }
 
 /// Renders an error as a button that selects the offending text.
@@ -80,11 +87,12 @@ pub(crate) fn problem_item(problem: &Problem) -> Html {
     }
 }
 
+/// Focuses the editor and selects a range of its text.
 fn select_range(from: u32, to: u32) {
-    let document = web::document();
-    let field = document.and_then(|document| document.get_element_by_id(TEXT_FIELD_ID));
-    if let Some(field) = field.and_then(|element| element.dyn_into::<HtmlTextAreaElement>().ok()) {
-        let _ = field.focus();
-        let _ = field.set_selection_range(from, to);
+    if let Some(element) = web::find_by_id(TEXT_FIELD_ID)
+        && let Some(editor) = element.dyn_ref::<HtmlTextAreaElement>()
+    {
+        web::focus(editor);
+        web::ok_or_log("select the error", editor.set_selection_range(from, to));
     }
 }

@@ -6,8 +6,15 @@ use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use yew::prelude::*;
 
+/// Properties of [`code_cards`].
+#[derive(PartialEq)]
+pub(crate) struct CodeCardsProps {
+    pub run: Shared<Run>,
+    pub at: Instant,
+}
+
 /// Renders each process's pseudocode, highlighting the active lines and their values.
-pub(crate) fn code_cards((run, at): &(Shared<Run>, Instant)) -> Html {
+pub(crate) fn code_cards(CodeCardsProps { run, at }: &CodeCardsProps) -> Html {
     code(run, *at).iter().map(card).collect()
 }
 
@@ -23,7 +30,8 @@ fn card(code: &Code) -> Html {
     html! {
         <div class="code" data-testid="code">
             <h3>{ &code.title }</h3>
-            <div class="lines" tabindex="0" role="region" aria-label={format!("Code: {}", code.title)}>
+            <div class="lines" tabindex="0" role="region"
+                aria-label={format!("Code: {}", code.title)}>
                 <ol>{ for lines }</ol>
             </div>
         </div>

@@ -1,7 +1,7 @@
 //! The event table, a text equivalent of the timeline.
 
 use crate::app::{Command, PanelState, Run, describe};
-use crate::ui::widgets::show_record;
+use crate::ui::widgets::{event_filter, show_record};
 use leaseline_draw::Shared;
 use yew::prelude::*;
 
@@ -22,44 +22,49 @@ pub(crate) struct EventTableProps {
     pub dispatch: Callback<Command>,
 }
 
-/// Renders the event table below its filter `controls`.
-pub(crate) fn event_table(props: &EventTableProps, controls: Html) -> Html {
-    let run = &props.run;
+/// Renders the event table below its filter.
+pub(crate) fn event_table(props: &EventTableProps) -> Html {
+    let run_info = &props.run.plan.run_info;
     let events = props.run.visible_events(props.unfolded);
-    let current = props.reached_count.checked_sub(1).map(|index| events.steps[index].rows.clone());
-    let row_count = match (&current, props.playing) {
-        (_, false) => events.rows.len(),
-        (rows, true) => rows.as_ref().map_or(0, |rows| rows.end),
+    // The rows of the latest event that the playhead has reached.
+    let current_rows = match props.reached_count.checked_sub(1) {
+        Some(index) => events.steps[index].rows.clone(),
+        None => 0..0,
     };
+    let row_count = if props.playing { current_rows.end } else { events.rows.len() };
+
     let matching = || {
         let rows = events.rows.iter().take(row_count).enumerate();
         rows.filter(|(_, row)| props.panels.filter.matches(row))
     };
     let match_count = matching().count();
     let rows = matching().take(MAX_ROWS).map(|(index, row)| {
-        let onclick = show_record(&props.dispatch, row.at, Some(row.records.0));
-        let is_current = current.as_ref().is_some_and(|rows| rows.contains(&index));
+        let (first_record, _) = row.records;
+        let onclick = show_record(&props.dispatch, row.at, Some(first_record));
+        let is_current = current_rows.contains(&index);
         let decision = row.decision.map(|decision| decision.keyword());
         html! {
             <tr key={index} {onclick} class={classes!(is_current.then_some("current"))}
                 aria-current={is_current.then_some("step")}>
-                <td class="time">{ run.plan.run_info.time.instant(row.at) }</td>
-                <td>{ describe::heading(&run.plan.run_info, row.process) }</td>
-                <td>{ describe::sentence_case(&run.plan.run_info, &row.text) }</td>
+                <td class="time">{ run_info.time.instant(row.at) }</td>
+                <td>{ describe::heading(run_info, row.process) }</td>
+                <td>{ describe::sentence_case(run_info, &row.text) }</td>
                 <td class="number">{ row.token.map(|token| token.to_string()) }</td>
                 <td class={classes!("decision", decision)}>{ decision }</td>
             </tr>
         }
     });
+
     let omitted = match_count.saturating_sub(MAX_ROWS);
-    let count = match row_count {
-        total if total == match_count => total.to_string(),
-        total => format!("{match_count} of {total}"),
+    let count = if match_count == row_count {
+        row_count.to_string()
+    } else {
+        format!("{match_count} of {row_count}")
     };
     html! {
         <section class="card events" aria-labelledby="events-title">
             <h2 id="events-title">{ "Events" }<span class="count">{ count }</span></h2>
-            { controls }
+            { event_filter(run_info, &props.panels, &props.dispatch) }
             <div>
                 <table data-testid="event-table">
                     <thead><tr>

@@ -10,15 +10,23 @@ use yew::prelude::*;
 /// The maximum number of findings to render.
 const MAX_LISTED: usize = 200;
 
+/// Properties of [`findings`].
+#[derive(PartialEq)]
+pub(crate) struct FindingsProps {
+    pub run: Shared<Run>,
+    pub dispatch: Callback<Command>,
+}
+
 /// Renders the findings. Clicking one moves the playhead to it.
-pub(crate) fn findings((run, dispatch): &(Shared<Run>, Callback<Command>)) -> Html {
+pub(crate) fn findings(FindingsProps { run, dispatch }: &FindingsProps) -> Html {
     let findings = &run.report.findings;
-    // If the list must be shortened, it keeps the harm.
+    // If the list must be shortened, keep the harmful findings. Then restore the original order.
     let mut listed: Vec<_> = findings.iter().enumerate().collect();
     listed.sort_compact_by_key(|(_, finding)| finding.id.severity() != Severity::Harm);
     listed.truncate(MAX_LISTED);
     listed.sort_compact_by_key(|(index, _)| *index);
     let omitted = findings.len() - listed.len();
+
     let items = listed.into_iter().map(|(index, finding)| {
         let onclick = show_record(dispatch, finding.at, finding.records.last().copied());
         html! {

@@ -6,8 +6,8 @@ mod findings;
 mod state;
 mod verdict;
 
-pub(crate) use code::code_cards;
+pub(crate) use code::{CodeCardsProps, code_cards};
 pub(crate) use events::{EventTableProps, event_table};
-pub(crate) use findings::findings;
+pub(crate) use findings::{FindingsProps, findings};
 pub(crate) use state::{StateCardProps, state_card};
 pub(crate) use verdict::{CausalChainProps, causal_chain, headline, verdict};

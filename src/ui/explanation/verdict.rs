@@ -44,14 +44,14 @@ pub(crate) struct CausalChainProps {
 /// Renders the causal chain. Clicking a sentence moves the playhead to its event.
 pub(crate) fn causal_chain(props: &CausalChainProps) -> Html {
     let run = props.shown.run();
-    let visible_count =
-        if props.playing { props.current.map_or(0, |index| index + 1) } else { usize::MAX };
+    let reached_count = props.current.map_or(0, |index| index + 1);
+    let visible_count = if props.playing { reached_count } else { run.report.chain.len() };
     let links = run.report.chain.iter().enumerate().take(visible_count).map(|(index, link)| {
         let onclick = show_record(&props.dispatch, link.at, Some(link.record));
-        let current = props.current == Some(index);
+        let is_current = props.current == Some(index);
         html! {
-            <li key={index} class={classes!(current.then_some("current"))}>
-                <button type="button" {onclick} aria-current={current.then_some("step")}>
+            <li key={index} class={classes!(is_current.then_some("current"))}>
+                <button type="button" {onclick} aria-current={is_current.then_some("step")}>
                     <span class="number">{ index + 1 }</span>
                     <span class="time">{ &link.time }</span>
                     <span>{ describe::typeset(&link.text) }</span>
@@ -62,12 +62,14 @@ pub(crate) fn causal_chain(props: &CausalChainProps) -> Html {
     if props.playing {
         return html! { <ol class="chain">{ for links }</ol> };
     }
+
+    let notes = run.report.notes.iter().map(|note| html! { <p>{ describe::typeset(note) }</p> });
     html! {
         <>
             <ol class="chain">{ for links }</ol>
-            { for run.report.notes.iter().map(|note| html! { <p>{ describe::typeset(note) }</p> }) }
+            { for notes }
             <dl class="data">{ for resource_contents(run) }</dl>
-            </>
+        </>
     }
 }
 

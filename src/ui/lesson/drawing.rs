@@ -11,6 +11,9 @@ use leaseline::trace::RunInfo;
 use leaseline_draw::Shared;
 use leaseline_draw::view::{Folding, Layers, Layout, LeaseBars, Scene, SceneOptions};
 
+/// The length of a vertical time axis in pixels. It leaves room for a question below the drawing.
+const VERTICAL_AXIS_LENGTH: u32 = 300;
+
 /// The timeline options for one lesson step.
 #[derive(Clone, PartialEq)]
 pub(crate) struct LessonDrawing {
@@ -53,30 +56,28 @@ impl LessonDrawing {
     pub(crate) const WIDTH: u32 = 868;
 
     /// Creates the options for drawing `untruncated` in the current step.
-    pub(crate) fn new(
-        lesson: &OpenLesson,
-        untruncated: &Shared<ShownScenario>,
-        is_previewing: bool,
-    ) -> Self {
+    pub(crate) fn new(lesson: &OpenLesson, untruncated: &Shared<ShownScenario>) -> Self {
         let step = lesson.step();
         let run = untruncated.run();
         let run_info = &untruncated.plan().run_info;
-        let answers = lesson.answers().iter().map(|answer| &answer.answer);
-        let marks = marks_in(step.say.iter().chain(answers).flatten());
         let [from, to] = step.window.unwrap_or([Instant::ZERO, untruncated.plan().until()]);
-        let names = run_info.names.iter().map(String::as_str).chain(["service"]);
-        let hidden_names = names.filter(|name| step.hides(name));
+
+        let answer_texts = lesson.answers().iter().map(|answer| &answer.answer);
+        let marks = marks_in(step.say.iter().chain(answer_texts).flatten());
+        let answer_lanes = lesson.answers().iter().filter_map(|answer| answer.lane.clone());
+        let extra_lanes = answer_lanes.filter(|lane| find_process(run_info, lane).is_none());
+
+        let lane_names = run_info.names.iter().map(String::as_str).chain(["service"]);
+        let hidden_names = lane_names.filter(|name| step.hides(name));
         let messages = run.report.history.messages.iter().map(|message| message.name);
-        let lanes = lesson.answers().iter().filter_map(|answer| answer.lane.clone());
         let handles = lesson.controls().iter().filter(|control| !control.is_switch());
+
         Self {
             now: lesson.visible_until(),
             has_playhead: lesson.has_playhead(),
             controls: handles.cloned().collect(),
             switches: switches(lesson).filter(|switch| switch.lane.is_some()).collect(),
-            shows_drag_hints: lesson.progress.is_untouched()
-                && !is_previewing
-                && lesson.animation.is_none(),
+            shows_drag_hints: lesson.progress.is_untouched() && lesson.animation.is_none(),
             untruncated: untruncated.clone(),
             highlighted: lesson.highlighted.clone(),
             targets: AnswerTarget::all(lesson),
@@ -94,7 +95,7 @@ impl LessonDrawing {
             hidden_lanes: hidden_names.filter_map(|name| find_process(run_info, name)).collect(),
             hidden_messages: step.hidden_messages(messages),
             lease_bars: lease_bars(step),
-            extra_lanes: lanes.filter(|lane| find_process(run_info, lane).is_none()).collect(),
+            extra_lanes: extra_lanes.collect(),
             fade_before: fade_before(lesson),
         }
     }
@@ -107,18 +108,20 @@ impl LessonDrawing {
         layout: &Layout,
         options: SceneOptions<'_>,
     ) -> Scene {
-        // In the vertical layout, leave room for a question below the drawing.
-        let range = layout.range.or(Some(self.window));
-        let axis_length = Some(300);
-        let layout = Layout { range, axis_length, layers: self.layers, ..*layout };
-        let message = |mark: &Mark| if let Mark::Message(name) = mark { Some(*name) } else { None };
+        let layout = Layout {
+            range: layout.range.or(Some(self.window)),
+            axis_length: Some(VERTICAL_AXIS_LENGTH),
+            layers: self.layers,
+            ..*layout
+        };
+        let marked_messages: Vec<_> = self.marks.iter().filter_map(marked_message).collect();
         let token_name = self.headings.iter().find(|(row, _)| row == "tokens");
         let options = SceneOptions {
             complete_run: Some(self.untruncated.run()),
             headings: &self.headings,
             token_name: token_name.map(|(_, name)| name.as_str()),
             fade_before: self.fade_before,
-            highlighted: &self.marks.iter().filter_map(message).collect::<Vec<_>>(),
+            highlighted: &marked_messages,
             hidden_lanes: &self.hidden_lanes,
             hidden_messages: &self.hidden_messages,
             lease_bars: self.lease_bars,
@@ -126,6 +129,14 @@ impl LessonDrawing {
             ..options
         };
         Scene::at(run, now, &layout.with_view(self.view), options)
+    }
+}
+
+/// Returns the message that a mark refers to, if it refers to one.
+const fn marked_message(mark: &Mark) -> Option<MessageName> {
+    match mark {
+        Mark::Message(name) => Some(*name),
+        _ => None,
     }
 }
 
@@ -151,24 +162,19 @@ fn fade_before(lesson: &OpenLesson) -> Option<Instant> {
 fn question_message(lesson: &OpenLesson, complete_run: &Run) -> Option<MessageName> {
     let step = lesson.step();
     let next = lesson.steps().get(lesson.index() + 1)?;
-    if step.ask.is_empty()
-        || step.variant != next.variant
-        || !marks_in(step.ask.iter().flat_map(|answer| &answer.answer)).is_empty()
-    {
+    let answers_have_marks =
+        !marks_in(step.ask.iter().flat_map(|answer| &answer.answer)).is_empty();
+    if step.ask.is_empty() || step.variant != next.variant || answers_have_marks {
         return None;
     }
+
     let now = lesson.visible_until()?;
     let arrives_later = |name: &MessageName| {
         let mut messages = complete_run.report.history.messages.iter();
         let message = messages.find(|message| message.name == *name);
         message.is_some_and(|message| message.arrival.is_none_or(|arrival| arrival.at > now))
     };
-    let mentioned_messages =
-        marks_in(next.say.iter().flatten()).into_iter().filter_map(|mark| match mark {
-            Mark::Message(name) => Some(name),
-            _ => None,
-        });
-    mentioned_messages.into_iter().find(arrives_later)
+    marks_in(next.say.iter().flatten()).iter().filter_map(marked_message).find(arrives_later)
 }
 
 /// Looks up a process by name. `service` refers to the lock service.

@@ -19,50 +19,22 @@ pub(crate) fn lesson_figure(
     timeline: Html,
     dispatch: &Callback<Command>,
 ) -> Html {
-    let step = lesson.step();
-    if !step.recap.is_empty() {
+    if !lesson.step().recap.is_empty() {
         return Html::default();
     }
-    let run = lesson.truncated().unwrap_or(app.drawn_scenario()).run();
-    let at = lesson.has_playhead().then_some(app.viewport.playhead).or(lesson.visible_until());
-    let at = app.now().or(at);
-    // Only an attack can show that a design is protected. Until then, a harmless run has no badge.
-    let is_attempt = app.drawn_scenario().scenario == lesson.progress.attempt;
-    let is_attack_run = lesson.is_attack_run(&app.drawn_scenario().scenario);
-    let is_protected = lesson.progress.is_protected && (is_attempt || is_attack_run);
-    let badge = match run.report.verdict {
-        _ if step.hides("badge") || app.now().is_some() => None,
-        Verdict::Violated => Some(Answer::Unsafe),
-        _ => is_protected.then_some(Answer::Protected),
-    };
-    let attack = lesson.attack_frame();
-    let top_switches = switches(lesson).filter(|switch| switch.lane.is_none());
+
+    let class = classes!("lesson-drawing", lesson.has_playhead().then_some("has-playhead"));
+    let top_switches = switches(lesson)
+        .filter(|switch| switch.lane.is_none())
+        .map(|switch| option_switch(&switch, dispatch));
     html! {
-        <section class={classes!("lesson-drawing", lesson.has_playhead().then_some("has-playhead"))} aria-label="Timeline">
+        <section {class} aria-label="Timeline">
             <div class="drawing-top">
-                <div class="switches">{ for top_switches.map(|switch| option_switch(&switch, dispatch)) }</div>
+                <div class="switches">{ for top_switches }</div>
                 if lesson.answer_style() == Some(AnswerStyle::Lanes) {
                     <Shield label={answer_label(lesson)} dispatch={dispatch.clone()} />
                 }
-                <div class="drawing-outcome">
-                    if let Some(frame) = attack {
-                        // The attempt's summary is invisible, but keeps the row at one height.
-                        <div class="attack-fault">
-                            { summary(app.shown().run(), None, false) }
-                            <b data-testid="attack-fault">{ &frame.fault }</b>
-                        </div>
-                    } else {
-                        { summary(run, at, badge.is_none()) }
-                    }
-                    if let Some(frame) = attack {
-                        { attack_line(frame) }
-                    } else if let Some(answer) = badge {
-                        <span class={classes!("lesson-badge", (answer == Answer::Unsafe).then_some("is-unsafe"))} data-testid="badge">
-                            { answer_icon(badge, 22) }
-                            <span>if is_attack_run && answer == Answer::Unsafe { <small>{ "Attack’s run: " }</small> }{ answer.title() }</span>
-                        </span>
-                    }
-                </div>
+                { outcome(app, lesson) }
                 <div class="drawing-playback">
                     { caption(app) }
                     { play_button(app.viewport.playback.playing, dispatch) }
@@ -73,7 +45,60 @@ pub(crate) fn lesson_figure(
     }
 }
 
-/// Renders the running line of an attack. It is no live region, because it changes too quickly.
+/// Renders the state of the data and the badge, or the progress of an attack.
+fn outcome(app: &App, lesson: &OpenLesson) -> Html {
+    let drawn = app.drawn_scenario();
+    let run = lesson.truncated().unwrap_or(drawn).run();
+    let playhead = lesson.has_playhead().then_some(app.viewport.playhead);
+    let at = app.now().or(playhead).or(lesson.visible_until());
+
+    // Only an attack can show that a design is protected. Until then, a harmless run has no badge.
+    let is_attempt = drawn.scenario == lesson.progress.attempt;
+    let is_attack_run = lesson.is_attack_run(&drawn.scenario);
+    let is_protected = lesson.progress.is_protected && (is_attempt || is_attack_run);
+    let answer = match run.report.verdict {
+        _ if lesson.step().hides("badge") || app.now().is_some() => None,
+        Verdict::Violated => Some(Answer::Unsafe),
+        _ => is_protected.then_some(Answer::Protected),
+    };
+
+    let attack = lesson.attack_frame();
+    let shows_cost = attack.is_none() && answer.is_none();
+    html! {
+        <div class="drawing-outcome">
+            if let Some(frame) = attack {
+                // The attempt's summary is invisible, but keeps the row at one height.
+                <div class="attack-fault">
+                    { summary(app.shown().run(), None, shows_cost) }
+                    <b data-testid="attack-fault">{ &frame.fault }</b>
+                </div>
+            } else {
+                { summary(run, at, shows_cost) }
+            }
+            if let Some(frame) = attack {
+                { attack_line(frame) }
+            } else if let Some(answer) = answer {
+                { badge(answer, is_attack_run) }
+            }
+        </div>
+    }
+}
+
+fn badge(answer: Answer, is_attack_run: bool) -> Html {
+    let is_unsafe = answer == Answer::Unsafe;
+    html! {
+        <span class={classes!("lesson-badge", is_unsafe.then_some("is-unsafe"))}
+            data-testid="badge">
+            { answer_icon(Some(answer), 22) }
+            <span>
+                if is_attack_run && is_unsafe { <small>{ "Attack’s run: " }</small> }
+                { answer.title() }
+            </span>
+        </span>
+    }
+}
+
+/// Renders the running line of an attack. It is not a live region: it changes too quickly.
 fn attack_line(frame: &AttackFrame) -> Html {
     let class = match frame.outcome {
         FrameOutcome::Harmless => Some("is-neutral"),
@@ -81,7 +106,9 @@ fn attack_line(frame: &AttackFrame) -> Html {
         FrameOutcome::Harmful => Some("is-unsafe"),
     };
     html! {
-        <span class={classes!("lesson-badge", "attack-line", class)} data-testid="attack-line">{ &frame.caption }</span>
+        <span class={classes!("lesson-badge", "attack-line", class)} data-testid="attack-line">
+            { &frame.caption }
+        </span>
     }
 }
 
@@ -99,8 +126,8 @@ pub(super) fn switches(lesson: &OpenLesson) -> impl Iterator<Item = Switch> {
             selected: control.selected_index(&lesson.progress.attempt),
         }
     });
-    switches
-        .chain((lesson.answer_style() == Some(AnswerStyle::Switch)).then(|| answer_switch(lesson)))
+    let is_answered_by_switch = lesson.answer_style() == Some(AnswerStyle::Switch);
+    switches.chain(is_answered_by_switch.then(|| answer_switch(lesson)))
 }
 
 fn answer_switch(lesson: &OpenLesson) -> Switch {

@@ -3,62 +3,91 @@
 use crate::app::{App, TaskStatus};
 use crate::ui::lesson::text::TEXT_ID;
 use crate::web;
-use wasm_bindgen::JsCast as _;
-use web_sys::HtmlElement;
 use yew::prelude::*;
+
+/// Identifies a step of a lesson.
+#[derive(Clone, Copy, PartialEq)]
+struct StepPosition {
+    /// The lesson's index in the course, or `None` for a teacher's own lesson.
+    lesson: Option<usize>,
+    step: usize,
+}
+
+/// The state that determines the feedback and the buttons of the task panel.
+#[derive(PartialEq)]
+struct PanelContents {
+    status: TaskStatus,
+    task_index: usize,
+    shows_hint: bool,
+    shows_demo: bool,
+}
 
 /// Focuses the text of each new step so that screen readers announce it, and brings new feedback
 /// into view. Does nothing on page load, and never scrolls the page around an embedded lesson.
 #[hook]
-pub fn use_lesson_focus(app: &App) {
-    let state = app.lesson().filter(|lesson| lesson.animation.is_none()).map(|lesson| {
-        let progress = &lesson.progress;
-        let feedback = (progress.task_index, progress.shows_hint, lesson.demo.is_some());
-        (progress.status.clone(), feedback)
+pub(crate) fn use_lesson_focus(app: &App) {
+    let step = app
+        .lesson()
+        .map(|lesson| StepPosition { lesson: lesson.gallery_index(), step: lesson.index() });
+    let resting_lesson = app.lesson().filter(|lesson| lesson.animation.is_none());
+    let panel = resting_lesson.map(|lesson| PanelContents {
+        status: lesson.progress.status.clone(),
+        task_index: lesson.progress.task_index,
+        shows_hint: lesson.progress.shows_hint,
+        shows_demo: lesson.demo.is_some(),
     });
-    let step = app.lesson().map(|lesson| (lesson.gallery_index(), lesson.index()));
-    let previous = use_mut_ref(|| None);
     let can_scroll = !app.settings.is_embedded();
-    use_effect_with((step, state), move |(step, state)| {
-        let Some(previous) = previous.replace(Some(*step)).filter(|_| step.is_some()) else {
+
+    // The outer `Option` is `None` on page load, and the inner one while no lesson is open.
+    let previous_step = use_mut_ref(|| None::<Option<StepPosition>>);
+    use_effect_with((step, panel), move |(step, panel)| {
+        let Some(previous_step) = previous_step.replace(Some(*step)) else { return };
+        if step.is_none() {
             return;
-        };
-        if previous != *step {
+        }
+
+        if previous_step != *step {
             focus_text();
-            if let Some(window) = web_sys::window().filter(|_| can_scroll) {
-                window.scroll_to_with_x_and_y(0.0, 0.0);
+            if can_scroll {
+                web::scroll_to_top();
             }
-        } else if let Some((status, (task_index, ..))) = state {
+        } else if let Some(panel) = panel {
             recover_focus();
-            if can_scroll && (*status != TaskStatus::Unattempted || *task_index > 0) {
+            let has_feedback = panel.status != TaskStatus::Unattempted || panel.task_index > 0;
+            if can_scroll && has_feedback {
                 reveal_feedback();
             }
         }
     });
 }
 
-pub(super) fn focus_text() -> Option<()> {
-    find(&format!("#{TEXT_ID}"))?.focus().ok()
+/// Focuses the text of the current step, if a lesson is open.
+pub(super) fn focus_text() {
+    if let Some(text) = web::find_by_id(TEXT_ID) {
+        web::focus(&text);
+    }
 }
 
 /// Focuses Next or Attack, or else the task panel, if the button that was pressed has disappeared.
-fn recover_focus() -> Option<()> {
-    let document = web::document()?;
-    if document.has_focus().ok()? && document.active_element() == document.body().map(Into::into) {
-        find(".next, .attack").or_else(|| find(".task"))?.focus().ok()?;
+fn recover_focus() {
+    let Some(document) = web::document() else { return };
+    let page_has_focus = web::ok_or_log("check the focus", document.has_focus()) == Some(true);
+    let is_on_body = document.active_element() == document.body().map(Into::into);
+    if page_has_focus
+        && is_on_body
+        && let Some(target) = web::find(".next, .attack").or_else(|| web::find(".task"))
+    {
+        web::focus(&target);
     }
-    Some(())
 }
 
-fn reveal_feedback() -> Option<()> {
-    let panel = find(".task")?;
-    let height = web_sys::window()?.inner_height().ok()?.as_f64()?;
-    if panel.get_bounding_client_rect().bottom() > height {
-        panel.scroll_into_view_with_bool(false);
+/// Scrolls the end of the task panel into view if it is below the window.
+fn reveal_feedback() {
+    if let Some(panel) = web::find(".task")
+        && let Some(window_height) = web::window_height()
+        && panel.get_bounding_client_rect().bottom() > window_height
+    {
+        let align_to_top = false;
+        panel.scroll_into_view_with_bool(align_to_top);
     }
-    Some(())
-}
-
-fn find(selector: &str) -> Option<HtmlElement> {
-    web::document()?.query_selector(selector).ok()??.dyn_into().ok()
 }

@@ -15,7 +15,8 @@ pub(crate) fn lesson_frame(
     dispatch: &Callback<Command>,
 ) -> Html {
     html! {
-        <main class="lesson frame lesson-frame" data-testid="lesson" data-step={(lesson.index() + 1).to_string()}>
+        <main class="lesson frame lesson-frame" data-testid="lesson"
+            data-step={(lesson.index() + 1).to_string()}>
             <h1 class="hidden">{ lesson.title() }</h1>
             { step_text(lesson, dispatch) }
             { figure }

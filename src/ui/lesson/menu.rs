@@ -1,10 +1,11 @@
 //! The list of lessons.
 
+use crate::app::describe::typeset;
 use crate::app::{
     App, Card, Command, CourseProgress, ExerciseCommand, LESSONS, LessonCommand, OpenLesson,
     PanelState, entry_title,
 };
-use crate::ui::widgets::{Icon, icon};
+use crate::ui::widgets::{Icon, click, icon};
 use crate::web;
 use leaseline::course::gallery::course;
 use leaseline_draw::part::part;
@@ -46,14 +47,14 @@ fn score(progress: &CourseProgress, lesson: &str) -> Option<Html> {
 
 fn menu(props: &MenuProps) -> Html {
     let lessons = LESSONS.iter().zip(course().iter().map(entry_title));
-    let lessons = lessons.enumerate().map(|(n, (name, title))| {
+    let lessons = lessons.enumerate().map(|(index, (name, title))| {
         let open = LessonCommand::Open(Some((*name).to_owned()), 0);
-        let onclick = props.dispatch.reform(move |_: MouseEvent| Command::Lesson(open.clone()));
+        let onclick = click(&props.dispatch, Command::Lesson(open));
         html! {
             <li key={*name}>
                 <button type="button" class="plain" popovertarget="lesson-list" {onclick}
-                    aria-current={(props.current == Some(n)).then_some("page")}>
-                    <span class="number">{ n + 1 }</span>{ crate::app::describe::typeset(&title) }
+                    aria-current={(props.current == Some(index)).then_some("page")}>
+                    <span class="number">{ index + 1 }</span>{ typeset(&title) }
                     { score(&props.progress, name) }
                 </button>
             </li>
@@ -62,14 +63,19 @@ fn menu(props: &MenuProps) -> Html {
     let position = props.current.map(|index| format!("{} of {}", index + 1, LESSONS.len()));
     html! {
         <>
-            <button type="button" class="quiet-button" popovertarget="lesson-list" data-testid="lessons">
-                <span class={position.is_some().then_some("wide-only")}>{ "Lesson " }</span>{ position }
+            <button type="button" class="quiet-button" popovertarget="lesson-list"
+                data-testid="lessons">
+                <span class={position.is_some().then_some("wide-only")}>{ "Lesson " }</span>
+                { position }
                 { icon(Icon::DOWN) }
             </button>
             <div id="lesson-list" popover="auto" class="card lesson-list">
                 // A single HTML file has no other pages.
                 if !web::is_standalone() {
-                    <a class="plain" href="chapter.html" data-testid="chapter">{ icon(Icon::TEXT) }{ "Read it all as one chapter" }</a>
+                    <a class="plain" href="chapter.html" data-testid="chapter">
+                        { icon(Icon::TEXT) }
+                        { "Read it all as one chapter" }
+                    </a>
                 }
                 <ol>{ for lessons }</ol>
                 { actions(props) }
@@ -78,22 +84,29 @@ fn menu(props: &MenuProps) -> Html {
     }
 }
 
+/// Renders the actions for teachers at the end of the list.
 fn actions(MenuProps { panels, dispatch, .. }: &MenuProps) -> Html {
     let button = |testid: &'static str, symbol: Icon, label: &str, command: Command| {
-        let onclick = dispatch.reform(move |_: MouseEvent| command.clone());
+        let onclick = click(dispatch, command);
         html! {
-            <button type="button" class="plain" popovertarget="lesson-list" data-testid={testid} {onclick}>
+            <button type="button" class="plain" popovertarget="lesson-list" data-testid={testid}
+                {onclick}>
                 { icon(symbol) }{ label }
             </button>
         }
     };
+    let present = panels.update(|panels| panels.presenting = true);
+    let embed = panels.update(|panels| panels.card = Some(Card::Embed));
+    let download = panels.update(|panels| panels.card = Some(Card::Standalone));
+    let write = Command::Exercise(ExerciseCommand::New);
+    let grade = Command::Exercise(ExerciseCommand::Show(Card::Grade));
     html! {
         <div class="for-teachers">
-            { button("present-lesson", Icon::PRESENT, "Present this lesson", panels.update(|panels| panels.presenting = true)) }
-            { button("embed-lesson", Icon::EMBED, "Embed in course notes", panels.update(|panels| panels.card = Some(Card::Embed))) }
-            { button("download-lesson", Icon::EXPORT, "Download as one HTML file", panels.update(|panels| panels.card = Some(Card::Standalone))) }
-            { button("write-exercise", Icon::TEXT, "Write an exercise", Command::Exercise(ExerciseCommand::New)) }
-            { button("grade-solutions", Icon::CHECK, "Grade solutions", Command::Exercise(ExerciseCommand::Show(Card::Grade))) }
+            { button("present-lesson", Icon::PRESENT, "Present this lesson", present) }
+            { button("embed-lesson", Icon::EMBED, "Embed in course notes", embed) }
+            { button("download-lesson", Icon::EXPORT, "Download as one HTML file", download) }
+            { button("write-exercise", Icon::TEXT, "Write an exercise", write) }
+            { button("grade-solutions", Icon::CHECK, "Grade solutions", grade) }
         </div>
     }
 }
@@ -113,10 +126,12 @@ pub(crate) fn lesson_link(app: &App, dispatch: &Callback<Command>) -> Html {
         Some(index) => format!("Back to the lesson, step {}", index + 1),
         None => "Open the lesson".to_owned(),
     };
-    let onclick = dispatch.reform(move |_: MouseEvent| Command::Lesson(open.clone()));
+    let onclick = click(dispatch, Command::Lesson(open));
     html! {
         <button type="button" class="quiet-button lesson-link" data-testid="open-lesson" {onclick}>
-            <span class="wide-only">{ label }</span><span class="narrow-only">{ "Lesson" }</span><span aria-hidden="true">{ " →" }</span>
+            <span class="wide-only">{ label }</span>
+            <span class="narrow-only">{ "Lesson" }</span>
+            <span aria-hidden="true">{ " →" }</span>
         </button>
     }
 }

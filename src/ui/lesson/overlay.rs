@@ -9,21 +9,32 @@ use leaseline_draw::render::plain;
 use leaseline_draw::view::{Px, Scene, Shape, px};
 use yew::prelude::*;
 
+/// How far after the end of the visible run the question mark sits.
+const QUESTION_OFFSET: Px = px(34);
+/// The radius of the circle around the question mark.
+const QUESTION_RADIUS: Px = px(14);
+/// The distance in pixels from the question mark's center at which the line to it stops.
+const LINE_GAP: f64 = 18.0;
+
 impl LessonDrawing {
     /// Renders the overlay.
     pub(crate) fn overlay(&self, scene: &Scene, run: &Run, dispatch: &Callback<Command>) -> Html {
-        let w = scene.frame.size.x;
-        let h = scene.frame.size.y;
+        let size = scene.frame.size;
         let run_info = &run.plan.run_info;
+        let highlights = self.highlighted.iter().map(|mark| highlight(scene, mark, run_info));
+        let targets = self
+            .targets
+            .iter()
+            .filter_map(|target| target.view(&self.targets, scene, run_info, dispatch));
         html! {
             <svg class={classes!(scene.frame.svg_class(), "lesson-marks")}
-                viewBox={format!("0 0 {w} {h}")} role="none">
+                viewBox={format!("0 0 {} {}", size.x, size.y)} role="none">
                 <g aria-hidden="true">
                     { instant_lines(self, scene) }
                     { for self.question_mark(scene) }
-                    { for self.highlighted.iter().map(|mark| highlight(scene, mark, run_info)) }
+                    { for highlights }
                 </g>
-                { for self.targets.iter().filter_map(|target| target.view(&self.targets, scene, run_info, dispatch)) }
+                { for targets }
             </svg>
         }
     }
@@ -35,28 +46,33 @@ impl LessonDrawing {
         let name = self.question_message?;
         let history = &self.untruncated.run().report.history;
         let message = history.messages.iter().find(|message| message.name == name)?;
+
+        // The line runs along the time axis, and then turns toward the recipient's lane. It starts
+        // at the message's current position if the message is in flight.
         let orientation = scene.frame.orientation;
-        let now = scene.frame.along(now);
-        // Start at the message's current position if it is in flight.
-        let from = match scene.message(name) {
+        let start_across = match scene.message(name) {
             Some(arrow) => orientation.across(arrow.to),
             None => scene.lane(message.from)?.line,
         };
-        let to = scene.lane(message.to)?.line;
-        let along = (now + px(34)).min(scene.frame.scale.end() - px(14));
-        let [start, corner, end] = [(now, from), (along, from), (along, to)]
-            .map(|(along, across)| orientation.point(along, across));
-        let tip = end.lerp(corner, 18.0 / end.distance(corner).max(18.0));
+        let start_along = scene.frame.along(now);
+        let end_along =
+            (start_along + QUESTION_OFFSET).min(scene.frame.scale.end() - QUESTION_RADIUS);
+        let start = orientation.point(start_along, start_across);
+        let corner = orientation.point(end_along, start_across);
+        let end = orientation.point(end_along, scene.lane(message.to)?.line);
+        let tip = end.lerp(corner, LINE_GAP / end.distance(corner).max(LINE_GAP));
+        let line =
+            format!("M{} {}L{} {}L{} {}", start.x, start.y, corner.x, corner.y, tip.x, tip.y);
+
         let sender = describe::process(&self.untruncated.plan().run_info, message.from);
-        let text = format!("{sender}’s {}", describe::request(name.kind));
-        let at = corner.shifted(px(8), px(-4));
-        let d = format!("M{} {}L{} {}L{} {}", start.x, start.y, corner.x, corner.y, tip.x, tip.y);
+        let label = format!("{sender}’s {}", describe::request(name.kind));
+        let label_at = corner.shifted(px(8), px(-4));
         Some(html! {
             <g class="open-question" data-testid="open-question">
-                <path {d} />
+                <path d={line} />
                 <circle cx={end.x} cy={end.y} r="14" />
                 <text class="sign" x={end.x} y={end.y + Px(55)}>{ "?" }</text>
-                <text x={at.x} y={at.y}>{ text }</text>
+                <text x={label_at.x} y={label_at.y}>{ label }</text>
             </g>
         })
     }

@@ -11,6 +11,9 @@ use leaseline_draw::view::{Layout, SceneOptions};
 use std::rc::Rc;
 use yew::prelude::*;
 
+/// The width of the narrow timeline, in pixels.
+const PHONE_WIDTH: u32 = 390;
+
 /// Renders a new visitor's first page. The style sheet selects the wide or the narrow timeline.
 pub fn first_step() -> Html {
     let app = App::from_page_load(&Route::default(), None, None);
@@ -19,14 +22,14 @@ pub fn first_step() -> Html {
     let timelines = html! {
         <>
             <div class="ll-wide">{ drawing(&app, lesson, LessonDrawing::WIDTH, "first-wide") }</div>
-            <div class="ll-narrow">{ drawing(&app, lesson, 390, "first-narrow") }</div>
+            <div class="ll-narrow">{ drawing(&app, lesson, PHONE_WIDTH, "first-narrow") }</div>
         </>
     };
     lesson_page(&app, lesson, lesson_figure(&app, lesson, timelines, &dispatch), &dispatch)
 }
 
 fn drawing(app: &App, lesson: &OpenLesson, width: u32, id: &'static str) -> Html {
-    let drawing = LessonDrawing::new(lesson, app.shown(), false);
+    let drawing = LessonDrawing::new(lesson, app.shown());
     let sliders = &sliders(&drawing.controls, app.shown());
     let options = SceneOptions { sliders, emphasis: Emphasis::Inviting, ..SceneOptions::default() };
     let scene =

@@ -1,6 +1,6 @@
 //! Presentation mode, with global keyboard and clicker navigation.
 
-use crate::app::{App, Command, Direction, LessonCommand, PanelState};
+use crate::app::{App, Command, Direction, LessonCommand};
 use crate::ui::lesson::focus::focus_text;
 use crate::ui::pending::Pending;
 use crate::web;
@@ -8,70 +8,75 @@ use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::{Element, KeyboardEvent};
+use web_sys::{Document, Element, KeyboardEvent};
 use yew::prelude::*;
 
 /// Handles navigation while presenting: arrows, Space, and the Page Up and Page Down keys that
 /// clickers send. Escape ends the presentation.
 #[hook]
-pub fn use_clicker(app: &App, dispatch: &Callback<Command>) {
+pub(crate) fn use_clicker(app: &App, dispatch: &Callback<Command>) {
     let panels = Some(app.panels.layout.clone()).filter(|panels| panels.presenting);
     let is_lesson = app.lesson().is_some();
     use_effect_with(panels.is_some(), |&presenting| {
         if presenting {
             focus_text();
-            set_fullscreen(true);
+            enter_fullscreen();
         }
         move || {
             if presenting {
-                set_fullscreen(false);
+                exit_fullscreen();
             }
         }
     });
+
     let navigate = dispatch.reform(move |direction| navigation(direction, is_lesson));
     let dispatch = dispatch.clone();
     use_effect_with((panels, is_lesson), move |(panels, _)| {
-        let document = web::document();
-        let listeners = document.zip(panels.clone()).map(|(document, panels)| {
-            let stop = stop_presenting(&panels);
+        let listeners = panels.as_ref().and_then(|panels| {
+            let document = web::document()?;
+            let stop = panels.update(|panels| panels.presenting = false);
             let on_exit = dispatch.reform(move |()| stop.clone());
-            let page = document.clone();
-            // A handle keeps the focus after a drag, so capture the keys before they reach it.
-            let capture =
-                EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
-            let clicker_listener =
-                EventListener::new_with_options(&document, "keydown", capture, move |event| {
-                    if let Some(direction) = event.dyn_ref().and_then(clicker_direction) {
-                        event.prevent_default();
-                        event.stop_propagation();
-                        focus_text();
-                        navigate.emit(direction);
-                    }
-                });
-            let on_escape = on_exit.clone();
-            let escape_listener = EventListener::new(&document, "keydown", move |event| {
-                let is_escape =
-                    event.dyn_ref().is_some_and(|key: &KeyboardEvent| key.key() == "Escape");
-                // A drag or a menu may have used the key already.
-                if is_escape && !event.default_prevented() {
-                    on_escape.emit(());
-                }
-            });
-            // Browsers do not report the Escape key press that exits full screen.
-            let fullscreen_listener =
-                EventListener::new(&document, "fullscreenchange", move |_| {
-                    if page.fullscreen_element().is_none() {
-                        on_exit.emit(());
-                    }
-                });
-            (clicker_listener, escape_listener, fullscreen_listener)
+            Some([
+                clicker_listener(&document, navigate),
+                escape_listener(&document, on_exit.clone()),
+                fullscreen_exit_listener(&document, on_exit),
+            ])
         });
         move || drop(listeners)
     });
 }
 
-fn has_modifier(event: &KeyboardEvent) -> bool {
-    event.ctrl_key() || event.meta_key() || event.alt_key()
+fn clicker_listener(document: &Document, navigate: Callback<Direction>) -> EventListener {
+    // A handle keeps the focus after a drag, so capture the keys before they reach it.
+    let capture = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
+    EventListener::new_with_options(document, "keydown", capture, move |event| {
+        if let Some(direction) = event.dyn_ref().and_then(clicker_direction) {
+            event.prevent_default();
+            event.stop_propagation();
+            focus_text();
+            navigate.emit(direction);
+        }
+    })
+}
+
+fn escape_listener(document: &Document, on_escape: Callback<()>) -> EventListener {
+    EventListener::new(document, "keydown", move |event| {
+        let is_escape = event.dyn_ref().is_some_and(|key: &KeyboardEvent| key.key() == "Escape");
+        // A drag or a menu may have used the key already.
+        if is_escape && !event.default_prevented() {
+            on_escape.emit(());
+        }
+    })
+}
+
+/// Listens for the end of full screen. Browsers do not report the Escape key press that causes it.
+fn fullscreen_exit_listener(document: &Document, on_exit: Callback<()>) -> EventListener {
+    let page = document.clone();
+    EventListener::new(document, "fullscreenchange", move |_| {
+        if page.fullscreen_element().is_none() {
+            on_exit.emit(());
+        }
+    })
 }
 
 fn navigation(direction: Direction, is_lesson: bool) -> Command {
@@ -84,11 +89,11 @@ fn navigation(direction: Direction, is_lesson: bool) -> Command {
 
 /// Returns the direction of a key that a clicker may send. No such key ever reaches a handle.
 fn clicker_direction(event: &KeyboardEvent) -> Option<Direction> {
-    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    let target = event.target_dyn_into::<Element>();
     let target_matches =
-        |selector: &str| target.as_ref().is_some_and(|target| target.matches(selector) == Ok(true));
+        |selector: &str| target.as_ref().is_some_and(|target| web::matches(target, selector));
     match event.key().as_str() {
-        _ if has_modifier(event) => None,
+        _ if web::has_shortcut_modifier(event) => None,
         "PageDown" => Some(Direction::Forward),
         "PageUp" => Some(Direction::Back),
         _ if target_matches("input:not([type=checkbox]),select,textarea") => None,
@@ -103,25 +108,35 @@ fn clicker_direction(event: &KeyboardEvent) -> Option<Direction> {
     }
 }
 
-fn stop_presenting(panels: &PanelState) -> Command {
-    panels.update(|panels| panels.presenting = false)
+fn enter_fullscreen() {
+    if let Some(root) = web::document().and_then(|document| document.document_element()) {
+        change_fullscreen(&root, "requestFullscreen");
+    }
 }
 
-/// Enters or exits full screen. If the browser denies the request, the lesson fills the window.
-fn set_fullscreen(enabled: bool) -> Option<()> {
-    let document = web::document()?;
-    let (receiver, name): (JsValue, &str) = if enabled {
-        (document.document_element()?.into(), "requestFullscreen")
-    } else {
-        document.fullscreen_element()?;
-        (document.into(), "exitFullscreen")
-    };
-    let method = Reflect::get(&receiver, &name.into()).ok()?.dyn_into::<Function>().ok()?;
-    let change = method.call0(&receiver).ok()?.dyn_into::<Promise>().ok()?;
+fn exit_fullscreen() {
+    if let Some(document) = web::document()
+        && document.fullscreen_element().is_some()
+    {
+        change_fullscreen(&document, "exitFullscreen");
+    }
+}
+
+/// Calls a method of the Fullscreen API, and counts as pending work until the change is over.
+///
+/// A browser may lack the method or deny the request. Neither is an error, because the presentation
+/// then fills the window instead.
+fn change_fullscreen(receiver: &JsValue, method_name: &str) {
+    // The bindings in `web_sys` discard the promise, so look the method up by name.
+    let change = Reflect::get(receiver, &method_name.into())
+        .and_then(JsValue::dyn_into::<Function>)
+        .and_then(|method| method.call0(receiver))
+        .and_then(JsValue::dyn_into::<Promise>);
+    let Ok(change) = change else { return };
+
     let pending = Pending::start();
     spawn_local(async move {
-        let _ = JsFuture::from(change).await;
+        let _granted_or_denied = JsFuture::from(change).await;
         drop(pending);
     });
-    Some(())
 }

@@ -19,7 +19,9 @@ pub(super) fn press(
     let name = name.to_owned();
     let dispatch = dispatch.clone();
     Callback::from(move |event: MouseEvent| {
-        if event.detail() <= 1 || LAST_PRESSED.with_borrow(|last| *last == name) {
+        // `detail` counts the clicks in quick succession. It is zero for a key press.
+        let is_first_click = event.detail() <= 1;
+        if is_first_click || LAST_PRESSED.with_borrow(|last| *last == name) {
             LAST_PRESSED.set(name.clone());
             dispatch.emit(command.clone());
         }

@@ -13,25 +13,40 @@ use leaseline_draw::view::{Layout, SceneOptions};
 use std::rc::Rc;
 use yew::prelude::*;
 
+#[derive(PartialEq)]
+struct CardProps {
+    /// The card's position in the recap, starting at 1.
+    number: usize,
+    rule: Recap,
+    dispatch: Callback<Command>,
+}
+
 /// Renders the cards.
-pub(super) fn recap(lines: &[Recap], dispatch: &Callback<Command>) -> Html {
-    let cards =
-        lines.iter().zip(1..).map(|(line, n)| part((n, line.clone(), dispatch.clone()), card));
+pub(super) fn recap(rules: &[Recap], dispatch: &Callback<Command>) -> Html {
+    let cards = rules.iter().zip(1..).map(|(rule, number)| {
+        part(CardProps { number, rule: rule.clone(), dispatch: dispatch.clone() }, card)
+    });
     html! { <ol class="recap">{ for cards }</ol> }
 }
 
-fn card((number, line, dispatch): &(usize, Recap, Callback<Command>)) -> Html {
+fn card(CardProps { number, rule, dispatch }: &CardProps) -> Html {
     let id = format!("recap-{number}");
-    let index = line.step.unwrap_or(1).saturating_sub(1);
-    let version = Version::lesson(&line.lesson).ok();
-    let lesson = version.and_then(|version| OpenLesson::new(version.source, index));
-    let open = Command::Lesson(LessonCommand::Open(Some(line.lesson.clone()), index));
+    // The file counts steps from 1.
+    let step_index = rule.step.unwrap_or(1).saturating_sub(1);
+    let open = Command::Lesson(LessonCommand::Open(Some(rule.lesson.clone()), step_index));
+
+    // If the lesson cannot be opened, the card has only its text.
+    let lesson = Version::lesson(&rule.lesson)
+        .ok()
+        .and_then(|version| OpenLesson::new(version.source, step_index));
+    let picture = lesson.as_ref().and_then(|lesson| thumbnail(lesson, id.clone()));
+    let lesson_index = lesson.as_ref().and_then(OpenLesson::gallery_index);
     html! {
         <li>
-            <button type="button" data-testid={id.clone()} onclick={click(dispatch, open)}>
-                <span class="thumbnail" aria-hidden="true">{ lesson.as_ref().and_then(|lesson| thumbnail(lesson, id)) }</span>
-                <b>{ typeset(&line.say) }</b>
-                if let Some(index) = lesson.as_ref().and_then(OpenLesson::gallery_index) {
+            <button type="button" data-testid={id} onclick={click(dispatch, open)}>
+                <span class="thumbnail" aria-hidden="true">{ picture }</span>
+                <b>{ typeset(&rule.say) }</b>
+                if let Some(index) = lesson_index {
                     <small>{ format!("Lesson {}", index + 1) }</small>
                 }
             </button>
@@ -39,7 +54,7 @@ fn card((number, line, dispatch): &(usize, Recap, Callback<Command>)) -> Html {
     }
 }
 
-/// Draws the lesson's current step with its answers applied.
+/// Draws the lesson's current step with its answers applied, unless they do not apply or run.
 fn thumbnail(lesson: &OpenLesson, id: String) -> Option<Html> {
     let mut scenario = Scenario::clone(&lesson.progress.attempt);
     for task in lesson.step().tasks() {
@@ -49,13 +64,10 @@ fn thumbnail(lesson: &OpenLesson, id: String) -> Option<Html> {
             scenario = answer.apply(&scenario).ok()?;
         }
     }
+
     let shown = Shared::new(ShownScenario::new(Rc::new(scenario)).ok()?);
-    let drawing = LessonDrawing::new(lesson, &shown, false);
-    let scene = drawing.lay_out(
-        shown.run(),
-        Instant::MAX,
-        &Layout::full(LessonDrawing::WIDTH),
-        SceneOptions::default(),
-    );
+    let drawing = LessonDrawing::new(lesson, &shown);
+    let layout = Layout::full(LessonDrawing::WIDTH);
+    let scene = drawing.lay_out(shown.run(), Instant::MAX, &layout, SceneOptions::default());
     Some(timeline(&TimelineProps::picture(Rc::new(scene), id)))
 }

@@ -14,88 +14,122 @@ use yew::prelude::*;
 #[derive(PartialEq, Properties)]
 struct CopyProps {
     solution: Rc<Solution>,
+    /// The number of tasks in the whole lesson.
     task_count: usize,
     is_solved: bool,
+    /// Whether handing in is the student's next step, so that the button stands out.
     is_primary: bool,
+}
+
+/// The result of a click on the button.
+struct CopyResult {
+    solution: Rc<Solution>,
+    /// Whether the link reached the clipboard.
+    is_copied: bool,
 }
 
 /// Renders the button once there is something to hand in. The built-in course offers the button
 /// only for a solved task, and on the full page only for the last task of a lesson.
 pub(super) fn solution_button(app: &App, lesson: &OpenLesson) -> Html {
-    let is_custom = lesson.is_exercise();
+    let is_exercise = lesson.is_exercise();
     let is_last = lesson.steps()[lesson.index() + 1..].iter().all(|step| step.task_count() == 0);
-    let is_offered = is_custom || lesson.is_solved() && (is_last || app.settings.is_embedded());
+    let is_offered = is_exercise || (lesson.is_solved() && (is_last || app.settings.is_embedded()));
     if !is_offered || app.panels.layout.presenting {
         return Html::default();
     }
+
     let solution = Rc::new(lesson.solution());
     let is_solved = !lesson.needs_solution();
     let has_failed = matches!(lesson.progress.status, TaskStatus::Failed(_));
     html! {
         if solution.iter().any(|attempts| !attempts.is_empty()) {
             <CopySolution {solution} task_count={lesson.source.document.task_count()} {is_solved}
-                is_primary={is_custom && is_last && is_solved && !has_failed} />
+                is_primary={is_exercise && is_last && is_solved && !has_failed} />
         }
     }
 }
 
 #[component]
 fn CopySolution(props: &CopyProps) -> Html {
-    // The solution of the latest click, and whether it reached the clipboard.
-    let copied = use_state(|| None::<(Rc<Solution>, bool)>);
-    let solution = props.solution.clone();
-    let setter = copied.setter();
-    let onclick = Callback::from(move |_: MouseEvent| {
-        let link = url(&solution);
-        let solution = solution.clone();
-        let setter = setter.clone();
-        let done = Callback::from(move |is_copied| setter.set(Some((solution.clone(), is_copied))));
-        match link {
-            Ok(link) => copy(link, done),
-            Err(_) => done.emit(false),
-        }
-    });
-    let setter = copied.setter();
+    let latest_result = use_state(|| None::<CopyResult>);
+    let onclick = copy_handler(props.solution.clone(), latest_result.setter());
+    let setter = latest_result.setter();
     let dismiss = Callback::from(move |_: MouseEvent| setter.set(None));
-    let copied = copied.as_ref().filter(|(solution, _)| *solution == props.solution);
+    // The result disappears once the solution changes.
+    let result = latest_result.as_ref().filter(|result| result.solution == props.solution);
+
     let field = use_node_ref();
-    let must_copy_by_hand = copied.is_some_and(|(_, is_copied)| !is_copied);
+    let must_copy_by_hand = result.is_some_and(|result| !result.is_copied);
     use_effect_with((must_copy_by_hand, field.clone()), |(must_copy_by_hand, field)| {
-        if let Some(field) = field.cast::<Element>().filter(|_| *must_copy_by_hand) {
+        if *must_copy_by_hand && let Some(field) = field.cast::<Element>() {
             web::focus(&field);
         }
     });
-    let coverage = match (props.solution.iter().flatten().count(), props.task_count) {
-        (_, 1) => String::new(),
-        (count, total) => format!(" It covers {count} of {total} tasks."),
-    };
-    let result = copied.map(|(solution, is_copied)| match url(solution) {
-        Ok(link) => html! {
-            <>
-                { if *is_copied { "Copied. Send this link to your teacher." } else { "The browser blocked clipboard access. Copy this link and send it to your teacher." } }
-                { coverage }
-                <input ref={&field} type="text" readonly=true aria-label="Link to your solution"
-                    data-testid="solution-link" value={link} onfocus={select_on_focus()} />
-            </>
-        },
-        Err(message) => message.into(),
-    });
+
+    let class = if props.is_primary { "next" } else { "quiet-button" };
+    let testid = if props.is_solved { "copy-solution" } else { "copy-attempt" };
+    let label = if props.is_solved { "Copy my solution" } else { "Copy my attempt" };
     html! {
         <>
-            <button type="button" class={if props.is_primary { "next" } else { "quiet-button" }}
-                data-testid={if props.is_solved { "copy-solution" } else { "copy-attempt" }} {onclick}>
-                { if props.is_solved { "Copy my solution" } else { "Copy my attempt" } }
-            </button>
+            <button type="button" {class} data-testid={testid} {onclick}>{ label }</button>
             if let Some(result) = result {
                 <p class="solution-link" role="alert">
-                    { result }
-                    <button type="button" class="plain" aria-label="Dismiss" onclick={dismiss}>{ icon(Icon::CLOSE) }</button>
+                    { result_message(result, props.task_count, &field) }
+                    <button type="button" class="plain" aria-label="Dismiss" onclick={dismiss}>
+                        { icon(Icon::CLOSE) }
+                    </button>
                 </p>
             }
         </>
     }
 }
 
+/// Returns a click handler that copies the link to `solution` and stores the result.
+fn copy_handler(
+    solution: Rc<Solution>,
+    set_result: UseStateSetter<Option<CopyResult>>,
+) -> Callback<MouseEvent> {
+    let on_result = {
+        let solution = solution.clone();
+        Callback::from(move |is_copied| {
+            set_result.set(Some(CopyResult { solution: solution.clone(), is_copied }));
+        })
+    };
+    Callback::from(move |_| match url(&solution) {
+        Ok(link) => copy(link, on_result.clone()),
+        // `result_message` shows the error.
+        Err(_) => on_result.emit(false),
+    })
+}
+
+/// Renders what became of a click, with the link in a field that `field` refers to.
+fn result_message(result: &CopyResult, task_count: usize, field: &NodeRef) -> Html {
+    let link = match url(&result.solution) {
+        Ok(link) => link,
+        Err(message) => return message.into(),
+    };
+    let instruction = if result.is_copied {
+        "Copied. Send this link to your teacher."
+    } else {
+        "The browser blocked clipboard access. Copy this link and send it to your teacher."
+    };
+    let covered_count = result.solution.iter().flatten().count();
+    let coverage = if task_count == 1 {
+        String::new()
+    } else {
+        format!(" It covers {covered_count} of {task_count} tasks.")
+    };
+    html! {
+        <>
+            { instruction }
+            { coverage }
+            <input ref={field} type="text" readonly=true aria-label="Link to your solution"
+                data-testid="solution-link" value={link} onfocus={select_on_focus()} />
+        </>
+    }
+}
+
+/// Returns the link to a solution, or a sentence that says why there is none.
 fn url(solution: &Solution) -> Result<String, String> {
     let link = encode_solution(solution).map_err(|error| capitalized(&format!("{error}.")))?;
     Ok(solution_url(&web::url::base_url(), link, web::is_standalone()))

@@ -3,12 +3,14 @@
 use crate::app::{Command, OpenLesson, TaskCommand, plain_text};
 use crate::ui::lesson::marks::lane_band;
 use crate::ui::lesson::question::correctness_class;
+use crate::ui::screen::ScreenPoint;
 use crate::ui::widgets::click;
 use crate::web;
 use leaseline::scenario::TaskAnswer;
 use leaseline::sim::sort::SortCompact as _;
+use leaseline::sim::time::Instant;
 use leaseline::trace::RunInfo;
-use leaseline_draw::view::{Area, Point, Px, Scene, px};
+use leaseline_draw::view::{Point, Px, Scene, px};
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
@@ -16,12 +18,18 @@ use yew::prelude::*;
 const SHIELD_PATH: &str = "M0-9 7.5-6.5V0C7.5 5 3.5 8 0 9.5-3.5 8-7.5 5-7.5 0V-6.5Z";
 /// The minimum distance between the centers of two pins' heads.
 const PIN_SPACING: Px = px(20);
+/// The extent of a pin's neck across the time axis.
+const NECK_LENGTH: Px = px(10);
+/// The distance from the end of a lane to the center of the shield on it.
+const SLOT_INSET: Px = px(11);
 
 /// An answer with a lane or an instant.
 #[derive(Clone, PartialEq)]
 pub(super) struct AnswerTarget {
+    /// The answer's index among those of its question.
     index: usize,
     answer: TaskAnswer,
+    /// Whether this is the answer that the student has tried last.
     is_chosen: bool,
 }
 
@@ -40,7 +48,7 @@ impl AnswerTarget {
             .collect()
     }
 
-    /// Renders one of `all` targets. An instant is not focusable, because it also has a button.
+    /// Renders this target, which is one of `all`.
     pub(super) fn view(
         &self,
         all: &[Self],
@@ -48,35 +56,70 @@ impl AnswerTarget {
         run_info: &RunInfo,
         dispatch: &Callback<Command>,
     ) -> Option<Html> {
-        let frame = &scene.frame;
-        let command = Command::Task(TaskCommand::Answer(self.index));
-        let correctness = self.is_chosen.then_some(correctness_class(self.answer.right));
-        let onclick = click(dispatch, command.clone());
-        let name = plain_text(&self.answer.answer);
-        // Keep the press from reaching the timeline, which would capture the pointer and the click.
-        let onpointerdown = |event: PointerEvent| event.stop_propagation();
-        if let Some(at) = self.answer.at {
-            let mut pins: Vec<_> =
-                all.iter().filter_map(|pin| Some((pin.answer.at?, pin.index))).collect();
-            pins.sort_compact();
-            let positions: Vec<_> = pins.iter().map(|(at, _)| frame.along(*at)).collect();
-            let rank = pins.iter().position(|(_, index)| *index == self.index)?;
-            let to = frame.orientation.point(head_position(&positions, rank), frame.lanes.1);
-            let (from, bend) = frame.line_at(at, (frame.lanes.0, frame.lanes.1 - px(10)));
-            return Some(html! {
-                <g class={classes!("pin", correctness)} aria-hidden="true">
-                    <line x1={from.x} y1={from.y} x2={bend.x} y2={bend.y} />
-                    <line class="neck" x1={bend.x} y1={bend.y} x2={to.x} y2={to.y} />
-                    <circle cx={to.x} cy={to.y} r="5" data-testid={format!("instant-{}", self.index + 1)}
-                        {onclick} {onpointerdown}><title>{ name }</title></circle>
-                </g>
-            });
+        match self.answer.at {
+            Some(at) => self.pin(at, all, scene, dispatch),
+            None => self.drop_lane(scene, run_info, dispatch),
         }
-        let area @ Area { x, y, w, h } = lane_band(scene, self.answer.lane.as_ref()?, run_info)?;
-        let ((_, end), _) = frame.orientation.spans(area);
-        let slot = frame.orientation.point(end - px(11), frame.orientation.across(area.middle()));
+    }
+
+    const fn command(&self) -> Command {
+        Command::Task(TaskCommand::Answer(self.index))
+    }
+
+    /// Returns the class that says whether the answer is right, once it has been chosen.
+    fn correctness(&self) -> Option<&'static str> {
+        self.is_chosen.then_some(correctness_class(self.answer.right))
+    }
+
+    /// Renders an instant as a pin. It is not focusable, because the answer also has a button.
+    fn pin(
+        &self,
+        at: Instant,
+        all: &[Self],
+        scene: &Scene,
+        dispatch: &Callback<Command>,
+    ) -> Option<Html> {
+        let frame = &scene.frame;
+        // The index breaks ties between pins at the same instant.
+        let mut pins: Vec<_> =
+            all.iter().filter_map(|pin| Some((pin.answer.at?, pin.index))).collect();
+        pins.sort_compact();
+        let positions: Vec<_> = pins.iter().map(|(at, _)| frame.along(*at)).collect();
+        let rank = pins.iter().position(|(_, index)| *index == self.index)?;
+
+        // The needle crosses the lanes, and its neck bends toward the head.
+        let (lanes_start, lanes_end) = frame.lanes;
+        let (tip, bend) = frame.line_at(at, (lanes_start, lanes_end - NECK_LENGTH));
+        let head = frame.orientation.point(head_position(&positions, rank), lanes_end);
+        Some(html! {
+            <g class={classes!("pin", self.correctness())} aria-hidden="true">
+                <line x1={tip.x} y1={tip.y} x2={bend.x} y2={bend.y} />
+                <line class="neck" x1={bend.x} y1={bend.y} x2={head.x} y2={head.y} />
+                <circle cx={head.x} cy={head.y} r="5"
+                    data-testid={format!("instant-{}", self.index + 1)}
+                    onclick={click(dispatch, self.command())} onpointerdown={keep_from_timeline}>
+                    <title>{ plain_text(&self.answer.answer) }</title>
+                </circle>
+            </g>
+        })
+    }
+
+    /// Renders a lane as a button that the shield can be dropped on.
+    fn drop_lane(
+        &self,
+        scene: &Scene,
+        run_info: &RunInfo,
+        dispatch: &Callback<Command>,
+    ) -> Option<Html> {
+        let orientation = scene.frame.orientation;
+        let area = lane_band(scene, self.answer.lane.as_ref()?, run_info)?;
+        let ((_, lane_end), _) = orientation.spans(area);
+        let slot = orientation.point(lane_end - SLOT_INSET, orientation.across(area.middle()));
         let shield =
             self.is_chosen.then(|| html! { <Shield {slot} dispatch={dispatch.clone()} /> });
+
+        let command = self.command();
+        let onclick = click(dispatch, command.clone());
         let dispatch = dispatch.clone();
         let onkeydown = move |event: KeyboardEvent| {
             if matches!(event.key().as_str(), "Enter" | " ") {
@@ -85,15 +128,22 @@ impl AnswerTarget {
             }
         };
         Some(html! {
-            <g class={classes!("drop-lane", correctness)} role="button" tabindex="0" aria-label={name}
+            <g class={classes!("drop-lane", self.correctness())} role="button" tabindex="0"
+                aria-label={plain_text(&self.answer.answer)}
                 aria-pressed={self.is_chosen.to_string()} data-answer={self.index.to_string()}
-                data-testid={format!("answer-{}", self.index + 1)} {onclick} {onpointerdown} {onkeydown}>
-                <rect {x} {y} width={w} height={h} rx="6" />
+                data-testid={format!("answer-{}", self.index + 1)}
+                {onclick} onpointerdown={keep_from_timeline} {onkeydown}>
+                <rect x={area.x} y={area.y} width={area.w} height={area.h} rx="6" />
                 <path d={SHIELD_PATH} transform={format!("translate({} {})", slot.x, slot.y)} />
                 { shield }
             </g>
         })
     }
+}
+
+/// Keeps a press from reaching the timeline, which would capture the pointer and the click.
+fn keep_from_timeline(event: PointerEvent) {
+    event.stop_propagation();
 }
 
 /// Returns the position of a pin's head, given the sorted positions of all pins. Heads that are too
@@ -120,22 +170,23 @@ pub(super) struct ShieldProps {
 pub(super) fn Shield(props: &ShieldProps) -> Html {
     let node = use_node_ref();
     let drag = use_mut_ref(ShieldDrag::default);
-    let on = |handler: fn(&mut ShieldDrag, &HtmlElement, &PointerEvent) -> Option<usize>| {
+    let on = |action: ShieldAction| {
         let node = node.clone();
         let drag = drag.clone();
         let dispatch = props.dispatch.clone();
         Callback::from(move |event: PointerEvent| {
-            let answer =
-                node.cast().and_then(|shield| handler(&mut drag.borrow_mut(), &shield, &event));
+            let Some(shield) = node.cast::<HtmlElement>() else { return };
+            let answer = drag.borrow_mut().handle(action, &shield, &event);
             if let Some(index) = answer {
                 dispatch.emit(Command::Task(TaskCommand::Answer(index)));
             }
         })
     };
-    let onpointerdown = on(ShieldDrag::start);
-    let onpointermove = on(ShieldDrag::follow_pointer);
-    let onpointerup = on(ShieldDrag::release);
-    let onpointercancel = on(|drag, shield, event| drag.release(shield, event).and(None));
+    let onpointerdown = on(ShieldAction::Grab);
+    let onpointermove = on(ShieldAction::Move);
+    let onpointerup = on(ShieldAction::Drop);
+    let onpointercancel = on(ShieldAction::Cancel);
+
     if let Some(slot) = props.slot {
         // The click that ends a drag would choose the lane that the shield has just left.
         let onclick = |event: MouseEvent| event.stop_propagation();
@@ -148,57 +199,95 @@ pub(super) fn Shield(props: &ShieldProps) -> Html {
         };
     }
     html! {
-        <span ref={node} class="piece" data-testid="guard"
-            {onpointerdown} {onpointermove} {onpointerup} {onpointercancel}>
-            <svg viewBox="-10 -10 20 20" width="20" height="20" aria-hidden="true"><path d={SHIELD_PATH} /></svg>
+        <span ref={node} class="piece" data-testid="guard" {onpointerdown} {onpointermove}
+            {onpointerup} {onpointercancel}>
+            <svg viewBox="-10 -10 20 20" width="20" height="20" aria-hidden="true">
+                <path d={SHIELD_PATH} />
+            </svg>
             { &props.label }
         </span>
     }
 }
 
-/// A drag of the shield. Each handler returns the index of the answer to choose, if any.
+/// What a pointer event does to the shield.
+#[derive(Clone, Copy)]
+enum ShieldAction {
+    Grab,
+    Move,
+    Drop,
+    Cancel,
+}
+
+/// A drag of the shield.
 #[derive(Default)]
 struct ShieldDrag {
-    /// The pointer's position when it was pressed, in screen pixels.
-    origin: Option<(i32, i32)>,
+    /// The pointer's position when it was pressed.
+    origin: Option<ScreenPoint>,
     /// The lane under the pointer.
     lane: Option<Element>,
 }
 
 impl ShieldDrag {
-    fn start(&mut self, shield: &HtmlElement, event: &PointerEvent) -> Option<usize> {
-        if event.button() == 0 {
-            shield.set_pointer_capture(event.pointer_id()).ok()?;
-            shield.set_attribute("data-held", "").ok()?;
-            self.origin = Some((event.client_x(), event.client_y()));
+    /// Handles a pointer event. Returns the index of the answer that the shield was dropped on.
+    fn handle(
+        &mut self,
+        action: ShieldAction,
+        shield: &HtmlElement,
+        event: &PointerEvent,
+    ) -> Option<usize> {
+        match action {
+            ShieldAction::Grab => self.grab(shield, event),
+            ShieldAction::Move => self.follow_pointer(shield, ScreenPoint::of(event)),
+            ShieldAction::Cancel => drop(self.release(shield)),
+            ShieldAction::Drop => {
+                let lane = self.release(shield)?;
+                return lane.get_attribute("data-answer")?.parse().ok();
+            }
         }
         None
     }
 
-    fn follow_pointer(&mut self, shield: &HtmlElement, event: &PointerEvent) -> Option<usize> {
-        let (left, top) = self.origin?;
-        let x = event.client_x();
-        let y = event.client_y();
-        shield.style().set_property("translate", &format!("{}px {}px", x - left, y - top)).ok()?;
+    fn grab(&mut self, shield: &HtmlElement, event: &PointerEvent) {
+        let is_main_button = event.button() == 0;
+        if is_main_button && web::capture_pointer(shield, event) {
+            web::set_attribute(shield, "data-held", "");
+            self.origin = Some(ScreenPoint::of(event));
+        }
+    }
+
+    /// Moves the shield with the pointer, and highlights the lane below it.
+    fn follow_pointer(&mut self, shield: &HtmlElement, pointer: ScreenPoint) {
+        let Some(origin) = self.origin else { return };
+        let offset = format!("{}px {}px", pointer.x - origin.x, pointer.y - origin.y);
+        web::set_style(shield, "translate", &offset);
+
         self.leave_lane();
-        let below = web::document()?.element_from_point(x as f32, y as f32)?;
-        self.lane = below.closest("[data-answer]").ok()?;
-        self.lane.as_ref()?.set_attribute("data-over", "").ok()?;
-        None
+        self.lane = lane_at(pointer);
+        if let Some(lane) = &self.lane {
+            web::set_attribute(lane, "data-over", "");
+        }
     }
 
-    fn release(&mut self, shield: &HtmlElement, _: &PointerEvent) -> Option<usize> {
+    /// Puts the shield back, and returns the lane that it was over.
+    fn release(&mut self, shield: &HtmlElement) -> Option<Element> {
         self.origin = None;
-        shield.style().remove_property("translate").ok()?;
-        shield.remove_attribute("data-held").ok()?;
-        self.leave_lane()?.get_attribute("data-answer")?.parse().ok()
+        web::ok_or_log("remove a style", shield.style().remove_property("translate"));
+        web::remove_attribute(shield, "data-held");
+        self.leave_lane()
     }
 
+    /// Removes the highlight from the lane under the pointer, and returns that lane.
     fn leave_lane(&mut self) -> Option<Element> {
         let lane = self.lane.take()?;
-        lane.remove_attribute("data-over").ok()?;
+        web::remove_attribute(&lane, "data-over");
         Some(lane)
     }
+}
+
+/// Returns the lane at a position on the screen, if it is an answer.
+fn lane_at(point: ScreenPoint) -> Option<Element> {
+    let element = web::document()?.element_from_point(point.x as f32, point.y as f32)?;
+    web::closest(&element, "[data-answer]")
 }
 
 #[cfg(test)]

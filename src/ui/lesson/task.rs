@@ -10,10 +10,10 @@ use crate::ui::lesson::press::press;
 use crate::ui::lesson::question::{answers, earlier_answers};
 use crate::ui::lesson::solution::solution_button;
 use crate::ui::lesson::text::MarkupRenderer;
-use crate::ui::widgets::{Choice, TimeField, menu, time_field};
-
+use crate::ui::widgets::{Choice, TimeField, input_text, menu, time_field};
 use leaseline::scenario::{Paragraph, Span, Task};
 use leaseline::sim::time::Duration;
+use std::iter;
 use yew::prelude::*;
 
 /// The response to the student's latest action.
@@ -25,56 +25,86 @@ struct Feedback {
 }
 
 impl Feedback {
+    /// Returns the feedback to show. There is none during an animation or before the first attempt.
     fn new(lesson: &OpenLesson) -> Option<Self> {
+        if lesson.animation.is_some() {
+            return None;
+        }
+        let mut feedback = Self::for_status(lesson)?;
+        feedback.text.retain(|paragraph| !paragraph.is_empty());
+        if lesson.is_solved()
+            && let Some(count) = lesson.progress.survived
+        {
+            let sentence = format!("Your design survived {}.", count_attacks(count));
+            feedback.text.push(paragraph(&sentence));
+        }
+        Some(feedback)
+    }
+
+    fn for_status(lesson: &OpenLesson) -> Option<Self> {
         let progress = &lesson.progress;
-        let done = &lesson.step().done;
-        let plain = |text: &str| vec![vec![Span::Text(text.to_owned())]];
-        let lost_to_attack = lesson.task().is_some_and(Task::has_attack) && !progress.is_protected;
-        let (class, prefix, mut text) = match &progress.status {
-            _ if lesson.animation.is_some() => return None,
-            TaskStatus::Failed(reason) => ("is-wrong", "Not yet. ", vec![reason.clone()]),
-            TaskStatus::Searching => ("is-busy", "", plain("Trying pauses, delays, and crashes…")),
-            // The step is done, but green would read as praise for a design that has just failed.
-            TaskStatus::Solved if lost_to_attack && !done.is_empty() => ("", "", done.clone()),
-            TaskStatus::Solved => match lesson.chosen_answer() {
-                Some(answer) => (
-                    "is-right",
-                    "Right. ",
-                    [&answer.reply].into_iter().chain(done).cloned().collect(),
-                ),
-                None => ("is-right", if done.is_empty() { "Solved. " } else { "" }, done.clone()),
-            },
+        Some(match &progress.status {
+            TaskStatus::Failed(reason) => {
+                Self { class: "is-wrong", prefix: "Not yet. ", text: vec![reason.clone()] }
+            }
+            TaskStatus::Searching => {
+                let text = vec![paragraph("Trying pauses, delays, and crashes…")];
+                Self { class: "is-busy", prefix: "", text }
+            }
+            TaskStatus::Solved => Self::solved(lesson),
             TaskStatus::ReadyToAttack if !lesson.controls().is_empty() => {
-                ("", "", plain("Now attack it."))
+                Self::neutral(vec![paragraph("Now attack it.")])
             }
             TaskStatus::Unattempted | TaskStatus::ReadyToAttack if progress.task_index == 0 => {
                 return None;
             }
+            // The student has just solved the previous task of this step.
             _ if progress.previous_success.is_empty() => {
-                ("", "", plain("Good. Now the next part."))
+                Self::neutral(vec![paragraph("Good. Now the next part.")])
             }
-            _ => ("", "", vec![progress.previous_success.clone()]),
-        };
-        text.retain(|paragraph| !paragraph.is_empty());
-        if let Some(count) = progress.survived.filter(|_| lesson.is_solved()) {
-            text.extend(plain(&format!("Your design survived {}.", count_attacks(count))));
+            _ => Self::neutral(vec![progress.previous_success.clone()]),
+        })
+    }
+
+    fn solved(lesson: &OpenLesson) -> Self {
+        let done = &lesson.step().done;
+        let lost_to_attack =
+            lesson.task().is_some_and(Task::has_attack) && !lesson.progress.is_protected;
+        // The step is done, but green would read as praise for a design that has just failed.
+        if lost_to_attack && !done.is_empty() {
+            return Self::neutral(done.clone());
         }
-        Some(Self { class, prefix, text })
+        if let Some(answer) = lesson.chosen_answer() {
+            let text = iter::once(&answer.reply).chain(done).cloned().collect();
+            return Self { class: "is-right", prefix: "Right. ", text };
+        }
+        let prefix = if done.is_empty() { "Solved. " } else { "" };
+        Self { class: "is-right", prefix, text: done.clone() }
+    }
+
+    /// Creates feedback without a color or a prefix.
+    const fn neutral(text: Vec<Paragraph>) -> Self {
+        Self { class: "", prefix: "", text }
     }
 
     fn view(&self, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
         let mut markup = MarkupRenderer::following(&lesson.step().say, dispatch);
         let mut text = self.text.iter().map(|paragraph| markup.spans(paragraph));
         let first_paragraph = text.next();
-        let reply =
+        let testid =
             lesson.chosen_answer().map(|answer| if answer.right { "truth" } else { "reply" });
         html! {
             <div class={classes!("result", self.class)} data-testid="result">
-                <p data-testid={reply}><b>{ self.prefix }</b>{ first_paragraph }</p>
+                <p data-testid={testid}><b>{ self.prefix }</b>{ first_paragraph }</p>
                 { for text.map(|paragraph| html! { <p>{ paragraph }</p> }) }
             </div>
         }
     }
+}
+
+/// Returns a paragraph without markup.
+fn paragraph(text: &str) -> Paragraph {
+    vec![Span::Text(text.to_owned())]
 }
 
 /// Returns the feedback and the hint for screen readers.
@@ -102,14 +132,18 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
         TaskStatus::ReadyToAttack => "ready",
         TaskStatus::Solved => "solved",
     };
-    let controls = lesson.controls().iter();
-    let field_controls =
-        controls.filter(|control| !control.is_switch() && !has_handle(control, app.shown()));
+
+    // A control that is neither a switch nor a handle on the timeline needs an input field.
+    let field_controls = lesson
+        .controls()
+        .iter()
+        .filter(|control| !control.is_switch() && !has_handle(control, app.shown()));
     let fields = field_controls.filter_map(|control| {
         let default = TaskField::new(control.path.as_ref()?, app.scenario());
         let label = control.label.clone().unwrap_or(default.label);
         Some(field(TaskField { label, ..default }, dispatch))
     });
+
     // A later question is asked by the success text of the task before it, so that text stays above
     // the answers instead of appearing as feedback.
     let question = Some(&lesson.progress.previous_success)
@@ -119,7 +153,8 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
     html! {
         <div class={classes!("task", app.document.is_dragging().then_some("is-dragging"))}
             data-testid={lesson.task().map(|_| "task")} data-solved={lesson.is_solved().to_string()}
-            data-stage={(lesson.progress.task_index + 1).to_string()} data-state={state} tabindex="-1">
+            data-stage={(lesson.progress.task_index + 1).to_string()} data-state={state}
+            tabindex="-1">
             { earlier_answers(lesson) }
             if let Some(question) = question {
                 <p class="instruction"><strong>{ typeset(&plain_text(question)) }</strong></p>
@@ -135,43 +170,51 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
     }
 }
 
+/// Renders the buttons that apply to the current state of the task.
 fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
     let task = lesson.task();
     let progress = &lesson.progress;
     let needs_solution = lesson.needs_solution();
     let is_last = lesson.index() + 1 == lesson.steps().len();
     let is_embedded = app.settings.is_embedded();
+
     let mut buttons = Vec::new();
     let mut add = |testid: &'static str, class: &'static str, label: &'static str, command| {
         buttons.push(html! {
-            <button key={label} type="button" {class} data-testid={testid} onclick={press(label, dispatch, command)}>
-                { label }if class == "next" { <span aria-hidden="true">{ " →" }</span> }
+            <button key={label} type="button" {class} data-testid={testid}
+                onclick={press(label, dispatch, command)}>
+                { label }
+                if class == "next" { <span aria-hidden="true">{ " →" }</span> }
             </button>
         });
     };
+
     if task.is_some_and(Task::has_attack) && !lesson.is_solved() {
         let is_ready = matches!(progress.status, TaskStatus::ReadyToAttack | TaskStatus::Searching);
         let class = if is_ready { "attack is-ready" } else { "attack" };
         add("attack", class, "Attack", Command::Task(TaskCommand::Attack));
     }
+
     // An embedded lesson does not link to the next one, and an exercise ends with handing it in.
     let has_next = !is_last || (!lesson.is_exercise() && !is_embedded && app.settings.playground);
     if has_next && !needs_solution {
         let label = match lesson.gallery_index() {
             _ if !is_last => "Next",
-            Some(number) if number + 1 < LESSONS.len() => "Next lesson",
+            Some(index) if index + 1 < LESSONS.len() => "Next lesson",
             _ => "Open the playground",
         };
         add("lesson-next", "next", label, Command::Lesson(LessonCommand::Next));
     }
+
     let quiet = "quiet-button";
-    if lesson.offers_help() && !progress.shows_hint && task.is_some_and(|task| task.hint.is_some())
-    {
+    let has_hint = task.is_some_and(|task| task.hint.is_some());
+    if lesson.offers_help() && has_hint && !progress.shows_hint {
         add("show-hint", quiet, "Hint", Command::Task(TaskCommand::Hint));
     }
     if lesson.offers_help() && lesson.has_solution() {
         add("show-me", quiet, "Show me", Command::Task(TaskCommand::ShowMe));
     }
+
     let has_back =
         if is_embedded { lesson.can_go_back_when_embedded() } else { lesson.index() > 0 };
     if has_back {
@@ -186,6 +229,7 @@ fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
     html! { <div class="lesson-buttons"><>{ for buttons }</>{ solution_button(app, lesson) }</div> }
 }
 
+/// Renders the input for a value that the task lets the student change.
 fn field(field: TaskField, dispatch: &Callback<Command>) -> Html {
     let TaskField { path, label, value } = field;
     let put = move |text: String| Edit::Value(path.clone(), ValueEdit::Put(text.into()));
@@ -205,20 +249,12 @@ fn field(field: TaskField, dispatch: &Callback<Command>) -> Html {
         FieldValue::Choice(keyword, choices) => {
             let choices =
                 choices.into_iter().map(|(keyword, text)| Choice::new(keyword, text)).collect();
-            menu(
-                label,
-                "task-field",
-                &keyword,
-                choices,
-                dispatch.reform(move |keyword| Command::Edit(put(keyword))),
-            )
+            let onchoose = dispatch.reform(move |keyword| Command::Edit(put(keyword)));
+            menu(label, "task-field", &keyword, choices, onchoose)
         }
         FieldValue::Text(text) => {
-            let onchange = dispatch.reform(move |event: Event| {
-                Command::Edit(put(event
-                    .target_unchecked_into::<web_sys::HtmlInputElement>()
-                    .value()))
-            });
+            let onchange =
+                dispatch.reform(move |event: Event| Command::Edit(put(input_text(event))));
             html! {
                 <label class="task-field"><span>{ label }</span>
                     <input type="text" data-testid="task-field" value={text} {onchange} />

@@ -11,6 +11,7 @@ pub(super) const TEXT_ID: &str = "lesson-text";
 
 /// A renderer of lesson markup that numbers the marks for their test ids.
 pub(super) struct MarkupRenderer<'a> {
+    /// The number of marks that have been rendered so far.
     mark_count: usize,
     dispatch: &'a Callback<Command>,
 }
@@ -31,16 +32,20 @@ impl<'a> MarkupRenderer<'a> {
             Span::Term(term) => html! { <dfn>{ typeset(term) }</dfn> },
             Span::Strong(spans) => html! { <strong>{ self.spans(spans) }</strong> },
             Span::Link(label, url) => {
-                html! { <a href={url.clone()} target="_blank" rel="noreferrer">{ typeset(label) }</a> }
+                html! {
+                    <a href={url.clone()} target="_blank" rel="noreferrer">{ typeset(label) }</a>
+                }
             }
             Span::Mark(phrase, mark) => {
                 self.mark_count += 1;
-                let dispatch = self.dispatch;
-                let mark = Some(mark);
+
                 html! {
-                    <span class="points" tabindex="0" data-testid={format!("mark-{}", self.mark_count)}
-                        onmouseenter={highlight_handler(dispatch, mark)} onmouseleave={highlight_handler(dispatch, None)}
-                        onfocus={highlight_handler(dispatch, mark)} onblur={highlight_handler(dispatch, None)}>
+                    <span class="points" tabindex="0"
+                        data-testid={format!("mark-{}", self.mark_count)}
+                        onmouseenter={highlight_handler(self.dispatch, Some(mark))}
+                        onmouseleave={highlight_handler(self.dispatch, None)}
+                        onfocus={highlight_handler(self.dispatch, Some(mark))}
+                        onblur={highlight_handler(self.dispatch, None)}>
                         { typeset(phrase) }
                     </span>
                 }
@@ -63,10 +68,11 @@ pub(super) fn highlight_handler<E: 'static>(
 pub(super) fn step_text(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
     let step = lesson.step();
     let mut markup = MarkupRenderer::following(&[], dispatch);
-    let paragraphs = step.say.iter().enumerate().map(|(n, paragraph)| {
-        let is_last = n + 1 == step.say.len();
+    let paragraphs = step.say.iter().enumerate().map(|(index, paragraph)| {
+        let is_last = index + 1 == step.say.len();
         let (story, instruction): (&[Span], &[Span]) = match paragraph.split_last() {
             Some((Span::Strong(instruction), story)) => (story, instruction),
+            // The last paragraph before a list of answers is the question.
             _ if is_last && !step.ask.is_empty() => (&[], paragraph),
             _ => (paragraph, &[]),
         };
@@ -82,7 +88,8 @@ pub(super) fn step_text(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Ht
     });
     let label = format!("Step {} of {}", lesson.index() + 1, lesson.steps().len());
     html! {
-        <section key={lesson.index()} id={TEXT_ID} class="lesson-text" tabindex="-1" aria-label={label}>
+        <section key={lesson.index()} id={TEXT_ID} class="lesson-text" tabindex="-1"
+            aria-label={label}>
             { for paragraphs }
         </section>
     }

@@ -30,13 +30,16 @@ pub(crate) fn header(props: &HeaderProps) -> Html {
         <header class="top">
             { places(app.place(), dispatch) }
             if can_edit { { icon_button("undo", "Undo", "Undo (Ctrl+Z)", Icon::UNDO, undo) } }
-            if can_edit && !phone { { icon_button("redo", "Redo", "Redo (Ctrl+Shift+Z)", Icon::REDO, redo) } }
+            if can_edit && !phone {
+                { icon_button("redo", "Redo", "Redo (Ctrl+Shift+Z)", Icon::REDO, redo) }
+            }
             { actions.clone() }
             if has_document && !phone {
                 <button type="button" class="button" data-testid="share"
-                    onclick={click(dispatch, open_card(app, Card::Share))}>{ "Share" }</button>
+                    onclick={click(dispatch, open_dialog(app, Card::Share))}>{ "Share" }</button>
             }
-            <button type="button" class="plain" popovertarget="more-menu" data-testid="more" aria-label="More" title="More">
+            <button type="button" class="plain" popovertarget="more-menu" data-testid="more"
+                aria-label="More" title="More">
                 { icon(Icon::MORE) }
             </button>
             <div id="more-menu" popover="auto" class="card drop-menu more-menu">
@@ -49,7 +52,8 @@ pub(crate) fn header(props: &HeaderProps) -> Html {
     }
 }
 
-fn open_card(app: &App, card: Card) -> Command {
+/// Returns the command that opens a dialog, without the result of an earlier copy.
+fn open_dialog(app: &App, card: Card) -> Command {
     app.panels.layout.update(|panels| {
         panels.card = Some(card);
         panels.copied = None;
@@ -70,33 +74,42 @@ fn document_items(props: &HeaderProps) -> Html {
     let HeaderProps { app, phone, dispatch, .. } = props;
     let dispatch = dispatch.clone();
     let onchange = Callback::from(move |event: Event| open_selected_file(&event, &dispatch));
+    let new_exercise = Command::Exercise(ExerciseCommand::New);
     let all_settings = app.panels.layout.update(|panels| panels.settings = Some(Path::default()));
     html! {
         <>
             { props.item("new", "New scenario", Icon::PLUS, Command::New) }
-            { props.item("new-exercise", "New exercise", Icon::PLUS, Command::Exercise(ExerciseCommand::New)) }
+            { props.item("new-exercise", "New exercise", Icon::PLUS, new_exercise) }
             <label class="plain" title="You can also drop a file on the page, or paste one.">
                 { icon(Icon::OPEN) }{ "Open a file…" }
-                <input type="file" accept=".json,application/json" data-testid="open-file" {onchange} />
+                <input type="file" accept=".json,application/json" data-testid="open-file"
+                    {onchange} />
             </label>
             if app.place() == Place::Playground {
                 { props.item("open-setup", "All settings", Icon::SETTINGS, all_settings) }
                 { props.item("open-text", "Edit as text", Icon::TEXT, Command::OpenText) }
             }
-            if *phone && app.document.can_redo() { { props.item("redo", "Redo", Icon::REDO, Command::Redo) } }
-            if *phone && app.document.is_edited() { { props.item("reset", "Discard all edits", Icon::RESET, Command::Reset) } }
+            if *phone && app.document.can_redo() {
+                { props.item("redo", "Redo", Icon::REDO, Command::Redo) }
+            }
+            if *phone && app.document.is_edited() {
+                { props.item("reset", "Discard all edits", Icon::RESET, Command::Reset) }
+            }
         </>
     }
 }
 
 fn sharing_items(props: &HeaderProps) -> Html {
     let app = &props.app;
+    let share = open_dialog(app, Card::Share);
+    let embed = open_dialog(app, Card::Embed);
+    let export = open_dialog(app, Card::Export);
     let present = app.panels.layout.update(|panels| panels.presenting = true);
     html! {
         <>
-            if props.phone { { props.item("share", "Share", Icon::SHARE, open_card(app, Card::Share)) } }
-            { props.item("embed", "Embed in course notes", Icon::EMBED, open_card(app, Card::Embed)) }
-            { props.item("export", "Export: HTML, JSON, image, CI check", Icon::EXPORT, open_card(app, Card::Export)) }
+            if props.phone { { props.item("share", "Share", Icon::SHARE, share) } }
+            { props.item("embed", "Embed in course notes", Icon::EMBED, embed) }
+            { props.item("export", "Export: HTML, JSON, image, CI check", Icon::EXPORT, export) }
             { props.item("present", "Present", Icon::PRESENT, present) }
         </>
     }
@@ -109,7 +122,7 @@ fn timeline_items(props: &HeaderProps) -> Html {
         <>
             { view_controls(app, dispatch) }
             if *phone { { compare_menu(app, dispatch) } }
-            { props.item("key", "Legend", Icon::HELP, open_card(app, Card::Legend)) }
+            { props.item("key", "Legend", Icon::HELP, open_dialog(app, Card::Legend)) }
             { props.item("keys", "Keyboard shortcuts", Icon::HELP, help) }
         </>
     }

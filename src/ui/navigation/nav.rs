@@ -7,14 +7,19 @@ use yew::prelude::*;
 /// Renders the name of the site and the links.
 pub(crate) fn places(current: Place, dispatch: &Callback<Command>) -> Html {
     let link = |place: Place| {
-        let (testid, label) = match place {
-            Place::Learn => ("learn", html! { "Learn" }),
-            Place::Playground => ("playground", html! { "Playground" }),
-            Place::Examples => ("gallery", html! { "Examples" }),
-            Place::Check => (
-                "check-design",
-                html! { <>{ "Check" }<span class="wide-only">{ " my design" }</span></> },
-            ),
+        let testid = match place {
+            Place::Learn => "learn",
+            Place::Playground => "playground",
+            Place::Examples => "gallery",
+            Place::Check => "check-design",
+        };
+        let label = match place {
+            Place::Learn => html! { "Learn" },
+            Place::Playground => html! { "Playground" },
+            Place::Examples => html! { "Examples" },
+            Place::Check => html! {
+                <>{ "Check" }<span class="wide-only">{ " my design" }</span></>
+            },
         };
         html! {
             <a href={format!("?page={}", place.keyword())} data-testid={testid}

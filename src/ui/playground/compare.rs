@@ -7,9 +7,11 @@ use yew::prelude::*;
 /// Renders a menu of the available comparisons, if there are any.
 pub(crate) fn compare_menu(app: &App, dispatch: &Callback<Command>) -> Html {
     let comparisons = app.document.comparisons();
+    // `Compare::Nothing` alone is not a choice.
     if comparisons.len() < 2 {
         return Html::default();
     }
+
     // Option values are indexes, because a variant's name could collide with any other value.
     let choices = comparisons.iter().enumerate().map(|(index, (compare, label))| {
         let is_none = *compare == Compare::Nothing;
@@ -21,6 +23,7 @@ pub(crate) fn compare_menu(app: &App, dispatch: &Callback<Command>) -> Html {
         .iter()
         .position(|(compare, _)| *compare == app.panels.layout.compare)
         .unwrap_or(0);
+
     let panels = app.panels.layout.clone();
     let onchoose = dispatch.reform(move |index: String| {
         let selected = index.parse().ok().and_then(|index: usize| comparisons.get(index));

@@ -9,8 +9,7 @@ use crate::ui::navigation::{HeaderProps, follow};
 use crate::ui::report::answer_icon;
 use crate::ui::shell::{ExplorerResults, PageContext};
 use crate::ui::widgets::{Choice, caption, click, compact_menu};
-use leaseline::Answer;
-use leaseline::Verdict;
+use leaseline::{Answer, Verdict};
 use leaseline_draw::part::part;
 use yew::prelude::*;
 
@@ -67,8 +66,10 @@ fn title_row(HeaderProps { app, phone, dispatch, .. }: &HeaderProps) -> Html {
             { variant_menu(app.document.version(), dispatch) }
             if !phone { { compare_menu(app, dispatch) } }
             if !phone && app.document.is_edited() {
-                <button type="button" class="quiet-button" data-testid="reset" title="Discard all edits"
-                    onclick={click(dispatch, Command::Reset)}>{ "Reset" }</button>
+                <button type="button" class="quiet-button" data-testid="reset"
+                    title="Discard all edits" onclick={click(dispatch, Command::Reset)}>
+                    { "Reset" }
+                </button>
             }
             { lesson_link(app, dispatch) }
         </>
@@ -80,11 +81,17 @@ fn variant_menu(version: &Version, dispatch: &Callback<Command>) -> Html {
     if variants.is_empty() {
         return Html::default();
     }
-    let mut choices = Vec::from_iter(version.edited.then(|| Choice::new(EDITED, "Edited")));
+
+    let mut choices = Vec::new();
+    if version.edited {
+        choices.push(Choice::new(EDITED, "Edited"));
+    }
     choices.push(Choice::new(BASE, "Original"));
     choices.extend(variants.iter().map(|variant| {
-        Choice::new(variant.name.clone(), variant.title.as_ref().unwrap_or(&variant.name).clone())
+        let label = variant.title.as_ref().unwrap_or(&variant.name);
+        Choice::new(variant.name.clone(), label.clone())
     }));
+
     let current = if version.edited { EDITED } else { version.variant.as_deref().unwrap_or(BASE) };
     let choose = dispatch.reform(|value: String| {
         Command::SelectVariant((value != BASE && value != EDITED).then_some(value))
@@ -122,10 +129,13 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
         Some(Answer::Blocked | Answer::NotKnown) => ": see why",
         None => "Checking the design…",
     };
+
     let keyword = answer.map_or("", Answer::keyword);
+    let is_outdated = app.document.is_previewing();
+    let class =
+        classes!("answer-chip", shown.map(Answer::keyword), is_outdated.then_some("is-outdated"));
     html! {
-        <a class={classes!("answer-chip", shown.map(Answer::keyword), app.document.is_previewing().then_some("is-outdated"))}
-            href="?page=check" data-testid="answer" data-answer={keyword}
+        <a {class} href="?page=check" data-testid="answer" data-answer={keyword}
             onclick={follow(&context.dispatch, Command::GoTo(Place::Check))}>
             { answer_icon(shown, 16) }
             <span><b>{ shown.map(Answer::title) }</b>{ qualifier }</span>

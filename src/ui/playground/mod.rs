@@ -62,8 +62,8 @@ pub(super) fn playground(app: &Shared<App>, context: &PageContext) -> Html {
                 { cut_off_notice(settled, dispatch) }
                 if settled.document.is_edited() && session::is_unsaved() {
                     <p class="warnings" role="alert" data-testid="unsaved">
-                        { "This browser or frame does not let Leaseline store your changes. To keep them, \
-                           copy a link with Share." }
+                        { "This browser or frame does not let Leaseline store your changes. To \
+                           keep them, copy a link with Share." }
                     </p>
                 }
                 { warnings(settled) }
@@ -80,19 +80,35 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
     let PageContext { settled, dispatch, .. } = context;
     let viewport = &app.viewport;
     let design = context.explorer.design.as_ref().filter(|_| !app.document.is_previewing());
-    let limit = design.and_then(|design| pause_limit(design, app.scenario()));
-    let limit =
-        limit.and_then(|(pause, duration)| Some((Selection::Pause(pause).item()?, duration)));
+    let limit = design.and_then(|design| {
+        let (pause, duration) = pause_limit(design, app.scenario())?;
+        Some((Selection::Pause(pause).item()?, duration))
+    });
     let help = app.panels.layout.update(|panels| panels.help = true);
     html! {
         <div class="editor">
-            <Stage shown={app.shown().clone()} playhead={viewport.visible_playhead()} now={app.now()} selection={app.selection()}
-                tool={viewport.tool} {limit} compared={context.compared.clone()} highlighted={viewport.highlighted}
-                window={viewport.window()} collapse={viewport.collapses_gaps} folding={viewport.folding}
-                playing={viewport.playback.playing} previewing={app.document.is_previewing()}
-                edit={app.settings.edit} shortcuts={app.panels.layout.shortcuts}
-                magnified={app.panels.layout.presenting} embedded={app.settings.is_embedded()} view={app.settings.view} {dispatch}
-                onhelp={dispatch.reform(move |()| help.clone())} />
+            <Stage
+                shown={app.shown().clone()}
+                playhead={viewport.visible_playhead()}
+                now={app.now()}
+                selection={app.selection()}
+                tool={viewport.tool}
+                {limit}
+                compared={context.compared.clone()}
+                highlighted={viewport.highlighted}
+                window={viewport.window()}
+                collapses_gaps={viewport.collapses_gaps}
+                folding={viewport.folding}
+                playing={viewport.playback.playing}
+                previewing={app.document.is_previewing()}
+                can_edit={app.settings.edit}
+                shortcuts={app.panels.layout.shortcuts}
+                magnified={app.panels.layout.presenting}
+                embedded={app.settings.is_embedded()}
+                view={app.settings.view}
+                {dispatch}
+                onhelp={dispatch.reform(move |()| help.clone())}
+            />
             <Popover app={settled.clone()} is_hidden={app.document.is_dragging()} {dispatch} />
         </div>
     }
@@ -136,7 +152,9 @@ pub(super) fn cut_off_notice(app: &App, dispatch: &Callback<Command>) -> Html {
         <p class="cut-off" data-testid="cut-off">
             <span>{ &cut_off.sentence }</span>
             <button type="button" class="button" data-testid="run-on"
-                onclick={click(dispatch, Command::Edit(cut_off.edit.clone()))}>{ "Run to the end" }</button>
+                onclick={click(dispatch, Command::Edit(cut_off.edit.clone()))}>
+                { "Run to the end" }
+            </button>
         </p>
     }
 }

@@ -2,10 +2,10 @@
 
 use super::inspector::{inspector, title};
 use crate::app::{App, Command, Selection};
+use crate::ui::screen::ScreenPoint;
 use crate::ui::shell::{matches_media, use_window_event};
 use crate::ui::widgets::{Icon, click, icon_button};
 use crate::web;
-
 use leaseline_draw::Shared;
 use wasm_bindgen::JsCast as _;
 use web_sys::{DomRect, Element, HtmlElement, HtmlInputElement};
@@ -19,7 +19,6 @@ const GAP: f64 = 8.0;
 #[derive(PartialEq, Properties)]
 pub(super) struct PopoverProps {
     pub app: Shared<App>,
-
     /// Whether a drag is in progress, which the popover must not cover.
     pub is_hidden: bool,
     pub dispatch: Callback<Command>,
@@ -37,21 +36,32 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) 
     // The popover stays put while its own fields move the item.
     let popover = node.clone();
     use_effect_with((selection, *is_hidden, app.settings.view), move |(selection, ..)| {
-        if let Some((popover, selection)) = popover.cast().zip(*selection) {
-            place(&popover, selection);
+        if let Some(popover) = popover.cast()
+            && let Some(selection) = selection
+        {
+            place(&popover, *selection);
         }
     });
     use_focus(&node, selection);
+
     let Some(selection) = selection else { return Html::default() };
+    let is_compact = selection.pause().is_some();
+    let class = classes!(
+        "card",
+        "popover",
+        is_compact.then_some("is-compact"),
+        is_hidden.then_some("is-hidden")
+    );
+    let onclose = click(dispatch, Command::Select(None));
     html! {
-        <div ref={node} class={classes!("card", "popover", selection.pause().map(|_| "is-compact"), is_hidden.then_some("is-hidden"))} role="dialog"
-            aria-labelledby="popover-title" data-testid="selected">
+        <div ref={node} {class} role="dialog" aria-labelledby="popover-title"
+            data-testid="selected">
             <div class="card-head">
                 <h2 id="popover-title">{ title(app.shown(), selection) }</h2>
-                { icon_button("close-popover", "Close", None, Icon::CLOSE, click(dispatch, Command::Select(None))) }
+                { icon_button("close-popover", "Close", None, Icon::CLOSE, onclose) }
             </div>
             { inspector(app, selection, dispatch) }
-            </div>
+        </div>
     }
 }
 
@@ -66,12 +76,12 @@ fn use_dismissal(node: &NodeRef, dispatch: &Callback<Command>) {
             dispatch.emit(Command::Select(None));
         }
     });
+
     let close_on_press = close.clone();
     use_window_event("pointerdown", move |event: &PointerEvent| {
         let target = event.target_dyn_into::<Element>();
-        let is_outside = |target: Element| {
-            matches!(target.closest(".popover, .stage"), Ok(None)) && target.is_connected()
-        };
+        let is_outside =
+            |target: Element| target.is_connected() && !web::is_inside(&target, ".popover, .stage");
         if target.is_some_and(is_outside) {
             close_on_press.emit(());
         }
@@ -88,18 +98,15 @@ fn use_dismissal(node: &NodeRef, dispatch: &Callback<Command>) {
 fn use_focus(node: &NodeRef, selection: Option<Selection>) {
     let node = node.clone();
     use_effect_with(selection, move |selection| {
-        let opener = web::document().and_then(|document| document.active_element());
+        let opener = web::active_element();
         let by_keyboard = web::find(":root[data-input=keyboard]").is_some();
         let has_name = matches!(selection, Some(Selection::Process(_) | Selection::Resource(_)));
         // On a touch screen, the on-screen keyboard would cover the popover.
-        let wants_focus = by_keyboard || has_name && matches_media("(pointer: fine)");
-        let field = node.cast::<Element>().and_then(|popover| {
-            popover.query_selector(".fields :is(input, select, button)").ok()?
-        });
-        if let Some(field) = field.filter(|_| wants_focus) {
-            web::focus_closest(&field);
-            field.dyn_ref().map(HtmlInputElement::select);
+        let wants_focus = by_keyboard || (has_name && matches_media("(pointer: fine)"));
+        if wants_focus && let Some(popover) = node.cast::<Element>() {
+            focus_first_field(&popover);
         }
+
         let was_open = selection.is_some();
         move || {
             if was_open {
@@ -109,15 +116,20 @@ fn use_focus(node: &NodeRef, selection: Option<Selection>) {
     });
 }
 
-/// Gives the focus back to `opener` or else to the timeline, unless the user has moved it elsewhere.
+/// Focuses the popover's first control, and selects its text if it has any.
+fn focus_first_field(popover: &Element) {
+    let Some(field) = web::find_in(popover, ".fields :is(input, select, button)") else { return };
+    web::focus_closest(&field);
+    if let Some(input) = field.dyn_ref::<HtmlInputElement>() {
+        input.select();
+    }
+}
+
+/// Gives the focus back to `opener` or else to the timeline, unless the user has moved it.
 fn restore_focus(opener: Option<Element>) {
-    let is_outside = |element: &Element| {
-        element.is_connected() && element.matches("body, .popover *") == Ok(false)
-    };
-    if web::document()
-        .and_then(|document| document.active_element())
-        .is_some_and(|active| is_outside(&active))
-    {
+    let is_outside =
+        |element: &Element| element.is_connected() && !web::matches(element, "body, .popover *");
+    if web::active_element().as_ref().is_some_and(is_outside) {
         return;
     }
     if let Some(target) = opener.filter(is_outside).or_else(|| web::find(".editor > .stage")) {
@@ -125,25 +137,27 @@ fn restore_focus(opener: Option<Element>) {
     }
 }
 
-/// Positions the popover next to its item. The content security policy forbids `style` attributes,
-/// but allows setting properties.
-fn place(popover: &HtmlElement, selection: Selection) -> Option<()> {
-    let editor = popover.parent_element()?.get_bounding_client_rect();
+/// Positions the popover next to its item.
+fn place(popover: &HtmlElement, selection: Selection) {
+    let Some(editor) = popover.parent_element() else { return };
+    let Some(window_height) = web::window_height() else { return };
+    let editor = editor.get_bounding_client_rect();
     let size = popover.get_bounding_client_rect();
-    let item = web::find(ANCHOR).map(|anchor| anchor.get_bounding_client_rect());
-    let (left, top) = match &item {
-        Some(item) => preferred_corner(selection, item, &size, &editor),
+
+    let preferred = match web::find(ANCHOR) {
+        Some(item) => preferred_corner(selection, &item.get_bounding_client_rect(), &size, &editor),
         // The item is not drawn, like a write that was never sent.
-        None => {
-            (editor.left() + (editor.width() - size.width()) / 2.0, editor.bottom() - size.height())
-        }
+        None => ScreenPoint {
+            x: editor.left() + (editor.width() - size.width()) / 2.0,
+            y: editor.bottom() - size.height(),
+        },
     };
-    let window_height = web_sys::window()?.inner_height().ok()?.as_f64()?;
-    let left = left.min(editor.right() - size.width() - GAP).max(editor.left() + GAP);
-    let top = top.min(window_height - size.height() - GAP).max(GAP);
-    let style = popover.style();
-    style.set_property("--left", &format!("{}px", (left - editor.left()) as i32)).ok()?;
-    style.set_property("--top", &format!("{}px", (top - editor.top()) as i32)).ok()
+    // Stay within the editor horizontally, and within the window vertically.
+    let left = preferred.x.min(editor.right() - size.width() - GAP).max(editor.left() + GAP);
+    let top = preferred.y.min(window_height - size.height() - GAP).max(GAP);
+
+    web::set_style(popover, "--left", &format!("{}px", (left - editor.left()) as i32));
+    web::set_style(popover, "--top", &format!("{}px", (top - editor.top()) as i32));
 }
 
 /// Returns the position of the popover's top left corner. What an item causes is drawn after it, so
@@ -153,17 +167,21 @@ fn preferred_corner(
     item: &DomRect,
     size: &DomRect,
     editor: &DomRect,
-) -> (f64, f64) {
-    let before = item.left() - size.width() - GAP;
-    let after = item.right() + GAP;
-
+) -> ScreenPoint {
+    let left_of_item = item.left() - size.width() - GAP;
+    let right_of_item = item.right() + GAP;
     match selection {
-        Selection::Message(_) => {
-            (if before > editor.left() { before } else { after }, item.top() - size.height() / 2.0)
-        }
+        Selection::Message(_) => ScreenPoint {
+            x: if left_of_item > editor.left() { left_of_item } else { right_of_item },
+            y: item.top() - size.height() / 2.0,
+        },
         Selection::Process(_) | Selection::Service | Selection::Resource(_) => {
-            (after, item.top() - GAP)
+            ScreenPoint { x: right_of_item, y: item.top() - GAP }
         }
-        _ => (item.left().min(item.right() - size.width() - 3.0 * GAP), item.bottom() + GAP / 2.0),
+        // Everything else gets the popover below it.
+        _ => ScreenPoint {
+            x: item.left().min(item.right() - size.width() - 3.0 * GAP),
+            y: item.bottom() + GAP / 2.0,
+        },
     }
 }

@@ -2,18 +2,19 @@
 
 use super::AppProps;
 use crate::app::{App, Command, Path};
-use crate::ui::dialogs::text_editor;
+use crate::ui::dialogs::{TextEditorProps, text_editor};
 use crate::ui::setup::{SetupProps, setup};
 use crate::ui::widgets::{Icon, icon_button};
 use crate::web;
 use leaseline_draw::part::part;
 use yew::prelude::*;
 
+/// Returns whether the sheet is open, with either the text editor or the form.
 pub(super) fn is_open(app: &App) -> bool {
-    app.panels.text.is_some() || app.settings.edit && app.panels.layout.settings.is_some()
+    app.panels.text.is_some() || (app.settings.edit && app.panels.layout.settings.is_some())
 }
 
-/// The sheet.
+/// The sheet. It focuses the section that it is opened at.
 #[component]
 pub(super) fn AllSettings(AppProps { app, dispatch }: &AppProps) -> Html {
     let opened = app.panels.layout.settings.clone();
@@ -26,13 +27,14 @@ pub(super) fn AllSettings(AppProps { app, dispatch }: &AppProps) -> Html {
         }
     });
 
+    let is_text = app.panels.text.is_some();
     // Leaves the text editor, and shows the form at a path or closes the sheet.
     let show_form = {
         let panels = app.panels.layout.clone();
-        let has_text = app.panels.text.is_some();
+
         let dispatch = dispatch.clone();
         Callback::from(move |path: Option<Path>| {
-            if has_text {
+            if is_text {
                 dispatch.emit(Command::CloseText);
             }
             dispatch.emit(panels.update(|panels| panels.settings = path));
@@ -44,22 +46,33 @@ pub(super) fn AllSettings(AppProps { app, dispatch }: &AppProps) -> Html {
             close.emit(None);
         }
     });
-    let is_text = app.panels.text.is_some();
+    let onform = show_form.reform(|_| Some(Path::default()));
+    let ontext = (!is_text).then(|| dispatch.reform(|_| Command::OpenText));
+    let onclose = show_form.reform(|_| None);
+
     let content = match &app.panels.text {
-        Some(text) => part((text.clone(), dispatch.clone()), text_editor),
+        Some(source) => {
+            let props = TextEditorProps { source: source.clone(), dispatch: dispatch.clone() };
+            part(props, text_editor)
+        }
         None => part(setup_props(app, opened.unwrap_or_default(), dispatch), setup),
     };
     html! {
-        <aside class="all-settings" aria-labelledby="settings-title" data-testid="all-settings" {onkeydown}>
+        <aside class="all-settings" aria-labelledby="settings-title" data-testid="all-settings"
+            {onkeydown}>
             <div class="card-head">
                 <h2 id="settings-title" class="grow">{ "All settings" }</h2>
                 <div class="segments" role="group" aria-label="Edit as">
-                    <button type="button" class="button" data-testid="as-form" aria-pressed={(!is_text).to_string()}
-                        onclick={show_form.reform(|_| Some(Path::default()))}>{ "Form" }</button>
-                    <button type="button" class="button" data-testid="as-text" aria-pressed={is_text.to_string()}
-                        onclick={(!is_text).then(|| dispatch.reform(|_| Command::OpenText))}>{ "Text" }</button>
+                    <button type="button" class="button" data-testid="as-form"
+                        aria-pressed={(!is_text).to_string()} onclick={onform}>
+                        { "Form" }
+                    </button>
+                    <button type="button" class="button" data-testid="as-text"
+                        aria-pressed={is_text.to_string()} onclick={ontext}>
+                        { "Text" }
+                    </button>
                 </div>
-                { icon_button("close-settings", "Close", None, Icon::CLOSE, show_form.reform(|_| None)) }
+                { icon_button("close-settings", "Close", None, Icon::CLOSE, onclose) }
             </div>
             { content }
         </aside>

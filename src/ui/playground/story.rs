@@ -4,15 +4,12 @@ use super::AppProps;
 use crate::app::describe::typeset;
 use crate::app::{App, Detail};
 use crate::ui::explanation::{
-    CausalChainProps, EventTableProps, StateCardProps, causal_chain, code_cards, event_table,
-    findings, state_card,
+    CausalChainProps, CodeCardsProps, EventTableProps, FindingsProps, StateCardProps, causal_chain,
+    code_cards, event_table, findings, state_card,
 };
-use crate::ui::widgets::{
-    CurrentEventProps, click, current_event, event_filter, on_toggle, step_buttons,
-};
+use crate::ui::widgets::{CurrentEventProps, click, current_event, on_toggle, step_buttons};
 use leaseline_draw::part::part;
 use leaseline_draw::render;
-
 use yew::prelude::*;
 
 /// The story, which is closed at first.
@@ -48,6 +45,7 @@ fn summary(app: &App) -> Option<&str> {
     Some(summary.as_str()).filter(|text| !text.is_empty() && !is_outdated)
 }
 
+/// Renders the scenario's summary, the state of the data and the causal chain.
 fn why(AppProps { app, dispatch }: &AppProps) -> Html {
     let run = app.shown().run();
     let playhead = app.viewport.visible_playhead();
@@ -58,12 +56,15 @@ fn why(AppProps { app, dispatch }: &AppProps) -> Html {
         playing: app.is_in_playback(),
         dispatch: dispatch.clone(),
     };
+    // The summary of an incident already appears below the timeline.
+    let summary = summary(app).filter(|_| app.scenario().source.is_none());
+    let shows_cost = true;
     html! {
         <section class="card why" aria-label="Why">
-            if let Some(summary) = summary(app).filter(|_| app.scenario().source.is_none()) { <p class="summary">{ typeset(summary) }</p> }
-            { render::summary(run, playhead, true) }
+            if let Some(summary) = summary { <p class="summary">{ typeset(summary) }</p> }
+            { render::summary(run, playhead, shows_cost) }
             { part(chain, causal_chain) }
-            </section>
+        </section>
     }
 }
 
@@ -75,23 +76,29 @@ fn details(props: &AppProps) -> Html {
     let is_available =
         |detail: &Detail| !is_group || matches!(detail, Detail::Events | Detail::Findings);
     let active = Some(app.panels.layout.detail).filter(is_available).unwrap_or(Detail::Findings);
+
     let tabs = Detail::ALL.into_iter().filter(is_available).map(|detail| {
         let label = detail.keyword();
         let onclick = click(dispatch, app.panels.layout.update(|panels| panels.detail = detail));
         html! {
-            <button key={label} type="button" role="tab" class="plain" {onclick} aria-controls={format!("detail-{label}")}
+            <button key={label} type="button" role="tab" class="plain" {onclick}
+                aria-controls={format!("detail-{label}")}
                 aria-selected={(detail == active).to_string()}
-                data-testid={format!("open-{}", label.to_ascii_lowercase())}>{ label }</button>
+                data-testid={format!("open-{}", label.to_ascii_lowercase())}>
+                { label }
+            </button>
         }
     });
-    let panels = Detail::ALL.into_iter().filter(is_available).map(|detail| {
+    let tab_panels = Detail::ALL.into_iter().filter(is_available).map(|detail| {
         let label = detail.keyword();
         html! {
-            <div key={label} id={format!("detail-{label}")} role="tabpanel" aria-label={label} hidden={detail != active}>
+            <div key={label} id={format!("detail-{label}")} role="tabpanel" aria-label={label}
+                hidden={detail != active}>
                 { tab_content(props, detail, detail == active) }
             </div>
         }
     });
+
     let event = CurrentEventProps {
         run: app.shown().run().clone(),
         playhead: app.viewport.playhead,
@@ -101,12 +108,13 @@ fn details(props: &AppProps) -> Html {
         <section class="card details" aria-label="Details">
             <div class="row">{ step_buttons(dispatch) }{ part(event, current_event) }</div>
             <div class="tabs" role="tablist" aria-label="Details">{ for tabs }</div>
-            { for panels }
+            { for tab_panels }
         </section>
     }
 }
 
-/// Renders a tab. Events and Findings stay in the DOM while hidden, so that they can be looked up by id.
+/// Renders the content of a tab. Events and Findings stay in the DOM while hidden, so that they can
+/// be looked up by id.
 fn tab_content(AppProps { app, dispatch }: &AppProps, detail: Detail, is_active: bool) -> Html {
     let run = app.shown().run().clone();
     let at = app.viewport.playhead;
@@ -114,23 +122,16 @@ fn tab_content(AppProps { app, dispatch }: &AppProps, detail: Detail, is_active:
     let panels = app.panels.layout.clone();
     let dispatch = dispatch.clone();
     match detail {
-        Detail::Code if is_active => part((run, at), code_cards),
+        Detail::Code if is_active => part(CodeCardsProps { run, at }, code_cards),
         Detail::State if is_active => {
             part(StateCardProps { run, at, panels, dispatch }, state_card)
         }
-        Detail::Findings if !playing => part((run, dispatch), findings),
+        Detail::Findings if !playing => part(FindingsProps { run, dispatch }, findings),
         Detail::Events => {
             let unfolded = app.viewport.is_unfolded();
             let reached_count = run.visible_events(unfolded).steps_until(at);
-            part(
-                EventTableProps { run, unfolded, reached_count, playing, panels, dispatch },
-                |props| {
-                    event_table(
-                        props,
-                        event_filter(&props.run.plan.run_info, &props.panels, &props.dispatch),
-                    )
-                },
-            )
+            let props = EventTableProps { run, unfolded, reached_count, playing, panels, dispatch };
+            part(props, event_table)
         }
         _ => Html::default(),
     }

@@ -13,13 +13,19 @@ pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {
     html! {
         <>
             if app.settings.edit && shown.scenario.group.is_some() {
-                <span class="lock-fields" data-testid="group-settings">{ group::main_fields(shown, dispatch) }</span>
+                <span class="lock-fields" data-testid="group-settings">
+                    { group::main_fields(shown, dispatch) }
+                </span>
             } else if app.settings.edit {
                 <span class="lock-fields">
-                    <span class="wide-only">{ service::system_menu(shown, "service", dispatch) }</span>
+                    <span class="wide-only">
+                        { service::system_menu(shown, "service", dispatch) }
+                    </span>
                     { service::ttl_field(shown, "ttl", dispatch) }
                     if let Some(error) = ttl_error(app) {
-                        <span class="card bubble error" role="alert" data-testid="error">{ &error.message }</span>
+                        <span class="card bubble error" role="alert" data-testid="error">
+                            { &error.message }
+                        </span>
                     }
                 </span>
             }
@@ -32,19 +38,23 @@ pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {
 
 /// Returns the error of a value that was typed into the toolbar's TTL field.
 pub(super) fn ttl_error(app: &App) -> Option<&FieldError> {
-    let has_toolbar =
-        !app.settings.is_embedded() && !app.panels.layout.presenting && app.selection().is_none();
-    app.panels.field_error.as_ref().filter(|error| {
-        has_toolbar && error.path.last_key() == "ttl" && app.panels.layout.settings.is_none()
-    })
+    let panels = &app.panels.layout;
+    let has_toolbar = !app.settings.is_embedded() && !panels.presenting;
+    // The popover and the setup form have TTL fields too, and show their own errors.
+    let has_other_form = app.selection().is_some() || panels.settings.is_some();
+    if !has_toolbar || has_other_form {
+        return None;
+    }
+    app.panels.field_error.as_ref().filter(|error| error.path.last_key() == "ttl")
 }
 
 /// Renders the fencing switch, and the reason if it has just refused to turn on.
 pub(crate) fn fencing_control(app: &App, dispatch: &Callback<Command>) -> Html {
+    let refusal = app.panels.fencing_refusal.as_ref().map(|refusal| explanation(refusal, dispatch));
     html! {
         <span class="fencing">
             { fencing_switch(is_fenced(app.scenario()), dispatch) }
-            { app.panels.fencing_refusal.as_ref().map(|refusal| explanation(refusal, dispatch)).unwrap_or_default() }
+            { refusal.unwrap_or_default() }
         </span>
     }
 }
@@ -57,10 +67,11 @@ fn explanation(refusal: &Refusal, dispatch: &Callback<Command>) -> Html {
                 onclick={click(dispatch, Command::Edit(edit))}>{ alternative.label }</button>
         }
     });
+    let onclose = click(dispatch, Command::DismissNotice);
     html! {
         <span class="card bubble" role="alert" data-testid="no-fencing">
             <span>{ typeset(&refusal.reason) }</span>
-            { icon_button("close-no-fencing", "Close", None, Icon::CLOSE, click(dispatch, Command::DismissNotice)) }
+            { icon_button("close-no-fencing", "Close", None, Icon::CLOSE, onclose) }
             { alternative }
         </span>
     }

@@ -11,7 +11,9 @@ pub(super) fn tools(AppProps { app, dispatch }: &AppProps) -> Html {
         html! {
             <button type="button" class="button" data-testid={format!("tool-{}", option.keyword())}
                 aria-pressed={(option == tool).to_string()}
-                onclick={click(dispatch, Command::SetTool(option))}>{ option.label(app.shown()) }</button>
+                onclick={click(dispatch, Command::SetTool(option))}>
+                { option.label(app.shown()) }
+            </button>
         }
     };
     html! {
@@ -23,8 +25,11 @@ pub(super) fn tools(AppProps { app, dispatch }: &AppProps) -> Html {
                     { for Tool::MAIN.map(button) }
                     { more_tools(app, dispatch) }
                 </div>
-                <button type="button" class="button" data-testid="add-client" aria-label="Add a client"
-                    onclick={click(dispatch, Command::Edit(Edit::AddClient))}>{ "+ Client" }</button>
+                <button type="button" class="button" data-testid="add-client"
+                    aria-label="Add a client"
+                    onclick={click(dispatch, Command::Edit(Edit::AddClient))}>
+                    { "+ Client" }
+                </button>
             }
         </>
     }
@@ -34,19 +39,27 @@ pub(super) fn tools(AppProps { app, dispatch }: &AppProps) -> Html {
 fn more_tools(app: &App, dispatch: &Callback<Command>) -> Html {
     let tool = app.viewport.tool;
     let item = |option: Tool| {
+        let class = classes!("plain", option.works_on_any_lane().then_some("of-service"));
         html! {
-            <button type="button" class={classes!("plain", option.works_on_any_lane().then_some("of-service"))} popovertarget="more-tools" aria-pressed={(option == tool).to_string()}
+            <button type="button" {class} popovertarget="more-tools"
+                aria-pressed={(option == tool).to_string()}
                 data-testid={format!("tool-{}", option.keyword())}
-                onclick={click(dispatch, Command::SetTool(option))}>{ option.label(app.shown()) }</button>
+                onclick={click(dispatch, Command::SetTool(option))}>
+                { option.label(app.shown()) }
+            </button>
         }
     };
+    let has_current_tool = !Tool::MAIN.contains(&tool);
+    let class = classes!("button", "more-tools", has_current_tool.then_some("primary"));
     html! {
         <>
-            <button type="button" class={classes!("button", "more-tools", (!Tool::MAIN.contains(&tool)).then_some("primary"))}
+            <button type="button" {class}
                 popovertarget="more-tools" data-testid="more-tools" aria-label="More things to add">
                 <span class="wide-only">{ "More" }</span>{ icon(Icon::DOWN) }
             </button>
-            <div id="more-tools" popover="auto" class="card drop-menu">{ for Tool::more(app.shown()).into_iter().map(item) }</div>
+            <div id="more-tools" popover="auto" class="card drop-menu">
+                { for Tool::more(app.shown()).into_iter().map(item) }
+            </div>
         </>
     }
 }

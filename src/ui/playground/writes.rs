@@ -29,15 +29,18 @@ pub(super) fn writes(app: &App, dispatch: &Callback<Command>) -> Html {
     if app.now().is_some() {
         entries.retain(|entry| entry.at <= app.viewport.playhead);
     }
+
     let count = entries.len();
     let is_long = count > MAX_UNFOLDED;
     let is_unfolded = app.panels.layout.all_writes;
     let max_listed = if is_long && !is_unfolded { MAX_UNFOLDED - 1 } else { MAX_LISTED };
     if count > max_listed {
+        // Keep the most important writes, and then restore the chronological order.
         entries.sort_compact_by_key(WriteEntry::rank);
         entries.truncate(max_listed);
         entries.sort_compact_by_key(|entry| entry.at);
     }
+
     let items = entries.into_iter().map(|entry| {
         let props = EntryProps {
             entry,
@@ -47,24 +50,29 @@ pub(super) fn writes(app: &App, dispatch: &Callback<Command>) -> Html {
         };
         html! { <li>{ part(props, write) }</li> }
     });
-    let toggle_label = match is_unfolded {
-        true => "Show fewer".to_owned(),
-        false if count > MAX_LISTED => format!("Show {MAX_LISTED} of {count}"),
-        false => format!("Show all {count}"),
+
+    let toggle_label = if is_unfolded {
+        "Show fewer".to_owned()
+    } else if count > MAX_LISTED {
+        format!("Show {MAX_LISTED} of {count}")
+    } else {
+        format!("Show all {count}")
     };
     let toggle = app.panels.layout.update(|panels| panels.all_writes = !is_unfolded);
+    let empty_text = if app.now().is_some() { "None yet" } else { "None" };
     html! {
         <section class="writes" aria-labelledby="writes-title" data-testid="writes">
             <h2 id="writes-title">{ "Writes" }</h2>
             <ul>
                 { for items }
-                if count == 0 { <li class="none">{ if app.now().is_some() { "None yet" } else { "None" } }</li> }
+                if count == 0 { <li class="none">{ empty_text }</li> }
                 if is_unfolded && count > MAX_LISTED {
                     <li class="none">{ format!("… and {} more", count - MAX_LISTED) }</li>
                 }
                 if is_long {
                     <li>
-                        <button type="button" class="quiet-button" data-testid="all-writes" aria-expanded={is_unfolded.to_string()}
+                        <button type="button" class="quiet-button" data-testid="all-writes"
+                            aria-expanded={is_unfolded.to_string()}
                             onclick={click(dispatch, toggle)}>
                             { toggle_label }
                         </button>

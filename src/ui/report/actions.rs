@@ -1,10 +1,10 @@
 //! Hands the report to someone else: as Markdown, or as a check for continuous integration.
 
 use crate::app::share::snippet::LinkTarget;
-use crate::app::{App, Card};
+use crate::app::{App, Card, Command, PanelState};
 use crate::ui::dialogs::{copy, select_on_focus};
 use crate::ui::shell::PageContext;
-use crate::ui::widgets::{click, dialog};
+use crate::ui::widgets::{click, close_dialog, dialog};
 use crate::web;
 use yew::prelude::*;
 
@@ -21,39 +21,50 @@ fn markdown(context: &PageContext) -> Option<String> {
 pub(crate) fn actions(context: &PageContext) -> Html {
     let panels = &context.settled.panels.layout;
     let text = markdown(context);
-    let is_copied = panels
-        .copied
-        .as_ref()
-        .is_some_and(|(copied, is_done)| *is_done && Some(copied) == text.as_ref());
-    let onclick = text.map(|text| {
-        let copied = panels.update(|panels| panels.copied = Some((text.clone(), true)));
-        let refused = panels.update(|panels| panels.card = Some(Card::Markdown));
-        let on_result = context
-            .dispatch
-            .reform(move |is_done| if is_done { copied.clone() } else { refused.clone() });
-        Callback::from(move |_: MouseEvent| copy(text.clone(), on_result.clone()))
-    });
-    let forget = panels.update(|panels| panels.copied = None);
+    let is_copied = matches!(&panels.copied, Some((copied, true)) if Some(copied) == text.as_ref());
+    let oncopy = text.map(|text| copy_handler(text, panels, &context.dispatch));
+    // The button says "Copied" until it loses the focus.
+    let forget_copy = panels.update(|panels| panels.copied = None);
+    let onblur = is_copied.then(|| context.dispatch.reform(move |_| forget_copy.clone()));
     let export = panels.update(|panels| panels.card = Some(Card::CiCheck));
     html! {
         <>
-            <button type="button" class="button copy-markdown" data-testid="copy-markdown" disabled={onclick.is_none()} {onclick}
-                onblur={is_copied.then(|| context.dispatch.reform(move |_| forget.clone()))}>
-                <span aria-live="polite">{ if is_copied { "Copied" } else { "Copy as Markdown" } }</span>
+            <button type="button" class="button copy-markdown" data-testid="copy-markdown"
+                disabled={oncopy.is_none()} onclick={oncopy} {onblur}>
+                <span aria-live="polite">
+                    { if is_copied { "Copied" } else { "Copy as Markdown" } }
+                </span>
             </button>
-            <button type="button" class="button" data-testid="to-ci" onclick={click(&context.dispatch, export)}>{ "Check it in CI" }</button>
+            <button type="button" class="button" data-testid="to-ci"
+                onclick={click(&context.dispatch, export)}>
+                { "Check it in CI" }
+            </button>
         </>
     }
 }
 
+/// Returns a click handler that copies the Markdown, or shows it if the browser refuses.
+fn copy_handler(
+    markdown: String,
+    panels: &PanelState,
+    dispatch: &Callback<Command>,
+) -> Callback<MouseEvent> {
+    let confirm = panels.update(|panels| panels.copied = Some((markdown.clone(), true)));
+    let show = panels.update(|panels| panels.card = Some(Card::Markdown));
+    let on_result =
+        dispatch.reform(move |is_copied| if is_copied { confirm.clone() } else { show.clone() });
+    Callback::from(move |_| copy(markdown.clone(), on_result.clone()))
+}
+
 /// Renders the dialog that shows the Markdown if the browser refuses to copy it.
-pub(crate) fn markdown_card(app: &App, context: &PageContext) -> Html {
-    let close = app.panels.layout.update(|panels| panels.card = None);
+pub(crate) fn markdown_dialog(app: &App, context: &PageContext) -> Html {
+    let close = close_dialog(app);
     let content = html! {
         <>
             <p>{ "The browser blocked clipboard access. Select the text and copy it manually." }</p>
-            <textarea class="copy" rows="12" readonly=true aria-label="The report as Markdown" data-testid="markdown"
-                value={markdown(context).unwrap_or_default()} onfocus={select_on_focus()} />
+            <textarea class="copy" rows="12" readonly=true aria-label="The report as Markdown"
+                data-testid="markdown" value={markdown(context).unwrap_or_default()}
+                onfocus={select_on_focus()} />
         </>
     };
     dialog("The report as Markdown", "sheet", &context.dispatch, close, content)

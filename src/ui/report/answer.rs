@@ -19,51 +19,75 @@ use yew::prelude::*;
 
 /// Renders a card for each of the two answers. `retry` is present if the worker has failed.
 pub(super) fn cards(reports: &Reports, retry: Option<&Callback<()>>, can_edit: bool) -> Html {
-    let placeholders = |title: &str, sentence: &str| {
-        [Question::Safety, Question::Availability].map(|question| Card {
-            question,
-            title: title.to_owned(),
-            sentence: sentence.to_owned(),
-            is_bad: false,
-        })
-    };
     let latest = reports.latest.as_ref().filter(|_| retry.is_none());
     let cards = match latest {
         Some(shown) => shown.report.cards(),
-        None if retry.is_some() => placeholders(
-            "Not known",
-            &format!("The simulation failed to load or crashed. {RELOAD_ADVICE}"),
-        ),
+        None if retry.is_some() => {
+            let sentence = format!("The simulation failed to load or crashed. {RELOAD_ADVICE}");
+            placeholders("Not known", &sentence)
+        }
         None => placeholders("Simulating…", ""),
     };
     let is_outdated = latest.is_some_and(|shown| shown.is_outdated);
-    let rating = latest.map(|shown| shown.report.safety.rating).or(retry.map(|_| Rating::NotKnown));
+    let safety_rating = match latest {
+        Some(shown) => Some(shown.report.safety.rating),
+        None => retry.map(|_| Rating::NotKnown),
+    };
+
     let render = |card: &Card| {
+        // Only the card about safety has a rating and the button that retries.
         let is_safety = card.question == Question::Safety;
-        let rating = rating.filter(|_| is_safety);
-        let keyword = rating.filter(|_| !is_outdated).map_or("", Rating::keyword);
+        let rating = safety_rating.filter(|_| is_safety);
+        let retry = retry.filter(|_| is_safety);
+        let links_to_needs = can_edit && !is_safety && latest.is_some();
+
         let is_good = rating == Some(Rating::Protected);
+        let class = classes!(
+            "card",
+            "summary-card",
+            card.is_bad.then_some("is-bad"),
+            is_good.then_some("is-good")
+        );
+        let testid = if is_safety { "answer" } else { "work-answer" };
+        let keyword = rating.filter(|_| !is_outdated).map_or("", Rating::keyword);
+        let icon = rating.map(|rating| rating_icon(rating, 22)).unwrap_or_default();
         html! {
-            <section class={classes!("card", "summary-card", card.is_bad.then_some("is-bad"), is_good.then_some("is-good"))}
-                data-testid={if is_safety { "answer" } else { "work-answer" }} data-answer={is_safety.then_some(keyword)}>
+            <section {class} data-testid={testid} data-answer={is_safety.then_some(keyword)}>
                 <p class="question">
                     { card.question.text() }
-                    if can_edit && !is_safety && latest.is_some() {
-                        <button type="button" class="link" data-testid="to-needs" disabled={reports.complete.is_none()}
-                            onclick={|_| focus_first_need()}>{ "I need…" }</button>
+                    if links_to_needs {
+                        <button type="button" class="link" data-testid="to-needs"
+                            disabled={reports.complete.is_none()} onclick={|_| focus_first_need()}>
+                            { "I need…" }
+                        </button>
                     }
                 </p>
-                <h2>{ rating.map(|rating| rating_icon(rating, 22)).unwrap_or_default() }{ describe::typeset(&card.title) }</h2>
+                <h2>{ icon }{ describe::typeset(&card.title) }</h2>
                 <p>{ with_code(&card.sentence) }</p>
-                if let Some(retry) = retry.filter(|_| is_safety) {
-                    <button type="button" class="button" data-testid="search-again" onclick={retry.reform(|_| ())}>{ "Try again" }</button>
+                if let Some(retry) = retry {
+                    <button type="button" class="button" data-testid="search-again"
+                        onclick={retry.reform(|_| ())}>
+                        { "Try again" }
+                    </button>
                 }
             </section>
         }
     };
     html! {
-        <div class={classes!("summaries", is_outdated.then_some("is-outdated"))}>{ for cards.iter().map(render) }</div>
+        <div class={classes!("summaries", is_outdated.then_some("is-outdated"))}>
+            { for cards.iter().map(render) }
+        </div>
     }
+}
+
+/// Returns the cards to show while there is no report.
+fn placeholders(title: &str, sentence: &str) -> [Card; 2] {
+    [Question::Safety, Question::Availability].map(|question| Card {
+        question,
+        title: title.to_owned(),
+        sentence: sentence.to_owned(),
+        is_bad: false,
+    })
 }
 
 /// Brings the figures into view, and moves the focus to the first need.
@@ -85,16 +109,19 @@ pub(super) fn evidence(app: &App, safety: &Safety, dispatch: &Callback<Command>)
                 <h2>{ "How it breaks" }</h2>
                 <Counterexample {onopen} scenario={Rc::new(scenario.clone())} />
                 if safety.illustration.is_some() {
-                    <p class="aside">{ "The fault is drawn longer than it needs to be, to keep the events apart." }</p>
+                    <p class="aside">{ "The fault is drawn longer than it needs to be, to keep the \
+                           events apart." }</p>
                 }
             </section>
         };
     }
+
+    let assumptions = safety.assumes.iter().map(|entry| assumption(entry, dispatch));
     html! {
         if !safety.assumes.is_empty() {
             <section data-testid="assumes">
                 <h2>{ "It assumes that" }</h2>
-                <ul class="card rows">{ for safety.assumes.iter().map(|entry| assumption(entry, dispatch)) }</ul>
+                <ul class="card rows">{ for assumptions }</ul>
             </section>
         }
     }
@@ -113,14 +140,21 @@ fn Counterexample(CounterexampleProps { scenario, onopen }: &CounterexampleProps
     let layout = Layout::full(use_width(&node)).with_view(ViewMode::Simple);
     let run =
         use_memo(scenario.clone(), |scenario| Run::from_scenario(scenario).ok().map(Shared::new));
+    let picture = |run: &Run| {
+        let scene = Rc::new(Scene::new(run, &layout));
+        timeline(&TimelineProps::picture(scene, "harm"))
+    };
+    let shows_cost = true;
     html! {
         <figure ref={node} class="card">
             if let Some(run) = &*run {
-                { render::summary(run, None, true) }
-                <div class="stage">{ timeline(&TimelineProps::picture(Rc::new(Scene::new(run, &layout)), "harm")) }</div>
+                { render::summary(run, None, shows_cost) }
+                <div class="stage">{ picture(run) }</div>
                 <figcaption>
                     { headline(run) }
-                    <button type="button" class="button" data-testid="show-harm" onclick={onopen}>{ "Open in the playground" }</button>
+                    <button type="button" class="button" data-testid="show-harm" onclick={onopen}>
+                        { "Open in the playground" }
+                    </button>
                 </figcaption>
             }
         </figure>
@@ -142,8 +176,11 @@ fn assumption(assumption: &TestedAssumption, dispatch: &Callback<Command>) -> Ht
             } else if onclick.is_none() {
                 <small>{ "No example" }</small>
             } else {
-                <button type="button" class="button" {onclick} title={assumption.consequence.clone()}
-                    aria-label={format!("Show why it matters that {sentence}")}>{ "Show why" }</button>
+                <button type="button" class="button" {onclick}
+                    title={assumption.consequence.clone()}
+                    aria-label={format!("Show why it matters that {sentence}")}>
+                    { "Show why" }
+                </button>
             }
         </li>
     }
@@ -165,13 +202,22 @@ pub(super) fn rating_icon(rating: Rating, size: u32) -> Html {
 pub(crate) fn answer_icon(answer: Option<Answer>, size: u32) -> Html {
     let shapes = match answer {
         Some(Answer::Protected) => html! {
-            <><circle class="full" cx="16" cy="16" r="14" /><path class="on" d="m9.5 16.5 4.5 4.5 8.5-9" /></>
+            <>
+                <circle class="full" cx="16" cy="16" r="14" />
+                <path class="on" d="m9.5 16.5 4.5 4.5 8.5-9" />
+            </>
         },
         Some(Answer::Lucky) => html! {
-            <><circle class="broken" cx="16" cy="16" r="13" /><path class="bare" d="m10.5 16.5 4 4 7-8" /></>
+            <>
+                <circle class="broken" cx="16" cy="16" r="13" />
+                <path class="bare" d="m10.5 16.5 4 4 7-8" />
+            </>
         },
         Some(Answer::Unsafe) => html! {
-            <><path class="harm" d="M16 3.5 30 28.5H2z" /><path class="on" d="M16 12v8M16 24.2v.2" /></>
+            <>
+                <path class="harm" d="M16 3.5 30 28.5H2z" />
+                <path class="on" d="M16 12v8M16 24.2v.2" />
+            </>
         },
         Some(Answer::Blocked) => html! {
             <><circle class="bare" cx="16" cy="16" r="13" /><path class="bare" d="M9 16h14" /></>
@@ -179,7 +225,8 @@ pub(crate) fn answer_icon(answer: Option<Answer>, size: u32) -> Html {
         Some(Answer::NotKnown) | None => html! { <circle class="open" cx="16" cy="16" r="13" /> },
     };
     html! {
-        <svg class="answer-sign" viewBox="0 0 32 32" width={size.to_string()} height={size.to_string()} aria-hidden="true">
+        <svg class="answer-sign" viewBox="0 0 32 32" width={size.to_string()}
+            height={size.to_string()} aria-hidden="true">
             { shapes }
         </svg>
     }

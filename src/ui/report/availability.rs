@@ -50,20 +50,23 @@ fn figure_row(
         click(dispatch, Command::OpenWorstCase(Rc::new(schedule), plain(&figure.consequence)))
     });
     let is_met = figure.meets(needs);
-    let verdict = match is_met {
+    let class = match is_met {
         Some(true) => Some("is-good"),
         Some(false) => Some("is-bad"),
         None => figure.is_bad().then_some("is-bad"),
     };
     let mark = is_met.map(|is_met| {
-        let (symbol, label) =
-            if is_met { ("✓", "meets your need") } else { ("✗", "misses your need") };
+        let symbol = if is_met { "✓" } else { "✗" };
+        let label = if is_met { "meets your need" } else { "misses your need" };
         html! { <span role="img" aria-label={label}>{ symbol }{ "\u{a0}" }</span> }
     });
     html! {
         <li key={metric.keyword()} data-testid={format!("figure-{}", metric.keyword())}>
             <div><b>{ metric.label() }</b><span>{ with_code(&figure.sentence) }</span></div>
-            <strong class={verdict}>{ mark.unwrap_or_default() }{ describe::typeset(&figure.short_text()) }</strong>
+            <strong {class}>
+                { mark.unwrap_or_default() }
+                { describe::typeset(&figure.short_text()) }
+            </strong>
             <p class="need">{ need_field(app, metric, metric.need(needs), dispatch) }</p>
             <button type="button" class="link" disabled={onclick.is_none()} {onclick}
                 aria-label={format!("Show the schedule: {}", metric.label())}>{ "Show" }</button>
@@ -71,14 +74,17 @@ fn figure_row(
     }
 }
 
+/// Renders the input for the user's need, if the metric can have one.
 fn need_field(
     app: &Shared<App>,
     metric: AvailabilityMetric,
     need: Option<Duration>,
     dispatch: &Callback<Command>,
 ) -> Html {
+    if !app.settings.edit {
+        return Html::default();
+    }
     let label = match metric {
-        _ if !app.settings.edit => return Html::default(),
         AvailabilityMetric::Failover => "I need failover after a crash within",
         AvailabilityMetric::CleanFailover => "I need failover after a shutdown within",
         AvailabilityMetric::OutageTolerance => "I need to survive an outage of",
@@ -99,14 +105,21 @@ fn need_field(
     time_field(field, onchange, dispatch)
 }
 
+/// Renders the settings that meet the needs, or that come closest. `None` means still searching.
 fn tuning_row(app: &App, tuning: Option<&Tuning>, dispatch: &Callback<Command>) -> Html {
-    let option = |option: &Proposal| {
-        let edit = Edit::Replace(app.with_own_needs(&option.scenario), plain(&option.title));
+    let option = |proposal: &Proposal| {
+        let edit = Edit::Replace(app.with_own_needs(&proposal.scenario), plain(&proposal.title));
         html! {
             <div class="option">
-                <div><b>{ with_code(&option.title) }</b><span>{ with_code(&option.effect) }</span></div>
-                <button type="button" class="button" data-testid="apply-settings" onclick={click(dispatch, Command::Edit(edit))}
-                    aria-label={format!("Apply: {}", plain(&option.title))}>{ "Apply" }</button>
+                <div>
+                    <b>{ with_code(&proposal.title) }</b>
+                    <span>{ with_code(&proposal.effect) }</span>
+                </div>
+                <button type="button" class="button" data-testid="apply-settings"
+                    onclick={click(dispatch, Command::Edit(edit))}
+                    aria-label={format!("Apply: {}", plain(&proposal.title))}>
+                    { "Apply" }
+                </button>
             </div>
         }
     };
@@ -119,7 +132,11 @@ fn tuning_row(app: &App, tuning: Option<&Tuning>, dispatch: &Callback<Command>) 
             <><p>{ with_code(sentence) }</p>{ for closest.iter().map(option) }</>
         },
     };
-    html! { <li key="tuning" class="tuning" data-testid="tuning"><div role="status">{ content }</div></li> }
+    html! {
+        <li key="tuning" class="tuning" data-testid="tuning">
+            <div role="status">{ content }</div>
+        </li>
+    }
 }
 
 /// Renders the explanation of an open worst case, with a button that returns to its origin.
@@ -133,7 +150,9 @@ pub(crate) fn worst_case_bar(app: &App, dispatch: &Callback<Command>) -> Html {
                 { describe::typeset(&case.caption) }
             </p>
             <button type="button" class="button" data-testid="close-worst-case"
-                onclick={click(dispatch, Command::CloseWorstCase)}>{ "Back to my scenario" }</button>
+                onclick={click(dispatch, Command::CloseWorstCase)}>
+                { "Back to my scenario" }
+            </button>
         </div>
     }
 }

@@ -1,6 +1,6 @@
 //! The checklist of good practices.
 
-use super::answer_icon;
+use super::{SectionProps, answer_icon};
 use crate::app::{Advice, Command, Place, ShownScenario, describe};
 use crate::ui::widgets::show_record;
 use leaseline::Answer;
@@ -10,14 +10,20 @@ use yew::prelude::*;
 
 /// Renders the checklist, with links to the events in the playground that support it.
 pub(super) fn checklist(shown: &Shared<ShownScenario>, dispatch: &Callback<Command>) -> Html {
-    html! { <details data-testid="checklist">{ part((shown.clone(), dispatch.clone()), items) }</details> }
+    let props = SectionProps { shown: shown.clone(), dispatch: dispatch.clone() };
+    html! {
+        <details data-testid="checklist">
+            { part(props, items) }
+        </details>
+    }
 }
 
-fn items((shown, dispatch): &(Shared<ShownScenario>, Callback<Command>)) -> Html {
-    let items = shown.checklist();
-    let followed_count = items.iter().filter(|entry| entry.followed).count();
+fn items(SectionProps { shown, dispatch }: &SectionProps) -> Html {
+    let entries = shown.checklist();
+    let followed_count = entries.iter().filter(|entry| entry.followed).count();
     let item = |entry: &Advice| {
         let onclick = entry.event.map(|(at, record)| {
+            // Go to the playground first, and then show the record there.
             let dispatch = dispatch.clone();
             show_record(&dispatch, at, Some(record)).reform(move |event| {
                 dispatch.emit(Command::GoTo(Place::Playground));
@@ -27,15 +33,20 @@ fn items((shown, dispatch): &(Shared<ShownScenario>, Callback<Command>)) -> Html
         html! {
             <li key={entry.advice}>
                 { answer_icon(entry.followed.then_some(Answer::Protected), 16) }
-                <div><b>{ entry.advice }</b><span>{ describe::typeset(&entry.evidence) }</span></div>
-                if onclick.is_some() { <button type="button" class="button" {onclick}>{ "Show" }</button> }
+                <div>
+                    <b>{ entry.advice }</b>
+                    <span>{ describe::typeset(&entry.evidence) }</span>
+                </div>
+                if onclick.is_some() {
+                    <button type="button" class="button" {onclick}>{ "Show" }</button>
+                }
             </li>
         }
     };
     html! {
         <>
-            <summary>{ format!("Checklist: {followed_count} of {}", items.len()) }</summary>
-            <ul class="card rows">{ for items.iter().map(item) }</ul>
+            <summary>{ format!("Checklist: {followed_count} of {}", entries.len()) }</summary>
+            <ul class="card rows">{ for entries.iter().map(item) }</ul>
         </>
     }
 }

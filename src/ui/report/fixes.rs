@@ -4,7 +4,7 @@ use super::answer::{answer_icon, rating_icon};
 use crate::app::{App, Card, Command, Edit, describe};
 use crate::ui::dialogs::with_code;
 use crate::ui::shell::Reports;
-use crate::ui::widgets::{click, dialog};
+use crate::ui::widgets::{click, close_dialog, dialog};
 use crate::web;
 use leaseline::Answer;
 use leaseline::analysis::assessment::{DesignReport, Fix, READ_FIRST_ID};
@@ -18,7 +18,7 @@ pub(super) fn fixes(app: &App, report: &DesignReport, dispatch: &Callback<Comman
     let limits = advice.limits.iter().map(|limit| {
         html! { <li data-testid="fix-limit"><div>{ with_code(limit) }</div></li> }
     });
-    let others = advice.others_line().map(|line| {
+    let folded = advice.others_line().map(|line| {
         let others = advice.alternatives.iter().chain(&advice.insufficient);
         html! {
             <details data-testid="no-remedy">
@@ -36,7 +36,7 @@ pub(super) fn fixes(app: &App, report: &DesignReport, dispatch: &Callback<Comman
                     <ul class="card rows">{ for offered.chain(limits) }</ul>
                 </section>
             }
-            { others.unwrap_or_default() }
+            { folded.unwrap_or_default() }
         </div>
     }
 }
@@ -45,18 +45,20 @@ pub(super) fn fixes(app: &App, report: &DesignReport, dispatch: &Callback<Comman
 pub(super) fn safeguards(app: &App, report: &DesignReport, dispatch: &Callback<Command>) -> Html {
     let safeguards = report.advice.as_ref().map_or(&[][..], |advice| &advice.safeguards);
     let rows = Rows { app, dispatch };
+    let items = safeguards.iter().map(|fix| rows.safeguard(fix));
     html! {
         <div class="remedies">
             if !safeguards.is_empty() {
                 <details data-testid="safeguards">
                     <summary>{ "What protects it" }</summary>
-                    <ul class="card rows">{ for safeguards.iter().map(|fix| rows.safeguard(fix)) }</ul>
+                    <ul class="card rows">{ for items }</ul>
                 </details>
             }
         </div>
     }
 }
 
+/// A renderer of the rows that describe design changes.
 struct Rows<'a> {
     app: &'a App,
     dispatch: &'a Callback<Command>,
@@ -66,10 +68,14 @@ impl Rows<'_> {
     /// Renders a change. `index` is its place among the offered fixes, if it is one of them.
     fn fix(&self, fix: &Fix, index: Option<usize>) -> Html {
         let code = index.filter(|_| !fix.snippets.is_empty()).map(|index| {
-            let open = self.app.panels.layout.update(|panels| panels.card = Some(Card::FixCode(index)));
+            let panels = &self.app.panels.layout;
+            let open = panels.update(|panels| panels.card = Some(Card::FixCode(index)));
             html! {
-                <button type="button" class="link" data-testid="fix-code" onclick={click(self.dispatch, open)}
-                    aria-label={format!("Code: {}", plain(&fix.title))}>{ "Code" }</button>
+                <button type="button" class="link" data-testid="fix-code"
+                    onclick={click(self.dispatch, open)}
+                    aria-label={format!("Code: {}", plain(&fix.title))}>
+                    { "Code" }
+                </button>
             }
         });
         let settings = fix.settings.as_ref().map(|settings| format!(" Apply sets {settings}."));
@@ -113,17 +119,19 @@ impl Rows<'_> {
             web::scroll_to_top();
             Command::Edit(edit.clone())
         });
-        html! { <button type="button" class="button" {onclick} aria-label={name}>{ label }</button> }
+        html! {
+            <button type="button" class="button" {onclick} aria-label={name}>{ label }</button>
+        }
     }
 }
 
-/// Removes the backticks from a text in Markdown.
+/// Typesets Markdown as plain text, without its backticks.
 pub(super) fn plain(text: &str) -> String {
     describe::typeset(&text.replace('`', ""))
 }
 
 /// Renders the dialog with the tested code for one of the offered fixes.
-pub(crate) fn code_card(
+pub(crate) fn code_dialog(
     app: &App,
     reports: &Reports,
     index: usize,
@@ -133,11 +141,12 @@ pub(crate) fn code_card(
     let Some(fix) = advice.and_then(|advice| advice.fixes.get(index)) else {
         return Html::default();
     };
-    let close = app.panels.layout.update(|panels| panels.card = None);
+    let close = close_dialog(app);
     let content = html! {
         <div class="system">
             <p><b>{ with_code(&fix.title) }</b></p>
-            <system-card key={fix.id.as_str()} snippets={fix.snippets.join("|")} system={fix.scenario.service.system.keyword}></system-card>
+            <system-card key={fix.id.as_str()} snippets={fix.snippets.join("|")}
+                system={fix.scenario.service.system.keyword}></system-card>
         </div>
     };
     dialog("Code for this fix", "system", dispatch, close, content)

@@ -4,11 +4,11 @@
 use crate::app::{App, Command, DesignForm, Lock, Place, describe};
 use crate::ui::dialogs::{preset_notes, select_on_focus, with_code};
 use crate::ui::request::{Reply, use_reply};
-use crate::ui::widgets::{Choice, click, compact_menu, menu};
+use crate::ui::widgets::{Choice, click, compact_menu, input_text, menu};
 use leaseline::Scenario;
 use leaseline::analysis::assessment::design_facts;
 use leaseline::analysis::questionnaire::{TargetCheck, Work};
-use leaseline::scenario::PresetSetting;
+use leaseline::scenario::{Preset, PresetSetting};
 use leaseline::sim::setting::Keyword as _;
 use leaseline_draw::Shared;
 use leaseline_worker::{WorkerRequest, WorkerResponse};
@@ -25,9 +25,9 @@ pub(super) struct DesignColumnProps {
 /// The left column.
 #[component]
 pub(super) fn DesignColumn(DesignColumnProps { app, dispatch }: &DesignColumnProps) -> Html {
-    let version = app.document.version();
-    let described = use_memo(version.scenario.clone(), |_| app.design_form());
-    let form = app.typed_design_form().or((*described).clone()).filter(|_| app.settings.edit);
+    // What the user has typed takes precedence over the form that is derived from the scenario.
+    let derived = use_memo(app.document.version().scenario.clone(), |_| app.design_form());
+    let form = app.typed_design_form().or((*derived).clone()).filter(|_| app.settings.edit);
     let content = match form {
         Some(form) => questions(app, form, dispatch),
         None => design_summary(app, dispatch),
@@ -47,9 +47,16 @@ fn questions(app: &App, form: Rc<DesignForm>, dispatch: &Callback<Command>) -> H
         invalid: error.as_ref().and_then(|error| error.field),
         onchange: dispatch.reform(|form| Command::Answer(Rc::new(form))),
     };
-    let message = error.map(|error| html! {
-        <p class="error" role="alert" data-testid="design-error">{ error.message }<br />{ "The report shows the last valid design." }</p>
+    let message = error.map(|error| {
+        html! {
+            <p class="error" role="alert" data-testid="design-error">
+                { error.message }
+                <br />
+                { "The report shows the last valid design." }
+            </p>
+        }
     });
+    // The error appears below the question that it is about.
     let is_about_work = fields.invalid == Some(DesignForm::DURATION);
     html! {
         <div class="questions">
@@ -58,21 +65,21 @@ fn questions(app: &App, form: Rc<DesignForm>, dispatch: &Callback<Command>) -> H
             { fields.work() }
             <div>{ for message.filter(|_| is_about_work) }</div>
             <div>if fields.form.work != Work::Failover { { fields.guard() } }</div>
-
-            <OpenButton design={app.document.version().scenario.clone()} is_calm={app.is_calm()} {dispatch} />
+            <OpenButton design={app.document.version().scenario.clone()} is_calm={app.is_calm()}
+                {dispatch} />
         </div>
     }
 }
 
 /// Renders the title and the facts of a design.
 fn facts(app: &App) -> Html {
-    let facts = design_facts(app.scenario(), app.shown().plan()).into_iter();
+    let facts = design_facts(app.scenario(), app.shown().plan()).into_iter().map(|fact| {
+        html! { <><dt>{ fact.topic }</dt><dd>{ with_code(&fact.text) }</dd></> }
+    });
     html! {
         <>
             <h2>{ describe::typeset(&app.scenario().title) }</h2>
-            <dl class="facts">
-                { for facts.map(|fact| html! { <><dt>{ fact.topic }</dt><dd>{ with_code(&fact.text) }</dd></> }) }
-            </dl>
+            <dl class="facts">{ for facts }</dl>
         </>
     }
 }
@@ -83,12 +90,18 @@ fn design_summary(app: &App, dispatch: &Callback<Command>) -> Html {
         <>
             { facts(app) }
             <button type="button" class="button" data-testid="show-design"
-                onclick={click(dispatch, Command::GoTo(Place::Playground))}>{ "Edit it in the playground" }</button>
+                onclick={click(dispatch, Command::GoTo(Place::Playground))}>
+                { "Edit it in the playground" }
+            </button>
             if app.settings.edit {
                 <h2>{ "Or check your own design" }</h2>
                 <button type="button" class="button primary" data-testid="new-design"
-                    onclick={click(dispatch, Command::Answer(Rc::default()))}>{ "Answer three questions" }</button>
-                <p class="none">{ "This replaces the scenario in the playground. Undo brings it back." }</p>
+                    onclick={click(dispatch, Command::Answer(Rc::default()))}>
+                    { "Answer three questions" }
+                </button>
+                <p class="none">
+                    { "This replaces the scenario in the playground. Undo brings it back." }
+                </p>
             }
         </>
     }
@@ -97,6 +110,7 @@ fn design_summary(app: &App, dispatch: &Callback<Command>) -> Html {
 #[derive(PartialEq, Properties)]
 struct OpenButtonProps {
     design: Rc<Scenario>,
+    /// Whether the design has no pauses or faults.
     is_calm: bool,
     dispatch: Callback<Command>,
 }
@@ -120,7 +134,9 @@ fn OpenButton(OpenButtonProps { design, is_calm, dispatch }: &OpenButtonProps) -
     };
     let on_ready = dispatch.clone();
     use_effect_with(command, move |command| {
-        command.iter().for_each(|command| on_ready.emit(command.clone()))
+        if let Some(command) = command {
+            on_ready.emit(command.clone());
+        }
     });
 
     let design = design.clone();
@@ -136,7 +152,7 @@ fn OpenButton(OpenButtonProps { design, is_calm, dispatch }: &OpenButtonProps) -
     }
 }
 
-/// Renders the fields of a form.
+/// A renderer of the fields of a form.
 struct Fields {
     form: Rc<DesignForm>,
     /// The label of the field to mark as invalid.
@@ -155,6 +171,7 @@ impl Fields {
         })
     }
 
+    /// Renders the first question: the library or lock service, and its settings.
     fn lock(&self) -> Html {
         let choices = Lock::all().map(|lock| match lock {
             Lock::Library(preset) => {
@@ -168,24 +185,41 @@ impl Fields {
             form.choose(Lock::all().find(|lock| lock.key() == key).unwrap_or(form.lock));
         });
         let lock = self.form.lock;
+        let lock_menu = compact_menu(
+            "Library or lock service",
+            "design-lock",
+            &lock.key(),
+            choices.collect(),
+            choose,
+        );
         html! {
             <fieldset>
                 <legend>{ "What do you lock with?" }</legend>
-                { compact_menu("Library or lock service", "design-lock", &lock.key(), choices.collect(), choose) }
+                { lock_menu }
                 if let Lock::Library(preset) = lock {
-                    <div class="settings">
-                        { for preset.settings.iter().enumerate().map(|(index, setting)| self.setting(index, setting)) }
-                    </div>
-                    <details><summary>{ "About these settings" }</summary>{ preset_notes(preset) }</details>
+                    <div class="settings">{ for self.preset_settings(preset) }</div>
+                    <details>
+                        <summary>{ "About these settings" }</summary>
+                        { preset_notes(preset) }
+                    </details>
                 } else {
-                    <div class="settings">
-                        { self.text(DesignForm::TTL, &self.form.settings[0], None, self.on_value(|form, text| form.settings[0] = text)) }
-                    </div>
+                    <div class="settings">{ self.ttl() }</div>
                 }
             </fieldset>
         }
     }
 
+    /// Renders the TTL, which is the only setting of a lock service without a library.
+    fn ttl(&self) -> Html {
+        let onchange = self.on_value(|form, text| form.settings[0] = text);
+        self.text(DesignForm::TTL, &self.form.settings[0], None, onchange)
+    }
+
+    fn preset_settings(&self, preset: &'static Preset) -> impl Iterator<Item = Html> {
+        preset.settings.iter().enumerate().map(|(index, setting)| self.setting(index, setting))
+    }
+
+    /// Renders a library's setting as a text field, a checkbox or a menu.
     fn setting(&self, index: usize, setting: &'static PresetSetting) -> Html {
         let value = &self.form.settings[index];
         let onchange = self.on_value(move |form, text| form.settings[index] = text);
@@ -216,22 +250,24 @@ impl Fields {
         unit: Option<&str>,
         onchange: Callback<String>,
     ) -> Html {
-        let oninput = onchange
-            .reform(|event: InputEvent| event.target_unchecked_into::<HtmlInputElement>().value());
+        let oninput = onchange.reform(input_text::<InputEvent>);
+        let is_invalid = self.invalid == Some(label);
         let unit = unit.filter(|_| value.ends_with(|last: char| last.is_ascii_digit()));
         html! {
             <label class="field">
                 <span class="label">{ label }</span>
                 <span class="number-box">
-                    <input type="text" autocomplete="off" autocapitalize="off" spellcheck="false" placeholder="default"
-                        value={value.to_owned()} aria-invalid={(self.invalid == Some(label)).then_some("true")}
-                        {oninput} onfocus={select_on_focus()} />
+                    <input type="text" autocomplete="off" autocapitalize="off" spellcheck="false"
+                        placeholder="default" value={value.to_owned()}
+                        aria-invalid={is_invalid.then_some("true")} {oninput}
+                        onfocus={select_on_focus()} />
                     <span class="unit">{ unit.unwrap_or_default() }</span>
                 </span>
             </label>
         }
     }
 
+    /// Renders the second question: the kind of work and its duration.
     fn work(&self) -> Html {
         let option = |work: Work| {
             let onchange =
@@ -244,17 +280,21 @@ impl Fields {
                 </label>
             }
         };
+        let set_duration = self.on_value(|form, text| form.duration = text);
+        let duration =
+            self.text(DesignForm::DURATION, &self.form.duration, Some("s"), set_duration);
         html! {
             <fieldset>
                 <legend>{ "What does the holder do?" }</legend>
                 <div class="work">
                     <div>{ for Work::ALL.into_iter().map(option) }</div>
-                    { self.text(DesignForm::DURATION, &self.form.duration, Some("s"), self.on_value(|form, text| form.duration = text)) }
+                    { duration }
                 </div>
             </fieldset>
         }
     }
 
+    /// Renders the third question: the check that the target makes.
     fn guard(&self) -> Html {
         let system = self.form.lock.system();
         let guards = self.form.guards().into_iter();
@@ -263,10 +303,11 @@ impl Fields {
         let choose = self.on_value(|form, keyword| {
             form.chosen_guard = TargetCheck::from_keyword(&keyword).unwrap_or(TargetCheck::None);
         });
+        let selected = self.form.guard().keyword();
         html! {
             <fieldset>
                 <legend>{ "What does the target check?" }</legend>
-                { compact_menu("Check", "design-guard", self.form.guard().keyword(), choices.collect(), choose) }
+                { compact_menu("Check", "design-guard", selected, choices.collect(), choose) }
                 <small>{ "The storage or API that the holder writes to." }</small>
             </fieldset>
         }

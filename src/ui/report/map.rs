@@ -1,23 +1,59 @@
 //! The safety map, which plots outcomes by pause duration and start time or TTL, or by write delay
 //! and send time. A crosshair marks the current scenario.
 
-use crate::app::{App, Command, MapAxes, MapPosition, SafetyMap, describe};
+use crate::app::{App, Command, MapAxes, MapPosition, PanelState, SafetyMap, describe};
+use crate::ui::screen::ScreenPoint;
 use crate::ui::widgets::{Choice, compact_menu, on_toggle};
+use crate::web;
 use leaseline::analysis::explore::{Cell, MapTarget};
 use leaseline::check::Verdict;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::hatches;
-use leaseline_worker::MapRequest;
 use std::rc::Rc;
-use wasm_bindgen::JsCast as _;
-use web_sys::{Element, HtmlElement};
+use web_sys::Element;
 use yew::prelude::*;
 
-/// The plot's width and height in pixels, excluding the axis labels.
-const PLOT_SIZE: (f64, f64) = (296.0, 112.0);
-const MARGIN: f64 = 30.0;
+/// The width of the plot in pixels, excluding the axis labels.
+const PLOT_WIDTH: f64 = 296.0;
+/// The height of the plot in pixels, excluding the axis labels.
+const PLOT_HEIGHT: f64 = 112.0;
+/// The room for the labels of the vertical axis.
+const LEFT_MARGIN: f64 = 30.0;
+const PLOT_RIGHT: f64 = LEFT_MARGIN + PLOT_WIDTH;
+const TOTAL_WIDTH: f64 = PLOT_RIGHT + 4.0;
+const TOTAL_HEIGHT: f64 = PLOT_HEIGHT + 20.0;
+
+/// The number of intervals between the labels of an axis.
+const TICK_INTERVALS: u64 = 4;
+
+/// The appearance of one kind of cell.
+struct CellStyle {
+    cell: Cell,
+    class: &'static str,
+    /// The timeline's hatching for this outcome, so that color is never the only cue.
+    hatch: &'static str,
+    label: &'static str,
+}
+
+const CELL_STYLES: [CellStyle; 3] = [
+    CellStyle { cell: Cell::Harmless, class: "harmless", hatch: "none", label: "harmless" },
+    CellStyle {
+        cell: Cell::Rejected,
+        class: "refused",
+        hatch: "url(#map-fence)",
+        label: "rejected",
+    },
+    CellStyle { cell: Cell::Harmful, class: "harmful", hatch: "url(#map-late)", label: "harmful" },
+];
+
+/// A label on an axis.
+struct Tick {
+    /// The position along the axis, from 0 to 1.
+    fraction: f64,
+    value: Duration,
+}
 
 /// Renders the map. `latest_map` may be stale until the worker responds to the current request.
 pub(super) fn safety_map(
@@ -27,50 +63,70 @@ pub(super) fn safety_map(
     dispatch: &Callback<Command>,
 ) -> Html {
     let Some(position) = MapPosition::new(app).map(Rc::new) else { return Html::default() };
-    let x = MARGIN + position.fraction.0 * PLOT_SIZE.0;
-    let y = (1.0 - position.fraction.1) * PLOT_SIZE.1;
-    // Near a boundary, the run's verdict can differ from that of the surrounding cell.
-    let marker = match app.shown().run().report.verdict {
-        Verdict::Violated => ("harmful", "this run is harmful"),
-        _ => ("", "this run is harmless"),
-    };
-    let bottom = PLOT_SIZE.1;
-    let right = MARGIN + PLOT_SIZE.0;
-    let on_pointer = drag_handler(position.clone(), dispatch);
-    let choices = position.choices.iter();
-    let choices =
-        choices.map(|axes| Choice::new(axes.keyword(), describe::capitalized(axes.keyword())));
-    let panels = app.panels.layout.clone();
-    let choose = dispatch.reform(move |keyword: String| {
-        let axes = MapAxes::ALL.into_iter().find(|axes| axes.keyword() == keyword);
-        panels.update(|panels| panels.map_axes = axes)
-    });
+    let panels = &app.panels.layout;
     let title = match position.axes {
         MapAxes::Start | MapAxes::Ttl => "Which pauses are dangerous?",
         MapAxes::SendTime => "Which late writes are dangerous?",
     };
+
+    // Near a boundary, the run's verdict can differ from that of the surrounding cell.
+    let is_harmful = app.shown().run().report.verdict == Verdict::Violated;
+    let marker_class = if is_harmful { "harmful" } else { "" };
+    let marker_label = if is_harmful { "this run is harmful" } else { "this run is harmless" };
+
+    let ontoggle = on_toggle(panels, dispatch, |panels| &mut panels.safety_map);
+    let onkeydown = key_handler(position.clone(), dispatch);
+    let on_pointer = drag_handler(position.clone(), dispatch);
+    let onpointerup = dispatch.reform(|_: PointerEvent| Command::Commit);
     html! {
-        <details open={app.panels.layout.safety_map} ontoggle={on_toggle(&app.panels.layout, dispatch, |panels| &mut panels.safety_map)}>
+        <details open={panels.safety_map} {ontoggle}>
             <summary data-testid="open-map">{ title }</summary>
             <div class="card map" data-testid="map">
-            <svg class="ll hidden" aria-hidden="true">{ hatches("map") }</svg>
-            { compact_menu("Map axes", "map-axes", position.axes.keyword(), choices.collect(), choose) }
-            <div class="plot" role="group" tabindex="0" aria-label={position.label.clone()} onkeydown={key_handler(position.clone(), dispatch)}
-                onpointerdown={on_pointer.clone()} onpointermove={on_pointer}
-                onpointerup={dispatch.reform(|_: PointerEvent| Command::Commit)}>
-                { part(latest_map.cloned(), cells) }
-                <svg class="cross-hair" viewBox={format!("0 0 {} {}", right + 4.0, bottom + 20.0)} aria-hidden="true">
-                    <path d={format!("M{MARGIN} {y}H{right}M{x} 0V{bottom}")} />
-                    <circle class={marker.0} cx={x.to_string()} cy={y.to_string()} r="5" />
-                </svg>
-            </div>
-            <p class="here"><svg class="cross-hair" width="14" height="14" aria-hidden="true">
-                <circle class={marker.0} cx="7" cy="7" r="5" />
-            </svg>{ marker.1 }
-                if can_do_harm && shows_no_harm(latest_map) { { "; the harm is off this map" } }
-            </p>
+                <svg class="ll hidden" aria-hidden="true">{ hatches("map") }</svg>
+                { axes_menu(&position, panels, dispatch) }
+                <div class="plot" role="group" tabindex="0" aria-label={position.label.clone()}
+                    {onkeydown} onpointerdown={on_pointer.clone()} onpointermove={on_pointer}
+                    {onpointerup}>
+                    { part(latest_map.cloned(), cells) }
+                    { crosshair(&position, marker_class) }
+                </div>
+                <p class="here">
+                    <svg class="cross-hair" width="14" height="14" aria-hidden="true">
+                        <circle class={marker_class} cx="7" cy="7" r="5" />
+                    </svg>
+                    { marker_label }
+                    if can_do_harm && shows_no_harm(latest_map) {
+                        { "; the harm is off this map" }
+                    }
+                </p>
             </div>
         </details>
+    }
+}
+
+fn axes_menu(position: &MapPosition, panels: &PanelState, dispatch: &Callback<Command>) -> Html {
+    let choices = position
+        .choices
+        .iter()
+        .map(|axes| Choice::new(axes.keyword(), describe::capitalized(axes.keyword())));
+    let panels = panels.clone();
+    let choose = dispatch.reform(move |keyword: String| {
+        let axes = MapAxes::ALL.into_iter().find(|axes| axes.keyword() == keyword);
+        panels.update(|panels| panels.map_axes = axes)
+    });
+    compact_menu("Map axes", "map-axes", position.axes.keyword(), choices.collect(), choose)
+}
+
+/// Renders the lines and the circle that mark the current scenario.
+fn crosshair(position: &MapPosition, marker_class: &'static str) -> Html {
+    let (x_fraction, y_fraction) = position.fraction;
+    let x = LEFT_MARGIN + x_fraction * PLOT_WIDTH;
+    let y = (1.0 - y_fraction) * PLOT_HEIGHT;
+    html! {
+        <svg class="cross-hair" viewBox={view_box()} aria-hidden="true">
+            <path d={format!("M{LEFT_MARGIN} {y}H{PLOT_RIGHT}M{x} 0V{PLOT_HEIGHT}")} />
+            <circle class={marker_class} cx={x.to_string()} cy={y.to_string()} r="5" />
+        </svg>
     }
 }
 
@@ -84,18 +140,14 @@ fn cells(latest_map: &Option<Shared<SafetyMap>>) -> Html {
     let Some(map) = latest_map else {
         // The empty caption and legend reserve their height.
         return html! {
-            <><svg class="cells" viewBox={view_box()} aria-hidden="true" /><p class="axes" /><ul class="kinds" /></>
+            <>
+                <svg class="cells" viewBox={view_box()} aria-hidden="true" />
+                <p class="axes" />
+                <ul class="kinds" />
+            </>
         };
     };
-    let MapRequest { max, .. } = map.request;
-    let format_tick = |at: Duration| describe::format_seconds(at);
-    let quarter = |total: Duration, n: u64| Duration::from_micros(total.micros() * n / 4);
-    let kinds = [
-        // Reuse the timeline's hatching, so that color is never the only cue.
-        (Cell::Harmless, "harmless", "none", "harmless"),
-        (Cell::Rejected, "refused", "url(#map-fence)", "rejected"),
-        (Cell::Harmful, "harmful", "url(#map-late)", "harmful"),
-    ];
+
     let (description, axes) = match &map.request.target {
         MapTarget::Pause { over_ttl: false, .. } => {
             ("Outcome by pause start and duration", "Pause start (x) and duration (y), in seconds.")
@@ -108,68 +160,116 @@ fn cells(latest_map: &Option<Shared<SafetyMap>>) -> Html {
             "Write send time (x) and delay (y), in seconds.",
         ),
     };
-    let columns = match &map.request.target {
-        MapTarget::Pause { .. } => (0..5).map(|n| (n as f64 / 4.0, quarter(max.0, n))).collect(),
+    let (max_x, max_y) = map.request.max;
+    let x_ticks = match &map.request.target {
+        MapTarget::Pause { .. } => even_ticks(max_x).collect(),
         MapTarget::Writes(_) => write_ticks(&map.request.send_times),
     };
-    let count = |kind: Cell| map.cells.iter().filter(|cell| **cell == kind).count();
+    // The vertical axis has no label at zero.
+    let y_ticks = even_ticks(max_y).skip(1);
+
     html! {
         <>
             <svg class="cells" viewBox={view_box()} role="img" aria-label={description}>
-                { for kinds.iter().map(|(cell, class, hatch, _)| html! {
-                    <><path class={*class} d={cell_path(map, *cell)} /><path fill={*hatch} d={cell_path(map, *cell)} /></>
-                }) }
-                { for columns.into_iter().map(|(fraction, at)| {
-                    let x = MARGIN + PLOT_SIZE.0 * fraction;
-                    let anchor = if fraction > 0.99 { "end" } else { "middle" };
-                    html! { <text x={x.to_string()} y={(PLOT_SIZE.1 + 14.0).to_string()} text-anchor={anchor}>{ format_tick(at) }</text> }
-                }) }
-                { for (1..5u64).map(|n| {
-                    let y = PLOT_SIZE.1 * (1.0 - n as f64 / 4.0) + 4.0;
-                    // Keep the top label from being clipped.
-                    let y = y.max(9.0);
-                    html! { <text x={(MARGIN - 4.0).to_string()} y={y.to_string()} text-anchor="end">{ format_tick(quarter(max.1, n)) }</text> }
-                }) }
+                { for CELL_STYLES.iter().map(|style| cell_area(map, style)) }
+                { for x_ticks.into_iter().map(x_label) }
+                { for y_ticks.map(y_label) }
             </svg>
             <p class="axes">{ axes }</p>
             <ul class="kinds">
-                { for kinds.iter().filter(|(cell, ..)| count(*cell) > 0).map(|(cell, class, hatch, name)| html! {
-                    <li><svg class="cells" width="14" height="14" aria-hidden="true">
-                            <rect class={*class} width="14" height="14" /><rect fill={*hatch} width="14" height="14" />
-                        </svg>
-                        { name }{ " " }<b>{ count(*cell) }</b></li>
-                }) }
+                { for CELL_STYLES.iter().filter_map(|style| legend_entry(map, style)) }
             </ul>
         </>
     }
 }
 
 fn view_box() -> String {
-    format!("0 0 {} {}", MARGIN + PLOT_SIZE.0 + 4.0, PLOT_SIZE.1 + 20.0)
+    format!("0 0 {TOTAL_WIDTH} {TOTAL_HEIGHT}")
+}
+
+/// Renders all cells of one kind: their color, and their hatching on top.
+fn cell_area(map: &SafetyMap, style: &CellStyle) -> Html {
+    let path = cell_path(map, style.cell);
+    html! { <><path class={style.class} d={path.clone()} /><path fill={style.hatch} d={path} /></> }
 }
 
 /// Returns the SVG path data for all cells of one kind.
 fn cell_path(map: &SafetyMap, kind: Cell) -> String {
-    let (columns, rows) = map.request.size;
-    let w = PLOT_SIZE.0 / columns as f64;
-    let h = PLOT_SIZE.1 / rows as f64;
-    let mut d = String::new();
-    for (n, _) in map.cells.iter().enumerate().filter(|(_, cell)| **cell == kind) {
-        let column = n % columns;
-        let row = n / columns;
-        let x = MARGIN + column as f64 * w;
-        let y = PLOT_SIZE.1 - (row + 1) as f64 * h;
-        d.push_str(&format!("M{x:.1} {y:.1}h{w:.1}v{h:.1}h-{w:.1}z"));
+    let (column_count, row_count) = map.request.size;
+    let width = PLOT_WIDTH / column_count as f64;
+    let height = PLOT_HEIGHT / row_count as f64;
+
+    // The cells are stored row by row, starting at the bottom left.
+    let mut path = String::new();
+    for (index, _) in map.cells.iter().enumerate().filter(|(_, cell)| **cell == kind) {
+        let column = index % column_count;
+        let row = index / column_count;
+        let x = LEFT_MARGIN + column as f64 * width;
+        let y = PLOT_HEIGHT - (row + 1) as f64 * height;
+        path.push_str(&format!("M{x:.1} {y:.1}h{width:.1}v{height:.1}h-{width:.1}z"));
     }
-    d
+    path
 }
 
-/// Returns up to five axis ticks: a column's center as a fraction of the width, and its send time.
-fn write_ticks(send_times: &[Instant]) -> Vec<(f64, Duration)> {
-    let stride = send_times.len().div_ceil(5).max(1);
-    let middle = |n: usize| (n as f64 + 0.5) / send_times.len() as f64;
-    let ticks = send_times.iter().enumerate().step_by(stride);
-    ticks.map(|(n, at)| (middle(n), at.since(Instant::ZERO))).collect()
+/// Renders the swatch, the name and the number of the cells of one kind, if there are any.
+fn legend_entry(map: &SafetyMap, style: &CellStyle) -> Option<Html> {
+    let count = map.cells.iter().filter(|cell| **cell == style.cell).count();
+    if count == 0 {
+        return None;
+    }
+    Some(html! {
+        <li>
+            <svg class="cells" width="14" height="14" aria-hidden="true">
+                <rect class={style.class} width="14" height="14" />
+                <rect fill={style.hatch} width="14" height="14" />
+            </svg>
+            { style.label }{ " " }<b>{ count }</b>
+        </li>
+    })
+}
+
+/// Returns evenly spaced ticks from zero to `max`.
+fn even_ticks(max: Duration) -> impl Iterator<Item = Tick> {
+    (0..=TICK_INTERVALS).map(move |index| Tick {
+        fraction: index as f64 / TICK_INTERVALS as f64,
+        value: Duration::from_micros(max.micros() * index / TICK_INTERVALS),
+    })
+}
+
+/// Returns ticks at the centers of some of the columns, each of which stands for one write.
+fn write_ticks(send_times: &[Instant]) -> Vec<Tick> {
+    let max_tick_count = TICK_INTERVALS as usize + 1;
+    let stride = send_times.len().div_ceil(max_tick_count).max(1);
+    let labeled_writes = send_times.iter().enumerate().step_by(stride);
+    labeled_writes
+        .map(|(column, sent_at)| Tick {
+            fraction: (column as f64 + 0.5) / send_times.len() as f64,
+            value: sent_at.since(Instant::ZERO),
+        })
+        .collect()
+}
+
+fn x_label(Tick { fraction, value }: Tick) -> Html {
+    let x = LEFT_MARGIN + PLOT_WIDTH * fraction;
+    let y = PLOT_HEIGHT + 14.0;
+    // A centered label at the right edge would be clipped.
+    let anchor = if fraction > 0.99 { "end" } else { "middle" };
+    axis_label(x, y, anchor, value)
+}
+
+fn y_label(Tick { fraction, value }: Tick) -> Html {
+    /// The highest baseline at which a label is not clipped.
+    const MIN_BASELINE: f64 = 9.0;
+    let baseline = PLOT_HEIGHT * (1.0 - fraction) + 4.0;
+    axis_label(LEFT_MARGIN - 4.0, baseline.max(MIN_BASELINE), "end", value)
+}
+
+fn axis_label(x: f64, y: f64, anchor: &'static str, value: Duration) -> Html {
+    html! {
+        <text x={x.to_string()} y={y.to_string()} text-anchor={anchor}>
+            { describe::format_seconds(value) }
+        </text>
+    }
 }
 
 /// The distance in pixels that the pointer must move to start a drag. A click only focuses the map.
@@ -177,7 +277,8 @@ const DRAG_THRESHOLD: f64 = 4.0;
 
 thread_local! {
     /// The position of the pointer press, until the drag starts.
-    static PRESS_POSITION: std::cell::Cell<Option<(f64, f64)>> = const { std::cell::Cell::new(None) };
+    static PRESS_POSITION: std::cell::Cell<Option<ScreenPoint>> =
+        const { std::cell::Cell::new(None) };
 }
 
 /// Returns the pointer handler that drags the crosshair.
@@ -186,33 +287,31 @@ fn drag_handler(position: Rc<MapPosition>, dispatch: &Callback<Command>) -> Call
     Callback::from(move |event: PointerEvent| {
         // Yew delegates events to the root, so `current_target` is not the plot.
         let target = event.target_dyn_into::<Element>();
-        let Some(plot) = target.and_then(|target| target.closest(".plot").ok().flatten()) else {
-            return;
-        };
-        let at = (f64::from(event.client_x()), f64::from(event.client_y()));
+        let Some(plot) = target.and_then(|target| web::closest(&target, ".plot")) else { return };
+        let pointer = ScreenPoint::of(&event);
+
         if event.type_() == "pointerdown" && event.button() == 0 {
             event.prevent_default();
-            let _ = plot.set_pointer_capture(event.pointer_id());
+            web::capture_pointer(&plot, &event);
             // Focus the plot so that the arrow keys work afterward.
-            let _ = plot.dyn_ref::<HtmlElement>().map(HtmlElement::focus);
-            PRESS_POSITION.set(Some(at));
+            web::focus(&plot);
+            PRESS_POSITION.set(Some(pointer));
             return;
         }
         // Ignore a pointer that was pressed elsewhere, for example to select text.
         if !plot.has_pointer_capture(event.pointer_id()) {
             return;
         }
-        let within_threshold =
-            |from: (f64, f64)| (at.0 - from.0).hypot(at.1 - from.1) < DRAG_THRESHOLD;
-        if PRESS_POSITION.get().is_some_and(within_threshold) {
+        if PRESS_POSITION.get().is_some_and(|press| pointer.distance(press) < DRAG_THRESHOLD) {
             return;
         }
         PRESS_POSITION.set(None);
+
         let area = plot.get_bounding_client_rect();
-        let zoom = (MARGIN + PLOT_SIZE.0 + 4.0) / area.width().max(1.0);
-        let x = ((at.0 - area.left()) * zoom - MARGIN) / PLOT_SIZE.0;
-        let y = 1.0 - (at.1 - area.top()) * zoom / PLOT_SIZE.1;
-        dispatch.emit(Command::Drag(position.moved_to((x, y))));
+        let zoom = TOTAL_WIDTH / area.width().max(1.0);
+        let x_fraction = ((pointer.x - area.left()) * zoom - LEFT_MARGIN) / PLOT_WIDTH;
+        let y_fraction = 1.0 - (pointer.y - area.top()) * zoom / PLOT_HEIGHT;
+        dispatch.emit(Command::Drag(position.moved_to((x_fraction, y_fraction))));
     })
 }
 
@@ -220,7 +319,7 @@ fn drag_handler(position: Rc<MapPosition>, dispatch: &Callback<Command>) -> Call
 fn key_handler(position: Rc<MapPosition>, dispatch: &Callback<Command>) -> Callback<KeyboardEvent> {
     let dispatch = dispatch.clone();
     Callback::from(move |event: KeyboardEvent| {
-        let direction = match event.key().as_str() {
+        let (columns_right, rows_up) = match event.key().as_str() {
             "ArrowLeft" => (-1.0, 0.0),
             "ArrowRight" => (1.0, 0.0),
             "ArrowUp" => (0.0, 1.0),
@@ -228,6 +327,6 @@ fn key_handler(position: Rc<MapPosition>, dispatch: &Callback<Command>) -> Callb
             _ => return,
         };
         event.prevent_default();
-        dispatch.emit(Command::Edit(position.moved_by(direction)));
+        dispatch.emit(Command::Edit(position.moved_by((columns_right, rows_up))));
     })
 }

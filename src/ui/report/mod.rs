@@ -11,17 +11,25 @@ mod map;
 mod read_modes;
 mod ttl_chart;
 
-use crate::app::App;
+use crate::app::{App, Command, ShownScenario};
 use crate::ui::dialogs::with_code;
 use crate::ui::shell::{PageContext, ShownReport};
 use leaseline::analysis::assessment::DesignReport;
 use leaseline::analysis::explore::Rating;
+use leaseline_draw::Shared;
 use yew::prelude::*;
 
-pub(super) use actions::{actions, markdown_card};
+pub(super) use actions::{actions, markdown_dialog};
 pub(super) use answer::answer_icon;
 pub(super) use availability::worst_case_bar;
-pub(super) use fixes::code_card;
+pub(super) use fixes::code_dialog;
+
+/// Properties of a section that depends only on the scenario and its run.
+#[derive(PartialEq)]
+struct SectionProps {
+    shown: Shared<ShownScenario>,
+    dispatch: Callback<Command>,
+}
 
 /// Renders the design on the left and the findings about it on the right.
 pub(super) fn report(app: &App, context: &PageContext) -> Html {
@@ -56,12 +64,13 @@ fn sections(app: &App, context: &PageContext, shown: &ShownReport) -> Html {
     let can_do_harm = matches!(report.safety.rating, Rating::Lucky | Rating::Broken);
     let has_lock_and_data =
         app.scenario().group.is_none() && report.safety.rating != Rating::NoData;
+
     // Changes that only improve a sound design must not come between the user and their needs.
-    let mut urgent_fixes = fixes::fixes(settled, report, dispatch);
-    let mut optional_fixes = Html::default();
-    if report.advice.as_ref().is_some_and(|advice| advice.is_optional) {
-        std::mem::swap(&mut urgent_fixes, &mut optional_fixes);
-    }
+    let fixes = fixes::fixes(settled, report, dispatch);
+    let are_optional = report.advice.as_ref().is_some_and(|advice| advice.is_optional);
+    let (urgent_fixes, optional_fixes) =
+        if are_optional { (Html::default(), fixes) } else { (fixes, Html::default()) };
+
     html! {
         <>
             <div class="evidence" inert={shown.is_outdated}>
@@ -73,14 +82,18 @@ fn sections(app: &App, context: &PageContext, shown: &ShownReport) -> Html {
             { availability::figures(settled, shown, dispatch) }
             <div class="evidence" inert={shown.is_outdated}>{ optional_fixes }</div>
             <p class="print-only not-modeled">
-                if let Some(text) = &report.not_modeled { <b>{ "Not modeled: " }</b>{ with_code(text) } }
+                if let Some(text) = &report.not_modeled {
+                    <b>{ "Not modeled: " }</b>
+                    { with_code(text) }
+                }
             </p>
             <div class="appendix">
-
                 { method(report) }
                 <div>{ ttl_chart::ttl_chart(settled, dispatch) }</div>
                 if has_lock_and_data {
-                    <div>{ map::safety_map(app, explorer.map.as_ref(), can_do_harm, dispatch) }</div>
+                    <div>
+                        { map::safety_map(app, explorer.map.as_ref(), can_do_harm, dispatch) }
+                    </div>
                     { checklist::checklist(settled.shown(), dispatch) }
                 }
             </div>
@@ -98,6 +111,7 @@ fn method(report: &DesignReport) -> Html {
         Some(_) => "How this was checked, and what is not modeled",
         None => "How this was checked",
     };
+    let tried = report.coverage.iter().map(|line| html! { <li>{ line }</li> });
     html! {
         <details data-testid="tried">
             <summary>{ title }</summary>
@@ -105,7 +119,7 @@ fn method(report: &DesignReport) -> Html {
                 <li>
                     <div>
                         <b>{ "Tried" }</b>
-                        <ul class="bullets">{ for report.coverage.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
+                        <ul class="bullets">{ for tried }</ul>
                     </div>
                 </li>
                 { not_modeled.unwrap_or_default() }

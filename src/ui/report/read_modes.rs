@@ -1,5 +1,6 @@
 //! A comparison of a Raft group's read modes.
 
+use super::SectionProps;
 use crate::app::{
     Command, Run, ShownScenario, describe, describe_read_cost, describe_read_mode, read_mode_runs,
     set_read_mode, summarize_reads,
@@ -18,15 +19,16 @@ pub(super) fn read_modes(shown: &Shared<ShownScenario>, dispatch: &Callback<Comm
     if shown.scenario.group.as_ref().is_none_or(|group| group.writes_to.is_some()) {
         return Html::default();
     }
+    let props = SectionProps { shown: shown.clone(), dispatch: dispatch.clone() };
     html! {
         <section data-testid="ways">
             <h2>{ "This schedule with each read mode" }</h2>
-            <div class="card">{ part((shown.clone(), dispatch.clone()), read_mode_rows) }</div>
+            <div class="card">{ part(props, read_mode_rows) }</div>
         </section>
     }
 }
 
-fn read_mode_rows((shown, dispatch): &(Shared<ShownScenario>, Callback<Command>)) -> Html {
+fn read_mode_rows(SectionProps { shown, dispatch }: &SectionProps) -> Html {
     let Some(group) = &shown.scenario.group else { return Html::default() };
     read_mode_runs(shown)
         .iter()
@@ -40,24 +42,30 @@ fn read_mode_row(group: &Group, mode: ReadMode, run: &Run, dispatch: &Callback<C
     let (verdict, outcome) = summarize_reads(run);
     let is_current = mode == group.reads.unwrap_or_default();
     let action = if is_current { "In use" } else { "Use" };
-    let sentence = &run.report.headline;
+    let onclick = (!is_current).then(|| click(dispatch, Command::Edit(set_read_mode(mode))));
+    let headline = &run.report.headline;
     let cost = describe_read_cost(run).unwrap_or_default();
     html! {
         <div key={keyword} class="way" data-testid="way">
             <details>
-                <summary>{ verdict_glyph(verdict, 16) }<b>{ keyword }</b><span>{ outcome }</span></summary>
+                <summary>
+                    { verdict_glyph(verdict, 16) }
+                    <b>{ keyword }</b>
+                    <span>{ outcome }</span>
+                </summary>
                 <p>{ describe_read_mode(mode) }</p>
-                <p>{ describe::typeset(&format!("{sentence} {cost}")) }</p>
+                <p>{ describe::typeset(&format!("{headline} {cost}")) }</p>
                 <p>
                     { format!("Used by: {}.", systems_using(mode)) }
                     if !group.disabled_rules.is_empty() {
-                        { " This group omits a rule that these systems follow, so their reads can be safer." }
+                        { " This group omits a rule that these systems follow, so their reads \
+                           can be safer." }
                     }
                 </p>
             </details>
             <button type="button" class="button" aria-label={format!("{action} {keyword}")}
                 aria-disabled={is_current.then_some("true")}
-                onclick={(!is_current).then(|| click(dispatch, Command::Edit(set_read_mode(mode))))}>{ action }</button>
+                {onclick}>{ action }</button>
         </div>
     }
 }

@@ -3,7 +3,7 @@
 use crate::app::{App, Command, describe};
 use crate::ui::RELOAD_ADVICE;
 use crate::ui::request::{Reply, use_reply};
-use crate::ui::widgets::on_toggle;
+use crate::ui::widgets::{on_toggle, table_head};
 use leaseline::Scenario;
 use leaseline::analysis::availability::{
     AvailabilityMetric, Design, Figure, FigureValue, TtlPoint,
@@ -48,46 +48,52 @@ fn TtlChart(TtlChartProps { scenario, ttl }: &TtlChartProps) -> Html {
 
 /// Renders a bar chart with one scale. The markup is a table, which screen readers can navigate.
 fn bars(points: &[TtlPoint], current: Duration) -> Html {
-    let metrics = [
-        AvailabilityMetric::Failover,
-        AvailabilityMetric::OutageTolerance,
-        AvailabilityMetric::PauseTolerance,
-    ];
-    let values = |point: &TtlPoint| [point.failover, point.outage_tolerance, point.pause_tolerance];
-    let longest = points.iter().flat_map(values).filter_map(|value| value.duration()).max();
-    let scale = longest.unwrap_or_default().micros().max(1);
-    let cell = |(metric, value): (AvailabilityMetric, FigureValue)| {
-        let figure = Figure {
-            metric,
-            value,
-            sentence: String::new(),
-            consequence: String::new(),
-            schedule: None,
-        };
-        let percent = value.duration().unwrap_or_default().micros() * 100 / scale;
-        html! {
-            <td>
-                { describe::typeset(&figure.short_text()) }
-                <svg aria-hidden="true"><rect width={format!("{percent}%")} height="100%" /></svg>
-            </td>
-        }
-    };
+    let longest = points.iter().flat_map(columns).filter_map(|(_, value)| value.duration()).max();
+    let full_width_micros = longest.unwrap_or_default().micros().max(1);
     let row = |point: &TtlPoint| {
+        let cells = columns(point).map(|(metric, value)| bar(metric, value, full_width_micros));
         html! {
             <tr aria-current={(point.ttl == current).then_some("true")}>
                 <th scope="row">{ describe::typeset(&describe::duration(point.ttl)) }</th>
-                { for metrics.into_iter().zip(values(point)).map(cell) }
+                { for cells }
             </tr>
         }
     };
-    let headings = ["TTL", "Worst failover", "Survives outage", "Survives pause"];
     html! {
         <>
             <table>
-                <thead><tr>{ for headings.map(|heading| html! { <th scope="col">{ heading }</th> }) }</tr></thead>
+                { table_head(&["TTL", "Worst failover", "Survives outage", "Survives pause"]) }
                 <tbody>{ for points.iter().map(row) }</tbody>
             </table>
             <p>{ "Renewal settings scale with the TTL. Yours is in bold." }</p>
         </>
+    }
+}
+
+/// Returns the metric and the value of each column, in the order of the headings.
+const fn columns(point: &TtlPoint) -> [(AvailabilityMetric, FigureValue); 3] {
+    [
+        (AvailabilityMetric::Failover, point.failover),
+        (AvailabilityMetric::OutageTolerance, point.outage_tolerance),
+        (AvailabilityMetric::PauseTolerance, point.pause_tolerance),
+    ]
+}
+
+/// Renders a table cell with a value and its bar.
+fn bar(metric: AvailabilityMetric, value: FigureValue, full_width_micros: u64) -> Html {
+    // This figure exists only to format the value.
+    let figure = Figure {
+        metric,
+        value,
+        sentence: String::new(),
+        consequence: String::new(),
+        schedule: None,
+    };
+    let percent = value.duration().unwrap_or_default().micros() * 100 / full_width_micros;
+    html! {
+        <td>
+            { describe::typeset(&figure.short_text()) }
+            <svg aria-hidden="true"><rect width={format!("{percent}%")} height="100%" /></svg>
+        </td>
     }
 }

@@ -9,23 +9,18 @@ use yew::prelude::*;
 /// Renders the form for an array of objects.
 pub(super) fn form(context: &FormContext, path: &Path) -> Html {
     let kind = path.field().item().type_name();
-    let empty = Vec::new();
-    let items = path.get(&context.value).and_then(Value::as_array).unwrap_or(&empty);
+
+    let items = path.get(&context.value).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
     let rows = items.iter().enumerate().map(|(index, value)| {
         let item_path = path.item(index);
         let content = match kind {
             "Step" => union::step(context, &item_path),
             "Fault" => union::fault(context, &item_path),
-            _ => object::form(context, &item_path, false),
+            _ => object::form(context, &item_path),
         };
         let title = form::item_title(kind, index, value);
-        collapsible(
-            context,
-            &item_path.to_string(),
-            &title,
-            buttons(context, kind, path, index, items),
-            content,
-        )
+        let buttons = buttons(context, kind, path, index, items);
+        collapsible(context, &item_path.to_string(), &title, buttons, content)
     });
     let new = form::new_item(kind, &context.scenario);
     html! {
@@ -41,18 +36,21 @@ pub(super) fn add_button(context: &FormContext, kind: &str, path: Path, edit: Va
     let noun = form::noun(kind);
     let article = if noun.starts_with('a') { "an" } else { "a" };
     let path_text = path.to_string();
-    let testid =
-        format!("add-{}", path_text.rsplit_once('[').map_or(&*path_text, |(list, _)| list));
+    let path_without_index = path_text.rsplit_once('[').map_or(&*path_text, |(list, _)| list);
+    let testid = format!("add-{path_without_index}");
     html! {
-        <button type="button" class="button" data-testid={testid} onclick={context.click(path, edit)}>
+        <button type="button" class="button" data-testid={testid}
+            onclick={context.click(path, edit)}>
             { icon(Icon::PLUS) }{ format!("Add {article} {noun}") }
         </button>
     }
 }
 
+/// Renders the buttons that move, copy and remove the item at `index` of the array at `path`.
 fn buttons(context: &FormContext, kind: &str, path: &Path, index: usize, items: &[Value]) -> Html {
     let item_path = path.item(index);
-    let button = |label: &str, symbol: Icon, onclick: Callback<MouseEvent>| {
+    let button = |label: &str, symbol: Icon, target: usize, edit: ValueEdit| {
+        let onclick = context.click(path.item(target), edit);
         let label = format!("{label} {item_path}");
         html! {
             <button type="button" class="plain" aria-label={label.clone()} title={label} {onclick}>
@@ -64,10 +62,10 @@ fn buttons(context: &FormContext, kind: &str, path: &Path, index: usize, items: 
     html! {
         <span class="fold-buttons">
             if index > 0 {
-                { button("Move up", Icon::UP, context.click(path.item(index - 1), ValueEdit::SwapWithNext)) }
+                { button("Move up", Icon::UP, index - 1, ValueEdit::SwapWithNext) }
             }
-            { button("Copy", Icon::COPY, context.click(path.item(index + 1), ValueEdit::Insert(copy))) }
-            { button("Remove", Icon::TRASH, context.click(item_path.clone(), ValueEdit::Remove)) }
+            { button("Copy", Icon::COPY, index + 1, ValueEdit::Insert(copy)) }
+            { button("Remove", Icon::TRASH, index, ValueEdit::Remove) }
         </span>
     }
 }

@@ -29,8 +29,11 @@ pub(crate) struct SetupProps {
 
 /// The state shared by all parts of the form.
 pub(super) struct FormContext {
+    /// The scenario and its lesson as JSON.
     value: Rc<Value>,
+    /// The names of the processes.
     processes: Vec<String>,
+    /// The path whose section starts out open, such as `clients[0].steps`.
     opened: String,
     scenario: Rc<Scenario>,
     rejection: Option<FieldError>,
@@ -58,6 +61,7 @@ impl FormContext {
         self.rejection.as_ref().filter(|rejection| rejection.path == *path)
     }
 
+    /// Returns the string at `path`, if there is one.
     fn text(&self, path: &Path) -> Option<&str> {
         path.get(&self.value)?.as_str()
     }
@@ -78,20 +82,18 @@ pub(crate) fn setup(props: &SetupProps) -> Html {
         rejection: props.rejection.clone(),
         dispatch: props.dispatch.clone(),
     };
+
+    // The plain keys of the root share one section. Each nested key gets a section of its own.
     let root = Path::default();
-    let sections =
-        Field::root().properties().filter(|(_, field)| field.is_nested()).map(|(key, _)| {
-            collapsible(
-                &context,
-                key,
-                &object::heading(key),
-                Html::default(),
-                object::entry(&context, &root, key),
-            )
-        });
+    let plain_keys = object::plain_form(&context, &root);
+    let nested_keys = Field::root().properties().filter(|(_, field)| field.is_nested());
+    let sections = nested_keys.map(|(key, _)| {
+        let content = object::entry(&context, &root, key);
+        collapsible(&context, key, &object::heading(key), Html::default(), content)
+    });
     html! {
         <div class="setup-form" data-testid="setup">
-            { collapsible(&context, "scenario", "Scenario", Html::default(), object::form(&context, &root, true)) }
+            { collapsible(&context, "scenario", "Scenario", Html::default(), plain_keys) }
             { for sections }
         </div>
     }
@@ -105,6 +107,7 @@ fn collapsible(
     buttons: Html,
     content: Html,
 ) -> Html {
+    // A section starts out open if the opened path is its own or lies inside it.
     let rest = context.opened.strip_prefix(key);
     let open = rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']));
     html! {

@@ -3,33 +3,35 @@
 use crate::app::form::{self, FieldKind, default_text, keys};
 use crate::app::{Path, ValueEdit, describe};
 use crate::ui::setup::{FormContext, collapsible, field, list, preset};
+use crate::ui::widgets::Choice;
 use leaseline::model::resource::Check;
 use leaseline::sim::setting::Keyword as _;
 use serde_json::Value;
 use yew::prelude::*;
 
 /// The placeholder for an omitted key whose default value is unknown.
-pub(super) const DEFAULT: &str = "default";
+const DEFAULT: &str = "default";
 
-/// Renders the form for an object. `skip_nested` omits nested objects and arrays.
-pub(super) fn form(context: &FormContext, path: &Path, skip_nested: bool) -> Html {
+/// Renders the form for an object, with a collapsible section for each nested object or array.
+pub(super) fn form(context: &FormContext, path: &Path) -> Html {
     let keys = keys(path.field(), context.scenario.service.system);
-    let parts =
-        keys.filter(|(_, field)| !(skip_nested && field.is_nested())).map(|(key, field)| {
-            let content = entry(context, path, key);
-            if field.is_nested() {
-                collapsible(
-                    context,
-                    &path.key(key).to_string(),
-                    &heading(key),
-                    Html::default(),
-                    content,
-                )
-            } else {
-                content
-            }
-        });
-    html! { <div class="form">{ for parts }</div> }
+    let inputs = keys.map(|(key, field)| {
+        let content = entry(context, path, key);
+        if !field.is_nested() {
+            return content;
+        }
+        let section_key = path.key(key).to_string();
+        collapsible(context, &section_key, &heading(key), Html::default(), content)
+    });
+    html! { <div class="form">{ for inputs }</div> }
+}
+
+/// Renders the form for an object, without its nested objects and arrays.
+pub(super) fn plain_form(context: &FormContext, path: &Path) -> Html {
+    let keys = keys(path.field(), context.scenario.service.system);
+    let inputs =
+        keys.filter(|(_, field)| !field.is_nested()).map(|(key, _)| entry(context, path, key));
+    html! { <div class="form">{ for inputs }</div> }
 }
 
 /// Returns the label for a key.
@@ -47,86 +49,151 @@ pub(super) fn entry(context: &FormContext, path: &Path, key: &str) -> Html {
     let field_path = path.key(key);
     let field = field_path.field();
     let value = path.get(&context.value).and_then(|object| match object {
+        // In its short form, an object is written as just the value of one key.
         Value::String(_) if path.field().short_key() == Some(key) => Some(object),
         _ => object.get(key),
     });
-    let selected = value.and_then(Value::as_str).unwrap_or_default();
     let default = default_text(path.last_key(), key, &context.scenario.service);
-    let menu = |selected: &str, choices: Vec<&str>| {
-        menu(context, &field_path, key, (selected, default.clone()), &choices)
+    let input = Input {
+        context,
+        path: &field_path,
+        key,
+        value,
+        default: default.as_deref().unwrap_or(DEFAULT),
     };
+
     match field.kind() {
         FieldKind::Hidden => Html::default(),
-        FieldKind::Object => {
-            match form::new_object(field.type_name()).filter(|_| value.is_none()) {
-                Some(new) => {
-                    list::add_button(context, field.type_name(), field_path, ValueEdit::Put(new))
-                }
-                None => form(context, &field_path, false),
+        FieldKind::Object => match form::new_object(field.type_name()) {
+            Some(new) if value.is_none() => {
+                list::add_button(context, field.type_name(), field_path, ValueEdit::Put(new))
             }
-        }
+            _ => form(context, &field_path),
+        },
         FieldKind::Preset => preset::form(context, &field_path),
         FieldKind::Array => list::form(context, &field_path),
-        FieldKind::Choice => menu(selected, field.choices()),
-        FieldKind::Choices => {
-            keyword_menus(context, &field_path, key, value, &field.item().choices())
-        }
-        FieldKind::Boolean => {
-            menu(&value.map(Value::to_string).unwrap_or_default(), vec!["true", "false"])
-        }
+        FieldKind::Choice => input.menu(&field.choices()),
+        FieldKind::Choices => input.keyword_menus(&field.item().choices()),
+        FieldKind::Boolean => input.menu(&["true", "false"]),
         FieldKind::Process => {
-            menu(selected, context.processes.iter().map(String::as_str).collect())
+            let names: Vec<_> = context.processes.iter().map(String::as_str).collect();
+            input.menu(&names)
         }
-        FieldKind::Resource => menu(
-            selected,
-            context.scenario.resources.iter().map(|resource| &*resource.name).collect(),
-        ),
-        FieldKind::Link => link(context, &field_path, value),
-        kind => text(context, &field_path, key, (value, default), kind),
+        FieldKind::Resource => {
+            let names: Vec<_> =
+                context.scenario.resources.iter().map(|resource| &*resource.name).collect();
+            input.menu(&names)
+        }
+        FieldKind::Link => input.link(),
+        _ => input.text(),
     }
 }
 
-fn menu(
-    context: &FormContext,
-    field_path: &Path,
-    key: &str,
-    (selected, default): (&str, Option<String>),
-    keywords: &[&str],
-) -> Html {
-    let mut choices = vec![(String::new(), default.unwrap_or_else(|| DEFAULT.to_owned()))];
-    choices.extend(keywords.iter().map(|&keyword| (keyword.to_owned(), keyword.to_owned())));
-    let set = context.setter(field_path);
-    let kind = field_path.field().kind();
-    let set = move |keyword: String| set(parse_input(&keyword, kind));
-    field::choice(field_path, &heading(key), selected, &choices, set)
+/// One key of an object, for which an input is rendered.
+struct Input<'a> {
+    context: &'a FormContext,
+    /// The path of the key itself.
+    path: &'a Path,
+    key: &'a str,
+    /// The key's value, or `None` if the key is omitted.
+    value: Option<&'a Value>,
+    /// The text that stands for the value of an omitted key.
+    default: &'a str,
 }
 
-/// Renders one menu per keyword in a list, plus one for appending a keyword.
-fn keyword_menus(
-    context: &FormContext,
-    field_path: &Path,
-    key: &str,
-    value: Option<&Value>,
-    keywords: &[&'static str],
-) -> Html {
-    let selected = parse_keywords(value);
-    let menus = (0..=selected.len()).map(|index| {
+impl Input<'_> {
+    /// Returns a function that sets the key to what the user has typed or chosen.
+    fn text_setter(&self) -> impl Fn(String) + 'static + use<> {
+        let set = self.context.setter(self.path);
+        let kind = self.path.field().kind();
+        move |text| set(parse_input(&text, kind))
+    }
+
+    /// Renders a menu of `keywords`, after an option that omits the key.
+    fn menu(&self, keywords: &[&str]) -> Html {
+        let selected = match self.path.field().kind() {
+            FieldKind::Boolean => self.value.map(Value::to_string),
+            _ => self.value.and_then(Value::as_str).map(str::to_owned),
+        };
+        let mut choices = vec![Choice::new("", self.default.to_owned())];
+        choices.extend(keywords.iter().copied().map(field::plain_choice));
+        field::choice(
+            self.path,
+            &heading(self.key),
+            &selected.unwrap_or_default(),
+            &choices,
+            self.text_setter(),
+        )
+    }
+
+    /// Renders one menu per keyword in a list, plus one for appending a keyword.
+    fn keyword_menus(&self, keywords: &[&str]) -> Html {
+        let system = self.context.scenario.service.system;
+        // Offer only the checks that work with the lock service.
+        let is_available = |keyword: &str| match Check::from_keyword(keyword) {
+            Some(check) if self.key == "check" => form::can_check(system, check),
+            _ => true,
+        };
+        let available: Vec<_> =
+            keywords.iter().copied().filter(|keyword| is_available(keyword)).collect();
+
+        let selected = parse_keywords(self.value);
+        let menus =
+            (0..=selected.len()).map(|index| self.keyword_menu(&available, &selected, index));
+        html! { <>{ for menus }</> }
+    }
+
+    /// Renders the menu for the keyword at `index` of the list `selected`.
+    fn keyword_menu(&self, available: &[&str], selected: &[String], index: usize) -> Html {
+        let is_first = index == 0;
+        let path = if is_first { self.path.clone() } else { self.path.item(index) };
+        let label = if is_first { heading(self.key) } else { "and".to_owned() };
+        let mut choices = vec![Choice::new("", if is_first { DEFAULT } else { "nothing else" })];
+        choices.extend(available.iter().copied().map(field::plain_choice));
+
         let current = selected.get(index).map_or("", String::as_str);
-        let (label, empty_label) =
-            if index == 0 { (heading(key), DEFAULT) } else { ("and".to_owned(), "nothing else") };
-        let mut choices = vec![(String::new(), empty_label.to_owned())];
-        let can_check = |check| form::can_check(context.scenario.service.system, check);
-        let is_available =
-            |keyword: &&&str| key != "check" || Check::from_keyword(keyword).is_none_or(can_check);
-        let keywords = keywords.iter().filter(is_available);
-        choices.extend(keywords.map(|keyword| ((*keyword).to_owned(), (*keyword).to_owned())));
-        let set = context.setter(field_path);
-        let selected = selected.clone();
-        let set = move |keyword| set(with_keyword(selected.clone(), index, keyword));
-        let path = if index == 0 { field_path.clone() } else { field_path.item(index) };
+        let set_list = self.context.setter(self.path);
+        let list = selected.to_vec();
+        let set = move |keyword| set_list(with_keyword(list.clone(), index, keyword));
         field::choice(&path, &label, current, &choices, set)
-    });
-    html! { <>{ for menus }</> }
+    }
+
+    /// Renders a text input, or a text area for prose and JSON.
+    fn text(&self) -> Html {
+        let text = match self.value {
+            Some(Value::String(text)) => text.clone(),
+            Some(Value::Null) | None => String::new(),
+            Some(other) => format!("{other:#}"),
+        };
+        let label = heading(self.key);
+        let set = self.text_setter();
+        match self.path.field().kind() {
+            FieldKind::Prose | FieldKind::Json => {
+                field::text_area(self.context, self.path, &label, &text, set)
+            }
+            _ => field::text_input(self.context, self.path, &label, &text, self.default, set),
+        }
+    }
+
+    /// Renders the menus for a link's two endpoints, which are stored as an array of two names.
+    fn link(&self) -> Html {
+        let name_at = |index: usize| self.value.and_then(|pair| pair.get(index)?.as_str());
+        let names = [0, 1].map(|index| name_at(index).unwrap_or_default().to_owned());
+        let choices: Vec<_> =
+            self.context.processes.iter().map(|name| field::plain_choice(name)).collect();
+
+        let endpoint = |index: usize, label: &str| {
+            let set_pair = self.context.setter(self.path);
+            let old_names = names.clone();
+            let set = move |name: String| {
+                let mut new_names = old_names.to_vec();
+                new_names[index] = name;
+                set_pair(Some(new_names.into()));
+            };
+            field::choice(&self.path.item(index), label, &names[index], &choices, set)
+        };
+        html! { <>{ endpoint(0, "Between") }{ endpoint(1, "and") }</> }
+    }
 }
 
 /// Returns the keywords in a value that is either a string or an array.
@@ -147,29 +214,6 @@ fn with_keyword(mut keywords: Vec<String>, index: usize, keyword: String) -> Opt
     (!keywords.is_empty()).then(|| keywords.into())
 }
 
-fn text(
-    context: &FormContext,
-    field_path: &Path,
-    key: &str,
-    (value, default): (Option<&Value>, Option<String>),
-    kind: FieldKind,
-) -> Html {
-    let display_text = match value {
-        Some(Value::String(text)) => text.clone(),
-        Some(Value::Null) | None => String::new(),
-        Some(other) => format!("{other:#}"),
-    };
-    let set = context.setter(field_path);
-    let default = default.unwrap_or_else(|| DEFAULT.to_owned());
-    let set = move |text: String| set(parse_input(&text, kind));
-    match kind {
-        FieldKind::Prose | FieldKind::Json => {
-            field::text_area(context, field_path, &heading(key), &display_text, set)
-        }
-        _ => field::text_input(context, field_path, &heading(key), (&display_text, &default), set),
-    }
-}
-
 /// Converts input to JSON. Invalid input is kept as a string for the scenario parser to report.
 pub(super) fn parse_input(text: &str, kind: FieldKind) -> Option<Value> {
     let text = text.trim();
@@ -188,25 +232,6 @@ pub(super) fn parse_input(text: &str, kind: FieldKind) -> Option<Value> {
 /// Appends `s` to a bare number, which means seconds everywhere on the page.
 fn with_default_unit(text: &str) -> String {
     if describe::parse_seconds(text).is_some() { format!("{text}s") } else { text.to_owned() }
-}
-
-/// Renders the menus for a link's two endpoints.
-fn link(context: &FormContext, field_path: &Path, value: Option<&Value>) -> Html {
-    let ends = [0, 1].map(|n| value.and_then(|pair| pair.get(n)?.as_str()).unwrap_or_default());
-    let choices: Vec<_> =
-        context.processes.iter().map(|name| (name.clone(), name.clone())).collect();
-    let end = |n: usize, label: &'static str| {
-        let set = context.setter(field_path);
-        let ends = ends.map(str::to_owned);
-        let selected = ends[n].clone();
-        let set = move |name: String| {
-            let mut ends = ends.clone();
-            ends[n] = name;
-            set(Some(ends.to_vec().into()));
-        };
-        field::choice(&field_path.item(n), label, &selected, &choices, set)
-    };
-    html! { <>{ end(0, "Between") }{ end(1, "and") }</> }
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ use crate::app::Path;
 use crate::app::form::FieldKind;
 use crate::ui::setup::object::parse_input;
 use crate::ui::setup::{FormContext, field};
+use crate::ui::widgets::Choice;
 use leaseline::scenario::{Library, Preset, PresetSetting};
 use yew::prelude::*;
 
@@ -11,11 +12,12 @@ use yew::prelude::*;
 pub(super) fn form(context: &FormContext, path: &Path) -> Html {
     let service = &context.scenario.service;
     let presets = Preset::all().iter().filter(|preset| preset.system == service.system);
-    let mut choices = vec![(String::new(), "none".to_owned())];
-    choices.extend(presets.map(|preset| (preset.name.clone(), preset.name.clone())));
-    if choices.len() == 1 {
+    let mut choices: Vec<_> = presets.map(|preset| field::plain_choice(&preset.name)).collect();
+    if choices.is_empty() {
         return Html::default();
     }
+    choices.insert(0, Choice::new("", "none"));
+
     let selected = service.preset.as_ref().map_or("", |library| library.preset.name.as_str());
     let set = context.setter(path);
     let set = move |name: String| set(parse_input(&name, FieldKind::String));
@@ -25,6 +27,7 @@ pub(super) fn form(context: &FormContext, path: &Path) -> Html {
     html! { <>{ field::choice(path, "Preset", selected, &choices, set) }{ for settings }</> }
 }
 
+/// Renders one setting of a preset, as a menu if it has choices and as a text field otherwise.
 fn input(context: &FormContext, path: &Path, library: &Library, setting: &PresetSetting) -> Html {
     let PresetSetting { name, default, choices, .. } = setting;
     let path = path.key(name);
@@ -32,8 +35,8 @@ fn input(context: &FormContext, path: &Path, library: &Library, setting: &Preset
     let set = context.setter(&path);
     let set = move |text: String| set(parse_input(&text, FieldKind::String));
     if choices.is_empty() {
-        return field::text_input(context, &path, name, (&value.unwrap_or_default(), default), set);
+        return field::text_input(context, &path, name, &value.unwrap_or_default(), default, set);
     }
-    let choices: Vec<_> = choices.iter().map(|choice| (choice.clone(), choice.clone())).collect();
+    let choices: Vec<_> = choices.iter().map(|choice| field::plain_choice(choice)).collect();
     field::choice(&path, name, value.as_ref().unwrap_or(default), &choices, set)
 }

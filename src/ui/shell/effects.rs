@@ -1,17 +1,14 @@
 //! Hooks for page-level side effects and derived state.
 
-use crate::app::{App, Command, PanelState, Place, Theme, announcement};
-use crate::ui::dialogs::{TEXT_FIELD_ID, data_url};
+use crate::app::{App, Command, OpenLesson, PanelState, Place, Theme, announcement};
+use crate::ui::dialogs::{ScenarioFile, TEXT_FIELD_ID};
 use crate::ui::lesson::task_announcement;
 use crate::ui::widgets::CLOSE_BUTTON_ID;
-
 use crate::web;
 use gloo_events::{EventListener, EventListenerOptions};
-
 use leaseline_draw::Shared;
-use std::rc::Rc;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, HtmlInputElement, KeyboardEvent};
+use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
 /// Listens for an event on the window, using the handler from the component's first render.
@@ -46,19 +43,26 @@ pub(super) fn use_theme(theme: Theme) {
 /// Gives the page the title and language of a teacher's own lesson while that lesson is open.
 #[hook]
 pub(super) fn use_lesson_label(app: &App) {
-    let lesson = app.lesson().filter(|lesson| lesson.gallery_index().is_none());
-    let label = lesson.map(|lesson| {
-        let lang = lesson.source.document.lesson.as_ref().and_then(|lesson| lesson.lang.as_deref());
-        let title = Some(lesson.title()).filter(|title| !title.is_empty());
-        web::PageLabel {
-            title: title.unwrap_or("Leaseline").to_owned(),
-            lang: lang.unwrap_or("en").to_owned(),
-        }
-    });
+    let custom_lesson = app.lesson().filter(|lesson| lesson.gallery_index().is_none());
+    let label = custom_lesson.map(page_label);
     use_effect_with(label, |label| {
         let previous = label.as_ref().and_then(web::replace_page_label);
-        move || drop(previous.as_ref().and_then(web::replace_page_label))
+        move || {
+            if let Some(previous) = previous {
+                web::replace_page_label(&previous);
+            }
+        }
     });
+}
+
+fn page_label(lesson: &OpenLesson) -> web::PageLabel {
+    let title = match lesson.title() {
+        "" => "Leaseline",
+        title => title,
+    };
+    let definition = lesson.source.document.lesson.as_ref();
+    let lang = definition.and_then(|definition| definition.lang.as_deref()).unwrap_or("en");
+    web::PageLabel { title: title.to_owned(), lang: lang.to_owned() }
 }
 
 /// Handles the browser's Back and Forward buttons, and links entered in the address bar.
@@ -125,12 +129,13 @@ pub(super) fn use_settled(app: &Shared<App>) -> Shared<App> {
 pub(super) fn use_input_mode() {
     use_effect_with((), |()| {
         let listeners = web_sys::window().map(|window| {
-            [("keydown", "keyboard"), ("pointerdown", "pointer")].map(|(event, mode)| {
+            let listen = |event: &'static str, mode: &'static str| {
                 let options = EventListenerOptions::run_in_capture_phase();
                 EventListener::new_with_options(&window, event, options, move |_| {
-                    web::set_root_data("input", Some(mode))
+                    web::set_root_data("input", Some(mode));
                 })
-            })
+            };
+            [listen("keydown", "keyboard"), listen("pointerdown", "pointer")]
         });
         move || drop(listeners)
     });
@@ -156,10 +161,8 @@ pub(super) fn use_undo_keys(dispatch: &Callback<Command>) {
         let Some(command) = undo_key(event) else { return };
         event.prevent_default();
         // Blur the time field, because it keeps showing the typed text while it has focus.
-        if let Some(field) = event.target_dyn_into::<HtmlInputElement>()
-            && field.matches(TIME_INPUT) == Ok(true)
-        {
-            let _ = field.blur();
+        if target_matches(event, TIME_INPUT) {
+            web::leave_field();
         }
         dispatch.emit(command);
     });
@@ -168,18 +171,17 @@ pub(super) fn use_undo_keys(dispatch: &Callback<Command>) {
 /// The CSS selector for time fields.
 const TIME_INPUT: &str = "input[inputmode=decimal]";
 
+fn target_matches(event: &KeyboardEvent, selector: &str) -> bool {
+    event.target_dyn_into::<Element>().is_some_and(|target| web::matches(&target, selector))
+}
+
+/// Returns the command for an undo or redo shortcut, unless a text field handles it natively.
 fn undo_key(event: &KeyboardEvent) -> Option<Command> {
-    if !(event.ctrl_key() || event.meta_key()) || event.alt_key() {
+    let has_command_key = event.ctrl_key() || event.meta_key();
+    if !has_command_key || event.alt_key() {
         return None;
     }
-    let in_text_field = event
-        .target()
-        .and_then(|target| target.dyn_into::<Element>().ok())
-        .is_some_and(|element| {
-            element.matches("input[type=text],textarea") == Ok(true)
-                && element.matches(TIME_INPUT) != Ok(true)
-        });
-    if in_text_field {
+    if target_matches(event, "input[type=text],textarea") && !target_matches(event, TIME_INPUT) {
         return None;
     }
     match (event.key().as_str(), event.shift_key()) {
@@ -192,27 +194,25 @@ fn undo_key(event: &KeyboardEvent) -> Option<Command> {
 /// Focuses a dialog when it opens, so that Escape and Tab apply to it. Also focuses the JSON
 /// editor, which may open off screen.
 #[hook]
-pub(super) fn use_card_focus(panels: &PanelState, is_editing_text: bool) {
+pub(super) fn use_dialog_focus(panels: &PanelState, is_editing_text: bool) {
     use_effect_with(is_editing_text, |is_editing_text| {
-        let field = web::document().and_then(|document| document.get_element_by_id(TEXT_FIELD_ID));
-        if let Some(field) = field
-            .and_then(|element| element.dyn_into::<HtmlElement>().ok())
-            .filter(|_| *is_editing_text)
-        {
-            let _ = field.focus();
+        if *is_editing_text && let Some(editor) = web::find_by_id(TEXT_FIELD_ID) {
+            web::focus(&editor);
         }
     });
+
     // Return focus to the opener when the dialog closes.
     let opener = use_mut_ref(|| None::<HtmlElement>);
     use_effect_with((panels.help, panels.card), move |_| {
-        let Some(document) = web::document() else { return };
         let mut opener = opener.borrow_mut();
-        if let Some(button) = document.get_element_by_id(CLOSE_BUTTON_ID) {
-            let active = document.active_element().and_then(|element| element.dyn_into().ok());
-            *opener = opener.take().or(active);
-            let _ = button.dyn_into::<HtmlElement>().map(|element| element.focus());
+        if let Some(close_button) = web::find_by_id(CLOSE_BUTTON_ID) {
+            // If one dialog replaces another, keep the opener of the first.
+            if opener.is_none() {
+                *opener = web::active_element().and_then(|element| element.dyn_into().ok());
+            }
+            web::focus(&close_button);
         } else if let Some(opener) = opener.take() {
-            let _ = opener.focus();
+            web::focus(&opener);
         }
     });
 }
@@ -226,14 +226,9 @@ pub(super) fn use_media_query(query: &'static str) -> bool {
     *matches
 }
 
-/// Returns the scenario's file name and download URL.
+/// Returns the scenario as a file, which is encoded again only when the scenario changes.
 #[hook]
-pub(super) fn use_download(app: &App) -> (AttrValue, AttrValue) {
-    let version = app.document.version().clone();
-    (*use_memo(version, |version| {
-        let name = version.file_name();
-        let href = data_url(&version.text());
-        (AttrValue::from(Rc::<str>::from(format!("{name}.json"))), AttrValue::from(href))
-    }))
-    .clone()
+pub(super) fn use_scenario_file(app: &App) -> ScenarioFile {
+    let file = use_memo(app.document.version().clone(), ScenarioFile::new);
+    ScenarioFile::clone(&file)
 }

@@ -1,10 +1,14 @@
-//! The `postMessage` protocol between a frame and its parent, as described in `docs/guides/embedding.md`.
+//! The `postMessage` protocol between a frame and its parent.
+//!
+//! `docs/guides/embedding.md` describes the messages.
 
 use crate::app::{App, Command, OpenLesson, Theme};
 use crate::ui::shell::effects::use_window_event;
+use crate::web;
 use js_sys::{JSON, Object, Reflect};
 use leaseline::sim::setting::Keyword as _;
 use serde::{Deserialize, Serialize};
+use wasm_bindgen::JsValue;
 use web_sys::Window;
 use yew::prelude::*;
 
@@ -18,6 +22,7 @@ struct Envelope<T> {
 
 #[derive(Serialize, Deserialize)]
 struct Versioned<T> {
+    /// The protocol version.
     v: u32,
     #[serde(flatten)]
     message: T,
@@ -52,15 +57,17 @@ enum Outgoing {
 #[hook]
 pub(super) fn use_parent_messages(app: &App, dispatch: &Callback<Command>) {
     let report = &app.shown().run().report;
-    let exercise = app.lesson().filter(|lesson| lesson.task().is_some());
+    let lesson_with_task = app.lesson().filter(|lesson| lesson.task().is_some());
     let change = Outgoing::Change {
         verdict: report.verdict.keyword(),
         findings: report.findings.iter().map(|finding| finding.id.keyword()).collect(),
-        solved: exercise.map(OpenLesson::is_solved),
+        solved: lesson_with_task.map(OpenLesson::is_solved),
     };
-    let dispatch = dispatch.clone();
+
+    // The listener is added once, so it reads the latest outcome from this cell.
     let latest = use_mut_ref(|| change.clone());
     latest.replace(change.clone());
+    let dispatch = dispatch.clone();
     use_window_event("message", move |event: &Event| match receive(event) {
         Some(Incoming::Ping) => {
             post(&Outgoing::Pong);
@@ -74,6 +81,7 @@ pub(super) fn use_parent_messages(app: &App, dispatch: &Callback<Command>) {
         }
         None => {}
     });
+
     use_effect_with((), |()| post(&Outgoing::Ready));
     use_effect_with(change, post);
 }
@@ -81,11 +89,13 @@ pub(super) fn use_parent_messages(app: &App, dispatch: &Callback<Command>) {
 /// Returns the parent window if the page is in a frame.
 fn parent() -> Option<Window> {
     let window = web_sys::window()?;
-    let parent = window.parent().ok()??;
+    let parent = web::ok_or_log("find the parent window", window.parent()).flatten()?;
+    // A top-level window is its own parent.
     (!Object::is(&parent, &window)).then_some(parent)
 }
 
-/// Parses a `message` event. Ignores other senders, protocols and versions.
+/// Parses a `message` event. Other scripts post messages too, so one from another sender, protocol
+/// or version is not an error and yields `None`.
 fn receive(event: &Event) -> Option<Incoming> {
     let get = |name: &str| Reflect::get(event, &name.into()).ok();
     if !Object::is(&get("source")?, parent()?.as_ref()) {
@@ -98,11 +108,11 @@ fn receive(event: &Event) -> Option<Incoming> {
 
 /// Sends a message to the parent regardless of its origin. Messages contain nothing private.
 fn post(message: &Outgoing) {
+    let Some(parent) = parent() else { return };
     let envelope = Envelope { leaseline: Versioned { v: PROTOCOL_VERSION, message } };
-    if let Some(parent) = parent()
-        && let Ok(json) = serde_json::to_string(&envelope)
-        && let Ok(value) = JSON::parse(&json)
-    {
-        let _ = parent.post_message(&value, "*");
-    }
+    let sent = serde_json::to_string(&envelope)
+        .map_err(|error| JsValue::from(error.to_string()))
+        .and_then(|json| JSON::parse(&json))
+        .and_then(|value| parent.post_message(&value, "*"));
+    web::ok_or_log("notify the parent window", sent);
 }

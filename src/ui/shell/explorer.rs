@@ -1,24 +1,19 @@
 //! Connects the page to the worker that explores the current scenario.
 
 use crate::app::{App, Card, MapPosition, OpenLesson, Place, SafetyMap};
-use crate::ui::worker::{self, Listener};
-use js_sys::Function;
+use crate::ui::worker::{self, Listener, Sender};
 use leaseline::analysis::assessment::DesignReport;
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
-use leaseline_worker::{
-    DesignState, MapRequest, RequestId, WorkerRequest, WorkerResponse, decode, encode,
-};
+use leaseline_worker::{DesignState, MapRequest, RequestId, WorkerRequest, WorkerResponse, decode};
 use std::cell::RefCell;
 use std::rc::Rc;
-use wasm_bindgen::prelude::*;
 use yew::prelude::*;
 
 /// The worker's results so far.
 pub(crate) struct ExplorerResults {
     /// The state of the current scenario's exploration, once the first update has arrived.
     pub design: Option<Rc<DesignState>>,
-
     /// The latest safety map. It may lag behind during a drag.
     pub map: Option<Shared<SafetyMap>>,
     /// The reports that have arrived while "Check my design" was open.
@@ -48,21 +43,48 @@ impl Reports {
     /// Returns the report on the current design, once nothing is missing from it.
     pub(crate) fn finished(&self) -> Option<&Shared<DesignReport>> {
         let ShownReport { report, is_outdated } = self.complete.as_ref()?;
-        (!is_outdated && (report.needs.is_empty() || report.tuning.is_some())).then_some(report)
+        let awaits_tuning = !report.needs.is_empty() && report.tuning.is_none();
+        (!is_outdated && !awaits_tuning).then_some(report)
     }
+}
+
+/// A request that has been sent to the worker.
+struct Sent<T> {
+    id: RequestId,
+    input: T,
+}
+
+/// Returns the input of the request that a response answers, unless that request is superseded.
+fn current_input<T>(latest: Option<&Sent<T>>, response_id: RequestId) -> Option<&T> {
+    latest.filter(|sent| sent.id == response_id).map(|sent| &sent.input)
+}
+
+/// Notes a new request if `input` differs from that of the latest one, and returns its id.
+fn note_if_changed<T: Clone + PartialEq>(
+    latest: &mut Option<Sent<T>>,
+    input: &T,
+    last_id: &mut RequestId,
+) -> Option<RequestId> {
+    if latest.as_ref().is_some_and(|sent| sent.input == *input) {
+        return None;
+    }
+    *last_id += 1;
+    *latest = Some(Sent { id: *last_id, input: input.clone() });
+    Some(*last_id)
 }
 
 /// The connection to the worker, with the latest request of each kind.
 #[derive(Default)]
 struct Connection {
-    /// Sends a message. `None` until the worker is started.
-    post: Option<Function>,
+    /// `None` until the worker is started.
+    sender: Option<Sender>,
     /// Keeps the subscription to the worker's messages alive.
     listener: Option<Rc<Listener>>,
     last_id: RequestId,
-    design: Option<(RequestId, Rc<Scenario>)>,
-    map: Option<(RequestId, MapRequest)>,
-    report: Option<(RequestId, Rc<Scenario>)>,
+    design: Option<Sent<Rc<Scenario>>>,
+    map: Option<Sent<MapRequest>>,
+    report: Option<Sent<Rc<Scenario>>>,
+    /// Whether the worker has been told to pause its search.
     is_paused: bool,
     /// An update that is held back during a drag or playback, so that the layout does not shift
     /// under the pointer.
@@ -86,15 +108,20 @@ impl Query {
         let is_full_page = !app.settings.is_embedded() && !panels.presenting;
         let wants_report = is_full_page && app.place() == Place::Check;
         let exports_check = matches!(panels.card, Some(Card::Export | Card::CiCheck));
-        let wants_answer = is_full_page && app.place() == Place::Playground
-            || wants_report && exports_check
-            || app.lesson().is_some_and(OpenLesson::is_searching);
-        let position = (wants_report && panels.safety_map).then(|| MapPosition::new(app));
-        (wants_answer || wants_report).then(|| Self {
+        let is_playground = is_full_page && app.place() == Place::Playground;
+        let is_attacking = app.lesson().is_some_and(OpenLesson::is_searching);
+        let wants_answer = is_playground || (wants_report && exports_check) || is_attacking;
+        if !wants_answer && !wants_report {
+            return None;
+        }
+
+        let wants_map = wants_report && panels.safety_map;
+        let position = if wants_map { MapPosition::new(app) } else { None };
+        Some(Self {
             scenario: app.document.version().scenario.clone(),
             wants_answer,
             wants_report,
-            map: position.flatten().map(|position| position.request),
+            map: position.map(|position| position.request),
         })
     }
 }
@@ -111,13 +138,10 @@ impl ReportUpdate {
     fn shown_for(&self, current: &Scenario) -> ShownReport {
         let needs = current.needs;
         let is_outdated = *current != Scenario { needs, ..Scenario::clone(&self.scenario) };
-        let report = match self.report.needs == needs {
-            true => self.report.clone(),
-            false => Shared::new(DesignReport {
-                needs,
-                tuning: None,
-                ..DesignReport::clone(&self.report)
-            }),
+        let report = if self.report.needs == needs {
+            self.report.clone()
+        } else {
+            Shared::new(DesignReport { needs, tuning: None, ..DesignReport::clone(&self.report) })
         };
         ShownReport { report, is_outdated }
     }
@@ -126,85 +150,89 @@ impl ReportUpdate {
 /// Returns the latest reports. They are forgotten when the user leaves, unless they are current.
 #[hook]
 fn use_reports(update: Option<ReportUpdate>, scenario: &Rc<Scenario>, is_open: bool) -> Reports {
-    let kept = use_mut_ref(Reports::default);
-    let complete = use_mut_ref(|| None::<ReportUpdate>);
+    let was_shown = use_mut_ref(|| false);
+    let last_complete = use_mut_ref(|| None::<ReportUpdate>);
     let reports = use_memo((update, scenario.clone(), is_open), |(update, scenario, is_open)| {
         if !is_open {
-            kept.take();
-            complete.take();
+            was_shown.replace(false);
+            last_complete.replace(None);
             return Reports::default();
         }
-        let latest = update.as_ref().map(|update| update.shown_for(scenario));
+
         // An outdated report only holds the place of the next one while the user edits the design.
-        let was_shown = kept.borrow().latest.is_some();
-        let latest = latest.filter(|latest| !latest.is_outdated || was_shown);
-        if latest.as_ref().is_some_and(|latest| latest.report.advice.is_some()) {
-            complete.replace(update.clone());
+        let latest = update
+            .as_ref()
+            .map(|update| update.shown_for(scenario))
+            .filter(|latest| !latest.is_outdated || *was_shown.borrow());
+        was_shown.replace(latest.is_some());
+
+        let has_fixes = latest.as_ref().is_some_and(|latest| latest.report.advice.is_some());
+        if has_fixes {
+            last_complete.replace(update.clone());
         }
-        let complete = complete.borrow().as_ref().map(|update| update.shown_for(scenario));
-        kept.replace(Reports { latest, complete });
-        kept.borrow().clone()
+        let complete = last_complete.borrow().as_ref().map(|update| update.shown_for(scenario));
+        Reports { latest, complete }
     });
     Reports::clone(&reports)
 }
 
 /// A scenario and the state of its exploration.
-type DesignUpdate = (Rc<Scenario>, Rc<DesignState>);
+#[derive(Debug, PartialEq)]
+struct DesignUpdate {
+    scenario: Rc<Scenario>,
+    state: Rc<DesignState>,
+}
 
 /// Explores the current scenario while its answer is on display or an attack needs the search.
 #[hook]
 pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let connection = use_mut_ref(Connection::default);
     let design = use_state(|| None::<DesignUpdate>);
-
     let map = use_state(|| None::<Shared<SafetyMap>>);
     let report = use_state(|| None::<ReportUpdate>);
     let failed_scenario = use_state(|| None::<Rc<Scenario>>);
+
     let scenario = app.document.version().scenario.clone();
     let query = Query::of(app);
-    let is_report = query.as_ref().is_some_and(|query| query.wants_report);
+    let wants_report = query.as_ref().is_some_and(|query| query.wants_report);
     let is_paused = app.document.is_previewing() || app.viewport.playback.playing;
     // Send requests now instead of in an effect, so that the worker searches during this render.
     connection.borrow_mut().sync(query.as_ref(), is_paused);
+
     let setters = Setters {
         design: design.setter(),
         map: map.setter(),
         report: report.setter(),
         failed_scenario: failed_scenario.setter(),
     };
-    use_effect_with(
-        (query, is_paused, failed_scenario.clone()),
-        move |(query, is_paused, failed_scenario)| {
-            let Some(Query { scenario, .. }) = query else { return };
-            if let Some(deferred) = connection.borrow_mut().deferred.take_if(|_| !*is_paused) {
-                setters.design.set(Some(deferred));
-            }
-            if connection.borrow().post.is_none() && failed_scenario.as_ref() != Some(scenario) {
-                let failed_scenario = setters.failed_scenario.clone();
-                let post = connect(&connection, setters);
-                if post.is_none() {
-                    // The loader script is missing.
-                    failed_scenario.set(Some(scenario.clone()));
-                }
-                let mut connection = connection.borrow_mut();
-                connection.post = post;
-                connection.sync(query.as_ref(), *is_paused);
-            }
-        },
-    );
-    let update = design.as_ref().filter(|(current, _)| *current == scenario);
-    let reports = use_reports((*report).clone(), &scenario, is_report);
-    let setter = failed_scenario.setter();
-    let retry = Callback::from(move |()| setter.set(None));
+    let inputs = (query, is_paused, failed_scenario.clone());
+    use_effect_with(inputs, move |(query, is_paused, failed_scenario)| {
+        let Some(query) = query else { return };
+        if !is_paused && let Some(deferred) = connection.borrow_mut().deferred.take() {
+            setters.design.set(Some(deferred));
+        }
+        // After a failure, the worker restarts only for another scenario or on a retry.
+        let is_connected = connection.borrow().sender.is_some();
+        let has_failed = failed_scenario.as_ref() == Some(&query.scenario);
+        if !is_connected && !has_failed {
+            connect(&connection, setters, query);
+            connection.borrow_mut().sync(Some(query), *is_paused);
+        }
+    });
+
+    let current_design = design.as_ref().filter(|update| update.scenario == scenario);
+    let reports = use_reports((*report).clone(), &scenario, wants_report);
     let has_failed = failed_scenario.as_ref() == Some(&scenario);
+    let retry = Callback::from(move |()| failed_scenario.set(None));
     ExplorerResults {
-        design: update.map(|(_, state)| state.clone()),
+        design: current_design.map(|update| update.state.clone()),
         map: (*map).clone(),
         reports,
         retry: has_failed.then_some(retry),
     }
 }
 
+/// The setters of the state that the worker's messages change.
 struct Setters {
     design: UseStateSetter<Option<DesignUpdate>>,
     map: UseStateSetter<Option<Shared<SafetyMap>>>,
@@ -213,80 +241,91 @@ struct Setters {
     failed_scenario: UseStateSetter<Option<Rc<Scenario>>>,
 }
 
-/// Subscribes to the worker and returns the function that sends it messages.
-fn connect(connection: &Rc<RefCell<Connection>>, setters: Setters) -> Option<Function> {
+/// Subscribes to the worker. If it cannot be started, marks the scenario of `query` as failed.
+fn connect(connection: &Rc<RefCell<Connection>>, setters: Setters, query: &Query) {
+    let failed_scenario = setters.failed_scenario.clone();
     let shared = connection.clone();
-    let listener: Rc<Listener> = Rc::new(move |text| {
+    let listener: Rc<Listener> = Rc::new(move |message| {
         let mut connection = shared.borrow_mut();
-        let Some(text) = text else {
-            let Connection { design, report, .. } = std::mem::take(&mut *connection);
-            let current = design.into_iter().chain(report).max_by_key(|(id, _)| *id);
-            setters.failed_scenario.set(current.map(|(_, scenario)| scenario));
-            return;
-        };
-        match decode(text) {
+        match message {
+            Some(message) => connection.handle_message(message, &setters),
+            None => setters.failed_scenario.set(connection.reset()),
+        }
+    });
+    connection.borrow_mut().listener = Some(listener.clone());
+
+    let sender = worker::connect(&listener);
+    if sender.is_none() {
+        failed_scenario.set(Some(query.scenario.clone()));
+    }
+    connection.borrow_mut().sender = sender;
+}
+
+impl Connection {
+    /// Forgets a worker that has failed, and returns the scenario that it was asked about last.
+    fn reset(&mut self) -> Option<Rc<Scenario>> {
+        let Self { design, report, .. } = std::mem::take(self);
+        let latest = design.into_iter().chain(report).max_by_key(|sent| sent.id)?;
+        Some(latest.input)
+    }
+
+    /// Stores the result in a message, unless it answers a superseded request.
+    fn handle_message(&mut self, message: &str, setters: &Setters) {
+        match decode(message) {
             Some(WorkerResponse::Design(id, state)) => {
-                if let Some(update) = connection.receive(id, state) {
+                if let Some(update) = self.receive_design(id, state) {
                     setters.design.set(Some(update));
                 }
             }
             Some(WorkerResponse::Map(id, cells)) => {
-                let current = connection.map.as_ref().filter(|(latest_id, _)| *latest_id == id);
-                if let Some((_, request)) = current {
-                    setters
-                        .map
-                        .set(Some(Shared::new(SafetyMap { request: request.clone(), cells })));
+                if let Some(request) = current_input(self.map.as_ref(), id) {
+                    let map = SafetyMap { request: request.clone(), cells };
+                    setters.map.set(Some(Shared::new(map)));
                 }
             }
             Some(WorkerResponse::Report(id, report)) => {
-                let current = connection.report.as_ref().filter(|(latest_id, _)| *latest_id == id);
-                if let Some((_, scenario)) = current {
+                if let Some(scenario) = current_input(self.report.as_ref(), id) {
                     let report = Shared::new(Rc::unwrap_or_clone(report));
                     setters.report.set(Some(ReportUpdate { scenario: scenario.clone(), report }));
                 }
             }
+            // The other responses are for `use_reply`, which shares the worker.
             _ => {}
         }
-    });
-    connection.borrow_mut().listener = Some(listener.clone());
-    worker::connect(&listener)
-}
+    }
 
-impl Connection {
     /// Returns the update to show now. A response to a superseded request is ignored, and a
     /// response that arrives while the search is paused is deferred.
-    fn receive(&mut self, id: RequestId, state: DesignState) -> Option<DesignUpdate> {
-        let (_, scenario) = self.design.as_ref().filter(|(latest_id, _)| *latest_id == id)?;
-        self.deferred = Some((scenario.clone(), Rc::new(state)));
-        self.deferred.take_if(|_| !self.is_paused)
+    fn receive_design(&mut self, id: RequestId, state: DesignState) -> Option<DesignUpdate> {
+        let scenario = current_input(self.design.as_ref(), id)?.clone();
+        self.deferred = Some(DesignUpdate { scenario, state: Rc::new(state) });
+        if self.is_paused { None } else { self.deferred.take() }
     }
 
     /// Sends the requests that have changed. The search also pauses while there is no query.
     fn sync(&mut self, query: Option<&Query>, is_paused: bool) {
-        let Some(post) = &self.post else { return };
-        let send = |request: WorkerRequest| {
-            let _ = post.call1(&JsValue::NULL, &encode(&request).into());
-        };
-        let is_paused = is_paused || query.is_none();
-        if std::mem::replace(&mut self.is_paused, is_paused) != is_paused {
-            send(WorkerRequest::SetPaused(is_paused));
+        let Some(sender) = &self.sender else { return };
+        let should_pause = is_paused || query.is_none();
+        if self.is_paused != should_pause {
+            self.is_paused = should_pause;
+            sender.send(&WorkerRequest::SetPaused(should_pause));
         }
+
         let Some(Query { scenario, wants_answer, wants_report, map }) = query else { return };
-        if *wants_answer && self.design.as_ref().is_none_or(|(_, previous)| previous != scenario) {
-            self.last_id += 1;
-            self.design = Some((self.last_id, scenario.clone()));
-            send(WorkerRequest::Design(self.last_id, scenario.clone()));
+        if *wants_answer
+            && let Some(id) = note_if_changed(&mut self.design, scenario, &mut self.last_id)
+        {
+            sender.send(&WorkerRequest::Design(id, scenario.clone()));
         }
-        if *wants_report && self.report.as_ref().is_none_or(|(_, previous)| previous != scenario) {
-            self.last_id += 1;
-            self.report = Some((self.last_id, scenario.clone()));
-            send(WorkerRequest::Report(self.last_id, scenario.clone()));
+        if *wants_report
+            && let Some(id) = note_if_changed(&mut self.report, scenario, &mut self.last_id)
+        {
+            sender.send(&WorkerRequest::Report(id, scenario.clone()));
         }
-        let Some(map) = map else { return };
-        if self.map.as_ref().is_none_or(|(_, previous)| previous != map) {
-            self.last_id += 1;
-            self.map = Some((self.last_id, map.clone()));
-            send(WorkerRequest::Map(self.last_id, map.clone()));
+        if let Some(map) = map
+            && let Some(id) = note_if_changed(&mut self.map, map, &mut self.last_id)
+        {
+            sender.send(&WorkerRequest::Map(id, map.clone()));
         }
     }
 }
@@ -297,13 +336,17 @@ mod tests {
 
     #[test]
     fn only_a_current_response_replaces_the_deferred_update() {
-        let design = Some((2, Rc::default()));
+        let superseded_id = 1;
+        let current_id = 2;
+        let design = Some(Sent { id: current_id, input: Rc::default() });
         let mut connection = Connection { design, is_paused: true, ..Connection::default() };
-        assert_eq!(connection.receive(2, DesignState::default()), None);
-        assert_eq!(connection.receive(1, DesignState::default()), None);
+
+        assert_eq!(connection.receive_design(current_id, DesignState::default()), None);
+        assert_eq!(connection.receive_design(superseded_id, DesignState::default()), None);
         assert!(connection.deferred.is_some());
+
         connection.is_paused = false;
-        assert!(connection.receive(2, DesignState::default()).is_some());
+        assert!(connection.receive_design(current_id, DesignState::default()).is_some());
         assert_eq!(connection.deferred, None);
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::app::Command;
 use crate::ui::pending::Pending;
+use crate::web;
 use gloo_events::{EventListener, EventListenerOptions};
 use js_sys::Uint8Array;
 use wasm_bindgen::JsCast as _;
@@ -40,10 +41,9 @@ pub(super) fn use_drop_and_paste(enabled: bool, dispatch: &Callback<Command>) {
 }
 
 fn paste(event: &Event, dispatch: &Callback<Command>) {
-    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let in_field =
-        target.is_some_and(|target| target.matches("input, textarea, select").unwrap_or(false));
-    if !in_field {
+    let target = event.target_dyn_into::<Element>();
+    let is_in_field = target.is_some_and(|target| web::matches(&target, "input, textarea, select"));
+    if !is_in_field {
         open_data(event.dyn_ref().and_then(ClipboardEvent::clipboard_data), dispatch);
     }
 }
@@ -53,7 +53,10 @@ fn open_data(data: Option<DataTransfer>, dispatch: &Callback<Command>) {
     let Some(data) = data else { return };
     match data.files().and_then(|files| files.get(0)) {
         Some(file) => open_file(file, dispatch.clone()),
-        None => open_text(&data.get_data("text/plain").unwrap_or_default(), dispatch),
+        None => {
+            let text = web::ok_or_log("read the text", data.get_data("text/plain"));
+            open_text(&text.unwrap_or_default(), dispatch);
+        }
     }
 }
 
@@ -64,6 +67,7 @@ fn open_text(text: &str, dispatch: &Callback<Command>) {
         return;
     }
     match text.split_once('#') {
+        // A `#` after a `{` is part of the JSON, and does not start a URL fragment.
         Some((prefix, link)) if !prefix.contains('{') => {
             dispatch.emit(Command::OpenLink(format!("#{link}")));
         }
@@ -73,8 +77,7 @@ fn open_text(text: &str, dispatch: &Callback<Command>) {
 
 /// Opens the file selected in the file picker.
 pub(crate) fn open_selected_file(event: &Event, dispatch: &Callback<Command>) {
-    let Some(input) = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok())
-    else {
+    let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
         return;
     };
     if let Some(file) = input.files().and_then(|files| files.get(0)) {
@@ -87,20 +90,24 @@ pub(crate) fn open_selected_file(event: &Event, dispatch: &Callback<Command>) {
 fn open_file(file: File, dispatch: Callback<Command>) {
     if file.size() > MAX_FILE_BYTES {
         let message = format!("{} is too large: the limit is 256 KiB.", file.name());
-        return dispatch.emit(Command::ShowNotice(message));
+        dispatch.emit(Command::ShowNotice(message));
+        return;
     }
     let pending = Pending::start();
     spawn_local(async move {
-        // `File::text` would silently replace invalid UTF-8.
-        let bytes = JsFuture::from(file.array_buffer()).await;
-        let bytes = bytes.map(|bytes| Uint8Array::new(&bytes).to_vec());
-        dispatch.emit(match bytes.map(String::from_utf8) {
-            Ok(Ok(text)) => Command::Load(text),
-            Ok(Err(_)) => {
-                Command::ShowNotice(format!("{} is not UTF-8. Save it as UTF-8 text.", file.name()))
-            }
-            Err(_) => Command::ShowNotice(format!("Could not read {}.", file.name())),
+        dispatch.emit(match read_text(&file).await {
+            Ok(text) => Command::Load(text),
+            Err(message) => Command::ShowNotice(message),
         });
         drop(pending);
     });
+}
+
+/// Reads a UTF-8 file. The error is a message for the user.
+async fn read_text(file: &File) -> Result<String, String> {
+    // `File::text` would silently replace invalid UTF-8.
+    let buffer = JsFuture::from(file.array_buffer()).await;
+    let buffer = buffer.map_err(|_| format!("Could not read {}.", file.name()))?;
+    String::from_utf8(Uint8Array::new(&buffer).to_vec())
+        .map_err(|_| format!("{} is not UTF-8. Save it as UTF-8 text.", file.name()))
 }

@@ -1,20 +1,21 @@
 //! The layouts around a place, an embedded timeline and a presentation.
 
 use crate::app::{App, Card, Command, OpenLesson, Place, Ui};
+use crate::ui::NO_PLAYGROUND_QUERY;
 use crate::ui::dialogs::{
-    ci_card, embed_card, export_card, help, share_card, standalone_card, student_link_card,
-    system_card, system_comparison,
+    ci_dialog, embed_dialog, export_dialog, help, share_dialog, standalone_dialog,
+    student_link_dialog, system_comparison, system_dialog,
 };
 use crate::ui::explanation::verdict;
 use crate::ui::navigation::{HeaderProps, header};
 use crate::ui::playground::{cut_off_notice, editor, fencing_control, has_own_error, warnings};
-use crate::ui::report::{actions, code_card, markdown_card};
+use crate::ui::report::{actions, code_dialog, markdown_dialog};
 use crate::ui::shell::PageContext;
 use crate::ui::shell::files::open_selected_file;
-use crate::ui::teacher::grade_card;
+use crate::ui::teacher::grade_dialog;
 use crate::ui::widgets::{
-    Icon, caption, click, dialog, icon_button, logo, notice_bar, play_button, playback_controls,
-    view_switch,
+    Icon, caption, click, close_dialog, dialog, icon_button, logo, notice_bar, play_button,
+    playback_controls, view_switch,
 };
 use crate::web;
 use leaseline_draw::part::part;
@@ -23,14 +24,11 @@ use yew::prelude::*;
 
 /// Renders the content of a place below the header.
 pub(super) fn full_page(app: &App, context: &PageContext, content: Html) -> Html {
+    let has_actions = app.place() == Place::Check && !context.is_narrow;
     let header_props = HeaderProps {
         app: context.settled.clone(),
         phone: context.phone,
-        actions: if app.place() == Place::Check && !context.is_narrow {
-            actions(context)
-        } else {
-            Html::default()
-        },
+        actions: if has_actions { actions(context) } else { Html::default() },
         dispatch: context.dispatch.clone(),
     };
     html! {
@@ -69,13 +67,16 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
     if app.settings.ui == Ui::Bare {
         return html! { <main class="app frame bare">{ editor(app, context) }</main> };
     }
+
+    let reset_label = "Reset the figure";
+    let onreset = click(&context.dispatch, Command::Reset);
     html! {
         <main class="app frame">
             <header>
                 <h1>{ &app.scenario().title }</h1>
                 // The text around a figure describes its original state.
                 if app.document.is_edited() {
-                    { icon_button("reset", "Reset the figure", "Reset the figure", Icon::RESET, click(&context.dispatch, Command::Reset)) }
+                    { icon_button("reset", reset_label, reset_label, Icon::RESET, onreset) }
                 }
                 { view_switch(app.settings.view, &context.dispatch) }
                 { fencing_control(app, &context.dispatch) }
@@ -86,8 +87,8 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
             <footer>
                 { verdict_row(app, context) }
                 { play_button(app.viewport.playback.playing, &context.dispatch) }
-                <a class="open" href={full_page_url(app, context)} target="_blank" data-testid="open"
-                    aria-label="Open in Leaseline" title="Open in Leaseline">
+                <a class="open" href={full_page_url(app, context)} target="_blank"
+                    data-testid="open" aria-label="Open in Leaseline" title="Open in Leaseline">
                     { logo() }<span>{ "Open in Leaseline" }</span>
                 </a>
             </footer>
@@ -98,6 +99,7 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
 /// Renders the presentation layout, with an enlarged timeline.
 pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
     let leave = app.panels.layout.update(|panels| panels.presenting = false);
+    let shows_cost = true;
     html! {
         <main class="app presenting" data-testid="presentation">
             <h1 class="hidden">{ &app.scenario().title }</h1>
@@ -106,7 +108,7 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
             { editor(app, context) }
             <footer>
                 { playback_controls(app.viewport.playback.playing, &context.dispatch) }
-                { summary(app.shown().run(), app.now(), true) }
+                { summary(app.shown().run(), app.now(), shows_cost) }
                 <span class="grow" />
                 { view_switch(app.settings.view, &context.dispatch) }
                 { fencing_control(app, &context.dispatch) }
@@ -124,11 +126,17 @@ pub(super) fn full_page_url(app: &App, context: &PageContext) -> String {
     let base_url = context.base_url.to_string();
     // The playground would give away the answer to a teacher's exercise.
     let is_exercise = app.lesson().is_some_and(OpenLesson::is_exercise);
-    let edited =
-        (app.document.is_edited() && !is_exercise).then(|| app.document.version().link_target());
+    let target = if app.document.is_edited() && !is_exercise {
+        app.document.version().link_target()
+    } else {
+        app.link_target()
+    };
     let mut query = app.settings.shared_query();
-    query.extend(is_exercise.then(|| "workbench=0".to_owned()));
-    match edited.unwrap_or_else(|| app.link_target()) {
+    if is_exercise {
+        query.push(NO_PLAYGROUND_QUERY.to_owned());
+    }
+
+    match target {
         Ok(target) => target.url(&base_url, &query),
         Err(_) => base_url,
     }
@@ -139,32 +147,31 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
     let panels = &app.panels.layout;
     let dispatch = &context.dispatch;
     let answer = context.explorer.design.as_ref().and_then(|design| design.answer);
-    let card = match panels.card {
-        Some(Card::Share) => share_card(app, &context.base_url, dispatch),
-        Some(Card::Standalone) => standalone_card(app, dispatch),
+    let open_dialog = match panels.card {
+        Some(Card::Share) => share_dialog(app, &context.base_url, dispatch),
+        Some(Card::Standalone) => standalone_dialog(app, dispatch),
         // Snippets and student links need a hosted site, so a single file offers another file.
         Some(Card::Embed | Card::StudentLink) if web::is_standalone() => {
-            standalone_card(app, dispatch)
+            standalone_dialog(app, dispatch)
         }
-        Some(Card::Embed) => embed_card(app, &context.base_url, dispatch),
-        Some(Card::Export) => export_card(app, answer, &context.file, dispatch),
-        Some(Card::CiCheck) => ci_card(app, answer, dispatch),
-        Some(Card::Markdown) => markdown_card(app, context),
-        Some(Card::FixCode(index)) => code_card(app, &context.explorer.reports, index, dispatch),
-        Some(Card::StudentLink) => student_link_card(app, &context.base_url, dispatch),
+        Some(Card::Embed) => embed_dialog(app, &context.base_url, dispatch),
+        Some(Card::Export) => export_dialog(app, answer, &context.scenario_file, dispatch),
+        Some(Card::CiCheck) => ci_dialog(app, answer, dispatch),
+        Some(Card::Markdown) => markdown_dialog(app, context),
+        Some(Card::FixCode(index)) => code_dialog(app, &context.explorer.reports, index, dispatch),
+        Some(Card::StudentLink) => student_link_dialog(app, &context.base_url, dispatch),
         Some(Card::Grade) => {
             let file_dispatch = dispatch.clone();
             let onpick = Callback::from(move |event| open_selected_file(&event, &file_dispatch));
-            grade_card(app, onpick, dispatch)
+            grade_dialog(app, onpick, dispatch)
         }
         Some(Card::Legend) => {
-            let close = panels.update(|panels| panels.card = None);
             let marks = legend(&app.shown().plan().run_info, app.settings.view, "ll");
-            dialog("Legend", "legend", dispatch, close, marks)
+            dialog("Legend", "legend", dispatch, close_dialog(app), marks)
         }
-        Some(Card::SystemInfo) => system_card(app, dispatch),
+        Some(Card::SystemInfo) => system_dialog(app, dispatch),
         Some(Card::Systems) => system_comparison(app, &context.system_runs, dispatch),
         None => Html::default(),
     };
-    html! { <>if panels.help { { help(panels, dispatch) } }{ card }</> }
+    html! { <>if panels.help { { help(panels, dispatch) } }{ open_dialog }</> }
 }

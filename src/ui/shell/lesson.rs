@@ -2,7 +2,7 @@
 
 use crate::app::{App, Command, OpenLesson, TaskCommand, Ui};
 use crate::ui::lesson::{LessonDrawing, lesson_figure, lesson_frame, lesson_page};
-use crate::ui::pending::Pending;
+use crate::ui::pending::{Pending, Scheduled};
 use crate::ui::shell::PageContext;
 use crate::ui::shell::explorer::ExplorerResults;
 use crate::ui::shell::layouts::{dialogs, full_page_url};
@@ -17,19 +17,27 @@ use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 use yew::prelude::*;
 
+/// The fraction at which an animation has finished.
+const ANIMATION_END: f64 = 1.0;
+
 /// Renders the open lesson, either as a full page or embedded.
 pub(super) fn lesson(app: &App, lesson: &OpenLesson, context: &PageContext) -> Html {
     let settings = app.settings;
     let dispatch = &context.dispatch;
     let shown = lesson.truncated().unwrap_or(app.drawn_scenario());
     let previewing = app.document.is_previewing();
-    let drawing = Rc::new(LessonDrawing::new(lesson, app.drawn_scenario(), previewing));
+    let mut drawing = LessonDrawing::new(lesson, app.drawn_scenario());
+    if previewing {
+        drawing.shows_drag_hints = false;
+    }
+    let can_edit = settings.edit && lesson.task().is_some();
     let timeline = html! {
         <Stage shown={shown.clone()} playhead={app.viewport.playhead} now={app.now()} {previewing}
             magnified={app.panels.layout.presenting}
-            edit={settings.edit && lesson.task().is_some()} embedded={settings.is_embedded()}
-            lesson={drawing} {dispatch} />
+            {can_edit} embedded={settings.is_embedded()}
+            lesson={Rc::new(drawing)} {dispatch} />
     };
+
     let figure = lesson_figure(app, lesson, timeline, dispatch);
     match settings.ui {
         Ui::Full => html! {
@@ -53,12 +61,12 @@ pub(super) fn use_animation(app: &App, dispatch: &Callback<Command>) {
             let frame = request_animation_frame(move |now| {
                 let start = started_at.get().unwrap_or(now);
                 started_at.set(Some(start));
-                let elapsed = ((now - start) / animation.duration_ms()).min(1.0);
-                let eased = animation.ease(elapsed);
-                let fraction = if prefers_reduced_motion() { 1.0 } else { eased };
+                let progress = ((now - start) / animation.duration_ms()).min(1.0);
+                let eased = animation.ease(progress);
+                let fraction = if prefers_reduced_motion() { ANIMATION_END } else { eased };
                 dispatch.emit(Command::Task(TaskCommand::Animate(fraction)));
             });
-            (frame, Pending::start())
+            Scheduled::new(frame)
         });
         move || drop(frame)
     });
@@ -68,7 +76,7 @@ pub(super) fn use_animation(app: &App, dispatch: &Callback<Command>) {
 #[hook]
 fn use_attack_skip(app: &App, dispatch: &Callback<Command>) {
     let is_playing = app.lesson().is_some_and(|lesson| lesson.attack_frame().is_some());
-    let skip = dispatch.reform(|()| Command::Task(TaskCommand::Animate(1.0)));
+    let skip = dispatch.reform(|()| Command::Task(TaskCommand::Animate(ANIMATION_END)));
     use_effect_with(is_playing, move |is_playing| {
         let listeners = web::document().filter(|_| *is_playing).map(|document| {
             let options =
@@ -90,7 +98,7 @@ fn use_attack_skip(app: &App, dispatch: &Callback<Command>) {
 /// Keeps a key from also attacking again or leaving the step. Returns `true` for a new press.
 fn consume_key(event: &Event) -> bool {
     let Some(key) = event.dyn_ref::<KeyboardEvent>() else { return false };
-    let is_shortcut = key.ctrl_key() || key.meta_key() || key.alt_key();
+    let is_shortcut = web::has_shortcut_modifier(key);
     let is_function_key = key.key().strip_prefix('F').is_some_and(|number| !number.is_empty());
     if !is_shortcut && !is_function_key && key.key() != "Tab" {
         event.prevent_default();
@@ -101,7 +109,7 @@ fn consume_key(event: &Event) -> bool {
 
 fn is_on_drawing(event: &Event) -> bool {
     let target = event.target_dyn_into::<Element>();
-    target.is_some_and(|target| matches!(target.closest(".lesson-drawing"), Ok(Some(_))))
+    target.is_some_and(|target| web::is_inside(&target, ".lesson-drawing"))
 }
 
 /// Hands the worker's result to the attack that is waiting for it.

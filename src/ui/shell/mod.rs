@@ -12,14 +12,16 @@ mod store;
 mod systems;
 
 use crate::app::{App, Command, ComparedRun, Place, SystemRun};
+use crate::ui::dialogs::ScenarioFile;
 use crate::ui::examples::Examples;
 use crate::ui::lesson::{use_clicker, use_lesson_focus};
 use crate::ui::playground::playground;
 use crate::ui::report::report;
 use crate::web;
 use effects::{
-    use_announcement, use_card_focus, use_download, use_media_query, use_place_change,
-    use_popstate, use_settled, use_theme, use_undo_keys,
+    use_announcement, use_dialog_focus, use_input_mode, use_lesson_label, use_media_query,
+    use_place_change, use_popstate, use_scenario_file, use_settled, use_theme, use_undo_keys,
+    use_unload_warning,
 };
 use embed::use_parent_messages;
 use explorer::use_explorer;
@@ -30,7 +32,7 @@ use lesson::{use_animation, use_attack_search};
 use playback::use_playback;
 use regions::use_region_keys;
 use std::rc::Rc;
-use store::use_store;
+use store::{Store, use_store};
 use systems::use_system_runs;
 use yew::prelude::*;
 
@@ -42,10 +44,10 @@ pub(super) use files::open_selected_file;
 pub(super) struct PageContext {
     /// The state from before the drag in progress. Rendering from it skips work on every frame.
     pub settled: Shared<App>,
-    /// The scenario's file name and download URL.
-    pub file: (AttrValue, AttrValue),
+    pub scenario_file: ScenarioFile,
     /// The run selected for comparison.
     pub compared: Rc<Option<ComparedRun>>,
+    /// The URL that shared links start with.
     pub base_url: AttrValue,
     /// The results of exploring other schedules.
     pub explorer: ExplorerResults,
@@ -67,67 +69,80 @@ const NARROW: &str = "(max-width: 1000px)";
 /// The root component.
 #[component]
 pub fn Page() -> Html {
-    let (app, dispatch, render_guard) = use_store();
-    let app = &app;
+    let Store { app, dispatch, render_guard } = use_store();
+
     use_theme(app.settings.theme);
     use_effect_with((), |()| web::mark_ready());
     use_undo_keys(&dispatch);
     use_region_keys();
-    effects::use_input_mode();
-    effects::use_lesson_label(app);
+    use_input_mode();
+    use_lesson_label(&app);
     use_popstate(&dispatch);
-    effects::use_unload_warning(app.has_unsaved_text());
-    use_parent_messages(app, &dispatch);
-    use_drop_and_paste(
-        app.settings.edit && !app.settings.is_embedded() && !app.is_confined_to_lesson(),
-        &dispatch,
-    );
-    use_card_focus(&app.panels.layout, app.panels.text.is_some());
-    use_playback(app, &dispatch);
+    use_unload_warning(app.has_unsaved_text());
+    use_parent_messages(&app, &dispatch);
+    let can_open_files =
+        app.settings.edit && !app.settings.is_embedded() && !app.is_confined_to_lesson();
+    use_drop_and_paste(can_open_files, &dispatch);
+    use_dialog_focus(&app.panels.layout, app.panels.text.is_some());
+    use_playback(&app, &dispatch);
+
     let comparison = (app.document.version().clone(), app.panels.layout.compare.clone());
     let context = PageContext {
         compared: use_memo(comparison, |(_, compare)| app.document.compared_run(compare)),
-        settled: use_settled(app),
-        file: use_download(app),
+        settled: use_settled(&app),
+        scenario_file: use_scenario_file(&app),
         base_url: (*use_memo((), |()| AttrValue::from(web::url::base_url()))).clone(),
         phone: use_media_query(PHONE),
         is_narrow: use_media_query(NARROW),
-        explorer: use_explorer(app),
-        system_runs: use_system_runs(app),
+        explorer: use_explorer(&app),
+        system_runs: use_system_runs(&app),
         dispatch,
     };
-    let announcement = use_announcement(app);
+
+    let announcement = use_announcement(&app);
     use_place_change(app.place());
-    use_lesson_focus(app);
-    use_animation(app, &context.dispatch);
-    use_attack_search(app, &context.explorer, &context.dispatch);
-    use_clicker(app, &context.dispatch);
+    use_lesson_focus(&app);
+    use_animation(&app, &context.dispatch);
+    use_attack_search(&app, &context.explorer, &context.dispatch);
+    use_clicker(&app, &context.dispatch);
+
     // Dropping the guard lets the page report that it is idle, so this must be the last effect.
     // Dropping it during the render is too early, because Yew may yield before running effects.
     use_effect(move || drop(render_guard));
-    let body = match app.place() {
-        _ if let Some(open_lesson) = app.lesson() => lesson::lesson(app, open_lesson, &context),
-        _ if app.settings.is_embedded() => embedded_page(app, &context),
-        _ if app.panels.layout.presenting => presentation(app, &context),
-        Place::Examples => full_page(
-            app,
-            &context,
-            html! { <Examples panels={app.panels.layout.clone()} dispatch={&context.dispatch} /> },
-        ),
-        Place::Check => full_page(app, &context, report(app, &context)),
-        Place::Learn | Place::Playground => full_page(app, &context, playground(app, &context)),
-    };
+
     html! {
         <>
-            { body }
+            { body(&app, &context) }
             <p class="hidden" role="status" data-testid="status">{ announcement }</p>
         </>
     }
 }
 
+/// Picks the layout and the place to show.
+fn body(app: &Shared<App>, context: &PageContext) -> Html {
+    if let Some(open_lesson) = app.lesson() {
+        return lesson::lesson(app, open_lesson, context);
+    }
+    if app.settings.is_embedded() {
+        return embedded_page(app, context);
+    }
+    if app.panels.layout.presenting {
+        return presentation(app, context);
+    }
+
+    let content = match app.place() {
+        Place::Examples => {
+            html! { <Examples panels={app.panels.layout.clone()} dispatch={&context.dispatch} /> }
+        }
+        Place::Check => report(app, context),
+        Place::Learn | Place::Playground => playground(app, context),
+    };
+    full_page(app, context, content)
+}
+
 /// Returns whether a media query matches.
 pub(super) fn matches_media(query: &str) -> bool {
-    web_sys::window()
-        .and_then(|window| window.match_media(query).ok().flatten())
-        .is_some_and(|list| list.matches())
+    let Some(window) = web_sys::window() else { return false };
+    let list = web::ok_or_log("evaluate a media query", window.match_media(query)).flatten();
+    list.is_some_and(|list| list.matches())
 }

@@ -12,6 +12,8 @@ use yew::prelude::*;
 
 /// The maximum advance per frame, so that playback does not jump after the tab was hidden.
 const MAX_FRAME_MS: f64 = 100.0;
+/// The duration of one frame at 60 Hz, which is assumed for the first frame.
+const FIRST_FRAME_MS: f64 = 16.0;
 /// The interval between beats when the user prefers reduced motion.
 const STEP_INTERVAL_MS: u32 = 1500;
 
@@ -25,26 +27,29 @@ pub(super) fn use_playback(app: &App, dispatch: &Callback<Command>) {
         None => app.settings.is_embedded().then_some(Command::Rest),
     };
     use_interruption(interruption, dispatch);
+
     let last_frame = use_mut_ref(|| None::<f64>);
     let dispatch = dispatch.clone();
     use_effect_with(playback, move |playback| {
-        let mut timer: Box<dyn std::any::Any> = Box::new(());
+        let mut frame = None;
+        let mut timer = None;
         if !playback.playing {
-            *last_frame.borrow_mut() = None;
+            last_frame.replace(None);
         } else if !prefers_reduced_motion() {
-            timer = Box::new(request_animation_frame(move |now| {
-                let last = last_frame.borrow_mut().replace(now).unwrap_or(now - 16.0);
-                let elapsed = (now - last).clamp(1.0, MAX_FRAME_MS);
-                dispatch.emit(Command::Tick(Duration::from_micros((elapsed * 1000.0) as u64)));
+            frame = Some(request_animation_frame(move |now| {
+                let previous = last_frame.replace(Some(now)).unwrap_or(now - FIRST_FRAME_MS);
+                let elapsed_ms = (now - previous).clamp(1.0, MAX_FRAME_MS);
+                dispatch.emit(Command::Tick(Duration::from_micros((elapsed_ms * 1000.0) as u64)));
             }));
         } else if playback.is_automatic {
+            // With reduced motion, nothing plays unasked, and playback jumps from beat to beat.
             dispatch.emit(Command::Play(false));
         } else if playback.is_one_beat {
             dispatch.emit(Command::Skip);
         } else {
-            timer = Box::new(Timeout::new(STEP_INTERVAL_MS, move || dispatch.emit(Command::Skip)));
+            timer = Some(Timeout::new(STEP_INTERVAL_MS, move || dispatch.emit(Command::Skip)));
         }
-        move || drop(timer)
+        move || drop((frame, timer))
     });
 }
 
@@ -54,8 +59,9 @@ pub(super) fn use_playback(app: &App, dispatch: &Callback<Command>) {
 fn use_interruption(command: Option<Command>, dispatch: &Callback<Command>) {
     let dispatch = dispatch.clone();
     use_effect_with(command, move |command| {
-        let listen = |(document, command): (web_sys::Document, &Command)| {
-            ["keydown", "pointerdown", "pointerup"].map(|name| {
+        let listeners = command.as_ref().and_then(|command| {
+            let document = web::document()?;
+            let listen = |name: &'static str| {
                 let dispatch = dispatch.clone();
                 let command = command.clone();
                 let options = EventListenerOptions::run_in_capture_phase();
@@ -64,22 +70,21 @@ fn use_interruption(command: Option<Command>, dispatch: &Callback<Command>) {
                         dispatch.emit(command.clone());
                     }
                 })
-            })
-        };
-        let listeners = web::document().zip(command.as_ref()).map(listen);
+            };
+            Some(["keydown", "pointerdown", "pointerup"].map(listen))
+        });
         move || drop(listeners)
     });
 }
 
 fn is_interruption(event: &Event) -> bool {
-    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let is_inside = |selector| {
-        target.as_ref().is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))))
-    };
+    let target = event.target_dyn_into::<Element>();
+    let is_inside =
+        |selector| target.as_ref().is_some_and(|target| web::is_inside(target, selector));
     match event.dyn_ref::<KeyboardEvent>() {
         // The button stops playback by itself. If it had stopped already, it would start again.
         Some(key) => !(is_inside(".play") && matches!(key.key().as_str(), "Enter" | " ")),
-        // A finger on a figure may be scrolling the host page, in which case it is never lifted here.
+        // A finger on a figure may be scrolling the host page, in which case no `pointerup` comes.
         None if is_touch(event) && is_inside(".frame:not(.lesson)") => {
             event.type_() == "pointerup" && is_inside(".stage")
         }

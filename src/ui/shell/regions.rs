@@ -1,9 +1,10 @@
 //! F6 navigation between page regions.
 
+use crate::app::Direction;
+use crate::ui::neighbor_index;
 use crate::ui::shell::effects::use_window_event;
 use crate::web;
-use wasm_bindgen::JsCast as _;
-use web_sys::{Element, HtmlElement, KeyboardEvent};
+use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
 /// The regions' CSS selectors, in reading order.
@@ -26,34 +27,41 @@ const FOCUSABLE: &str = "a[href],button:not([disabled]),select,input,summary,[ta
 #[hook]
 pub(super) fn use_region_keys() {
     use_window_event("keydown", |event: &KeyboardEvent| {
-        if event.key() == "F6" && focus_next(event.shift_key()).is_some() {
+        if event.key() != "F6" {
+            return;
+        }
+        let direction = if event.shift_key() { Direction::Back } else { Direction::Forward };
+        if let Some(region) = next_region(direction) {
+            web::focus(&region.entry);
             event.prevent_default();
         }
     });
 }
 
-/// Focuses the next or previous region. Returns `None` if the page has no regions.
-fn focus_next(backward: bool) -> Option<()> {
-    let document = web::document()?;
-    let regions =
-        REGIONS.iter().filter_map(|region| document.query_selector(region).ok().flatten());
-    let stops: Vec<(Element, HtmlElement)> =
-        regions.filter_map(|region| Some((region.clone(), first_focusable(&region)?))).collect();
-    let active = document.active_element();
-    let current = stops.iter().position(|(region, _)| region.contains(active.as_deref()));
-    let count = stops.len();
-    let next = match (current, backward) {
-        (None, false) => 0,
-        (None, true) => count.checked_sub(1)?,
-        (Some(current), false) => (current + 1) % count,
-        (Some(current), true) => (current + count - 1) % count,
-    };
-    stops.get(next)?.1.focus().ok()
+/// A region that is on the page and can take the focus.
+struct Region {
+    root: Element,
+    /// The first focusable element, which may be `root` itself.
+    entry: Element,
 }
 
-fn first_focusable(region: &Element) -> Option<HtmlElement> {
-    let root = region.matches(FOCUSABLE).ok()?.then(|| region.clone());
-    let first = root.or_else(|| region.query_selector(FOCUSABLE).ok().flatten())?;
-    // SVG elements are not `HtmlElement`s, but they have the same `focus` method.
-    Some(first.unchecked_into())
+impl Region {
+    fn find(selector: &str) -> Option<Self> {
+        let root = web::find(selector)?;
+        let entry = if web::matches(&root, FOCUSABLE) {
+            root.clone()
+        } else {
+            web::find_in(&root, FOCUSABLE)?
+        };
+        Some(Self { root, entry })
+    }
+}
+
+/// Returns the region after or before the one that has the focus, if the page has any regions.
+fn next_region(direction: Direction) -> Option<Region> {
+    let regions: Vec<_> = REGIONS.into_iter().filter_map(Region::find).collect();
+    let active = web::active_element();
+    let current = regions.iter().position(|region| region.root.contains(active.as_deref()));
+    let next = neighbor_index(current, regions.len(), direction)?;
+    regions.into_iter().nth(next)
 }

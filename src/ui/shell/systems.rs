@@ -8,27 +8,43 @@ use leaseline::scenario::Scenario;
 use std::rc::Rc;
 use yew::prelude::*;
 
+/// The runs of one scenario, in the order of `System::ALL`.
+#[derive(Default)]
+struct CompletedRuns {
+    scenario: Option<Rc<Scenario>>,
+    runs: Vec<SystemRun>,
+}
+
 /// Returns the runs completed so far while the comparison dialog is open.
 #[hook]
 pub(super) fn use_system_runs(app: &App) -> Vec<SystemRun> {
-    let cache = use_state(|| (None::<Rc<Scenario>>, Vec::new()));
+    let completed = use_state(CompletedRuns::default);
     let is_open = app.panels.layout.card == Some(Card::Systems);
-    let current_scenario = is_open.then(|| app.document.version().scenario.clone());
-    let system_runs = if cache.0 == current_scenario { cache.1.clone() } else { Vec::new() };
-    let completed_runs = system_runs.clone();
-    let setter = cache.setter();
-    use_effect_with((current_scenario, system_runs.len()), move |(current_scenario, run_count)| {
-        let next =
-            current_scenario.clone().zip(System::ALL.get(*run_count)).map(|(scenario, system)| {
-                let pending = Pending::start();
-                Timeout::new(0, move || {
-                    let mut system_runs = completed_runs;
-                    system_runs.push(SystemRun::new(&scenario, *system));
-                    setter.set((Some(scenario), system_runs));
-                    drop(pending);
-                })
-            });
-        move || drop(next)
+    let scenario = is_open.then(|| app.document.version().scenario.clone());
+    let runs = if completed.scenario == scenario { completed.runs.clone() } else { Vec::new() };
+
+    // Each run causes a render, whose effect schedules the next run.
+    let earlier_runs = runs.clone();
+    let setter = completed.setter();
+    use_effect_with((scenario, runs.len()), move |(scenario, _)| {
+        let timer =
+            scenario.clone().and_then(|scenario| schedule_next_run(scenario, earlier_runs, setter));
+        move || drop(timer)
     });
-    system_runs
+    runs
+}
+
+/// Schedules the run with the first lock service that `runs` lacks, if there is one.
+fn schedule_next_run(
+    scenario: Rc<Scenario>,
+    mut runs: Vec<SystemRun>,
+    setter: UseStateSetter<CompletedRuns>,
+) -> Option<Timeout> {
+    let system = *System::ALL.get(runs.len())?;
+    let pending = Pending::start();
+    Some(Timeout::new(0, move || {
+        runs.push(SystemRun::new(&scenario, system));
+        setter.set(CompletedRuns { scenario: Some(scenario), runs });
+        drop(pending);
+    }))
 }

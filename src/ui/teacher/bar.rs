@@ -26,38 +26,72 @@ pub(crate) fn exercise_bar(app: &App, dispatch: &Callback<Command>) -> Html {
     }
 }
 
+/// The state of the exercise's check.
+#[derive(Clone, Copy, PartialEq)]
+enum CheckState {
+    Busy,
+    Valid,
+    Invalid,
+    /// The check could not run.
+    Failed,
+}
+
+impl CheckState {
+    const fn keyword(self) -> &'static str {
+        match self {
+            Self::Busy => "busy",
+            Self::Valid => "valid",
+            Self::Invalid => "invalid",
+            Self::Failed => "failed",
+        }
+    }
+}
+
 #[component]
 fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
     let json = text.clone().unwrap_or_else(|| version.to_json().to_string());
     let document = Document::parse(&json).ok();
     let reply = use_reply(json, WorkerRequest::Verify);
-    let (state, summary, problems) = match (&*reply, &document) {
-        (_, None) if text.is_some() => ("invalid", "Fix the errors in the text.", &[][..]),
-        (Reply::Ready(WorkerResponse::Problems(_, problems)), _) if !problems.is_empty() => {
-            ("invalid", "Not ready for students.", &problems[..])
+
+    let has_text_errors = text.is_some() && document.is_none();
+    let problems = match &*reply {
+        Reply::Ready(WorkerResponse::Problems(_, problems)) if !has_text_errors => {
+            problems.as_slice()
         }
-        (Reply::Ready(_), Some(document)) => ("valid", success(document), &[][..]),
+        _ => &[],
+    };
+    let (state, summary) = match (&*reply, &document) {
+        _ if has_text_errors => (CheckState::Invalid, "Fix the errors in the text."),
+        _ if !problems.is_empty() => (CheckState::Invalid, "Not ready for students."),
+        (Reply::Ready(_), Some(document)) => (CheckState::Valid, success(document)),
         (Reply::Failed, _) => (
-            "failed",
+            CheckState::Failed,
             "The check could not run. Download the exercise and reload the page.",
-            &[][..],
         ),
-        _ => ("busy", "Checking…", &[][..]),
+        _ => (CheckState::Busy, "Checking…"),
     };
     let problems = problems.iter().map(|message| match text {
         Some(text) => problem_item(&Problem::locate(text, message)),
         None => html! { <li>{ message.to_string() }</li> },
     });
+
     let button = |testid: &'static str, label: &str, command| {
         // The link's dialog checks for itself. Downloads stay available, to keep unfinished work.
-        let is_held_back = state == "invalid" && command == ExerciseCommand::Show(Card::Embed);
+        let is_held_back =
+            state == CheckState::Invalid && command == ExerciseCommand::Show(Card::Embed);
         html! {
-            <button type="button" class="button" data-testid={testid} disabled={document.is_none() || is_held_back}
-                onclick={click(dispatch, Command::Exercise(command))}>{ label }</button>
+            <button type="button" class="button" data-testid={testid}
+                disabled={document.is_none() || is_held_back}
+                onclick={click(dispatch, Command::Exercise(command))}>
+                { label }
+            </button>
         }
     };
+    let dialog_button = |testid, label, card| button(testid, label, ExerciseCommand::Show(card));
+
     html! {
-        <section class="card exercise-bar" aria-label="Exercise" data-testid="exercise" data-state={state}>
+        <section class="card exercise-bar" aria-label="Exercise" data-testid="exercise"
+            data-state={state.keyword()}>
             <div role="status" class="problems">
                 <p><b>{ "Exercise: " }</b>{ summary }</p>
                 <ol>{ for problems }</ol>
@@ -68,10 +102,10 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
                         onclick={click(dispatch, Command::OpenText)}>{ "Edit" }</button>
                 }
                 { button("exercise-try", "Try it", ExerciseCommand::Try) }
-                { button("exercise-link", "Link for students", ExerciseCommand::Show(Card::StudentLink)) }
-                { button("exercise-embed", "Embed", ExerciseCommand::Show(Card::Embed)) }
-                { button("exercise-export", "Download", ExerciseCommand::Show(Card::Export)) }
-                { button("exercise-grade", "Grade solutions", ExerciseCommand::Show(Card::Grade)) }
+                { dialog_button("exercise-link", "Link for students", Card::StudentLink) }
+                { dialog_button("exercise-embed", "Embed", Card::Embed) }
+                { dialog_button("exercise-export", "Download", Card::Export) }
+                { dialog_button("exercise-grade", "Grade solutions", Card::Grade) }
             </p>
         </section>
     }
@@ -80,10 +114,11 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
 /// Says what a check without problems has established.
 fn success(document: &Document) -> &'static str {
     let steps = document.lesson.iter().flat_map(|lesson| &lesson.steps);
-    let mut edits = steps.flat_map(LessonStep::tasks).filter(|task| task.ask.is_empty());
+    let mut edit_tasks = steps.flat_map(LessonStep::tasks).filter(|task| task.ask.is_empty());
+    let lacks_answer = edit_tasks.any(|task| task.answer.is_none() && !task.controls.is_empty());
     if document.task_count() == 0 {
         "No problems found, but there is no task to solve."
-    } else if edits.any(|task| task.answer.is_none() && !task.controls.is_empty()) {
+    } else if lacks_answer {
         "No problems found, but a task without an “answer” may be unsolvable."
     } else {
         "Ready for students. Your answers solve every task."

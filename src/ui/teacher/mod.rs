@@ -5,5 +5,5 @@ mod grade;
 mod ready;
 
 pub(crate) use bar::exercise_bar;
-pub(crate) use grade::grade_card;
+pub(crate) use grade::grade_dialog;
 pub(crate) use ready::WhenReady;

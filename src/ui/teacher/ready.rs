@@ -19,17 +19,24 @@ pub(crate) fn WhenReady(Props { exercise, children }: &Props) -> Html {
     let reply = use_reply(exercise.clone(), WorkerRequest::Verify);
     match &*reply {
         Reply::Waiting => html! { <p role="status">{ "Checking the exercise…" }</p> },
-        Reply::Ready(WorkerResponse::Problems(_, problems)) if !problems.is_empty() => html! {
-            <div role="alert" class="warnings" data-testid="not-ready">
-                <p><b>{ "Not ready for students." }</b>{ " Fix these problems to get the link:" }</p>
-                <ol>{ for problems.iter().map(|problem| html! { <li>{ problem.to_string() }</li> }) }</ol>
-            </div>
-        },
+        Reply::Ready(WorkerResponse::Problems(_, problems)) if !problems.is_empty() => {
+            let items = problems.iter().map(|problem| html! { <li>{ problem.to_string() }</li> });
+            html! {
+                <div role="alert" class="warnings" data-testid="not-ready">
+                    <p>
+                        <b>{ "Not ready for students." }</b>
+                        { " Fix these problems to get the link:" }
+                    </p>
+                    <ol>{ for items }</ol>
+                </div>
+            }
+        }
         Reply::Ready(_) => children.clone(),
         Reply::Failed => html! {
             <>
                 <p role="alert" class="warnings">
-                    { "The check could not run, so this exercise may be unsolvable. " }{ RELOAD_ADVICE }
+                    { "The check could not run, so this exercise may be unsolvable. " }
+                    { RELOAD_ADVICE }
                 </p>
                 { children.clone() }
             </>

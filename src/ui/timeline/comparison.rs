@@ -1,15 +1,13 @@
 //! The comparison run, shown as outlines in the timeline and as a second timeline below it.
 
-use crate::app::{ComparedRun, Run, ShownScenario, differing_writes};
+use crate::app::{ComparedRun, Run, differing_writes};
 use crate::ui::explanation::verdict;
 use crate::ui::timeline::StageProps;
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::Instant;
-use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::SceneOptions;
-use leaseline_draw::view::{Layout, OriginalOverlay, Scene};
+use leaseline_draw::view::{Layout, OriginalOverlay, Scene, SceneOptions};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -20,19 +18,17 @@ pub(super) fn use_outlines(
     scene: &Rc<Scene>,
     layout: Layout,
 ) -> Rc<OriginalOverlay> {
-    let outlined = props.compared.as_ref().as_ref().map(|other| other.run.clone());
-    // Neither the outlined run nor the layout changes during a drag, so this scene is built once.
-    let other = use_memo((outlined.clone(), layout), |(outlined, layout)| {
-        outlined.as_ref().map(|run| Scene::new(run, layout))
+    let other_run = props.compared_run().map(|other| other.run.clone());
+    // Neither the other run nor the layout changes during a drag, so this scene is built once.
+    let other_scene = use_memo((other_run.clone(), layout), |(other_run, layout)| {
+        other_run.as_ref().map(|run| Scene::new(run, layout))
     });
-    let inputs = (props.shown.clone(), outlined.clone(), layout);
-    let scene = scene.clone();
-    use_memo(inputs, move |inputs: &(Shared<ShownScenario>, Option<Shared<Run>>, Layout)| {
-        let (Some(run), Some(other)) = (&inputs.1, other.as_ref()) else {
+    use_memo((props.shown.clone(), other_run, layout), |(shown, other_run, _)| {
+        let (Some(other_run), Some(other_scene)) = (other_run, &*other_scene) else {
             return OriginalOverlay::default();
         };
-        let (_, theirs) = differing_writes(&inputs.0.run().report, &run.report);
-        OriginalOverlay::new(&scene, other, &records(run, theirs))
+        let (_, theirs) = differing_writes(&shown.run().report, &other_run.report);
+        OriginalOverlay::new(scene, other_scene, &records(other_run, theirs))
     })
 }
 
@@ -41,12 +37,27 @@ fn records(run: &Run, indices: Vec<usize>) -> Vec<RecordId> {
     indices.into_iter().map(|index| run.report.history.writes[index].record).collect()
 }
 
-/// The other run's scene and two lists of writes whose outcomes differ between the runs: first the
-/// current run's records, then the other run's.
-pub(super) type Comparison = (Rc<Scene>, Rc<Vec<RecordId>>, Rc<Vec<RecordId>>);
+/// The other run's scene, and the writes whose outcomes differ between the two runs.
+pub(super) struct Comparison {
+    other_scene: Rc<Scene>,
+    /// The differing writes, as records of the current run.
+    pub(super) current_writes: Rc<Vec<RecordId>>,
+    /// The differing writes, as records of the other run.
+    other_writes: Rc<Vec<RecordId>>,
+}
+
+/// Returns the comparison with the other run, if there is one.
+#[hook]
+pub(super) fn use_comparison(props: &StageProps, layout: Layout) -> Rc<Option<Comparison>> {
+    let inputs = (props.shown.clone(), props.compared.clone(), layout, props.now);
+    use_memo(inputs, |_| {
+        let other = props.compared_run()?;
+        Some(lay_out_comparison(props.shown.run(), other, &layout, props.now))
+    })
+}
 
 /// Lays out the other run and finds the writes whose outcomes differ.
-pub(super) fn lay_out_comparison(
+fn lay_out_comparison(
     run: &Run,
     other: &ComparedRun,
     layout: &Layout,
@@ -54,27 +65,27 @@ pub(super) fn lay_out_comparison(
 ) -> Comparison {
     let (ours, theirs) = differing_writes(&run.report, &other.run.report);
     let now = now.unwrap_or(other.run.plan.until());
-    let scene = Rc::new(Scene::at(&other.run, now, layout, SceneOptions::default()));
-    (scene, Rc::new(records(run, ours)), Rc::new(records(&other.run, theirs)))
+    Comparison {
+        other_scene: Rc::new(Scene::at(&other.run, now, layout, SceneOptions::default())),
+        current_writes: Rc::new(records(run, ours)),
+        other_writes: Rc::new(records(&other.run, theirs)),
+    }
 }
 
 /// Renders the other run and its verdict on the same time axis.
-pub(super) fn comparison_view(
-    compared: &ComparedRun,
-    comparison: &Comparison,
-    props: &StageProps,
-) -> Html {
-    let (scene, _, differing) = comparison;
+pub(super) fn comparison_view(comparison: &Comparison, props: &StageProps) -> Option<Html> {
+    let compared = props.compared_run()?;
     let picture = TimelineProps {
         playhead: props.playhead,
-        differing: differing.clone(),
-        ..TimelineProps::picture(scene.clone(), "beside")
+        differing: comparison.other_writes.clone(),
+        ..TimelineProps::picture(comparison.other_scene.clone(), "beside")
     };
-    html! {
+    let verdict_class = classes!(props.is_in_playback().then_some("is-later"));
+    Some(html! {
         <section class="beside" aria-label={compared.title.clone()} data-testid="beside">
             <h3>{ &compared.title }</h3>
-            <div class={classes!(props.now.is_some().then_some("is-later"))}>{ part(compared.run.clone(), verdict) }</div>
+            <div class={verdict_class}>{ part(compared.run.clone(), verdict) }</div>
             { part(picture, timeline) }
         </section>
-    }
+    })
 }

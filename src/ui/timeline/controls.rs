@@ -19,16 +19,15 @@ impl Controls {
     pub(super) fn new(props: &StageProps) -> Self {
         match &props.lesson {
             Some(lesson) => {
-                let switches = lesson.switches.clone();
                 let emphasis =
                     if lesson.shows_drag_hints { Emphasis::Inviting } else { Emphasis::Strong };
                 Self {
                     sliders: control::sliders(&lesson.controls, &props.shown),
                     emphasis,
-                    switches,
+                    switches: lesson.switches.clone(),
                 }
             }
-            None if props.edit => Self {
+            None if props.can_edit => Self {
                 sliders: control::playground_sliders(&props.shown, props.selection),
                 ..Self::default()
             },
@@ -43,7 +42,7 @@ impl Controls {
             return None;
         };
         let texts = options.iter().map(|(text, _)| text).chain([label]);
-        let width: usize = texts.map(|text| text.chars().count() * 13 / 2 + 17).sum();
+        let width: usize = texts.map(|text| estimate_width(text)).sum();
         Some((lane, px(width as i32)))
     }
 
@@ -64,11 +63,19 @@ impl Controls {
         let size = scene.frame.size;
         let switch = option_switch(self.switches.first()?, dispatch);
         Some(html! {
-            <svg class="lane-switch" viewBox={format!("0 0 {} {}", size.x, size.y)} role="presentation">
+            <svg class="lane-switch" viewBox={format!("0 0 {} {}", size.x, size.y)}
+                role="presentation">
                 <foreignObject {x} {y} width={w} height={h}>
                     <div xmlns="http://www.w3.org/1999/xhtml">{ switch }</div>
                 </foreignObject>
             </svg>
         })
     }
+}
+
+/// Estimates the width of a switch's label or of one of its options, in pixels.
+fn estimate_width(text: &str) -> usize {
+    const TWO_CHARACTERS_PX: usize = 13;
+    const PADDING_PX: usize = 17;
+    text.chars().count() * TWO_CHARACTERS_PX / 2 + PADDING_PX
 }

@@ -2,7 +2,8 @@
 
 use crate::app::edit::Insertion;
 use crate::app::{Command, Edit, gesture_edit};
-use crate::ui::pending::Pending;
+use crate::ui::pending::Scheduled;
+use crate::ui::screen::ScreenPoint;
 use gloo_render::{AnimationFrame, request_animation_frame};
 use gloo_timers::callback::Timeout;
 use leaseline::sim::time::Instant;
@@ -29,20 +30,28 @@ pub(super) struct Drag {
     /// Whether the press has previewed an edit.
     has_edited: bool,
     /// The latest pointer position, until it is applied.
-    pending_position: Option<(f64, Precision)>,
+    pending_position: Option<PointerPosition>,
     /// The animation frame that will apply `pending_position`.
-    frame: Option<(AnimationFrame, Pending)>,
+    frame: Option<Scheduled<AnimationFrame>>,
     /// The timer that commits a sequence of key presses.
-    debounce: Option<(Timeout, Pending)>,
+    debounce: Option<Scheduled<Timeout>>,
     /// The timer that recognizes a long press.
     long_press: Option<Timeout>,
 }
 
+/// A position to move the subject of a drag to.
+struct PointerPosition {
+    /// The position along the time axis, in drawing pixels.
+    along: f64,
+    precision: Precision,
+}
+
 /// A pointer that is down on the timeline.
 pub(super) struct Press {
+    pub(super) pointer_id: i32,
     pub(super) screen_map: ScreenMap,
     /// The position of the press on the screen.
-    pub(super) origin: (f64, f64),
+    pub(super) origin: ScreenPoint,
     pub(super) subject: Subject,
     pub(super) threshold: Threshold,
     /// The command to run if the pointer is released where it was pressed.
@@ -76,34 +85,33 @@ pub(super) enum Threshold {
 /// the edit changes the layout.
 #[derive(Clone, Copy)]
 pub(super) struct ScreenMap {
-    pub(super) pointer: i32,
     pub(super) scale: TimeScale,
     pub(super) orientation: Orientation,
     /// The drawing's origin on the screen.
-    pub(super) origin: (f64, f64),
+    pub(super) origin: ScreenPoint,
     /// Drawing pixels per screen pixel.
     pub(super) zoom: f64,
 }
 
 impl ScreenMap {
     /// Returns a screen point's position along the time axis, in drawing pixels.
-    pub(super) fn along(&self, x: f64, y: f64) -> f64 {
-        let (along, _) = self.orientation.transform(x - self.origin.0, y - self.origin.1);
+    pub(super) fn along(&self, ScreenPoint { x, y }: ScreenPoint) -> f64 {
+        let (along, _) = self.orientation.transform(x - self.origin.x, y - self.origin.y);
         along * self.zoom
     }
 
     /// Converts a screen point to drawing coordinates.
-    pub(super) fn point(&self, x: f64, y: f64) -> Point {
+    pub(super) fn point(&self, ScreenPoint { x, y }: ScreenPoint) -> Point {
         let convert = |at: f64, origin: f64| Px::nearest((at - origin) * self.zoom);
-        Point::new(convert(x, self.origin.0), convert(y, self.origin.1))
+        Point::new(convert(x, self.origin.x), convert(y, self.origin.y))
     }
 }
 
 impl Press {
-    /// Notes a new pointer position. Returns whether the subject should follow.
-    fn follows(&mut self, x: f64, y: f64) -> bool {
+    /// Updates the press for a new pointer position. Returns whether the subject should follow.
+    fn track(&mut self, ScreenPoint { x, y }: ScreenPoint) -> bool {
         let (along, across) =
-            self.screen_map.orientation.transform(x - self.origin.0, y - self.origin.1);
+            self.screen_map.orientation.transform(x - self.origin.x, y - self.origin.y);
         if along.hypot(across) > CLICK_RADIUS {
             self.on_click = None;
         }
@@ -130,7 +138,7 @@ impl Subject {
             Self::Item(gesture, snap_points) => {
                 let change = gesture.move_to(at, precision, scale)?;
                 let part = gesture.grip()?.part;
-                // Fine precision disables snapping, so that an item can be placed close to a snap point.
+                // Fine precision disables snapping, so that an item can go close to a snap point.
                 let snap_points =
                     if precision == Precision::Fine { &[] } else { snap_points.as_slice() };
                 gesture_edit(part, change.snapped_to(part, snap_points))
@@ -179,9 +187,10 @@ impl Drag {
     ) {
         let mut drag = this.borrow_mut();
         if matches!(press.subject, Subject::Playhead) {
-            let (x, y) = press.origin;
-            drag.pending_position = Some((press.screen_map.along(x, y), Precision::Normal));
+            let along = press.screen_map.along(press.origin);
+            drag.pending_position = Some(PointerPosition { along, precision: Precision::Normal });
         }
+
         let shared = this.clone();
         drag.long_press = (press.threshold == Threshold::LongPress).then(|| {
             Timeout::new(LONG_PRESS_MS, move || {
@@ -198,25 +207,27 @@ impl Drag {
     /// report moves right before painting. Later moves wait for the next frame.
     pub(super) fn pointer_moved(
         this: &Rc<RefCell<Self>>,
-        pointer: i32,
-        (x, y): (f64, f64),
+        pointer_id: i32,
+        position: ScreenPoint,
         precision: Precision,
         dispatch: Callback<Command>,
     ) {
         let mut drag = this.borrow_mut();
-        let Some(press) = drag.press.as_mut().filter(|press| press.screen_map.pointer == pointer)
-        else {
+        let Some(press) = drag.press.as_mut().filter(|press| press.pointer_id == pointer_id) else {
             return;
         };
-        if !press.follows(x, y) {
+        if !press.track(position) {
             return;
         }
-        drag.pending_position = Some((press.screen_map.along(x, y), precision));
+
+        let along = press.screen_map.along(position);
+        drag.pending_position = Some(PointerPosition { along, precision });
         if drag.frame.is_some() {
             return;
         }
+
         let command = drag.flush();
-        drag.frame = Some((Self::next_frame(this, dispatch.clone()), Pending::start()));
+        drag.frame = Some(Scheduled::new(Self::next_frame(this, dispatch.clone())));
         drop(drag);
         if let Some(command) = command {
             dispatch.emit(command);
@@ -240,34 +251,37 @@ impl Drag {
 
     /// Consumes the latest position and returns the resulting command, if any.
     fn flush(&mut self) -> Option<Command> {
-        let (at, precision) = self.pending_position.take()?;
+        let PointerPosition { along, precision } = self.pending_position.take()?;
         let press = self.press.as_mut()?;
-        let command = press.subject.move_to(at, precision, &press.screen_map.scale)?;
+        let command = press.subject.move_to(along, precision, &press.screen_map.scale)?;
         self.has_edited |= matches!(command, Command::Drag(_));
         Some(command)
     }
 
-    /// Ends a press as a drag or as a click. Returns whether `pointer` was down.
-    pub(super) fn release(&mut self, pointer: i32, dispatch: &Callback<Command>) -> bool {
-        if self.press.as_ref().is_none_or(|press| press.screen_map.pointer != pointer) {
+    /// Ends a press as a drag or as a click. Returns whether this pointer was down.
+    pub(super) fn release(&mut self, pointer_id: i32, dispatch: &Callback<Command>) -> bool {
+        if self.press.as_ref().is_none_or(|press| press.pointer_id != pointer_id) {
             return false;
         }
         let last_move = self.flush();
         let ending =
             self.end_press().and_then(|mut press| press.subject.release().or(press.on_click));
-        last_move.into_iter().chain(ending).for_each(|command| dispatch.emit(command));
+        for command in [last_move, ending].into_iter().flatten() {
+            dispatch.emit(command);
+        }
         true
     }
 
     /// Cancels the pointer drag and any uncommitted key presses. Returns whether either was in
-    /// progress. A `pointer` of `None` matches any pointer.
-    pub(super) fn cancel(&mut self, pointer: Option<i32>, dispatch: &Callback<Command>) -> bool {
+    /// progress. A `pointer_id` of `None` matches any pointer.
+    pub(super) fn cancel(&mut self, pointer_id: Option<i32>, dispatch: &Callback<Command>) -> bool {
         let was_debouncing = self.debounce.take().is_some();
         let is_pointer_down = self
             .press
             .as_ref()
-            .is_some_and(|press| pointer.is_none_or(|id| id == press.screen_map.pointer));
-        if is_pointer_down && self.has_edited || was_debouncing {
+            .is_some_and(|press| pointer_id.is_none_or(|id| id == press.pointer_id));
+
+        if (is_pointer_down && self.has_edited) || was_debouncing {
             dispatch.emit(Command::Cancel);
         }
         if is_pointer_down {
@@ -302,7 +316,7 @@ impl Drag {
             shared.borrow_mut().debounce = None;
             dispatch.emit(Command::Commit);
         });
-        this.borrow_mut().debounce = Some((timer, Pending::start()));
+        this.borrow_mut().debounce = Some(Scheduled::new(timer));
     }
 
     /// Commits pending keyboard adjustments immediately.

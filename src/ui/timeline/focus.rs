@@ -5,7 +5,7 @@ use crate::web;
 use leaseline_draw::view::Scene;
 use std::cell::RefCell;
 use std::rc::Rc;
-use web_sys::{Element, HtmlElement};
+use web_sys::Element;
 use yew::prelude::*;
 
 /// Refocuses the timeline when a zoom or an edit removes the focused element, so that keys keep
@@ -21,19 +21,21 @@ pub(super) fn use_focus_recovery(
     use_effect_with(scene.clone(), move |_| {
         let is_detached =
             last_focused.borrow().as_ref().is_some_and(|element| !element.is_connected());
-        let document = web::document();
-        let focus_lost = document.is_some_and(|document| {
-            let body = document.body().map(Element::from);
-            document.active_element().is_none_or(|active| Some(active) == body)
-        });
         if is_detached
-            && focus_lost
-            && let Some(stage) = node.cast::<HtmlElement>()
+            && is_focus_lost()
+            && let Some(stage) = node.cast::<Element>()
         {
-            let _ = stage.focus();
+            web::focus(&stage);
         }
     });
     focused
+}
+
+/// Returns whether the focus has fallen back to the body, or to nothing at all.
+fn is_focus_lost() -> bool {
+    let Some(document) = web::document() else { return false };
+    let body = document.body().map(Element::from);
+    document.active_element().is_none_or(|active| Some(active) == body)
 }
 
 /// Cancels a drag when the timeline unmounts or changes orientation, because the drag's screen
@@ -46,6 +48,7 @@ pub(super) fn use_gesture_cleanup(stage: &Rc<StageState>) {
         stage.drag.borrow_mut().discard();
         stage.pinned_range.set(None);
     }
+
     let drag = stage.drag.clone();
     let dispatch = stage.props.dispatch.clone();
     let pinned_range = stage.pinned_range.setter();

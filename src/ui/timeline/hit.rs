@@ -1,10 +1,15 @@
 //! Hit testing: maps DOM elements to timeline items.
 
+use crate::web;
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::kernel::Label;
 use leaseline::sim::protocol::MessageName;
 use leaseline_draw::view::gesture::{Part, TimelineItem};
+use std::str::FromStr;
 use web_sys::Element;
+
+/// The CSS selector for the elements that stand for timeline items. `data-place` marks a pause.
+const ITEM_SELECTOR: &str = "[data-message],[data-step],[data-place],[data-fault],[data-transfer]";
 
 /// A part of the drawing that can be dragged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,11 +20,12 @@ pub(super) enum Hit {
 
 /// Returns the draggable part that contains `element`.
 pub(super) fn hit_test(element: &Element) -> Option<Hit> {
-    let grip = element.closest("[data-grip],.handle").ok().flatten()?;
+    let grip = web::closest(element, "[data-grip],.handle")?;
     let part = match grip.get_attribute("data-grip").as_deref() {
         Some("start") => Part::Start,
         Some("end") => Part::End,
         Some("body") | None => Part::Body,
+        // The only other grip is the playhead's.
         Some(_) => return Some(Hit::Playhead),
     };
     item(&grip).map(|item| Hit::TimelineItem(item, part))
@@ -27,26 +33,23 @@ pub(super) fn hit_test(element: &Element) -> Option<Hit> {
 
 /// Returns the timeline item that contains `element`.
 fn item(element: &Element) -> Option<TimelineItem> {
-    let owner =
-        element.closest("[data-message],[data-step],[data-place],[data-fault],[data-transfer]");
-    let owner = owner.ok().flatten()?;
-    let number = |name| owner.get_attribute(name)?.parse::<u64>().ok();
-    if let Some(label) = number("data-message") {
+    let owner = web::closest(element, ITEM_SELECTOR)?;
+    if let Some(label) = parse_attribute(&owner, "data-message") {
         return Some(TimelineItem::Message(MessageName::from_label(Label(label))));
     }
-    if let Some(index) = number("data-fault") {
-        return Some(TimelineItem::Fault(usize::try_from(index).ok()?));
+    if let Some(index) = parse_attribute(&owner, "data-fault") {
+        return Some(TimelineItem::Fault(index));
     }
-    if let Some(index) = number("data-transfer") {
-        return Some(TimelineItem::Transfer(usize::try_from(index).ok()?));
+    if let Some(index) = parse_attribute(&owner, "data-transfer") {
+        return Some(TimelineItem::Transfer(index));
     }
-    let process = ProcessId(u8::try_from(number("data-process")?).ok()?);
-    Some(match number("data-step") {
-        Some(step) => TimelineItem::Step { process, step: StepId(u16::try_from(step).ok()?) },
-        None => {
-            TimelineItem::Pause { process, index: usize::try_from(number("data-place")?).ok()? }
-        }
-    })
+
+    let process = ProcessId(parse_attribute(&owner, "data-process")?);
+    if let Some(step) = parse_attribute(&owner, "data-step") {
+        return Some(TimelineItem::Step { process, step: StepId(step) });
+    }
+    let index = parse_attribute(&owner, "data-place")?;
+    Some(TimelineItem::Pause { process, index })
 }
 
 /// Returns the process whose name contains `element`.
@@ -60,6 +63,11 @@ pub(super) fn lane_line(element: &Element) -> Option<ProcessId> {
 }
 
 /// Parses an attribute of the closest element that has it.
-pub(super) fn number_of<T: std::str::FromStr>(element: &Element, attribute: &str) -> Option<T> {
-    element.closest(&format!("[{attribute}]")).ok()??.get_attribute(attribute)?.parse().ok()
+pub(super) fn number_of<T: FromStr>(element: &Element, attribute: &str) -> Option<T> {
+    let owner = web::closest(element, &format!("[{attribute}]"))?;
+    parse_attribute(&owner, attribute)
+}
+
+fn parse_attribute<T: FromStr>(element: &Element, attribute: &str) -> Option<T> {
+    element.get_attribute(attribute)?.parse().ok()
 }

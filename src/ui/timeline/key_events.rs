@@ -1,7 +1,7 @@
 //! The timeline's keyboard handlers.
 
 use crate::app::edit::Insertion;
-use crate::app::{Command, Edit, Selection, gesture_edit};
+use crate::app::{Command, Direction, Edit, Selection, gesture_edit};
 use crate::ui::timeline::causal_links::next_mark;
 use crate::ui::timeline::drag::Drag;
 use crate::ui::timeline::hit::{Hit, hit_test, lane_line, lane_name};
@@ -21,11 +21,11 @@ impl StageState {
         {
             self.end_gesture();
             true
-        } else if let Some(forward) = mark_key(event) {
-            self.go_to_mark(forward)
+        } else if let Some(direction) = mark_key(event) {
+            self.go_to_mark(direction)
         } else {
             Key::from_event(event, self.props.shortcuts)
-                .is_some_and(|key| self.adjust(&key, &target) || self.act(&key, &target))
+                .is_some_and(|key| self.adjust(&key, &target) || self.run_shortcut(&key, &target))
         };
         if handled {
             event.prevent_default();
@@ -53,48 +53,69 @@ impl StageState {
             }
             _ => None,
         };
-        edit.map(|edit| Drag::nudge(&self.drag, edit, dispatch.clone())).is_some()
+
+        let Some(edit) = edit else { return false };
+        Drag::nudge(&self.drag, edit, dispatch.clone());
+        true
     }
 
     /// Runs the action of a key that applies only outside lessons. Returns whether it has one.
-    fn act(&self, key: &Key, target: &Element) -> bool {
+    fn run_shortcut(&self, key: &Key, target: &Element) -> bool {
         let props = &self.props;
+        if props.lesson.is_some() {
+            return false;
+        }
+
         let command = match key.name.as_str() {
-            _ if props.lesson.is_some() => None,
             "?" if key.shortcuts => {
                 props.onhelp.emit(());
                 return true;
             }
-            "m" | "M" if key.shortcuts => return self.go_to_mark(!key.shift),
+            "m" | "M" if key.shortcuts => {
+                let direction = if key.shift { Direction::Back } else { Direction::Forward };
+                return self.go_to_mark(direction);
+            }
             "Escape" if props.selection.is_some() => Some(Command::Select(None)),
             "Escape" if props.folding != Folding::Repeats => Some(Command::Fold(Folding::Repeats)),
-            "Escape" => props.playhead.filter(|_| !props.magnified).map(|_| Command::Rest),
+            // In a presentation, Escape is left to end the presentation.
+            "Escape" => (props.playhead.is_some() && !props.magnified).then_some(Command::Rest),
             "Enter" => self.activate(target),
             " " if lane_line(target).or(lane_name(target)).is_some() => self.activate(target),
-            "p" | "P" if key.shortcuts && props.edit => {
-                let owner = self
-                    .focused(target)
-                    .or(props.selection)
-                    .and_then(|selection| selection.process(&props.shown.scenario));
-                Some(self.insert(
-                    lane_line(target).unwrap_or(ProcessId(owner.unwrap_or_default() as u8)),
-                ))
+            "p" | "P" if key.shortcuts && props.can_edit => {
+                Some(self.insert(self.current_lane(target)))
             }
-            "Delete" | "Backspace" if props.edit => {
-                let selection = self.focused(target).or(props.selection);
-                selection
-                    .and_then(|selection| selection.removal(&props.shown.scenario))
-                    .map(Command::Edit)
-            }
+            "Delete" | "Backspace" if props.can_edit => self.removal(target).map(Command::Edit),
             _ => timeline_key(key, props.playing),
         };
-        command.map(|command| props.dispatch.emit(command)).is_some()
+
+        let Some(command) = command else { return false };
+        props.dispatch.emit(command);
+        true
+    }
+
+    /// Returns the lane that has the focus, or else the lane of the focused or selected item, or
+    /// else the first lane.
+    fn current_lane(&self, target: &Element) -> ProcessId {
+        let item = self.focused(target).or(self.props.selection);
+        let owner = item.and_then(|item| item.process(&self.props.shown.scenario));
+        lane_line(target).unwrap_or(ProcessId(owner.unwrap_or_default() as u8))
+    }
+
+    /// Returns the edit that removes the focused item, or else the selected one.
+    fn removal(&self, target: &Element) -> Option<Edit> {
+        let item = self.focused(target).or(self.props.selection)?;
+        item.removal(&self.props.shown.scenario)
     }
 
     /// Returns the command that a click on the focused element would run.
     fn activate(&self, target: &Element) -> Option<Command> {
-        let open = || self.focused(target).map(|selection| Command::Select(Some(selection)));
-        self.unfold(target).or_else(|| Some(self.insert(lane_line(target)?))).or_else(open)
+        if let Some(unfold) = self.unfold(target) {
+            return Some(unfold);
+        }
+        if let Some(process) = lane_line(target) {
+            return Some(self.insert(process));
+        }
+        self.focused(target).map(|selection| Command::Select(Some(selection)))
     }
 
     /// Returns the part of the scenario that the focused element stands for.
@@ -116,21 +137,22 @@ impl StageState {
     }
 
     /// Moves the focus to the next or previous mark. Returns `false` if there is none.
-    fn go_to_mark(&self, forward: bool) -> bool {
-        self.element()
-            .and_then(|stage| next_mark(&stage, forward))
-            .inspect(web::focus_closest)
-            .is_some()
+    fn go_to_mark(&self, direction: Direction) -> bool {
+        let Some(mark) = self.element().and_then(|stage| next_mark(&stage, direction)) else {
+            return false;
+        };
+        web::focus_closest(&mark);
+        true
     }
 }
 
-/// Returns `true` for Alt+Down (next mark) and `false` for Alt+Up (previous mark). These work even
-/// when single-key shortcuts are off.
-fn mark_key(event: &KeyboardEvent) -> Option<bool> {
+/// Returns the direction in which Alt+Down or Alt+Up moves between marks. These keys work even when
+/// single-key shortcuts are off.
+fn mark_key(event: &KeyboardEvent) -> Option<Direction> {
     let alt_only = event.alt_key() && !event.ctrl_key() && !event.meta_key();
     match event.key().as_str() {
-        "ArrowDown" if alt_only => Some(true),
-        "ArrowUp" if alt_only => Some(false),
+        "ArrowDown" if alt_only => Some(Direction::Forward),
+        "ArrowUp" if alt_only => Some(Direction::Back),
         _ => None,
     }
 }

@@ -1,80 +1,85 @@
 //! The timeline's key bindings.
 
 use crate::app::{Command, Direction};
+use crate::web;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline_draw::view::Orientation;
 use leaseline_draw::view::control::{Knob, Slider};
 use leaseline_draw::view::gesture::{Change, Grip, Part, Precision};
 use yew::prelude::KeyboardEvent;
 
+/// The number of steps by which a knob moves with Shift, Page Up or Page Down.
+const LARGE_STEP_COUNT: i64 = 10;
+
 /// Maps a key to its effect on the focused item.
-pub(super) fn item_key(event: &Key, grip: Grip, until: Instant) -> Option<Change> {
-    let normal = if event.shift { Precision::Coarse } else { Precision::Normal };
+pub(super) fn item_key(key: &Key, grip: Grip, until: Instant) -> Option<Change> {
+    let arrow_precision = if key.shift { Precision::Coarse } else { Precision::Normal };
     let nudged = |ticks, precision| Some(grip.nudged(ticks, precision));
     let end = Grip { part: Part::End, ..grip };
-    match event.name.as_str() {
-        "ArrowLeft" | "ArrowDown" => nudged(-1, normal),
-        "ArrowRight" | "ArrowUp" => nudged(1, normal),
+    match key.name.as_str() {
+        "ArrowLeft" | "ArrowDown" => nudged(-1, arrow_precision),
+        "ArrowRight" | "ArrowUp" => nudged(1, arrow_precision),
         "PageDown" => nudged(-1, Precision::Coarse),
         "PageUp" => nudged(1, Precision::Coarse),
         "Home" => Some(grip.moved(f64::MIN, Precision::Fine)),
         "End" => Some(move_to_end(grip, until)),
-        "," if event.shortcuts => nudged(-1, Precision::Fine),
-        "." if event.shortcuts => nudged(1, Precision::Fine),
-        "[" if event.shortcuts => Some(end.nudged(-1, Precision::Normal)),
-        "]" if event.shortcuts => Some(end.nudged(1, Precision::Normal)),
+        "," if key.shortcuts => nudged(-1, Precision::Fine),
+        "." if key.shortcuts => nudged(1, Precision::Fine),
+        "[" if key.shortcuts => Some(end.nudged(-1, Precision::Normal)),
+        "]" if key.shortcuts => Some(end.nudged(1, Precision::Normal)),
         _ => None,
     }
 }
 
 /// Maps a key to the new value of the focused knob. The arrows along the time axis move the knob in
 /// their direction, even if that lowers the value. The other arrows raise and lower the value.
-pub(super) fn knob_key(event: &Key, knob: &Knob, orientation: Orientation) -> Option<Slider> {
-    let step_count = if event.shift { 10 } else { 1 };
-    let (right, up) = match orientation {
+pub(super) fn knob_key(key: &Key, knob: &Knob, orientation: Orientation) -> Option<Slider> {
+    let step_count = if key.shift { LARGE_STEP_COUNT } else { 1 };
+    let (steps_right, steps_up) = match orientation {
         Orientation::Horizontal => (step_count * knob.direction(), step_count),
         Orientation::Vertical => (step_count, -step_count * knob.direction()),
     };
-    Some(knob.stepped(match event.name.as_str() {
-        "ArrowLeft" => -right,
-        "ArrowRight" => right,
-        "ArrowDown" => -up,
-        "ArrowUp" => up,
-        "PageDown" => -10,
-        "PageUp" => 10,
+    let steps = match key.name.as_str() {
+        "ArrowLeft" => -steps_right,
+        "ArrowRight" => steps_right,
+        "ArrowDown" => -steps_up,
+        "ArrowUp" => steps_up,
+        "PageDown" => -LARGE_STEP_COUNT,
+        "PageUp" => LARGE_STEP_COUNT,
         "Home" => i64::MIN,
         "End" => i64::MAX,
         _ => return None,
-    }))
+    };
+    Some(knob.stepped(steps))
 }
 
 /// Maps a key to a command while the playhead has focus.
-pub(super) fn playhead_key(event: &Key, at: Instant, until: Instant) -> Option<Command> {
+pub(super) fn playhead_key(key: &Key, at: Instant, until: Instant) -> Option<Command> {
     let second = Duration::from_seconds(1);
-    let nudge = if event.shift { second } else { Duration::from_millis(100) };
-    Some(match event.name.as_str() {
+    let nudge = if key.shift { second } else { Duration::from_millis(100) };
+    Some(match key.name.as_str() {
         "ArrowLeft" | "ArrowDown" => Command::SetPlayhead(at - nudge),
         "ArrowRight" | "ArrowUp" => Command::SetPlayhead(at + nudge),
         "PageDown" => Command::SetPlayhead(at - second),
         "PageUp" => Command::SetPlayhead(at + second),
         "Home" => Command::SetPlayhead(Instant::ZERO),
         "End" => Command::SetPlayhead(until),
-        "," | "<" if event.shortcuts => event.step(Direction::Back),
-        "." | ">" if event.shortcuts => event.step(Direction::Forward),
+        "," | "<" if key.shortcuts => key.step(Direction::Back),
+        "." | ">" if key.shortcuts => key.step(Direction::Forward),
         _ => return None,
     })
 }
 
 /// Maps a key to a command that applies anywhere in the timeline.
-pub(super) fn timeline_key(event: &Key, playing: bool) -> Option<Command> {
-    Some(match event.name.as_str() {
+pub(super) fn timeline_key(key: &Key, playing: bool) -> Option<Command> {
+    Some(match key.name.as_str() {
         " " => Command::Play(!playing),
-        "k" | "K" if event.shortcuts => Command::Play(!playing),
-        "j" | "J" if event.shortcuts => event.step(Direction::Back),
-        "l" | "L" if event.shortcuts => event.step(Direction::Forward),
-        "+" | "=" if event.shortcuts => Command::Zoom(2.0),
-        "-" if event.shortcuts => Command::Zoom(0.5),
-        "0" if event.shortcuts => Command::SetWindow(None),
+        "k" | "K" if key.shortcuts => Command::Play(!playing),
+        "j" | "J" if key.shortcuts => key.step(Direction::Back),
+        "l" | "L" if key.shortcuts => key.step(Direction::Forward),
+        "+" | "=" if key.shortcuts => Command::Zoom(2.0),
+        "-" if key.shortcuts => Command::Zoom(0.5),
+        "0" if key.shortcuts => Command::SetWindow(None),
         "PageUp" => Command::Pan(-0.5),
         "PageDown" => Command::Pan(0.5),
         _ => return None,
@@ -94,6 +99,7 @@ fn move_to_end(grip: Grip, until: Instant) -> Change {
 /// A pressed key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Key {
+    /// The key's value in the browser's `KeyboardEvent`, such as `ArrowLeft` or `k`.
     pub(super) name: String,
     pub(super) shift: bool,
     /// Whether single-key shortcuts are enabled.
@@ -103,8 +109,10 @@ pub(super) struct Key {
 impl Key {
     /// Returns the key, or `None` if Ctrl, Meta or Alt makes it a browser shortcut.
     pub(super) fn from_event(event: &KeyboardEvent, shortcuts: bool) -> Option<Self> {
-        let has_modifier = event.ctrl_key() || event.meta_key() || event.alt_key();
-        (!has_modifier).then(|| Self { name: event.key(), shift: event.shift_key(), shortcuts })
+        if web::has_shortcut_modifier(event) {
+            return None;
+        }
+        Some(Self { name: event.key(), shift: event.shift_key(), shortcuts })
     }
 
     /// Returns the command that steps the playhead. With Shift, the playhead also stops at each of
@@ -119,6 +127,7 @@ mod tests {
     use super::*;
     use leaseline::sim::id::ProcessId;
     use leaseline_draw::view::gesture::TimelineItem;
+    use std::ops::Range;
 
     const fn at(millis: u64) -> Instant {
         Instant::from_micros(millis * 1000)
@@ -131,46 +140,61 @@ mod tests {
         Grip { item, part, start: at(4200), duration, tick: Duration::from_millis(100) }
     }
 
+    const UNTIL: Instant = at(22_000);
+
+    fn key(name: &str) -> Key {
+        Key { name: name.to_owned(), shift: false, shortcuts: true }
+    }
+
+    fn shift(name: &str) -> Key {
+        Key { shift: true, ..key(name) }
+    }
+
+    /// Presses a key on a part of the pause, and returns the pause's new extent in milliseconds.
     #[track_caller]
-    fn check(name: &str, shift: bool, part: Part, start: u64, end: u64) {
-        let key = Key { name: name.to_owned(), shift, shortcuts: true };
-        let Some(change) = item_key(&key, grip(part), at(22_000)) else {
-            panic!("{name} does nothing");
+    fn pause_after(key: &Key, part: Part) -> Range<u64> {
+        let change = item_key(key, grip(part), UNTIL).expect("key should move the pause");
+        let end = change.start + change.duration;
+        let millis = |instant: Instant| {
+            assert_eq!(instant.micros() % 1000, 0, "{instant:?} should be a whole millisecond");
+            instant.micros() / 1000
         };
-        assert_eq!((change.start, change.start + change.duration), (at(start), at(end)), "{name}");
+        millis(change.start)..millis(end)
     }
 
     #[test]
     fn keys_move_the_focused_item() {
-        check("ArrowLeft", false, Part::Body, 4100, 15_100);
-        check("ArrowRight", true, Part::End, 4200, 16_000);
-        check("PageUp", false, Part::Start, 5000, 15_200);
-        check(".", false, Part::End, 4200, 15_210);
-        check("[", false, Part::Start, 4200, 15_100);
-        check("Home", false, Part::Body, 0, 11_000);
-        check("Home", false, Part::End, 4200, 4210);
-        check("End", false, Part::Body, 11_000, 22_000);
-        check("End", false, Part::Start, 15_190, 15_200);
+        assert_eq!(pause_after(&key("ArrowLeft"), Part::Body), 4100..15_100);
+        assert_eq!(pause_after(&shift("ArrowRight"), Part::End), 4200..16_000);
+        assert_eq!(pause_after(&key("PageUp"), Part::Start), 5000..15_200);
+        assert_eq!(pause_after(&key("."), Part::End), 4200..15_210);
+        assert_eq!(pause_after(&key("["), Part::Start), 4200..15_100);
+        assert_eq!(pause_after(&key("Home"), Part::Body), 0..11_000);
+        assert_eq!(pause_after(&key("Home"), Part::End), 4200..4210);
+        assert_eq!(pause_after(&key("End"), Part::Body), 11_000..22_000);
+        assert_eq!(pause_after(&key("End"), Part::Start), 15_190..15_200);
     }
 
     #[test]
     fn shift_steps_through_a_bracket() {
-        let key = |name: &str, shift| Key { name: name.to_owned(), shift, shortcuts: true };
-        let on_playhead = |name, shift| playhead_key(&key(name, shift), at(0), at(22_000));
-        let elsewhere = |name, shift| timeline_key(&key(name, shift), false);
-        let forward = Direction::Forward;
-        assert_eq!(elsewhere("l", false), Some(Command::StepEvent(forward)));
-        assert_eq!(elsewhere("L", true), Some(Command::StepUnfolded(forward)));
-        assert_eq!(on_playhead(".", false), Some(Command::StepEvent(forward)));
-        assert_eq!(on_playhead(">", true), Some(Command::StepUnfolded(forward)));
-        assert_eq!(on_playhead("<", true), Some(Command::StepUnfolded(Direction::Back)));
+        let playing = false;
+        let on_playhead = |key: Key| playhead_key(&key, at(0), UNTIL);
+        let elsewhere = |key: Key| timeline_key(&key, playing);
+
+        assert_eq!(elsewhere(key("l")), Some(Command::StepEvent(Direction::Forward)));
+        assert_eq!(elsewhere(shift("L")), Some(Command::StepUnfolded(Direction::Forward)));
+        assert_eq!(on_playhead(key(".")), Some(Command::StepEvent(Direction::Forward)));
+        assert_eq!(on_playhead(shift(">")), Some(Command::StepUnfolded(Direction::Forward)));
+        assert_eq!(on_playhead(shift("<")), Some(Command::StepUnfolded(Direction::Back)));
     }
 
     #[test]
     fn arrow_keys_work_with_shortcuts_disabled() {
-        let key = |name: &str| Key { name: name.to_owned(), shift: false, shortcuts: false };
-        assert_eq!(item_key(&key("]"), grip(Part::Body), at(22_000)), None);
-        assert_eq!(timeline_key(&key("k"), false), None);
-        assert!(item_key(&key("ArrowLeft"), grip(Part::Body), at(22_000)).is_some());
+        let playing = false;
+        let without_shortcuts = |name| Key { shortcuts: false, ..key(name) };
+
+        assert_eq!(item_key(&without_shortcuts("]"), grip(Part::Body), UNTIL), None);
+        assert_eq!(timeline_key(&without_shortcuts("k"), playing), None);
+        assert!(item_key(&without_shortcuts("ArrowLeft"), grip(Part::Body), UNTIL).is_some());
     }
 }

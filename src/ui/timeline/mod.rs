@@ -21,11 +21,11 @@ pub(crate) use size::use_width;
 
 use crate::app::{Command, ComparedRun, Selection, ShownScenario, Tool};
 use crate::ui::lesson::LessonDrawing;
-use crate::ui::timeline::drag::Drag;
-use crate::ui::timeline::touch::use_touch_drag;
+use crate::web;
 use causal_links::use_causal_links;
-use comparison::{comparison_view, lay_out_comparison, use_outlines};
+use comparison::{comparison_view, use_comparison, use_outlines};
 use controls::Controls;
+use drag::Drag;
 use focus::{use_focus_recovery, use_gesture_cleanup};
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
@@ -37,20 +37,23 @@ use leaseline_draw::view::{Folding, Layers, Layout, ViewMode, story_range};
 use pointer::{StageState, use_wheel};
 use scene::{use_handle_scene, use_scene};
 use std::rc::Rc;
+use touch::use_touch_drag;
 use yew::prelude::*;
 
 /// Returns the width at which to lay out a presented drawing, which is then stretched to `width`.
 /// The smallest labels grow from 11 px to 18 px on a 1024 px screen and to 24 px on a 1920 px one.
 fn presented_width(width: u32) -> u32 {
-    let screen = web_sys::window().and_then(|window| window.inner_width().ok()?.as_f64());
-    let screen = screen.unwrap_or(f64::from(width));
-    let magnification = screen / (340.0 + 0.27 * screen);
+    let window_width = web::window_width().unwrap_or(f64::from(width));
+    // The layout width of a drawing that fills the window. It grows more slowly than the window.
+    let full_layout_width = 340.0 + 0.27 * window_width;
+    let magnification = window_width / full_layout_width;
     (f64::from(width) / magnification) as u32
 }
 
 /// Properties of [`Stage`].
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct StageProps {
+    /// The scenario to draw, with its run.
     pub shown: Shared<ShownScenario>,
     /// The playhead's position, or `None` at rest.
     pub playhead: Option<Instant>,
@@ -64,6 +67,7 @@ pub(crate) struct StageProps {
     /// The run to be drawn below on the same axis, and outlined where it differs.
     #[prop_or_default]
     pub compared: Rc<Option<ComparedRun>>,
+    /// The record whose causes and effects are highlighted.
     #[prop_or_default]
     pub highlighted: Option<RecordId>,
     /// The visible time range. `None` shows the whole story.
@@ -71,7 +75,7 @@ pub(crate) struct StageProps {
     pub window: Option<TimeRange>,
     /// Whether long idle periods are compressed.
     #[prop_or_default]
-    pub collapse: bool,
+    pub collapses_gaps: bool,
     /// The folding of repeated requests into brackets.
     #[prop_or_default]
     pub folding: Folding,
@@ -82,7 +86,9 @@ pub(crate) struct StageProps {
     pub playing: bool,
     /// Whether a gesture is in progress.
     pub previewing: bool,
-    pub edit: bool,
+    /// Whether the user may change the scenario: anything in the playground, or the values that a
+    /// task offers in a lesson.
+    pub can_edit: bool,
     /// Whether single-key shortcuts are enabled.
     #[prop_or_default]
     pub shortcuts: bool,
@@ -91,7 +97,7 @@ pub(crate) struct StageProps {
     /// Whether the drawing is enlarged for a presentation.
     #[prop_or_default]
     pub magnified: bool,
-    /// The view, unless a lesson step chooses the view.
+    /// The level of detail. A lesson step overrides it.
     #[prop_or(ViewMode::Detailed)]
     pub view: ViewMode,
     /// The current lesson step's timeline options.
@@ -104,6 +110,16 @@ pub(crate) struct StageProps {
 }
 
 impl StageProps {
+    /// Returns the run that the current one is compared with, if any.
+    fn compared_run(&self) -> Option<&ComparedRun> {
+        Option::as_ref(&self.compared)
+    }
+
+    /// Returns whether playback is hiding the end of the run.
+    const fn is_in_playback(&self) -> bool {
+        self.now.is_some()
+    }
+
     /// Returns whether the user can move the playhead. In a lesson, the task decides.
     fn can_scrub(&self) -> bool {
         self.lesson.as_ref().is_none_or(|lesson| lesson.has_playhead)
@@ -115,27 +131,39 @@ impl StageProps {
         self.now.or(at_rest)
     }
 
-    /// Returns the layout for a width. `pinned_range` is the range at the start of a drag.
-    fn layout(&self, width: u32, pinned_range: Option<TimeRange>) -> Layout {
-        // A presentation or a wide lesson page magnifies the drawing along with its labels.
+    /// Returns the width at which to lay out the drawing. A presentation or a wide lesson page uses
+    /// less than `available`, and then magnifies the drawing along with its labels.
+    fn layout_width(&self, available: u32) -> u32 {
         let is_lesson_page = self.lesson.is_some() && !self.embedded;
-        let width = match (is_lesson_page, self.magnified) {
-            (_, true) => width.min(presented_width(width)),
-            (true, _) => width.min(LessonDrawing::WIDTH),
-            _ => width,
-        };
-        let common_range = self.compared.as_ref().as_ref().map(|other| {
-            TimeRange::new(Instant::ZERO, self.shown.axis_end().max(story_range(&other.run).to))
-        });
+        if self.magnified {
+            available.min(presented_width(available))
+        } else if is_lesson_page {
+            available.min(LessonDrawing::WIDTH)
+        } else {
+            available
+        }
+    }
+
+    /// Returns the time range that covers both runs, if there is a run to compare with.
+    fn common_range(&self) -> Option<TimeRange> {
+        let other_end = story_range(&self.compared_run()?.run).to;
+        Some(TimeRange::new(Instant::ZERO, self.shown.axis_end().max(other_end)))
+    }
+
+    /// Returns the layout for a width. `pinned_range` is the range at the start of a drag.
+    fn layout(&self, available_width: u32, pinned_range: Option<TimeRange>) -> Layout {
+        let width = self.layout_width(available_width);
         let base = if self.embedded { Layout::minimal(width) } else { Layout::full(width) };
+
         // In a figure, tokens that nothing checks would only distract.
-        let is_checked = self.shown.plan().run_info.uses_tokens();
-        let tokens = is_checked || !self.embedded || self.view == ViewMode::Detailed;
+        let uses_tokens = self.shown.plan().run_info.uses_tokens();
+        let shows_tokens = uses_tokens || !self.embedded || self.view == ViewMode::Detailed;
+
         let layout = Layout {
-            range: pinned_range.or(self.window).or(common_range),
-            collapse: self.collapse,
+            range: pinned_range.or(self.window).or_else(|| self.common_range()),
+            collapse: self.collapses_gaps,
             steady: self.lesson.is_none(),
-            layers: Layers { tokens, folds: self.folding, ..Layers::ALL },
+            layers: Layers { tokens: shows_tokens, folds: self.folding, ..Layers::ALL },
             ..base
         };
         layout.with_view(self.view)
@@ -145,21 +173,21 @@ impl StageProps {
 /// The interactive timeline.
 #[component]
 pub(crate) fn Stage(props: &StageProps) -> Html {
+    // Lay out the run. A drag pins the axis, so that it does not move under the pointer.
     let node = use_node_ref();
     let pinned_range = use_state_eq(|| None::<TimeRange>);
     let layout = props.layout(use_width(&node), *pinned_range);
-    let controls =
-        use_memo((props.shown.clone(), props.lesson.clone(), props.edit, props.selection), |_| {
-            Controls::new(props)
-        });
+    let control_inputs =
+        (props.shown.clone(), props.lesson.clone(), props.can_edit, props.selection);
+    let controls = use_memo(control_inputs, |_| Controls::new(props));
     let scene = use_scene(&props.shown, &props.lesson, &controls, layout, props.now);
-    let before_drag = use_handle_scene(props.previewing && pinned_range.is_some(), &scene);
+    let is_dragging = props.previewing && pinned_range.is_some();
+    let before_drag = use_handle_scene(is_dragging, &scene);
+
+    // Handle the pointer, the keyboard and the focus.
     let drag = use_mut_ref(Drag::default);
     use_touch_drag(&node, &drag);
     let hover = use_state_eq(|| None);
-    let ghost = hover
-        .filter(|_| !props.previewing && !props.playing)
-        .and_then(|hover| ghost::ghost(&scene, hover, props));
     let stage = Rc::new(StageState {
         props: props.clone(),
         scene: scene.clone(),
@@ -174,40 +202,55 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     let onfocusin =
         Callback::from(move |event: FocusEvent| *focused.borrow_mut() = event.target_dyn_into());
     use_gesture_cleanup(&stage);
+
     let outlines = use_outlines(props, &scene, layout);
-    let inputs = (props.shown.clone(), props.compared.clone(), layout, props.now);
-    let comparison = use_memo(inputs, |(shown, compared, layout, now)| {
-        Some(lay_out_comparison(shown.run(), compared.as_ref().as_ref()?, layout, *now))
-    });
+    let comparison = use_comparison(props, layout);
+    let comparison = Option::as_ref(&comparison);
     let timeline_props = TimelineProps {
         scene: scene.clone(),
         before_drag,
         playhead: props.playhead_line(),
         selected: props.selection.and_then(Selection::item),
         selected_lane: props.selection.and_then(|selection| selection.lane(&props.shown)),
-        limit: props.limit.filter(|_| props.now.is_none()),
-        original: if props.now.is_some() { Rc::default() } else { outlines },
-        differing: (*comparison).as_ref().map_or_else(Rc::default, |(_, ours, _)| ours.clone()),
-        editable: props.edit,
+        limit: props.limit.filter(|_| !props.is_in_playback()),
+        original: if props.is_in_playback() { Rc::default() } else { outlines },
+        differing: comparison
+            .map(|comparison| comparison.current_writes.clone())
+            .unwrap_or_default(),
+        editable: props.can_edit,
         knobs_only: props.lesson.is_some(),
         portable: false,
         id: AttrValue::Static("ll"),
     };
+
+    let ghost = hover
+        .filter(|_| !props.previewing && !props.playing)
+        .and_then(|hover| ghost::ghost(&scene, hover, props));
+    let lesson = props.lesson.as_ref().filter(|_| !props.is_in_playback());
+    let lesson_overlay =
+        lesson.map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch));
+    let lane_switch = controls.lane_overlay(&scene, &props.dispatch);
+    let other_timeline = comparison.and_then(|comparison| comparison_view(comparison, props));
+
     // Every child takes one slot even if it is absent. Otherwise Yew would recreate the drawing,
     // which loses the focus and any touch in progress.
     let drawing = html! {
-        <div ref={node} class={classes!("stage", props.playing.then_some("is-playing"))} tabindex="-1" onpointerdown={stage.callback(StageState::pointer_down)}
-            onpointermove={stage.callback(StageState::pointer_move)} onpointerup={stage.callback(StageState::pointer_up)}
-            onpointercancel={stage.callback(StageState::pointer_cancel)} onlostpointercapture={stage.callback(StageState::pointer_cancel)}
-            onpointerleave={stage.callback(StageState::pointer_leave)} onkeydown={stage.callback(StageState::key_down)}
-            {onfocusin} onfocusout={stage.callback(StageState::focus_out)}>
+        <div ref={node} class={classes!("stage", props.playing.then_some("is-playing"))}
+            tabindex="-1"
+            onpointerdown={stage.callback(StageState::pointer_down)}
+            onpointermove={stage.callback(StageState::pointer_move)}
+            onpointerup={stage.callback(StageState::pointer_up)}
+            onpointercancel={stage.callback(StageState::pointer_cancel)}
+            onlostpointercapture={stage.callback(StageState::pointer_cancel)}
+            onpointerleave={stage.callback(StageState::pointer_leave)}
+            onkeydown={stage.callback(StageState::key_down)}
+            {onfocusin}
+            onfocusout={stage.callback(StageState::focus_out)}>
             { part(timeline_props, timeline) }
             { ghost.unwrap_or_default() }
-            { props.lesson.as_ref().filter(|_| props.now.is_none()).map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch)).unwrap_or_default() }
-            { controls.lane_overlay(&scene, &props.dispatch).unwrap_or_default() }
-            { Option::as_ref(&props.compared).zip(Option::as_ref(&comparison)).map(|(compared, comparison)| {
-                comparison_view(compared, comparison, props)
-            }).unwrap_or_default() }
+            { lesson_overlay.unwrap_or_default() }
+            { lane_switch.unwrap_or_default() }
+            { other_timeline.unwrap_or_default() }
         </div>
     };
     html! { <>{ controls.top_switches(&scene, &props.dispatch) }{ drawing }</> }

@@ -2,6 +2,7 @@
 
 use crate::app::edit::Insertion;
 use crate::app::{Command, Edit, Selection, item_span, lease_check_instants};
+use crate::ui::screen::ScreenPoint;
 use crate::ui::timeline::StageProps;
 use crate::ui::timeline::drag::{Drag, Press, ScreenMap, Subject, Threshold};
 use crate::ui::timeline::ghost::Hover;
@@ -24,6 +25,11 @@ const TOUCH_SLOP: f64 = 8.0;
 /// The distance in pixels that a mouse must move before it draws. Less is an unsteady click.
 const MOUSE_SLOP: f64 = 5.0;
 
+/// The wheel distance that zooms by a factor of e, in pixels.
+const WHEEL_ZOOM_DISTANCE: f64 = 200.0;
+/// The most that one wheel event zooms in or out.
+const MAX_WHEEL_ZOOM: f64 = 4.0;
+
 /// The state shared by the timeline's event handlers.
 pub(super) struct StageState {
     pub(super) props: StageProps,
@@ -32,6 +38,7 @@ pub(super) struct StageState {
     pub(super) drag: Rc<RefCell<Drag>>,
     /// The time range on display when the drag began.
     pub(super) pinned_range: UseStateHandle<Option<TimeRange>>,
+    /// Shows or hides the preview of what a drag would draw.
     pub(super) hover: UseStateSetter<Option<Hover>>,
 }
 
@@ -61,23 +68,25 @@ impl StageState {
     }
 
     /// Returns the current mapping from screen to drawing coordinates.
-    pub(super) fn screen_map(&self, pointer: i32) -> Option<ScreenMap> {
-        let svg = self.element()?.query_selector("svg").ok().flatten()?;
+    pub(super) fn screen_map(&self) -> Option<ScreenMap> {
+        let stage = self.element()?;
+        let svg = web::find_in(&stage, "svg")?;
         let area = svg.get_bounding_client_rect();
         let size = self.scene.frame.size;
         // A presented drawing that is too tall shrinks, and is centered in its element.
-        let zoom =
-            (size.x.get() / area.width().max(1.0)).max(size.y.get() / area.height().max(1.0));
+        let zoom_x = size.x.get() / area.width().max(1.0);
+        let zoom_y = size.y.get() / area.height().max(1.0);
+        let zoom = zoom_x.max(zoom_y);
         let margin = (area.width() - size.x.get() / zoom) / 2.0;
         Some(ScreenMap {
-            pointer,
             scale: self.scene.frame.scale,
             orientation: self.scene.frame.orientation,
-            origin: (area.left() + margin, area.top()),
+            origin: ScreenPoint { x: area.left() + margin, y: area.top() },
             zoom,
         })
     }
 
+    /// Returns the end of the run.
     pub(super) fn until(&self) -> Instant {
         self.props.shown.plan().until()
     }
@@ -105,7 +114,7 @@ impl StageState {
 
     /// Returns whether timeline items can be dragged. A lesson offers only its task's knobs.
     pub(super) fn can_edit_items(&self) -> bool {
-        self.props.edit && self.props.lesson.is_none()
+        self.props.can_edit && self.props.lesson.is_none()
     }
 
     /// Returns the knob that contains `target`.
@@ -124,8 +133,9 @@ impl StageState {
         if matches!(press.subject, Subject::Knob(_) | Subject::Item(..) | Subject::Stroke(..)) {
             self.pinned_range.set(Some(press.screen_map.scale.range()));
         }
-        let (x, y) = press.origin;
-        let hover = self.drawable_at(press.screen_map.point(x, y));
+
+        // A finger does not hover, so it gets the preview after a long press.
+        let hover = self.drawable_at(press.screen_map.point(press.origin));
         let set_hover = self.hover.clone();
         Drag::start(&self.drag, press, move || set_hover.set(hover));
 
@@ -136,37 +146,51 @@ impl StageState {
         }
         // Capture now, because the pointer may leave the drawing before the next event.
         if let Some(element) = self.element() {
-            let _ = element.set_pointer_capture(event.pointer_id());
+            web::capture_pointer(&element, event);
         }
     }
 
     /// Interprets a press. Returns `None` if the timeline has no use for it.
     fn press(&self, event: &PointerEvent) -> Option<Press> {
         let target = event.target_dyn_into::<Element>()?;
-        if event.button() != 0 || self.drag.borrow().is_active() {
+        let is_main_button = event.button() == 0;
+        if !is_main_button || self.drag.borrow().is_active() {
             return None;
         }
-        let screen_map = self.screen_map(event.pointer_id())?;
-        let (x, y) = position(event);
-        let Intent { subject, on_click } = self.intent(&target, &screen_map, x, y)?;
+        let screen_map = self.screen_map()?;
+        let position = ScreenPoint::of(event);
+        let Intent { subject, on_click } = self.intent(&target, &screen_map, position)?;
+
         let may_scroll = event.pointer_type() == "touch" && !blocks_scrolling(&target);
-        let threshold = match subject {
-            _ if may_scroll && self.props.lesson.is_some() => return None,
-            _ if may_scroll && screen_map.orientation == Orientation::Vertical => {
-                Threshold::LongPress
+        if may_scroll && self.props.lesson.is_some() {
+            return None;
+        }
+        let threshold = if may_scroll {
+            match screen_map.orientation {
+                Orientation::Vertical => Threshold::LongPress,
+                Orientation::Horizontal => Threshold::Distance(TOUCH_SLOP),
             }
-            _ if may_scroll => Threshold::Distance(TOUCH_SLOP),
-            Subject::Stroke(..) => Threshold::Distance(MOUSE_SLOP),
-            _ => Threshold::Passed,
+        } else if matches!(subject, Subject::Stroke(..)) {
+            Threshold::Distance(MOUSE_SLOP)
+        } else {
+            Threshold::Passed
         };
-        Some(Press { screen_map, origin: (x, y), subject, threshold, on_click })
+
+        let pointer_id = event.pointer_id();
+        Some(Press { pointer_id, screen_map, origin: position, subject, threshold, on_click })
     }
 
     /// Returns what dragging and clicking do at a position on the screen.
-    fn intent(&self, target: &Element, screen_map: &ScreenMap, x: f64, y: f64) -> Option<Intent> {
+    fn intent(
+        &self,
+        target: &Element,
+        screen_map: &ScreenMap,
+        position: ScreenPoint,
+    ) -> Option<Intent> {
         let shown = &self.props.shown;
-        let along = screen_map.along(x, y);
+        let along = screen_map.along(position);
         let select = |selection| self.can_edit_items().then_some(Command::Select(Some(selection)));
+
         if let Some(unfold) = self.unfold(target) {
             return Some(Intent::click(unfold));
         }
@@ -179,6 +203,7 @@ impl StageState {
                 along >= screen_map.scale.start().get() || hit_test(target) == Some(Hit::Playhead);
             return (self.props.can_scrub() && is_on_axis).then_some(Intent::SCRUB);
         }
+
         match hit_test(target) {
             Some(Hit::Playhead) => Some(Intent::SCRUB),
             Some(Hit::TimelineItem(item, part)) if let Some(grip) = self.grip(item, part) => {
@@ -187,7 +212,7 @@ impl StageState {
                 let subject = Subject::Item(gesture, self.snap_points(item));
                 Some(Intent { subject, on_click: select(Selection::from_click(shown, item)) })
             }
-            _ => Some(self.lane_intent(target, screen_map.point(x, y), along)),
+            _ => Some(self.lane_intent(target, screen_map.point(position), along)),
         }
     }
 
@@ -199,17 +224,18 @@ impl StageState {
         if let Some(process) = lane_name(target) {
             return select(process);
         }
+
         // A click that closes a popover does nothing else. In an embed, a click may be meant only
         // to focus the frame.
-        let is_click_free = selection.is_none() && !embedded;
+        let click_can_act = selection.is_none() && !embedded;
         if let Some(Hover { process, .. }) = self.drawable_at(point) {
             let drag = StrokeDrag::new(along, self.tick(), &self.scene.frame.scale);
             let insertion = Insertion::new(shown, *tool, process, drag.stroke());
-            let on_click = is_click_free.then(|| Command::Edit(Edit::Insert(insertion.clone())));
+            let on_click = click_can_act.then(|| Command::Edit(Edit::Insert(insertion.clone())));
             return Intent { subject: Subject::Stroke(drag, insertion), on_click };
         }
         match self.scene.lane_at(point) {
-            Some(lane) if is_click_free => select(lane.process),
+            Some(lane) if click_can_act => select(lane.process),
             _ => Intent::click(Command::Rest),
         }
     }
@@ -236,14 +262,15 @@ impl StageState {
 
     /// Returns the command that expands the bracket of repeated requests at `target`.
     pub(super) fn unfold(&self, target: &Element) -> Option<Command> {
-        let fold = target.closest("[data-fold]").ok()??;
+        let fold = web::closest(target, "[data-fold]")?;
         let bracket = Bracket::parse(&fold.get_attribute("data-fold")?)?;
         self.props.lesson.is_none().then_some(Command::Fold(Folding::Except(bracket)))
     }
 
     pub(super) fn pointer_move(&self, event: &PointerEvent) {
         if !self.drag.borrow().is_active() {
-            return self.hover.set(self.hovered(event));
+            self.hover.set(self.hovered(event));
+            return;
         }
         let precision = match (event.shift_key(), event.alt_key()) {
             (true, _) => Precision::Coarse,
@@ -251,7 +278,8 @@ impl StageState {
             _ => Precision::Normal,
         };
         let dispatch = self.props.dispatch.clone();
-        Drag::pointer_moved(&self.drag, event.pointer_id(), position(event), precision, dispatch);
+        let position = ScreenPoint::of(event);
+        Drag::pointer_moved(&self.drag, event.pointer_id(), position, precision, dispatch);
     }
 
     /// Returns the position of a mouse that is over an empty stretch of a lane.
@@ -260,10 +288,10 @@ impl StageState {
             return None;
         }
         let target = event.target_dyn_into::<Element>()?;
-        let screen_map = self.screen_map(event.pointer_id())?;
-        let (x, y) = position(event);
-        match self.intent(&target, &screen_map, x, y)?.subject {
-            Subject::Stroke(..) => self.drawable_at(screen_map.point(x, y)),
+        let screen_map = self.screen_map()?;
+        let position = ScreenPoint::of(event);
+        match self.intent(&target, &screen_map, position)?.subject {
+            Subject::Stroke(..) => self.drawable_at(screen_map.point(position)),
             _ => None,
         }
     }
@@ -309,15 +337,19 @@ impl StageState {
         if self.props.lesson.is_some() || self.props.embedded {
             return;
         }
-        let Some(screen_map) = self.screen_map(0) else { return };
-        let at = screen_map.along(f64::from(event.client_x()), f64::from(event.client_y()));
+        let Some(screen_map) = self.screen_map() else { return };
+        let at = screen_map.along(ScreenPoint::of(event));
         let full_range = TimeRange::new(Instant::ZERO, self.props.shown.axis_end());
+
         if event.ctrl_key() {
             event.prevent_default();
-            let factor = (-event.delta_y() / 200.0).exp().clamp(0.25, 4.0);
+            let factor = (-event.delta_y() / WHEEL_ZOOM_DISTANCE).exp();
+            let factor = factor.clamp(1.0 / MAX_WHEEL_ZOOM, MAX_WHEEL_ZOOM);
             let range = screen_map.scale.zoomed(at, factor, full_range);
-            return self.props.dispatch.emit(Command::SetWindow(Some(range)));
+            self.props.dispatch.emit(Command::SetWindow(Some(range)));
+            return;
         }
+
         let pan_delta = if event.shift_key() && event.delta_x() == 0.0 {
             event.delta_y()
         } else {
@@ -331,14 +363,10 @@ impl StageState {
     }
 }
 
-/// Returns the pointer's position on the screen.
-fn position(event: &MouseEvent) -> (f64, f64) {
-    (f64::from(event.client_x()), f64::from(event.client_y()))
-}
-
 /// Listens for wheel events. Yew's own listener is passive and cannot prevent scrolling.
 #[hook]
 pub(super) fn use_wheel(node: &NodeRef, stage: &Rc<StageState>) {
+    // The listener is added once, so it reads the state of the latest render from this cell.
     let latest = use_mut_ref(|| stage.clone());
     *latest.borrow_mut() = stage.clone();
     let node = node.clone();

@@ -1,5 +1,6 @@
 //! Measuring an element.
 
+use crate::web;
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, ResizeObserver};
 use yew::prelude::*;
@@ -12,14 +13,15 @@ pub(crate) fn use_width(node: &NodeRef) -> u32 {
     let setter = width.setter();
     use_effect_with((), move |()| {
         let listener = node.cast::<Element>().and_then(|element| {
-            let target = element.clone();
+            let measured = element.clone();
             let measure = move || {
-                if let Ok(width @ 1..) = u32::try_from(element.client_width()) {
+                // A hidden element has a width of zero. Keep the previous width then.
+                if let Ok(width @ 1..) = u32::try_from(measured.client_width()) {
                     setter.set(width);
                 }
             };
             measure();
-            ResizeListener::new(&target, measure)
+            ResizeListener::new(&element, measure)
         });
         move || drop(listener)
     });
@@ -35,7 +37,8 @@ struct ResizeListener {
 impl ResizeListener {
     fn new(element: &Element, callback: impl Fn() + 'static) -> Option<Self> {
         let callback = Closure::<dyn Fn()>::new(callback);
-        let observer = ResizeObserver::new(callback.as_ref().unchecked_ref()).ok()?;
+        let observer = ResizeObserver::new(callback.as_ref().unchecked_ref());
+        let observer = web::ok_or_log("observe a size", observer)?;
         observer.observe(element);
         Some(Self { observer, _callback: callback })
     }
@@ -49,9 +52,17 @@ impl Drop for ResizeListener {
 
 /// Estimates the timeline's width from the window's width.
 fn estimate_width() -> u32 {
-    let window = web_sys::window().and_then(|window| window.inner_width().ok()?.as_f64());
-    match window.unwrap_or(1440.0) as u32 {
-        width @ 641.. => width.min(1366) - 82,
-        width => width,
+    const FALLBACK_WINDOW_PX: f64 = 1440.0;
+    /// The widest window that gets the phone layout, in which the timeline has no margins.
+    const MAX_PHONE_PX: u32 = 640;
+    /// The page's `max-width` in the style sheets.
+    const MAX_PAGE_PX: u32 = 1366;
+    const MARGINS_PX: u32 = 82;
+
+    let window_width = web::window_width().unwrap_or(FALLBACK_WINDOW_PX) as u32;
+    if window_width <= MAX_PHONE_PX {
+        window_width
+    } else {
+        window_width.min(MAX_PAGE_PX) - MARGINS_PX
     }
 }

@@ -5,20 +5,16 @@
 //! exceptions need listeners of their own.
 
 use crate::ui::timeline::drag::Drag;
+use crate::web::is_inside;
 use gloo_events::{EventListener, EventListenerOptions};
 use std::cell::RefCell;
 use std::rc::Rc;
-use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 use yew::prelude::*;
 
 /// Returns whether a touch on `target` never scrolls, whatever its direction.
 pub(super) fn blocks_scrolling(target: &Element) -> bool {
-    is_in(target, ":is(.lesson, .is-down) [data-grip]")
-}
-
-fn is_in(element: &Element, selector: &str) -> bool {
-    matches!(element.closest(selector), Ok(Some(_)))
+    is_inside(target, ":is(.lesson, .is-down) [data-grip]")
 }
 
 /// Keeps the browser from acting on the touches that the timeline uses.
@@ -28,13 +24,13 @@ pub(super) fn use_touch_drag(node: &NodeRef, drag: &Rc<RefCell<Drag>>) {
     let drag = drag.clone();
     use_effect_with((), move |()| {
         let listeners = node.cast::<Element>().map(|stage| {
-            let held = drag.clone();
+            let is_dragging = move |_: &Element| drag.borrow().is_following();
             [
                 prevent(&stage, "touchstart", blocks_scrolling),
-                prevent(&stage, "touchmove", move |_| drag.borrow().is_following()),
-                prevent(&stage, "contextmenu", move |_| held.borrow().is_following()),
+                prevent(&stage, "touchmove", is_dragging.clone()),
+                prevent(&stage, "contextmenu", is_dragging),
                 // The click that follows a tap would land on the popover that the tap has opened.
-                prevent(&stage, "touchend", |target| !is_in(target, ".lesson")),
+                prevent(&stage, "touchend", |target| !is_inside(target, ".lesson")),
             ]
         });
         move || drop(listeners)
@@ -49,7 +45,7 @@ fn prevent(
 ) -> EventListener {
     let options = EventListenerOptions::enable_prevent_default();
     EventListener::new_with_options(stage, name, options, move |event| {
-        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+        let target = event.target_dyn_into::<Element>();
         if event.cancelable() && target.is_some_and(|target| applies(&target)) {
             event.prevent_default();
         }

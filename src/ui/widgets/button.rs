@@ -26,21 +26,25 @@ pub(crate) fn show_record(
 }
 
 /// Renders an icon-only button, which is disabled if `onclick` is `None`.
+///
+/// `label` is for screen readers, and `tooltip` appears on hover.
 pub(crate) fn icon_button(
     testid: &'static str,
     label: &'static str,
-    title: impl Into<Option<&'static str>>,
+    tooltip: impl Into<Option<&'static str>>,
     symbol: Icon,
     onclick: impl Into<Option<Callback<MouseEvent>>>,
 ) -> Html {
     let onclick = onclick.into();
     html! {
-        <button type="button" class="plain" data-testid={testid} aria-label={label} title={title.into()}
-            disabled={onclick.is_none()} {onclick}>{ icon(symbol) }</button>
+        <button type="button" class="plain" data-testid={testid} aria-label={label}
+            title={tooltip.into()} disabled={onclick.is_none()} {onclick}>
+            { icon(symbol) }
+        </button>
     }
 }
 
-/// Returns the `toggle` handler of a `<details>` element, which stores in `flag` whether it is open.
+/// Returns a `toggle` handler that stores in `flag` whether a `<details>` element is open.
 pub(crate) fn on_toggle(
     panels: &PanelState,
     dispatch: &Callback<Command>,

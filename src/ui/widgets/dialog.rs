@@ -1,11 +1,16 @@
 //! A dialog with a title and a close button.
 
-use crate::app::Command;
+use crate::app::{App, Command};
 use crate::ui::widgets::{Icon, click, icon};
 use yew::prelude::*;
 
 /// The id of the close button, which receives focus when a dialog opens.
 pub(crate) const CLOSE_BUTTON_ID: &str = "close-card";
+
+/// Returns the command that closes the dialog named by `PanelState::card`.
+pub(crate) fn close_dialog(app: &App) -> Command {
+    app.panels.layout.update(|panels| panels.card = None)
+}
 
 /// Renders a dialog. The close button and Escape both dispatch `close`.
 pub(crate) fn dialog(
@@ -28,7 +33,8 @@ pub(crate) fn dialog(
             {onkeydown}>
             <div class="card-head">
                 <h2 id="sheet-title">{ title }</h2>
-                <button id={CLOSE_BUTTON_ID} type="button" class="plain" aria-label="Close" {onclick}>
+                <button id={CLOSE_BUTTON_ID} type="button" class="plain" aria-label="Close"
+                    {onclick}>
                     { icon(Icon::CLOSE) }
                 </button>
             </div>

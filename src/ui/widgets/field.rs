@@ -8,6 +8,9 @@ use wasm_bindgen::JsCast as _;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+/// The length in bytes of the longest placeholder that fits into a field of the normal width.
+const MAX_NARROW_PLACEHOLDER_LEN: usize = 6;
+
 /// The configuration of a [`time_field`].
 pub(crate) struct TimeField {
     pub label: AttrValue,
@@ -57,16 +60,13 @@ pub(crate) fn time_field(
     dispatch: &Callback<Command>,
 ) -> Html {
     let TimeField { label, testid, value, placeholder, min, step, on_clear, clears_live } = field;
-    let input_text = focused_text(&testid);
-    let parse_valid = move |text: &str| {
-        parse_typed_duration(text).filter(|time| min <= *time && *time <= HORIZON)
-    };
+    let parse_valid =
+        move |text: &str| parse_typed_duration(text).filter(|time| (min..=HORIZON).contains(time));
     // A field without a value may stay empty.
     let can_clear = on_clear.is_some() || value.is_none();
-    let is_empty = move |input: &HtmlInputElement| can_clear && input.value().trim().is_empty();
-    let is_invalid = input_text
-        .as_deref()
-        .is_some_and(|text| parse_valid(text).is_none() && !(can_clear && text.trim().is_empty()));
+    let is_cleared = move |text: &str| can_clear && text.trim().is_empty();
+    let is_acceptable = move |text: &str| parse_valid(text).is_some() || is_cleared(text);
+
     // Emulate the arrow keys of `<input type="number">`. That input type cannot be used here,
     // because it supports neither decimal commas nor units.
     let onkeydown = {
@@ -86,45 +86,65 @@ pub(crate) fn time_field(
             dispatch.emit(Command::Commit);
         })
     };
-    let live_clear = on_clear.clone().filter(|_| clears_live && value.is_some());
-    let on_invalid = dispatch.clone();
-    let oninput = Callback::from(move |event: InputEvent| {
-        let input = event.target_unchecked_into::<HtmlInputElement>();
-        let value = parse_valid(&input.value());
-        // Set the attribute directly, because invalid input does not trigger a render.
-        let _ = match value {
-            Some(_) => input.remove_attribute("aria-invalid"),
-            None if is_empty(&input) => input.remove_attribute("aria-invalid"),
-            None => input.set_attribute("aria-invalid", "true"),
-        };
-        match (value, &live_clear) {
-            (Some(value), _) => onpreview.emit(value),
-            (None, Some(edit)) => on_invalid.emit(Command::Edit(edit.clone())),
-            (None, None) => {}
-        }
-    });
+
+    let oninput = {
+        let dispatch = dispatch.clone();
+        let live_clear = on_clear.clone().filter(|_| clears_live && value.is_some());
+        Callback::from(move |event: InputEvent| {
+            let input = event.target_unchecked_into::<HtmlInputElement>();
+            let text = input.value();
+            mark_validity(&input, is_acceptable(&text));
+            if let Some(typed) = parse_valid(&text) {
+                onpreview.emit(typed);
+            } else if let Some(edit) = &live_clear {
+                dispatch.emit(Command::Edit(edit.clone()));
+            }
+        })
+    };
+
     let onchange = dispatch.reform(move |event: Event| {
-        let input = event.target_unchecked_into::<HtmlInputElement>();
-        if let Some(edit) = on_clear.clone().filter(|_| is_empty(&input)) {
-            return Command::Edit(edit);
+        let text = input_text(event);
+        if let Some(edit) = &on_clear
+            && is_cleared(&text)
+        {
+            return Command::Edit(edit.clone());
         }
         // Typing "600000000" previews 6, 60 and so on. Discard those if the final value is invalid.
-        if parse_valid(&input.value()).is_some() { Command::Commit } else { Command::Cancel }
+        if parse_valid(&text).is_some() { Command::Commit } else { Command::Cancel }
     });
+
     let formatted = value.map(format_seconds).unwrap_or_default();
     let onblur = restore_on_blur(formatted.clone());
+    let typed_text = focused_text(&testid);
+    let is_invalid = typed_text.as_deref().is_some_and(|text| !is_acceptable(text));
+    let is_wide = placeholder.len() > MAX_NARROW_PLACEHOLDER_LEN;
     let allowed = format!("Enter a number of seconds, from {} up to 30 days", format_seconds(min));
     html! {
         <label class="field">
             <span class="label">{ label }</span>
-            <span class={classes!("number-box", (placeholder.len() > 6).then_some("wide"))}>
-                <input type="text" inputmode="decimal" autocomplete="off" value={input_text.unwrap_or(formatted)}
-                    {placeholder} data-testid={testid} aria-invalid={is_invalid.then_some("true")}
-                    {oninput} {onchange} {onblur} {onkeydown} />
+            <span class={classes!("number-box", is_wide.then_some("wide"))}>
+                <input type="text" inputmode="decimal" autocomplete="off"
+                    value={typed_text.unwrap_or(formatted)} {placeholder} data-testid={testid}
+                    aria-invalid={is_invalid.then_some("true")} {oninput} {onchange} {onblur}
+                    {onkeydown} />
                 <span class="unit" aria-hidden="true">{ "s" }</span>
                 <span class="allowed" role="alert">{ allowed }</span>
             </span>
         </label>
+    }
+}
+
+/// Returns the text in the `<input>` that fired `event`.
+pub(crate) fn input_text<E: TargetCast>(event: E) -> String {
+    event.target_unchecked_into::<HtmlInputElement>().value()
+}
+
+/// Sets or clears `aria-invalid` directly, because invalid input does not trigger a render.
+fn mark_validity(input: &HtmlInputElement, is_valid: bool) {
+    if is_valid {
+        web::remove_attribute(input, "aria-invalid");
+    } else {
+        web::set_attribute(input, "aria-invalid", "true");
     }
 }
 
@@ -133,13 +153,13 @@ pub(crate) fn restore_on_blur(formatted: String) -> Callback<FocusEvent> {
     Callback::from(move |event: FocusEvent| {
         let input = event.target_unchecked_into::<HtmlInputElement>();
         input.set_value(&formatted);
-        let _ = input.remove_attribute("aria-invalid");
+        web::remove_attribute(&input, "aria-invalid");
     })
 }
 
-/// Returns the field's current text if it has focus.
+/// Returns the field's current text if it has focus, so that a render can keep what is being typed.
 pub(crate) fn focused_text(testid: &str) -> Option<String> {
-    let active = web::document()?.active_element()?;
+    let active = web::active_element()?;
     let input = active.dyn_into::<HtmlInputElement>().ok()?;
     (input.get_attribute("data-testid").as_deref() == Some(testid)).then(|| input.value())
 }

@@ -1,7 +1,9 @@
 //! Menus.
 
+use crate::app::Command;
 use crate::ui::widgets::{Icon, icon};
 use leaseline::sim::setting::Keyword;
+use leaseline_draw::view::ViewMode;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
@@ -44,14 +46,15 @@ pub(crate) fn keyword_menu<T: Keyword>(
     name: impl Fn(T) -> String,
     onchoose: Callback<T>,
 ) -> Html {
-    filtered_keyword_menu(label, testid, (value, |_| true), name, onchoose)
+    filtered_keyword_menu(label, testid, value, |_| true, name, onchoose)
 }
 
 /// Renders a [`keyword_menu`] with only the values that satisfy `is_available`.
 pub(crate) fn filtered_keyword_menu<T: Keyword>(
     label: impl Into<AttrValue>,
     testid: &'static str,
-    (value, is_available): (T, impl Fn(T) -> bool),
+    value: T,
+    is_available: impl Fn(T) -> bool,
     name: impl Fn(T) -> String,
     onchoose: Callback<T>,
 ) -> Html {
@@ -63,6 +66,16 @@ pub(crate) fn filtered_keyword_menu<T: Keyword>(
         }
     });
     menu(label, testid, value.as_keyword(), choices, onchoose)
+}
+
+/// Renders the menu that chooses between the Simple and the Detailed view.
+pub(crate) fn view_menu(
+    testid: &'static str,
+    current: ViewMode,
+    dispatch: &Callback<Command>,
+) -> Html {
+    let onchoose = dispatch.reform(Command::SetView);
+    keyword_menu("View", testid, current, |view| view.keyword().into(), onchoose)
 }
 
 /// Renders a menu whose label is exposed only to screen readers.
@@ -111,6 +124,7 @@ fn labeled_select(
         }
         html! { <optgroup key={group.to_string()} label={group}>{ for options }</optgroup> }
     });
+
     // Browsers without `field-sizing` size the menu from this label (see `page.css`).
     let selected = choices.iter().find(|choice| *choice.value == *value);
     html! {

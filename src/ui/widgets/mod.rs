@@ -9,16 +9,20 @@ mod menu;
 mod notice;
 mod playback;
 mod switch;
+mod table;
 
 pub(crate) use button::{click, icon_button, on_toggle, show_record};
-pub(crate) use dialog::{CLOSE_BUTTON_ID, dialog};
-pub(crate) use field::{TimeField, focused_text, restore_on_blur, time_field};
+pub(crate) use dialog::{CLOSE_BUTTON_ID, close_dialog, dialog};
+pub(crate) use field::{TimeField, focused_text, input_text, restore_on_blur, time_field};
 pub(crate) use filter::event_filter;
 pub(crate) use icon::{Icon, icon, logo, verdict_glyph};
-pub(crate) use menu::{Choice, compact_menu, filtered_keyword_menu, keyword_menu, menu, on_select};
+pub(crate) use menu::{
+    Choice, compact_menu, filtered_keyword_menu, keyword_menu, menu, on_select, view_menu,
+};
 pub(crate) use notice::notice_bar;
 pub(crate) use playback::{
     CurrentEventProps, caption, current_event, play_button, playback_controls, step_buttons,
     view_controls,
 };
 pub(crate) use switch::{fencing_switch, option_switch, view_switch};
+pub(crate) use table::table_head;

@@ -1,7 +1,6 @@
 //! Playback controls, and the event at the playhead.
 
 use crate::app::{App, Command, Direction, Run, Speed, describe};
-
 use crate::ui::widgets::{Choice, Icon, click, icon, icon_button, menu};
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::Instant;
@@ -18,36 +17,52 @@ pub(crate) struct CurrentEventProps {
     pub highlighted: Option<RecordId>,
 }
 
-/// Renders the play button, and the buttons that do what a clicker does.
+/// Renders the play button, and the buttons that go to the previous or next beat of the story.
 pub(crate) fn playback_controls(playing: bool, dispatch: &Callback<Command>) -> Html {
     let go = |direction| click(dispatch, Command::GoToBeat(direction));
     html! {
         <div class="transport">
             { play_button(playing, dispatch) }
-            { icon_button("previous-event", "Previous event", "Previous event", Icon::BACK, go(Direction::Back)) }
-            { icon_button("next-event", "Next event", "Next event", Icon::FORWARD, go(Direction::Forward)) }
+            { previous_button(go(Direction::Back)) }
+            { next_button(go(Direction::Forward)) }
         </div>
     }
+}
+
+fn previous_button(onclick: Callback<MouseEvent>) -> Html {
+    icon_button("previous-event", "Previous event", "Previous event", Icon::BACK, onclick)
+}
+
+fn next_button(onclick: Callback<MouseEvent>) -> Html {
+    icon_button("next-event", "Next event", "Next event", Icon::FORWARD, onclick)
 }
 
 /// Renders the sentence that says what is happening during playback. The element is there even at
 /// rest, because screen readers announce only changes to a live region that they already know.
 pub(crate) fn caption(app: &App) -> Html {
-    html! { <p class="verdict playback-caption" data-testid="caption" aria-live="polite">{ app.caption() }</p> }
+    html! {
+        <p class="verdict playback-caption" data-testid="caption" aria-live="polite">
+            { app.caption() }
+        </p>
+    }
 }
 
-/// Renders the buttons that move the playhead from event to event.
+/// Renders the buttons that move the playhead from event to event. With Shift, they also stop at
+/// each of the repeated requests that the timeline folds.
 pub(crate) fn step_buttons(dispatch: &Callback<Command>) -> Html {
     let step = |direction| {
-        dispatch.reform(move |event: MouseEvent| match event.shift_key() {
-            true => Command::StepUnfolded(direction),
-            false => Command::StepEvent(direction),
+        dispatch.reform(move |event: MouseEvent| {
+            if event.shift_key() {
+                Command::StepUnfolded(direction)
+            } else {
+                Command::StepEvent(direction)
+            }
         })
     };
     html! {
         <>
-            { icon_button("previous-event", "Previous event", "Previous event", Icon::BACK, step(Direction::Back)) }
-            { icon_button("next-event", "Next event", "Next event", Icon::FORWARD, step(Direction::Forward)) }
+            { previous_button(step(Direction::Back)) }
+            { next_button(step(Direction::Forward)) }
         </>
     }
 }
@@ -59,39 +74,44 @@ pub(crate) fn current_event(props: &CurrentEventProps) -> Html {
     let highlighted = props.highlighted.and_then(|record| events.row_of(record));
     // Describe the highlighted event if there is one, and the most recent event otherwise.
     let reached_count = events.steps_until(highlighted.map_or(at, |row| row.at));
-    let last = reached_count.checked_sub(1).map(|index| events.steps[index].at);
+    let last_event_at = reached_count.checked_sub(1).map(|index| events.steps[index].at);
     let run_info = &props.run.plan.run_info;
     let text = highlighted.map_or_else(|| events.describe_step(at), |row| row.text.clone());
     html! {
         <p class="now">
-            <b class="time">{ run_info.time.instant(last.unwrap_or(at)) }</b>
+            <b class="time">{ run_info.time.instant(last_event_at.unwrap_or(at)) }</b>
             <span class="what" data-testid="current-event">
                 { describe::sentence_case(run_info, &text) }
             </span>
-            <span class="count">{ format!("event {reached_count} of {}", events.steps.len()) }</span>
+            <span class="count">
+                { format!("event {reached_count} of {}", events.steps.len()) }
+            </span>
         </p>
     }
 }
 
 /// Renders the controls for zoom, pan and playback speed.
 pub(crate) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
-    let button = |testid: &'static str,
-                  label: &'static str,
-                  sign: &'static str,
-                  command: Command| {
-        html! {
-            <button type="button" class="plain" data-testid={testid} aria-label={label} title={label}
-                onclick={click(dispatch, command)}>{ sign }</button>
-        }
-    };
+    let button =
+        |testid: &'static str, label: &'static str, sign: &'static str, command: Command| {
+            html! {
+                <button type="button" class="plain" data-testid={testid} aria-label={label}
+                    title={label} onclick={click(dispatch, command)}>
+                    { sign }
+                </button>
+            }
+        };
     let speed = app.viewport.playback.speed;
-    let collapse = app.viewport.collapses_gaps;
+
     let speeds: Vec<_> =
         Speed::ALL.into_iter().map(|speed| Choice::new(speed.label(), speed.label())).collect();
     let choose_speed = dispatch.reform(|label: String| {
         let speed = Speed::ALL.into_iter().find(|speed| speed.label() == label);
         Command::SetSpeed(speed.unwrap_or_default())
     });
+    let collapses_gaps = app.viewport.collapses_gaps;
+    let fold_repeats = Command::Fold(Folding::Repeats);
+
     html! {
         <div class="view-buttons" data-testid="view">
             <span class="label">{ "Zoom" }</span>
@@ -104,14 +124,14 @@ pub(crate) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
             }
             if app.shown().run().has_gaps() {
                 <button type="button" class="plain" data-testid="collapse"
-                    aria-pressed={if collapse { "true" } else { "false" }}
+                    aria-pressed={if collapses_gaps { "true" } else { "false" }}
                     title="Compress long periods with no events"
-                    onclick={click(dispatch, Command::CollapseGaps(!collapse))}>
+                    onclick={click(dispatch, Command::CollapseGaps(!collapses_gaps))}>
                     { "Skip idle time" }
                 </button>
             }
             if app.viewport.is_unfolded() {
-                { button("fold", "Fold repeated requests", "Fold requests", Command::Fold(Folding::Repeats)) }
+                { button("fold", "Fold repeated requests", "Fold requests", fold_repeats) }
             }
             { menu("Speed", "speed", speed.label(), speeds, choose_speed) }
         </div>
@@ -120,10 +140,11 @@ pub(crate) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
 
 /// Renders the button that starts and stops playback.
 pub(crate) fn play_button(playing: bool, dispatch: &Callback<Command>) -> Html {
-    let (label, symbol) = if playing { ("Stop", Icon::PAUSE) } else { ("Play", Icon::PLAY) };
+    let label = if playing { "Stop" } else { "Play" };
+    let symbol = if playing { Icon::PAUSE } else { Icon::PLAY };
     html! {
-        <button type="button" class="button play" aria-label={label} title={label} data-testid="play"
-            onclick={click(dispatch, Command::Play(!playing))}>
+        <button type="button" class="button play" aria-label={label} title={label}
+            data-testid="play" onclick={click(dispatch, Command::Play(!playing))}>
             { icon(symbol) }<span class="wide-only">{ label }</span>
         </button>
     }

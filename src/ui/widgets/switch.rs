@@ -8,7 +8,8 @@ use yew::prelude::*;
 /// Renders the fencing switch.
 pub(crate) fn fencing_switch(is_on: bool, dispatch: &Callback<Command>) -> Html {
     html! {
-        <button type="button" class="switch" role="switch" data-testid="fencing" aria-checked={is_on.to_string()}
+        <button type="button" class="switch" role="switch" data-testid="fencing"
+            aria-checked={is_on.to_string()}
             onclick={click(dispatch, Command::Edit(Edit::Fencing(!is_on)))}>
             <span class="track" aria-hidden="true"><i /></span>
             <span>{ "Fencing" }</span>
@@ -18,14 +19,17 @@ pub(crate) fn fencing_switch(is_on: bool, dispatch: &Callback<Command>) -> Html 
 
 /// Renders the switch between the Simple and the Detailed view.
 pub(crate) fn view_switch(current: ViewMode, dispatch: &Callback<Command>) -> Html {
-    let views = [("Simple", ViewMode::Simple), ("Detailed", ViewMode::Detailed)];
+    let button = |view: ViewMode, label: &str| {
+        html! {
+            <button type="button" class="button" data-testid={format!("view-{}", view.keyword())}
+                aria-pressed={(view == current).to_string()}
+                onclick={click(dispatch, Command::SetView(view))}>{ label }</button>
+        }
+    };
+    let buttons = [button(ViewMode::Simple, "Simple"), button(ViewMode::Detailed, "Detailed")];
     html! {
         <div class="segments view-switch" role="group" aria-label="Level of detail">
-            { for views.map(|(label, view)| html! {
-                <button type="button" class="button" data-testid={format!("view-{}", view.keyword())}
-                    aria-pressed={(view == current).to_string()}
-                    onclick={click(dispatch, Command::SetView(view))}>{ label }</button>
-            }) }
+            { for buttons }
         </div>
     }
 }
@@ -41,7 +45,8 @@ pub(crate) fn option_switch(switch: &Switch, dispatch: &Callback<Command>) -> Ht
         }
     });
     html! {
-        <div class="option-switch" role="group" aria-label={switch.label.clone()} data-testid="switch">
+        <div class="option-switch" role="group" aria-label={switch.label.clone()}
+            data-testid="switch">
             <b aria-hidden="true">{ &switch.label }</b>
             <span>{ for buttons }</span>
         </div>

@@ -11,6 +11,7 @@ use leaseline::scenario::{Action, parse_duration, print};
 use leaseline::sim::setting::SettingValue;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::Duration;
+use serde_json::Value;
 use yew::prelude::*;
 
 /// The shortest interval at which something can repeat.
@@ -22,37 +23,48 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, client: usize) -> 
     let lease = Selection::Process(client).path(&shown.scenario).key("lease");
     let lease_field = |key: &'static str, label, testid, min| {
         let path = lease.key(key);
-        let text = path.get(&json).and_then(|value| value.as_str());
-        let duration = text.and_then(|text| parse_duration(text).ok());
+        let written = path.get(&json).and_then(Value::as_str);
+        let duration = written.and_then(|text| parse_duration(text).ok());
+        let placeholder = match written {
+            // A keyword is not a duration, so the field can show it only as its placeholder.
+            Some(keyword) if duration.is_none() => keyword.to_owned(),
+            _ => default_text(shown, key),
+        };
         let field = TimeField {
-            placeholder: text
-                .filter(|_| duration.is_none())
-                .map_or_else(|| default_text(shown, key), str::to_owned),
+            placeholder,
             min,
-            on_clear: text.map(|_| Edit::Value(path.clone(), ValueEdit::Remove)),
+            on_clear: written.map(|_| Edit::Value(path.clone(), ValueEdit::Remove)),
             ..TimeField::new(label, testid, duration)
         };
         time_field(field, put_duration(dispatch, path), dispatch)
     };
+    let moment_field =
+        |label, testid, moment| moment::field(shown, dispatch, label, testid, moment);
+
+    let name = &shown.scenario.clients[client].name;
     let has_lease = shown.scenario.group.is_none();
-    let first_grant = shown.run().report.history.grants.first();
-    let can_take_over = first_grant.is_some_and(|grant| grant.client.index() != client);
     let usual = html! {
         <>
-            { name_field(app, dispatch, Selection::Process(client), &shown.scenario.clients[client].name) }
-            { moment::field(shown, dispatch, ("Starts at", "client-starts"), Moment::ClientStart(client)) }
+            { name_field(app, dispatch, Selection::Process(client), name) }
+            { moment_field("Starts at", "client-starts", Moment::ClientStart(client)) }
             { steps(shown, dispatch, client, &json) }
-            if has_lease { { lease_field("renew_every", "Renews every", "client-renews", MIN_INTERVAL) } }
+            if has_lease {
+                { lease_field("renew_every", "Renews every", "client-renews", MIN_INTERVAL) }
+            }
         </>
     };
+
+    let first_grant = shown.run().report.history.grants.first();
+    let can_take_over = first_grant.is_some_and(|grant| grant.client.index() != client);
+    let switches = || control::client_switches(shown, client);
     let more = html! {
         if has_lease {
             if can_take_over {
-                { moment::field(shown, dispatch, ("Takes over at", "client-takeover"), Moment::Takeover(client)) }
+                { moment_field("Takes over at", "client-takeover", Moment::Takeover(client)) }
             }
             { lease_field("retry_every", "Retries every", "client-retries", MIN_INTERVAL) }
             { lease_field("safety_margin", "Safety margin", "client-margin", Duration::ZERO) }
-            { for control::client_switches(shown, client).iter().map(|switch| option_switch(switch, dispatch)) }
+            { for switches().iter().map(|switch| option_switch(switch, dispatch)) }
         }
     };
     Fields { usual, more }
@@ -75,18 +87,14 @@ pub(super) fn put_duration(dispatch: &Callback<Command>, path: Path) -> Callback
 }
 
 /// Renders a client's steps as they are written, with the steps of a loop listed once.
-fn steps(
-    shown: &ShownScenario,
-    dispatch: &Callback<Command>,
-    client: usize,
-    json: &serde_json::Value,
-) -> Html {
+fn steps(shown: &ShownScenario, dispatch: &Callback<Command>, client: usize, json: &Value) -> Html {
     let scenario = &shown.scenario;
     let program = &scenario.clients[client];
     let mut steps = unroll(program);
     steps.sort_compact_by(|one, other| one.path.cmp(&other.path));
     steps.dedup_by(|later, first| later.path == first.path);
-    let row = |(index, step): (usize, &UnrolledStep)| {
+
+    let row = |index: usize, step: &UnrolledStep| {
         let path = json_path(scenario, client, step.id)?;
         let duration_field = |label, key, duration| {
             let field = TimeField {
@@ -99,23 +107,28 @@ fn steps(
             Action::Work(duration) => duration_field("Work", "work", duration),
             Action::Wait(duration) => duration_field("Wait", "wait", duration),
             _ => {
-                html! { <span class="grow">{ describe::typeset(&form::item_title("Step", index, path.get(json)?)) }</span> }
+                let title = form::item_title("Step", index, path.get(json)?);
+                html! { <span class="grow">{ describe::typeset(&title) }</span> }
             }
         };
-        let repeats = step.path.split_last().and_then(|(_, parents)| {
-            match step_at(program, parents)?.action {
+        let repeat_count = step.path.split_last().and_then(|(_, parent_path)| {
+            match step_at(program, parent_path)?.action {
                 Action::Repeat { times, .. } => Some(times),
                 _ => None,
             }
         });
-        let remove = Command::Edit(Edit::RemoveStep { client, step: step.id });
+        let remove_label = "Remove this step";
+        let onremove = click(dispatch, Command::Edit(Edit::RemoveStep { client, step: step.id }));
         Some(html! {
             <li>
                 { content }
-                if let Some(times) = repeats { <span class="label">{ format!("×{times}") }</span> }
-                { icon_button("step-remove", "Remove this step", "Remove this step", Icon::TRASH, click(dispatch, remove)) }
+                if let Some(times) = repeat_count {
+                    <span class="label">{ format!("×{times}") }</span>
+                }
+                { icon_button("step-remove", remove_label, remove_label, Icon::TRASH, onremove) }
             </li>
         })
     };
-    html! { <ol class="steps" aria-label="Steps" data-testid="steps">{ for steps.iter().enumerate().filter_map(row) }</ol> }
+    let rows = steps.iter().enumerate().filter_map(|(index, step)| row(index, step));
+    html! { <ol class="steps" aria-label="Steps" data-testid="steps">{ for rows }</ol> }
 }

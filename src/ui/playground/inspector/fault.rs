@@ -13,24 +13,29 @@ pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index:
         return Fields::default();
     };
     let period = Period::Fault(index);
-    let start =
-        |label| moment::field(shown, dispatch, (label, "fault-start"), Moment::Start(period));
+    let start = |label| moment::field(shown, dispatch, label, "fault-start", Moment::Start(period));
     let info = shown.plan().run_info.faults.iter().rfind(|info| info.index == index);
     if info.is_some_and(|info| info.is_instantaneous) {
         return Fields { usual: start("at"), ..Fields::default() };
     }
+
     let set_duration = move |duration| Edit::Fault(index, FaultEdit::Duration(duration));
     let preview = dispatch.reform(move |duration| Command::Preview(set_duration(Some(duration))));
     let duration = TimeField {
+        // With its label, an empty field reads "for ever".
         placeholder: "ever".to_owned(),
         on_clear: duration.map(|_| set_duration(None)),
         ..TimeField::new("for", "fault-length", duration)
     };
     Fields {
         usual: html! {
-            <>{ start("from") }{ time_field(duration, preview, dispatch) }{ clean_switch(shown, dispatch, index) }</>
+            <>
+                { start("from") }
+                { time_field(duration, preview, dispatch) }
+                { clean_switch(shown, dispatch, index) }
+            </>
         },
-        more: moment::field(shown, dispatch, ("Ends at", "fault-end"), Moment::End(period)),
+        more: moment::field(shown, dispatch, "Ends at", "fault-end", Moment::End(period)),
     }
 }
 
@@ -60,17 +65,17 @@ pub(super) fn transfer_fields(
     dispatch: &Callback<Command>,
     index: usize,
 ) -> Fields {
-    let usual = moment::field(shown, dispatch, ("at", "transfer-at"), Moment::Transfer(index));
+    let usual = moment::field(shown, dispatch, "at", "transfer-at", Moment::Transfer(index));
     Fields { usual, ..Fields::default() }
 }
 
-/// Returns the fields of the clock step at `path`.
+/// Returns the fields of the clock jump at `path`.
 pub(super) fn clock_jump_fields(app: &App, dispatch: &Callback<Command>, path: &Path) -> Fields {
-    let scenario = print(app.scenario());
+    let json = print(app.scenario());
     let field = |key: &'static str, testid| {
         let path = path.key(key);
-        let value = path.get(&scenario).and_then(|value| value.as_str()).unwrap_or_default();
-        text_field(app, dispatch, (key, testid), path.clone(), value)
+        let value = path.get(&json).and_then(|value| value.as_str()).unwrap_or_default();
+        text_field(app, dispatch, key, testid, path.clone(), value)
     };
     Fields {
         usual: html! { <>{ field("at", "jump-at") }{ field("by", "jump-by") }</> },

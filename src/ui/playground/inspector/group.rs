@@ -5,13 +5,15 @@ use crate::app::{
     App, Command, Edit, PPM_PER_PERCENT, RateSetting, Selection, ShownScenario, describe, set_rate,
     set_read_mode, with_election_timeout,
 };
-use crate::ui::widgets::{TimeField, keyword_menu, time_field};
+use crate::ui::widgets::{TimeField, input_text, keyword_menu, time_field};
 use leaseline::sim::protocol::ReadMode;
 use leaseline::sim::time::Duration;
 use leaseline_draw::Shared;
 use std::rc::Rc;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
+
+/// The drift allowance that the slider shows for a group that sets none.
+const DEFAULT_DRIFT_ALLOWANCE_PPM: i32 = 10 * PPM_PER_PERCENT;
 
 /// Renders the toolbar's fields: the read mode and the election timeout.
 pub(crate) fn main_fields(shown: &Shared<ShownScenario>, dispatch: &Callback<Command>) -> Html {
@@ -31,7 +33,7 @@ pub(super) fn replica_fields(app: &App, dispatch: &Callback<Command>, process: u
     let index = process - scenario.clients.len();
     let replica = &group.replicas[index];
     let rate = replica.clock.rate_ppm.unwrap_or_default();
-    let allowance = group.drift_allowance_ppm.map_or(10 * PPM_PER_PERCENT, |ppm| ppm as i32);
+    let allowance = group.drift_allowance_ppm.map_or(DEFAULT_DRIFT_ALLOWANCE_PPM, |ppm| ppm as i32);
     let usual = html! {
         <>
             { name_field(app, dispatch, Selection::Process(process), &replica.name) }
@@ -60,10 +62,8 @@ fn timeout_field(
     let shown = shown.clone();
     let preview = dispatch.reform(move |duration: Duration| {
         let description = format!("The election timeout is {}", describe::duration(duration));
-        Command::Preview(Edit::Replace(
-            Rc::new(with_election_timeout(&shown, duration)),
-            description,
-        ))
+        let scenario = with_election_timeout(&shown, duration);
+        Command::Preview(Edit::Replace(Rc::new(scenario), description))
     });
     time_field(field, preview, dispatch)
 }
@@ -78,8 +78,7 @@ fn slider(
     let (min, max) = setting.bounds();
     let percent = current_ppm / PPM_PER_PERCENT;
     let oninput = dispatch.reform(move |event: InputEvent| {
-        let value = event.target_unchecked_into::<HtmlInputElement>().value();
-        Command::Preview(set_rate(setting, value.parse().unwrap_or_default()))
+        Command::Preview(set_rate(setting, input_text(event).parse().unwrap_or_default()))
     });
     let onchange = dispatch.reform(|_: Event| Command::Commit);
     let sign = if percent > 0 && min < 0 { "+" } else { "" };

@@ -18,6 +18,7 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageNa
     if !message.is_addressable() {
         return Fields::default();
     }
+
     let faults = message_faults(&shown.scenario, message);
     let edit = |edit| click(dispatch, Command::Edit(Edit::Message(message, edit)));
     let preview = dispatch
@@ -25,22 +26,25 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageNa
     let delay = TimeField::new("delayed by", "message-delay", Some(faults.delay));
     let is_duplicated = faults.duplicate_after.is_some();
     let duplicate = MessageEdit::Duplicate((!is_duplicated).then_some(DUPLICATE_DELAY));
+    let lose = MessageEdit::Lost(!faults.lost);
     let usual = html! {
         <>
             { value_field(app, dispatch, message) }
             { time_field(delay, preview, dispatch) }
             <span class="line-break" />
-            { toggle("Lose it", "message-lost", faults.lost, edit(MessageEdit::Lost(!faults.lost))) }
+            { toggle("Lose it", "message-lost", faults.lost, edit(lose)) }
             { toggle("Duplicate it", "message-again", is_duplicated, edit(duplicate)) }
         </>
     };
+
+    let arrival = Moment::Arrival(message);
     let more = html! {
         <>
             if let Some(sending) = Moment::sending(message, shown.run()) {
-                { moment::field(shown, dispatch, ("Sent at", "message-sent"), sending) }
+                { moment::field(shown, dispatch, "Sent at", "message-sent", sending) }
             }
             if !faults.lost {
-                { moment::field(shown, dispatch, ("Arrives at", "message-arrives"), Moment::Arrival(message)) }
+                { moment::field(shown, dispatch, "Arrives at", "message-arrives", arrival) }
             }
         </>
     };
@@ -58,9 +62,9 @@ fn value_field(app: &App, dispatch: &Callback<Command>, message: MessageName) ->
     };
     let path = json_path(scenario, index, step)?.key("write");
     Some(match write.add {
-        Some(_) => amount_field("adds", "step-add", (path.key("add"), write.add), dispatch),
+        Some(_) => amount_field("adds", "step-add", path.key("add"), write.add, dispatch),
         None => {
-            text_field(app, dispatch, ("writes", "message-value"), path.key("value"), &write.value)
+            text_field(app, dispatch, "writes", "message-value", path.key("value"), &write.value)
         }
     })
 }

@@ -12,10 +12,9 @@ pub(super) mod service;
 use crate::app::{
     App, Command, Edit, Path, Selection, ShownScenario, ValueEdit, describe, process_name,
 };
-use crate::ui::widgets::{click, focused_text};
+use crate::ui::widgets::{click, focused_text, input_text};
 use leaseline::sim::id::ProcessId;
 use serde_json::Value;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// The settings of an item.
@@ -38,6 +37,7 @@ pub(super) fn inspector(app: &App, selection: Selection, dispatch: &Callback<Com
         Selection::ClockJump { .. } => {
             fault::clock_jump_fields(app, dispatch, &selection.path(&shown.scenario))
         }
+        // The replicas are numbered after the clients.
         Selection::Process(process) if process >= shown.scenario.clients.len() => {
             group::replica_fields(app, dispatch, process)
         }
@@ -45,19 +45,26 @@ pub(super) fn inspector(app: &App, selection: Selection, dispatch: &Callback<Com
         Selection::Service => service::fields(app, dispatch),
         Selection::Resource(index) => resource::fields(app, dispatch, index),
     };
+
     let is_lane = selection.lane(shown).is_some();
     let removal = selection.removal(&shown.scenario);
     html! {
-        <div key={format!("{selection:?}")} class={classes!("fields", is_lane.then_some("is-list"))}>
+        <div key={format!("{selection:?}")}
+            class={classes!("fields", is_lane.then_some("is-list"))}>
             { usual }
             if let Some(edit) = removal {
                 <button type="button" class="button remove" data-testid="remove"
                     onclick={click(dispatch, Command::Edit(edit))}>{ "Remove" }</button>
             }
-            if let Some(error) = &app.panels.notice { <p class="error" role="alert" data-testid="error">{ error }</p> }
+            if let Some(error) = &app.panels.notice {
+                <p class="error" role="alert" data-testid="error">{ error }</p>
+            }
             <details class="more">
                 <summary data-testid="more-settings">{ "More" }</summary>
-                <div class="fields is-list">{ more }{ all_settings_button(app, selection, dispatch) }</div>
+                <div class="fields is-list">
+                    { more }
+                    { all_settings_button(app, selection, dispatch) }
+                </div>
             </details>
         </div>
     }
@@ -71,7 +78,11 @@ fn all_settings_button(app: &App, selection: Selection, dispatch: &Callback<Comm
     let path = selection.path(app.scenario());
     let onclick =
         leave_for(dispatch, app.panels.layout.update(|panels| panels.settings = Some(path)));
-    html! { <button type="button" class="button" data-testid="item-settings" {onclick}>{ "All settings" }</button> }
+    html! {
+        <button type="button" class="button" data-testid="item-settings" {onclick}>
+            { "All settings" }
+        </button>
+    }
 }
 
 /// Returns a click handler that closes the popover and runs `command`.
@@ -112,14 +123,16 @@ pub(super) fn title(shown: &ShownScenario, selection: Selection) -> String {
 fn text_field(
     app: &App,
     dispatch: &Callback<Command>,
-    (label, testid): (&'static str, &'static str),
+    label: &'static str,
+    testid: &'static str,
     path: Path,
     value: &str,
 ) -> Html {
     let rejection = app.panels.field_error.as_ref().filter(|error| error.path == path);
     let rejected_text = rejection.map(|error| error.text.clone());
+
     let edit = move |event: &Event| {
-        let text = event.target_unchecked_into::<HtmlInputElement>().value();
+        let text = input_text(event);
         Edit::Value(path.clone(), ValueEdit::Put(text.trim().into()))
     };
     let preview = edit.clone();
@@ -130,21 +143,24 @@ fn text_field(
         dispatch.emit(Command::Cancel);
         dispatch.emit(Command::Edit(edit(&event)));
     });
+
+    let text = focused_text(testid).or(rejected_text).unwrap_or_else(|| value.to_owned());
     html! {
         <label class="field">
             <span class="label">{ label }</span>
-            <input type="text" class="text-box" autocomplete="off" spellcheck="false" data-testid={testid}
-                value={focused_text(testid).or(rejected_text).unwrap_or_else(|| value.to_owned())}
-                aria-invalid={rejection.map(|_| "true")} {oninput} {onchange} />
+            <input type="text" class="text-box" autocomplete="off" spellcheck="false"
+                data-testid={testid} value={text} aria-invalid={rejection.map(|_| "true")} {oninput}
+                {onchange} />
         </label>
     }
 }
 
 /// Renders the input for the name of a client, a replica or a resource.
 fn name_field(app: &App, dispatch: &Callback<Command>, owner: Selection, name: &str) -> Html {
-    text_field(app, dispatch, ("Name", "name"), owner.path(app.scenario()).key("name"), name)
+    text_field(app, dispatch, "Name", "name", owner.path(app.scenario()).key("name"), name)
 }
 
+/// Renders a button that stays pressed while an option is on.
 fn toggle(
     label: &'static str,
     testid: &'static str,
@@ -153,7 +169,7 @@ fn toggle(
 ) -> Html {
     html! {
         <button type="button" class="button" data-testid={testid} {onclick}
-            aria-pressed={if is_pressed { "true" } else { "false" }}>{ label }</button>
+            aria-pressed={is_pressed.to_string()}>{ label }</button>
     }
 }
 
@@ -162,11 +178,12 @@ fn toggle(
 fn amount_field(
     label: &'static str,
     testid: &'static str,
-    (path, amount): (Path, Option<i64>),
+    path: Path,
+    amount: Option<i64>,
     dispatch: &Callback<Command>,
 ) -> Html {
     let onchange = dispatch.reform(move |event: Event| {
-        let edit = match event.target_unchecked_into::<HtmlInputElement>().value().trim() {
+        let edit = match input_text(event).trim() {
             "" => ValueEdit::Remove,
             text => ValueEdit::Put(text.parse::<i64>().map_or_else(|_| text.into(), Value::from)),
         };
@@ -178,7 +195,9 @@ fn amount_field(
     html! {
         <label class="field">
             <span class="label">{ label }</span>
-            <span class="number-box"><input type="text" autocomplete="off" data-testid={testid} {value} {onchange} /></span>
+            <span class="number-box">
+                <input type="text" autocomplete="off" data-testid={testid} {value} {onchange} />
+            </span>
         </label>
     }
 }

@@ -3,10 +3,12 @@
 use crate::app::edit::{Moment, TypedTime};
 use crate::app::{Command, Edit, ShownScenario, describe};
 use crate::ui::widgets::{focused_text, restore_on_blur};
+use crate::web;
 use leaseline::sim::time::{Duration, Instant};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+/// The formats that the field accepts.
 const HINT: &str = "Seconds, or a time like 03:00:07.25";
 
 /// Renders an input that accepts seconds, a time of day or a line of a log.
@@ -15,17 +17,22 @@ const HINT: &str = "Seconds, or a time like 03:00:07.25";
 pub(super) fn field(
     shown: &ShownScenario,
     dispatch: &Callback<Command>,
-    (label, testid): (&'static str, &'static str),
+    label: &'static str,
+    testid: &'static str,
     moment: Moment,
 ) -> Html {
+    // The time of day at which the run starts, if the scenario has one.
     let start = shown.plan().run_info.time.start;
     let format_time = move |at: Instant| match start {
         Some(start) => describe::time_of_day(start + at.since(Instant::ZERO)),
         None => describe::format_seconds(at.since(Instant::ZERO)),
     };
     let value = moment.time(&shown.scenario, shown.run());
-    let step = Duration::from_millis(if matches!(moment, Moment::Transfer(_)) { 10 } else { 100 });
-    let emit = dispatch.clone();
+    let step_millis = if matches!(moment, Moment::Transfer(_)) { 10 } else { 100 };
+    let step = Duration::from_millis(step_millis);
+    let set_time = dispatch.reform(move |time| Command::Edit(Edit::Moment(moment, time)));
+
+    let step_to = set_time.clone();
     let onkeydown = Callback::from(move |event: KeyboardEvent| {
         let new = match (event.key().as_str(), value) {
             ("ArrowUp", Some(old)) => old + step,
@@ -34,11 +41,12 @@ pub(super) fn field(
         };
         event.prevent_default();
         event.target_unchecked_into::<HtmlInputElement>().set_value(&format_time(new));
-        emit.emit(Command::Edit(Edit::Moment(moment, TypedTime::Elapsed(new))));
+        step_to.emit(TypedTime::Elapsed(new));
     });
+
     let oninput = dispatch.reform(move |event: InputEvent| {
         let input = event.target_unchecked_into::<HtmlInputElement>();
-        let _ = input.remove_attribute("aria-invalid");
+        web::remove_attribute(&input, "aria-invalid");
         match TypedTime::parse(&input.value()) {
             Some(time @ TypedTime::Elapsed(_)) if start.is_none() && moment.is_input() => {
                 Command::Preview(Edit::Moment(moment, time))
@@ -46,14 +54,15 @@ pub(super) fn field(
             _ => Command::Cancel,
         }
     });
-    let emit = dispatch.clone();
+
     let onchange = Callback::from(move |event: Event| {
         let input = event.target_unchecked_into::<HtmlInputElement>();
         match TypedTime::parse(&input.value()) {
-            Some(time) => emit.emit(Command::Edit(Edit::Moment(moment, time))),
-            None => drop(input.set_attribute("aria-invalid", "true")),
+            Some(time) => set_time.emit(time),
+            None => web::set_attribute(&input, "aria-invalid", "true"),
         }
     });
+
     let formatted = value.map(format_time).unwrap_or_default();
     let onblur = restore_on_blur(formatted.clone());
     html! {

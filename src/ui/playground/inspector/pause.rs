@@ -18,26 +18,31 @@ pub(super) fn fields(
     let preview = dispatch.reform(move |duration| {
         Command::Preview(Edit::Pause(pause_ref, PauseEdit::Duration(duration)))
     });
-    let duration = TimeField::new("for", "pause-length", Some(pause.duration));
-    let duration = TimeField { min: MIN_PAUSE, ..duration };
+    let duration =
+        TimeField { min: MIN_PAUSE, ..TimeField::new("for", "pause-length", Some(pause.duration)) };
+
     let cause = pause.cause.unwrap_or(PauseCause::Gc);
     let cause_name = |cause| describe::capitalized(describe::cause(cause));
     let choose_cause = dispatch
         .reform(move |cause| Command::Edit(Edit::Pause(pause_ref, PauseEdit::Cause(cause))));
+
     let scope = pause.scope.unwrap_or_default();
     let scope_name = |scope| describe::scope(scope).to_owned();
     let choose_scope = dispatch
         .reform(move |scope| Command::Edit(Edit::Pause(pause_ref, PauseEdit::Scope(scope))));
+
     let usual = html! {
         <>
-            { moment::field(shown, dispatch, ("from", "pause-start"), Moment::Start(period)) }
+            { moment::field(shown, dispatch, "from", "pause-start", Moment::Start(period)) }
             { time_field(duration, preview, dispatch) }
-            <span class="unlabeled">{ keyword_menu("Cause", "pause-cause", cause, cause_name, choose_cause) }</span>
+            <span class="unlabeled">
+                { keyword_menu("Cause", "pause-cause", cause, cause_name, choose_cause) }
+            </span>
         </>
     };
     let more = html! {
         <>
-            { moment::field(shown, dispatch, ("Ends at", "pause-end"), Moment::End(period)) }
+            { moment::field(shown, dispatch, "Ends at", "pause-end", Moment::End(period)) }
             { keyword_menu("Affects", "pause-scope", scope, scope_name, choose_scope) }
             { clock_menu(dispatch, pause_ref, pause.stops_clock) }
             { pin_menu(shown, dispatch, pause_ref, &pause.start) }
@@ -81,12 +86,14 @@ fn pin_menu(
     choices.extend(
         names.iter().flatten().map(|name| Choice::new(name.clone(), format!("after {name}"))),
     );
+
     let selected = match start {
         PauseStart::At(_) => String::new(),
         PauseStart::After(step) if names.iter().flatten().any(|name| name == step) => step.clone(),
         // A name without a number refers to the first step of its kind.
         PauseStart::After(step) => format!("{step}#1"),
     };
+
     // When the user switches to a fixed time, use the time at which the pause started in this run.
     let actual_start = Moment::Start(Period::Pause(pause_ref)).time(&shown.scenario, shown.run());
     let choose = dispatch.reform(move |value: String| {

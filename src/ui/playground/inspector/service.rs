@@ -51,21 +51,40 @@ fn system_label(system: System) -> String {
     }
 }
 
-/// Returns the label, path, explicit value and default of the setting that determines the TTL.
-fn ttl_setting(service: &Service) -> (&'static str, Path, Option<SettingValue>, SettingValue) {
-    let path = Path::default().key("service");
-    if let (None, Some(library), Some(name)) =
-        (service.ttl, &service.preset, service.setting_name("ttl"))
-        && let Some(setting) = library.preset.settings.iter().find(|setting| setting.name == name)
-    {
-        return (name, path.key("preset").key(name), library.get(name), setting.default_value());
+/// The setting that determines the TTL.
+struct TtlSetting {
+    label: &'static str,
+    path: Path,
+    /// The value in the scenario, or `None` if the default applies.
+    configured: Option<SettingValue>,
+    default: SettingValue,
+}
+
+impl TtlSetting {
+    fn of(service: &Service) -> Self {
+        Self::from_preset(service).unwrap_or_else(|| Self {
+            label: "Expires after",
+            path: Path::default().key("service").key("ttl"),
+            configured: service.ttl.map(Ttl::to_value),
+            default: service.default_ttl().to_value(),
+        })
     }
-    (
-        "Expires after",
-        path.key("ttl"),
-        service.ttl.map(Ttl::to_value),
-        service.default_ttl().to_value(),
-    )
+
+    /// Returns the library's own setting for the TTL, unless an explicit TTL overrides it.
+    fn from_preset(service: &Service) -> Option<Self> {
+        if service.ttl.is_some() {
+            return None;
+        }
+        let library = service.preset.as_ref()?;
+        let name = service.setting_name("ttl")?;
+        let setting = library.preset.settings.iter().find(|setting| setting.name == name)?;
+        Some(Self {
+            label: name,
+            path: Path::default().key("service").key("preset").key(name),
+            configured: library.get(name),
+            default: setting.default_value(),
+        })
+    }
 }
 
 /// Renders the input for the TTL, or for the library setting that determines it.
@@ -74,7 +93,7 @@ pub(crate) fn ttl_field(
     testid: &'static str,
     dispatch: &Callback<Command>,
 ) -> Html {
-    let (label, path, configured, default) = ttl_setting(&shown.scenario.service);
+    let TtlSetting { label, path, configured, default } = TtlSetting::of(&shown.scenario.service);
     let value = Duration::from_value(configured.unwrap_or(default));
     let field = TimeField {
         placeholder: if value.is_some() {
@@ -88,13 +107,15 @@ pub(crate) fn ttl_field(
         on_clear: configured.map(|_| Edit::Value(path, ValueEdit::Remove)),
         ..TimeField::new(label, testid, value)
     };
-    time_field(field, dispatch.reform(|ttl| Command::Preview(Edit::Ttl(Ttl::After(ttl)))), dispatch)
+    let preview = dispatch.reform(|ttl| Command::Preview(Edit::Ttl(Ttl::After(ttl))));
+    time_field(field, preview, dispatch)
 }
 
 /// Renders the field that sets the renewal interval of all clients.
 fn renewal_field(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
     let scenario = shown.scenario.clone();
     let default_interval = scenario.service.default_client(shown.ttl()).renew_every.to_value();
+    // An interval is `None` if it is not set, and `Some(None)` if the client never renews.
     let mut intervals = scenario.clients.iter().map(|client| client.lease.renew_every);
     let first = intervals.next().flatten();
     let all_equal = intervals.all(|other| other == first);
@@ -107,12 +128,12 @@ fn renewal_field(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
         min: Duration::from_millis(1),
         ..TimeField::new("Clients renew every", "all-renew", first.flatten().filter(|_| all_equal))
     };
+
     let preview = dispatch.reform(move |interval: Duration| {
         let mut scenario = Scenario::clone(&scenario);
-        scenario
-            .clients
-            .iter_mut()
-            .for_each(|client| client.lease.renew_every = Some(Some(interval)));
+        for client in &mut scenario.clients {
+            client.lease.renew_every = Some(Some(interval));
+        }
         let description = format!("The clients renew every {}", describe::duration(interval));
         Command::Preview(Edit::Replace(Rc::new(scenario), description))
     });
@@ -137,6 +158,10 @@ fn library_fields(service: &Service, dispatch: &Callback<Command>) -> Vec<Html> 
 
 /// Renders the system-specific settings, except for those that the preset determines.
 fn system_fields(service: &Service, dispatch: &Callback<Command>) -> Vec<Html> {
+    let configured_value = |key| {
+        let (_, value) = service.settings.iter().find(|(set_key, _)| *set_key == key)?;
+        Some(*value)
+    };
     let fields = service.system.settings.iter().map(|(setting, default)| SettingField {
         key: setting.key,
         label: describe::capitalized(&setting.key.replace('_', " ")),
@@ -146,7 +171,7 @@ fn system_fields(service: &Service, dispatch: &Callback<Command>) -> Vec<Html> {
         } else {
             Vec::new()
         },
-        configured: service.settings.iter().find(|set| set.0 == setting.key).map(|set| set.1),
+        configured: configured_value(setting.key),
         default: *default,
     });
     fields
@@ -160,7 +185,9 @@ struct SettingField {
     key: &'static str,
     label: String,
     path: Path,
+    /// The values that a keyword setting can have.
     keywords: Vec<&'static str>,
+    /// The value in the scenario, or `None` if the default applies.
     configured: Option<SettingValue>,
     default: SettingValue,
 }
