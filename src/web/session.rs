@@ -61,7 +61,7 @@ thread_local! {
     /// The most recently saved state.
     static LAST_SAVED: RefCell<Option<Shared<App>>> = const { RefCell::new(None) };
     /// Whether a panic has stopped all saving.
-static IS_CLOSED: Cell<bool> = const { Cell::new(false) };
+    static IS_CLOSED: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Restores the state for this page load.

@@ -160,9 +160,12 @@ fn copy_button(
     testid: &'static str,
 ) -> Html {
     let result = match &panels.copied {
-        Some((copied, true)) if *copied == text => "Copied.",
-        Some((copied, false)) if *copied == text => {
-            "The browser blocked clipboard access. Select the text and copy it manually."
+        Some((copied_text, succeeded)) if *copied_text == text => {
+            if *succeeded {
+                "Copied."
+            } else {
+                "The browser blocked clipboard access. Select the text and copy it manually."
+            }
         }
         _ => "",
     };

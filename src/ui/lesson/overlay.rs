@@ -1,4 +1,4 @@
-//! A lesson's timeline overlay: highlights, answers, question mark and remaining lease time.
+//! A lesson's timeline overlay: highlights, answers, marked instants and the question mark.
 
 use crate::app::{Command, Run};
 use crate::ui::lesson::LessonDrawing;
@@ -13,6 +13,8 @@ use yew::prelude::*;
 const QUESTION_OFFSET: Px = px(34);
 /// The radius of the circle around the question mark.
 const QUESTION_RADIUS: Px = px(14);
+/// The offset of the question mark's baseline from the circle's center: 5.5 px.
+const QUESTION_BASELINE: Px = Px(55);
 /// The distance in pixels from the question mark's center at which the line to it stops.
 const LINE_GAP: f64 = 18.0;
 
@@ -71,7 +73,7 @@ impl LessonDrawing {
             <g class="open-question" data-testid="open-question">
                 <path d={line} />
                 <circle cx={end.x} cy={end.y} r="14" />
-                <text class="sign" x={end.x} y={end.y + Px(55)}>{ "?" }</text>
+                <text class="sign" x={end.x} y={end.y + QUESTION_BASELINE}>{ "?" }</text>
                 <text x={label_at.x} y={label_at.y}>{ label }</text>
             </g>
         })
@@ -82,8 +84,12 @@ impl LessonDrawing {
 fn instant_lines(drawing: &LessonDrawing, scene: &Scene) -> Html {
     let line = |mark: &Mark| {
         let Mark::Instant(at) = mark else { return None };
-        let line = Shape::lines([scene.frame.line_at(*at, scene.frame.lanes)], "instant");
-        (Some(*at) != drawing.now).then(|| plain(&[line]))
+        // The playhead's line is already drawn where the step stops the run.
+        if Some(*at) == drawing.now {
+            return None;
+        }
+        let ends = scene.frame.line_at(*at, scene.frame.lanes);
+        Some(plain(&[Shape::lines([ends], "instant")]))
     };
     drawing.marks.iter().filter_map(line).collect()
 }

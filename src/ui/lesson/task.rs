@@ -36,7 +36,7 @@ impl Feedback {
             && let Some(count) = lesson.progress.survived
         {
             let sentence = format!("Your design survived {}.", count_attacks(count));
-            feedback.text.push(paragraph(&sentence));
+            feedback.text.push(plain_paragraph(&sentence));
         }
         Some(feedback)
     }
@@ -48,19 +48,19 @@ impl Feedback {
                 Self { class: "is-wrong", prefix: "Not yet. ", text: vec![reason.clone()] }
             }
             TaskStatus::Searching => {
-                let text = vec![paragraph("Trying pauses, delays, and crashes…")];
+                let text = vec![plain_paragraph("Trying pauses, delays, and crashes…")];
                 Self { class: "is-busy", prefix: "", text }
             }
             TaskStatus::Solved => Self::solved(lesson),
             TaskStatus::ReadyToAttack if !lesson.controls().is_empty() => {
-                Self::neutral(vec![paragraph("Now attack it.")])
+                Self::neutral(vec![plain_paragraph("Now attack it.")])
             }
             TaskStatus::Unattempted | TaskStatus::ReadyToAttack if progress.task_index == 0 => {
                 return None;
             }
             // The student has just solved the previous task of this step.
             _ if progress.previous_success.is_empty() => {
-                Self::neutral(vec![paragraph("Good. Now the next part.")])
+                Self::neutral(vec![plain_paragraph("Good. Now the next part.")])
             }
             _ => Self::neutral(vec![progress.previous_success.clone()]),
         })
@@ -103,7 +103,7 @@ impl Feedback {
 }
 
 /// Returns a paragraph without markup.
-fn paragraph(text: &str) -> Paragraph {
+fn plain_paragraph(text: &str) -> Paragraph {
     vec![Span::Text(text.to_owned())]
 }
 
@@ -146,9 +146,9 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
 
     // A later question is asked by the success text of the task before it, so that text stays above
     // the answers instead of appearing as feedback.
-    let question = Some(&lesson.progress.previous_success)
-        .filter(|text| !text.is_empty() && !lesson.answers().is_empty());
-    let is_asking = question.is_some() && lesson.progress.status == TaskStatus::Unattempted;
+    let previous_success = &lesson.progress.previous_success;
+    let has_question = !previous_success.is_empty() && !lesson.answers().is_empty();
+    let is_asking = has_question && lesson.progress.status == TaskStatus::Unattempted;
     let feedback = Feedback::new(lesson).filter(|_| !is_asking);
     html! {
         <div class={classes!("task", app.document.is_dragging().then_some("is-dragging"))}
@@ -156,8 +156,10 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
             data-stage={(lesson.progress.task_index + 1).to_string()} data-state={state}
             tabindex="-1">
             { earlier_answers(lesson) }
-            if let Some(question) = question {
-                <p class="instruction"><strong>{ typeset(&plain_text(question)) }</strong></p>
+            if has_question {
+                <p class="instruction">
+                    <strong>{ typeset(&plain_text(previous_success)) }</strong>
+                </p>
             }
             { answers(lesson, dispatch) }
             { for fields }

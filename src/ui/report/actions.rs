@@ -21,8 +21,12 @@ fn markdown(context: &PageContext) -> Option<String> {
 pub(crate) fn actions(context: &PageContext) -> Html {
     let panels = &context.settled.panels.layout;
     let text = markdown(context);
-    let is_copied = matches!(&panels.copied, Some((copied, true)) if Some(copied) == text.as_ref());
+    let is_copied = match &panels.copied {
+        Some((copied_text, succeeded)) => *succeeded && Some(copied_text) == text.as_ref(),
+        None => false,
+    };
     let oncopy = text.map(|text| copy_handler(text, panels, &context.dispatch));
+
     // The button says "Copied" until it loses the focus.
     let forget_copy = panels.update(|panels| panels.copied = None);
     let onblur = is_copied.then(|| context.dispatch.reform(move |_| forget_copy.clone()));

@@ -232,3 +232,10 @@ pub(super) fn use_scenario_file(app: &App) -> ScenarioFile {
     let file = use_memo(app.document.version().clone(), ScenarioFile::new);
     ScenarioFile::clone(&file)
 }
+
+/// Returns the URL that shared links start with, which is computed once.
+#[hook]
+pub(super) fn use_base_url() -> AttrValue {
+    let url = use_memo((), |()| AttrValue::from(web::url::base_url()));
+    AttrValue::clone(&url)
+}

@@ -19,9 +19,9 @@ use crate::ui::playground::playground;
 use crate::ui::report::report;
 use crate::web;
 use effects::{
-    use_announcement, use_dialog_focus, use_input_mode, use_lesson_label, use_media_query,
-    use_place_change, use_popstate, use_scenario_file, use_settled, use_theme, use_undo_keys,
-    use_unload_warning,
+    use_announcement, use_base_url, use_dialog_focus, use_input_mode, use_lesson_label,
+    use_media_query, use_place_change, use_popstate, use_scenario_file, use_settled, use_theme,
+    use_undo_keys, use_unload_warning,
 };
 use embed::use_parent_messages;
 use explorer::use_explorer;
@@ -91,7 +91,7 @@ pub fn Page() -> Html {
         compared: use_memo(comparison, |(_, compare)| app.document.compared_run(compare)),
         settled: use_settled(&app),
         scenario_file: use_scenario_file(&app),
-        base_url: (*use_memo((), |()| AttrValue::from(web::url::base_url()))).clone(),
+        base_url: use_base_url(),
         phone: use_media_query(PHONE),
         is_narrow: use_media_query(NARROW),
         explorer: use_explorer(&app),

@@ -82,6 +82,7 @@ pub(crate) struct StageProps {
     /// A pause and the duration at which it becomes harmful.
     #[prop_or_default]
     pub limit: Option<(TimelineItem, Duration)>,
+    /// Whether the playhead is advancing by itself.
     #[prop_or_default]
     pub playing: bool,
     /// Whether a gesture is in progress.
